@@ -123,6 +123,11 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@oclif/core/config': ['console'],
   '@oclif/core/flags': ['console'],
   '@oclif/core/help': ['console'],
+  '@peculiar/asn1-cms': ['console'],
+  '@peculiar/asn1-pfx': ['console'],
+  '@peculiar/asn1-rsa': ['console'],
+  '@peculiar/asn1-schema': ['console'],
+  '@peculiar/asn1-x509': ['console'],
   chalk: ['console', 'commands'],
   ora: ['console', 'commands'],
   'cli-table3': ['console', 'commands'],
@@ -226,7 +231,7 @@ export const WIDE_CLASSES: Readonly<Record<string, number>> = {
 
 /** What `start` loads before it knows the command must stay small: none of these on its static imports. */
 export const NOT_AT_START: readonly RegExp[] = [
-  /^(?:@oclif\/core.*|chalk|ora|cli-table3)$/,
+  /^(?:@oclif\/core.*|@peculiar\/.*|chalk|ora|cli-table3)$/,
   /^node:(?:crypto|zlib|sqlite|child_process|worker_threads|tls|http|https)$/,
   /^src\/(?:client|network|protocol\/messages|storage|server|broker|controller|zookeeper)\//,
 ];

@@ -3,9 +3,10 @@
  * curve P-256, which every client of Kafka knows: a handshake costs a tenth of what it costs with RSA.
  */
 import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
-import { addressBytes, isAddress } from '../../base/ip-address.ts';
+import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
+import * as x509 from '@peculiar/asn1-x509';
+import { hostAddress, isAddress } from '../../base/ip-address.ts';
 import type { Random } from '../../runtime/runtime.ts';
-import { bits, integer, isTrue, objectId, octets, sequence, setOf, tagged, text, time, untyped } from './der.ts';
 
 /** A certificate with its private key. */
 export interface Identity {
@@ -34,60 +35,59 @@ const OID = {
   commonName: '2.5.4.3',
   organizationalUnit: '2.5.4.11',
   ecdsaWithSha256: '1.2.840.10045.4.3.2',
-  subjectKeyId: '2.5.29.14',
-  keyUsage: '2.5.29.15',
-  subjectAltName: '2.5.29.17',
-  basicConstraints: '2.5.29.19',
-  authorityKeyId: '2.5.29.35',
-  extendedKeyUsage: '2.5.29.37',
-  serverAuth: '1.3.6.1.5.5.7.3.1',
-  clientAuth: '1.3.6.1.5.5.7.3.2',
 } as const;
 
-/** Bits of the key usage: the first is the highest. */
-const SIGNS_MESSAGES = bits(Buffer.of(0x80), 7);
-const SIGNS_CERTIFICATES = bits(Buffer.of(0x06), 1);
-const DNS_NAME = 2;
-const IP_ADDRESS = 7;
-const VERSION_3 = 2;
+const SERIAL_BYTES = 16;
 
-const extension = (id: string, value: Uint8Array) => sequence(objectId(id), octets(value));
-/** Who does not know the extension must refuse the certificate. */
-const critical = (id: string, value: Uint8Array) => sequence(objectId(id), isTrue(), octets(value));
+const extension = (extnID: string, value: object, critical = false): x509.Extension =>
+  new x509.Extension({ extnID, critical, extnValue: new OctetString(AsnConvert.serialize(value)) });
+/** A reader that does not know the extension must refuse the certificate. */
+const critical = (id: string, value: object): x509.Extension => extension(id, value, true);
 
 /** The parts from the general to the particular. As text a name is the other way round: `CN=kafka1,OU=nodes`. */
-function nameOf({ name, unit }: Subject): Buffer {
-  const part = (id: string, value: string) => setOf(sequence(objectId(id), text(value)));
+function nameOf({ name, unit }: Subject): x509.Name {
+  const part = (type: string, utf8String: string): x509.RelativeDistinguishedName =>
+    new x509.RelativeDistinguishedName([
+      new x509.AttributeTypeAndValue({ type, value: new x509.AttributeValue({ utf8String }) }),
+    ]);
   const units = unit === undefined ? [] : [part(OID.organizationalUnit, unit)];
-  return sequence(...units, part(OID.commonName, name));
+  return new x509.Name([...units, part(OID.commonName, name)]);
 }
 
-function usageOf({ kind }: Wanted): Buffer[] {
-  if (kind === 'authority') {
-    return [critical(OID.basicConstraints, sequence(isTrue())), critical(OID.keyUsage, SIGNS_CERTIFICATES)];
-  }
-  // Nodes are clients of each other.
-  const purposes = kind === 'node' ? [OID.serverAuth, OID.clientAuth] : [OID.clientAuth];
-  return [
-    critical(OID.basicConstraints, sequence()),
-    critical(OID.keyUsage, SIGNS_MESSAGES),
-    extension(OID.extendedKeyUsage, sequence(...purposes.map(objectId))),
+function usageOf({ kind }: Wanted): x509.Extension[] {
+  const { digitalSignature, keyCertSign, cRLSign } = x509.KeyUsageFlags;
+  const cA = kind === 'authority';
+  const usage = [
+    critical(x509.id_ce_basicConstraints, new x509.BasicConstraints({ cA })),
+    critical(x509.id_ce_keyUsage, new x509.KeyUsage(cA ? keyCertSign | cRLSign : digitalSignature)),
   ];
+  if (cA) return usage;
+  // Nodes are clients of each other.
+  const purposes = kind === 'node' ? [x509.id_kp_serverAuth, x509.id_kp_clientAuth] : [x509.id_kp_clientAuth];
+  return [...usage, extension(x509.id_ce_extKeyUsage, new x509.ExtendedKeyUsage(purposes))];
 }
 
-function hostNames({ hosts }: Wanted): Buffer[] {
-  const names = hosts.map((host) =>
-    isAddress(host) ? untyped(IP_ADDRESS, addressBytes(host)) : untyped(DNS_NAME, Buffer.from(host)),
+function hostNames({ hosts }: Wanted): x509.Extension[] {
+  // The library misreads an IPv6 address that ends like one of IPv4, and so it gets the plain form.
+  const names = hosts.map(
+    (host) => new x509.GeneralName(isAddress(host) ? { iPAddress: hostAddress(host) } : { dNSName: host }),
   );
-  return names.length === 0 ? [] : [extension(OID.subjectAltName, sequence(...names))];
+  return names.length === 0 ? [] : [extension(x509.id_ce_subjectAltName, new x509.SubjectAlternativeName(names))];
 }
+
+/** The library writes the bytes as they are: the first one must neither mean minus nor be a needless zero. */
+function serialNumber(random: Random): ArrayBuffer {
+  return Uint8Array.from([1, ...random.bytes(SERIAL_BYTES)]).buffer;
+}
+
+const infoOf = (key: KeyObject): x509.SubjectPublicKeyInfo =>
+  AsnConvert.parse(createPublicKey(key).export({ type: 'spki', format: 'der' }), x509.SubjectPublicKeyInfo);
 
 /** By this id a certificate names the key that has signed it. */
-function keyId(publicKey: KeyObject): Buffer {
-  const { x = '', y = '' } = publicKey.export({ format: 'jwk' });
-  const point = [Buffer.of(4), Buffer.from(x, 'base64url'), Buffer.from(y, 'base64url')];
-  return createHash('sha1').update(Buffer.concat(point)).digest();
-}
+const keyId = (key: KeyObject): Buffer =>
+  createHash('sha1')
+    .update(Buffer.from(infoOf(key).subjectPublicKey))
+    .digest();
 
 /** An authority of `kts certificates`, whose subject is known. */
 export interface Authority extends Identity {
@@ -96,26 +96,29 @@ export interface Authority extends Identity {
 
 /** Makes a key and its certificate, signed by `authority`, or by itself where there is none. */
 export function issue(wanted: Wanted, random: Random, authority?: Authority): Identity {
-  const { privateKey: key, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  const { privateKey: key } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const signer = authority ?? { key, subject: wanted.subject };
-  const algorithm = sequence(objectId(OID.ecdsaWithSha256));
-  const extensions = [
-    ...usageOf(wanted),
-    ...hostNames(wanted),
-    extension(OID.subjectKeyId, octets(keyId(publicKey))),
-    extension(OID.authorityKeyId, sequence(untyped(0, keyId(createPublicKey(signer.key))))),
-  ];
-  const signed = sequence(
-    tagged(0, integer(VERSION_3)),
-    integer(random.bytes(16)),
-    algorithm,
-    nameOf(signer.subject),
-    sequence(time(wanted.fromMs), time(wanted.untilMs)),
-    nameOf(wanted.subject),
-    publicKey.export({ type: 'spki', format: 'der' }),
-    tagged(3, sequence(...extensions)),
-  );
-  return { certificate: sequence(signed, algorithm, bits(sign('sha256', signed, signer.key))), key };
+  const signatureAlgorithm = new x509.AlgorithmIdentifier({ algorithm: OID.ecdsaWithSha256 });
+  const keyIdentifier = new x509.KeyIdentifier(keyId(signer.key));
+  const tbsCertificate = new x509.TBSCertificate({
+    version: x509.Version.v3,
+    serialNumber: serialNumber(random),
+    signature: signatureAlgorithm,
+    issuer: nameOf(signer.subject),
+    validity: new x509.Validity({ notBefore: new Date(wanted.fromMs), notAfter: new Date(wanted.untilMs) }),
+    subject: nameOf(wanted.subject),
+    subjectPublicKeyInfo: infoOf(key),
+    extensions: new x509.Extensions([
+      ...usageOf(wanted),
+      ...hostNames(wanted),
+      extension(x509.id_ce_subjectKeyIdentifier, new x509.SubjectKeyIdentifier(keyId(key))),
+      extension(x509.id_ce_authorityKeyIdentifier, new x509.AuthorityKeyIdentifier({ keyIdentifier })),
+    ]),
+  });
+  const signature = sign('sha256', Buffer.from(AsnConvert.serialize(tbsCertificate)), signer.key);
+  const signatureValue = Uint8Array.from(signature).buffer;
+  const certificate = new x509.Certificate({ tbsCertificate, signatureAlgorithm, signatureValue });
+  return { certificate: Buffer.from(AsnConvert.serialize(certificate)), key };
 }
 
 export function certificatePem(certificate: Buffer): string {

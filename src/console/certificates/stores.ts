@@ -1,17 +1,16 @@
 /** Writes key and trust stores in the format PKCS12 (RFC 7292), as Java's keytool does since Java 17. */
 import { createHash, createHmac } from 'node:crypto';
+import { ContentInfo, id_data } from '@peculiar/asn1-cms';
+import * as pfx from '@peculiar/asn1-pfx';
+import { DigestInfo, sha256 } from '@peculiar/asn1-rsa';
+import { AsnBmpStringConverter, AsnConvert, AsnObjectIdentifierConverter, OctetString } from '@peculiar/asn1-schema';
 import type { Random } from '../../runtime/runtime.ts';
-import { integer, nothing, objectId, octets, sequence, setOf, sortedSet, tagged, wideText } from './der.ts';
+import { pkcs12Key } from '../../security/tls/password-encryption.ts';
 import type { Identity } from './issue.ts';
 
 const OID = {
-  data: '1.2.840.113549.1.7.1',
-  keyBag: '1.2.840.113549.1.12.10.1.2',
-  certificateBag: '1.2.840.113549.1.12.10.1.3',
-  x509: '1.2.840.113549.1.9.22.1',
   friendlyName: '1.2.840.113549.1.9.20',
   localKeyId: '1.2.840.113549.1.9.21',
-  sha256: '2.16.840.1.101.3.4.2.1',
   /** Java trusts a certificate in a PKCS12 store only where this attribute says for what. */
   trustedKeyUsage: '2.16.840.1.113894.746875.1.1',
   anyUsage: '2.5.29.37.0',
@@ -19,38 +18,35 @@ const OID = {
 
 const SALT_BYTES = 16;
 /** Passwords are random, so that many rounds of hashing would protect nothing more. */
-const ROUNDS = 2048;
-const HASH_BYTES = 32;
-const BLOCK_BYTES = 64;
-const FOR_MAC = 3;
+const MAC_KEY = { digest: 'sha256', purpose: 3, iterations: 2048, size: 32 } as const;
 
-const attribute = (type: string, value: Uint8Array) => sequence(objectId(type), setOf(value));
-const bag = (type: string, value: Uint8Array, attributes: readonly Buffer[]) =>
-  sequence(objectId(type), tagged(0, value), sortedSet(...attributes));
-const data = (content: Uint8Array) => sequence(objectId(OID.data), tagged(0, octets(content)));
+const octets = (bytes: Uint8Array | ArrayBuffer): ArrayBuffer => AsnConvert.serialize(new OctetString(bytes));
+const data = (content: ArrayBuffer): ContentInfo => new ContentInfo({ contentType: id_data, content: octets(content) });
 
-function certificateBag(certificate: Buffer, attributes: readonly Buffer[]): Buffer {
-  return bag(OID.certificateBag, sequence(objectId(OID.x509), tagged(0, octets(certificate))), attributes);
+/** The constructor of this class drops what it is given. */
+const attribute = (attrId: string, value: ArrayBuffer): pfx.PKCS12Attribute =>
+  Object.assign(new pfx.PKCS12Attribute(), { attrId, attrValues: [value] });
+const named = (alias: string): pfx.PKCS12Attribute =>
+  attribute(OID.friendlyName, AsnBmpStringConverter.toASN(alias).toBER());
+
+function certificateBag(certificate: Buffer, bagAttributes: pfx.PKCS12Attribute[]): pfx.SafeBag {
+  const content = new pfx.CertBag({ certId: pfx.id_x509Certificate, certValue: octets(certificate) });
+  return new pfx.SafeBag({ bagId: pfx.id_certBag, bagValue: AsnConvert.serialize(content), bagAttributes });
 }
 
-function filled(bytes: Uint8Array): Buffer {
-  return Buffer.alloc(Math.ceil(bytes.length / BLOCK_BYTES) * BLOCK_BYTES, bytes);
-}
-
-/** The key of the checksum (RFC 7292, appendix B.2), which fits into one hash. */
-function macKey(password: string, salt: Uint8Array): Buffer {
-  const characters = Buffer.from(`${password}\0`, 'utf16le').swap16();
-  let hash = Buffer.concat([Buffer.alloc(BLOCK_BYTES, FOR_MAC), filled(salt), filled(characters)]);
-  for (let round = 0; round < ROUNDS; round++) hash = createHash('sha256').update(hash).digest();
-  return hash.subarray(0, HASH_BYTES);
-}
-
-function store(bags: readonly Buffer[], { password, random }: StoreOptions): Buffer {
-  const content = sequence(data(sequence(...bags)));
+function store(bags: pfx.SafeBag[], { password, random }: StoreOptions): Buffer {
+  const content = AsnConvert.serialize(
+    new pfx.AuthenticatedSafe([data(AsnConvert.serialize(new pfx.SafeContents(bags)))]),
+  );
   const salt = random.bytes(SALT_BYTES);
-  const mac = createHmac('sha256', macKey(password, salt)).update(content).digest();
-  const digest = sequence(sequence(objectId(OID.sha256), nothing()), octets(mac));
-  return sequence(integer(3), data(content), sequence(digest, octets(salt), integer(ROUNDS)));
+  const hmac = createHmac(MAC_KEY.digest, pkcs12Key({ ...MAC_KEY, salt }, password));
+  const digest = new OctetString(hmac.update(Buffer.from(content)).digest());
+  const macData = new pfx.MacData({
+    mac: new DigestInfo({ digestAlgorithm: sha256, digest }),
+    macSalt: new OctetString(salt),
+    iterations: MAC_KEY.iterations,
+  });
+  return Buffer.from(AsnConvert.serialize(new pfx.PFX({ authSafe: data(content), macData })));
 }
 
 export interface StoreOptions {
@@ -63,17 +59,15 @@ export interface StoreOptions {
 /** A certificate with its key, which the password encrypts. */
 export function keyStore({ certificate, key }: Identity, options: StoreOptions): Buffer {
   const id = createHash('sha1').update(certificate).digest();
-  const attributes = [attribute(OID.friendlyName, wideText(options.alias)), attribute(OID.localKeyId, octets(id))];
-  const encryption = { cipher: 'aes-256-cbc', passphrase: options.password };
-  const encrypted = key.export({ type: 'pkcs8', format: 'der', ...encryption });
-  return store([bag(OID.keyBag, encrypted, attributes), certificateBag(certificate, attributes)], options);
+  const bagAttributes = [named(options.alias), attribute(OID.localKeyId, octets(id))];
+  const encrypted = key.export({ type: 'pkcs8', format: 'der', cipher: 'aes-256-cbc', passphrase: options.password });
+  const bagValue = Uint8Array.from(encrypted).buffer;
+  const keyBag = new pfx.SafeBag({ bagId: pfx.id_pkcs8ShroudedKeyBag, bagValue, bagAttributes });
+  return store([keyBag, certificateBag(certificate, bagAttributes)], options);
 }
 
 /** The certificate of an authority that is trusted. */
 export function trustStore(certificate: Buffer, options: StoreOptions): Buffer {
-  const attributes = [
-    attribute(OID.friendlyName, wideText(options.alias)),
-    attribute(OID.trustedKeyUsage, objectId(OID.anyUsage)),
-  ];
-  return store([certificateBag(certificate, attributes)], options);
+  const trusted = attribute(OID.trustedKeyUsage, AsnObjectIdentifierConverter.toASN(OID.anyUsage).toBER());
+  return store([certificateBag(certificate, [named(options.alias), trusted])], options);
 }
