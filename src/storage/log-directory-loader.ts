@@ -103,10 +103,8 @@ async function openLog(
 ): Promise<void> {
   const { directory, logger } = load;
   if (!settleTwin(load, at)) return;
-  const { topic, partition } = at;
-  const saved = checkpoints.recoveryPoints.get(at.name) ?? 0;
-  const recoveryPoint = saved < 0 ? unrecovered(saved) : saved;
-  const clean = at.clean && saved >= 0;
+  const { topic, partition, clean } = at;
+  const recoveryPoint = checkpoints.recoveryPoints.get(at.name) ?? 0;
   const logStartOffset = checkpoints.logStartOffsets.get(at.name) ?? 0;
   const highWatermark = checkpoints.highWatermarks.get(at.name);
   const cleanEnd = checkpoints.cleanerOffsets.get(at.name);
@@ -131,7 +129,9 @@ async function openLog(
     directory.unopened.set(at.name, {
       topic,
       partition,
-      recoveryPoint: clean ? recoveryPoint : unrecovered(recoveryPoint),
+      path: at.path,
+      needsRecovery: !clean,
+      recoveryPoint,
       logStartOffset,
       highWatermark: highWatermark ?? logStartOffset,
       segments: [],
@@ -150,14 +150,6 @@ async function openLog(
   load.onLog(log);
   // Kafka treats a log without a topic id as stray.
   if (log.topicId === ZERO_UUID) load.onStray(log);
-}
-
-/**
- * The recovery point of a log that could not be opened after an unclean stop, as its checkpoint has it, and back: a clean stop of the other
- * logs must not hide that this one is still to be recovered. It is below 0, which Kafka takes for 0.
- */
-function unrecovered(recoveryPoint: number): number {
-  return -1 - recoveryPoint;
 }
 
 async function openUpgraded(context: LogContext, options: OpenLogOptions): Promise<UnifiedLog> {

@@ -44,11 +44,17 @@ type CheckpointedLog = Pick<
   readonly cleaning: { readonly checkpoint: number | null };
 };
 
+interface UnopenedLog extends CheckpointedLog {
+  readonly path: string;
+  /** The last stop that had it open was not clean. */
+  readonly needsRecovery: boolean;
+}
+
 export class LogDirectory {
   readonly path: string;
   readonly logs = new Set<UnifiedLog>();
   /** Logs that could not be opened, by name. The next start may open them, and needs what the checkpoints say now. */
-  readonly unopened = new Map<string, CheckpointedLog>();
+  readonly unopened = new Map<string, UnopenedLog>();
   /** Set once by the manager, right after construction. */
   context: LogContext | null = null;
   id: Uuid = MIGRATING_DIR;
@@ -82,6 +88,13 @@ export class LogDirectory {
   /** False in a directory that is used for the first time. */
   get hasCheckpoints(): boolean {
     return this.#written.size > 0;
+  }
+
+  /** The path of a log for which the directory has to be recovered at the next start, whichever engine makes that. */
+  get doubtfulLog(): string | undefined {
+    // A log whose assert failed was closed as it was, without the ends of its indexes and its producer snapshot.
+    const open = [...this.logs].find((log) => log.gapAt !== null || log.health.failure !== null);
+    return (open ?? [...this.unopened.values()].find((log) => log.needsRecovery))?.path;
   }
 
   get offline(): boolean {

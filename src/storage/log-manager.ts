@@ -315,10 +315,9 @@ export class LogManager {
       await directory.writeOffsetCheckpoints();
       await directory.writeHighWatermarks();
       if (directory.offline) return;
-      // A log whose assert failed was closed as it was, without the ends of its indexes and its producer snapshot.
-      const doubtful = [...directory.logs].find((log) => log.gapAt !== null || log.health.failure !== null);
-      if (doubtful !== undefined) {
-        this.#logger.warn(`${doubtful.path} may lack records: the next start recovers ${directory.path} again`);
+      const { doubtfulLog } = directory;
+      if (doubtfulLog !== undefined) {
+        this.#logger.warn(`${doubtfulLog} may lack records: the next start recovers ${directory.path} again`);
         return;
       }
       this.#logger.debug(`Writing clean shutdown marker for ${directory.path}`);

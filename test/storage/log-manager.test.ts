@@ -412,6 +412,8 @@ describe('LogManager', () => {
     const second = await open({ directories: [a] });
     expect(second.manager.getLog('t', 0)).toBeNull();
     await second.manager.shutdown();
+    // Apache Kafka recovers no log of a directory that has this file.
+    expect(fs.existsSync(join(a, '.kafka_cleanshutdown'))).toBe(kind === 'clean');
     fs.writeFileSync(metadata, whole);
     const { manager } = await open({ directories: [a] });
     const again = manager.getLog('t', 0);
