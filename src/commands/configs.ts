@@ -128,11 +128,12 @@ export default class Configs extends Command<ConfigsResult> {
   async #warnOfUnknown({ types }: ConfigsTask, { set, removed }: ConfigChanges): Promise<void> {
     const type = types[0] as EntityType;
     const tooLate = await tooLateFor(type, set.keys());
-    if (tooLate !== undefined) {
-      this.context.output.err(`kts: ${tooLate}\n`);
-      return;
-    }
-    const unknown = await unknownKey(type, [...set.keys(), ...removed]);
+    if (tooLate !== undefined) this.context.output.err(`kts: ${tooLate}\n`);
+    const told = tooLate === undefined ? [] : await startKeys(set.keys());
+    const unknown = await unknownKey(
+      type,
+      [...set.keys(), ...removed].filter((name) => !told.includes(name)),
+    );
     if (unknown === undefined) return;
     const meant = unknown.near === undefined ? '' : `; did you mean ${unknown.near}?`;
     this.context.output.err(`kts: no ${singular(type)} has a config ${unknown.name}${meant}\n`);

@@ -120,6 +120,8 @@ describe('the words', () => {
     expect(run.stderr).toContain('did you mean log.cleaner.threads?');
     const late = await kts('configs --alter --broker 1 --add-config super.users=User:eve');
     expect(late.stderr).toBe("kts: super.users is read when a node starts: change it in the node's file\n");
+    const both = await kts('configs --alter --broker 1 --add-config super.users=User:eve,log.cleaner.treads=2');
+    expect(both.stderr).toBe(late.stderr + run.stderr);
     await kts('configs --alter --broker 1 --delete-config super.users');
     const listener = await kts('configs --alter --broker 1 --add-config listener.name.plaintext.ssl.key.password=x');
     expect(listener.stderr).not.toContain('no broker has');
