@@ -6,6 +6,7 @@
 import type { Logger } from '../base/logger.ts';
 import { LOST_DIR, UNASSIGNED_DIR, type Uuid } from '../base/uuid.ts';
 import type { MetadataDelta } from '../metadata/delta.ts';
+import { changesBrokerConfigs } from '../metadata/dynamic-broker-configs.ts';
 import {
   ConfigResourceType,
   configResourceOf,
@@ -142,12 +143,11 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
   /** A change of brokers or configs can let requests finish that wait on partitions which the delta does not name. */
   #lookAgain(delta: MetadataDelta): void {
     const { replicas } = this.#options;
-    const resources = [...delta.configs.keys()].map(configResourceOf);
-    if (delta.brokers.size > 0 || resources.some(({ type }) => type === ConfigResourceType.BROKER)) {
+    if (delta.brokers.size > 0 || changesBrokerConfigs(delta)) {
       for (const partition of replicas.all()) partition.lookAgain();
       return;
     }
-    for (const { type, name } of resources) {
+    for (const { type, name } of delta.configs.keys().map(configResourceOf)) {
       if (type !== ConfigResourceType.TOPIC) continue;
       for (const partition of replicas.partitionsOf(name)) partition.lookAgain();
     }
@@ -198,14 +198,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
   }
 
   #applyConfigs(delta: MetadataDelta, image: MetadataImage): void {
-    let everything = false;
-    const changed = new Set<string>();
-    for (const key of delta.configs.keys()) {
-      const resource = configResourceOf(key);
-      if (resource.type === ConfigResourceType.TOPIC) changed.add(resource.name);
-      if (resource.type === ConfigResourceType.BROKER) everything = true;
-    }
-    if (everything) {
+    if (changesBrokerConfigs(delta)) {
       this.#options.brokerConfigChanged(image);
       this.#effective.clear();
       for (const partition of this.#options.replicas.all()) {
@@ -213,7 +206,8 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
       }
       return;
     }
-    for (const topic of changed) {
+    for (const { type, name: topic } of delta.configs.keys().map(configResourceOf)) {
+      if (type !== ConfigResourceType.TOPIC) continue;
       this.#effective.delete(topic);
       for (const partition of this.#options.replicas.partitionsOf(topic)) {
         partition.log.updateConfig(this.effectiveConfig(image, topic).log);

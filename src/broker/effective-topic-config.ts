@@ -1,19 +1,10 @@
 /** The settings of this broker and of a topic as they are now: overrides, dynamic and static broker configs merged. */
 import type { BrokerConfig } from '../config/broker-config.ts';
-import { usableConfigs } from '../config/config-layers.ts';
 import { type TopicConfig, topicConfig } from '../config/topic-config.ts';
-import { ConfigResourceType, configsOf, type MetadataImage, topicConfigs } from '../metadata/image.ts';
+import { dynamicBrokerConfigs } from '../metadata/dynamic-broker-configs.ts';
+import { type MetadataImage, topicConfigs } from '../metadata/image.ts';
 import type { EffectiveTopicConfig } from './broker-metadata-publisher.ts';
 import { throttledPartitions } from './replication-quota.ts';
-
-/** The usable dynamic configs of one broker, and those of all brokers. */
-export function dynamicBrokerConfigs(image: MetadataImage, nodeId: number) {
-  const { BROKER } = ConfigResourceType;
-  return {
-    node: usableConfigs(configsOf(image, BROKER, String(nodeId))),
-    cluster: usableConfigs(configsOf(image, BROKER, '')),
-  };
-}
 
 export function effectiveTopicConfig(config: BrokerConfig, image: MetadataImage, topic: string): EffectiveTopicConfig {
   const overrides = topicConfigs(image, topic);

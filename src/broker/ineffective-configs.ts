@@ -11,8 +11,8 @@ import { isIneffectiveWhileRunning } from '../config/ineffective-keys.ts';
 import { CLIENT_METRICS as OWN_KEY } from '../config/own-keys.ts';
 import { TOPIC_KEYS } from '../config/topic-keys.ts';
 import type { MetadataDelta } from '../metadata/delta.ts';
+import { dynamicBrokerConfigs } from '../metadata/dynamic-broker-configs.ts';
 import { type ConfigResource, ConfigResourceType, configResourceOf, type MetadataImage } from '../metadata/image.ts';
-import { dynamicBrokerConfigs } from './effective-topic-config.ts';
 
 const { TOPIC, BROKER, GROUP, CLIENT_METRICS } = ConfigResourceType;
 

@@ -233,3 +233,12 @@ export function describeClientMetricsConfigs(
       return entry({ name: row.name, row, value, chain, readOnly: false }, context);
     });
 }
+
+/** The answer for a resource whose configs are not told. */
+export function notDescribed(
+  { resourceType, resourceName }: { readonly resourceType: number; readonly resourceName: string },
+  errorCode: number,
+  errorMessage: string | null,
+) {
+  return { errorCode, errorMessage, resourceType, resourceName, configs: [] };
+}

@@ -11,7 +11,7 @@ import { BrokerMetadataPublisher } from '../broker/broker-metadata-publisher.ts'
 import type { BrokerRequests } from '../broker/broker-requests.ts';
 import { endpointOf } from '../broker/cluster-nodes.ts';
 import type { Coordinators } from '../broker/coordinators.ts';
-import { dynamicBrokerConfigs, effectiveTopicConfig } from '../broker/effective-topic-config.ts';
+import { effectiveTopicConfig } from '../broker/effective-topic-config.ts';
 import { FetchSessionCache } from '../broker/fetch-session.ts';
 import { FullDisks } from '../broker/full-disks.ts';
 import { firstRows } from '../broker/handlers/first-rows.ts';
@@ -33,6 +33,7 @@ import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts
 import { TRANSACTION_STATE } from '../coordinator/internal-topics.ts';
 import type { ShareCoordinator } from '../coordinator/share/share-coordinator.ts';
 import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
+import { dynamicBrokerConfigs } from '../metadata/dynamic-broker-configs.ts';
 import { SUPPORTED_FEATURES } from '../metadata/features.ts';
 import { type MetadataImage, metadataVersionOf } from '../metadata/image.ts';
 import type { Address } from '../network/address.ts';

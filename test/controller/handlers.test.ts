@@ -199,8 +199,10 @@ describe('configs of a controller', () => {
   const [TOPIC, BROKER, BROKER_LOGGER, GROUP] = [2, 4, 8, 32];
   let logger: Logger;
   let rows: Map<number, ApiRow>;
+  let isDenied: (action: Action) => boolean;
 
   beforeEach(async () => {
+    isDenied = () => false;
     const { controller, raft } = await Harness.started();
     logger = createLogger({ name: 'x', nowMs: () => 0, write: () => {} });
     const config = BrokerConfig.from(
@@ -212,7 +214,9 @@ describe('configs of a controller', () => {
         ['controller.quorum.voters', '1@localhost:9093'],
       ]),
     );
-    const deps = { controller, raft, authorization: ALLOW_ALL, node: { config, logger } };
+    const authorize = (_: unknown, action: Action) => !isDenied(action);
+    const authorization = new Authorization({ authorize, authorizeByResourceType: () => true });
+    const deps = { controller, raft, authorization, node: { config, logger } };
     rows = new Map(controllerHandlers(deps).map((row) => [row.apiKey, row]));
   });
 
@@ -226,6 +230,33 @@ describe('configs of a controller', () => {
     const answer = await ask(rows, describeConfigsRequest, 4, { resources });
     expect(answer['results']).toMatchObject([{ errorCode, errorMessage, configs: [] }]);
   });
+
+  it('that a client may not see come last in the answer', async () => {
+    isDenied = ({ resource }) => resource.name === 'secret';
+    const resources = [
+      { resourceType: TOPIC, resourceName: 'secret', configurationKeys: null },
+      { resourceType: BROKER, resourceName: '1', configurationKeys: ['node.id'] },
+    ];
+    expect((await ask(rows, describeConfigsRequest, 4, { resources }))['results']).toMatchObject([
+      { resourceName: '1', errorCode: 0 },
+      { resourceName: 'secret', errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, configs: [] },
+    ]);
+  });
+
+  it.each([
+    ['CLUSTER_ACTION', { errorCode: 31, errorMessage: 'Cluster authorization failed.' }, 'INFO'],
+    ['ALTER_CONFIGS', { errorCode: 0 }, 'DEBUG'],
+  ] as const)(
+    'have log levels for which the right is ClusterAction, as in Kafka: without %s',
+    async (right, answer, level) => {
+      isDenied = ({ operation }) => operation === Operation[right];
+      const configs = [{ name: 'x', configOperation: 0, value: 'DEBUG' }];
+      const resources = [{ resourceType: BROKER_LOGGER, resourceName: '1', configs }];
+      const { responses } = await ask(rows, incrementalAlterConfigsRequest, 1, { resources, validateOnly: false });
+      expect(responses).toMatchObject([answer]);
+      expect(logger.levels?.levelOf('x')).toBe(level);
+    },
+  );
 
   it('have its log levels, which can be altered', async () => {
     const alter = (resourceName: string, value: string) => {

@@ -4,7 +4,6 @@
  */
 import '../../src/broker/handlers/further-rows.ts';
 import '../../src/controller/handlers/controller-handlers.ts';
-import '../../src/controller/handlers/describe-configs.ts';
 import '../../src/runtime/threads.ts';
 import '../../src/server/broker-node.ts';
 import '../../src/server/controller-node.ts';

@@ -6,6 +6,7 @@
 import { alterLoggersOf, checkNodeName } from '../../config/broker-loggers.ts';
 import { usableConfigs } from '../../config/config-layers.ts';
 import type { ConfigRules } from '../../config/config-rules.ts';
+import { dynamicBrokerConfigs } from '../../metadata/dynamic-broker-configs.ts';
 import { ConfigResourceType, configsOf } from '../../metadata/image.ts';
 import { type ApiRow, apiRow, type RequestContext } from '../../network/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -17,7 +18,6 @@ import {
 } from '../../protocol/messages/incremental-alter-configs.ts';
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts';
 import { resourceRefusal } from '../../security/authorizer/config-rights.ts';
-import { dynamicBrokerConfigs } from '../effective-topic-config.ts';
 import { onBehalfOf } from '../on-behalf-of.ts';
 import type { BrokerServices } from '../services.ts';
 

@@ -1,6 +1,8 @@
 /** Configs and features: AlterConfigs, IncrementalAlterConfigs, DescribeConfigs, UpdateFeatures. */
 import { alterLoggersOf } from '../../config/broker-loggers.ts';
+import { describeResources } from '../../metadata/describe-resources.ts';
 import { ConfigResourceType } from '../../metadata/image.ts';
+import { describeConfigsRow } from '../../network/describe-configs-row.ts';
 import { type ApiRow, apiRow, type RequestContext } from '../../network/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -15,13 +17,13 @@ import {
   updateFeaturesRequest,
   updateFeaturesResponse,
 } from '../../protocol/messages/update-features.ts';
+import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer/acl.ts';
 import type { Authorization } from '../../security/authorizer/authorization.ts';
 import { resourceRefusal } from '../../security/authorizer/config-rights.ts';
 import { refusalMessage } from '../../security/authorizer/refusals.ts';
 import { alterConfigs, incrementalAlterConfigs } from '../configs/alter-configs.ts';
 import { featureUpdates, updateFeatures } from '../features/update-features.ts';
 import type { ControllerDeps, OwnNode } from './deps.ts';
-import { describeConfigsRow } from './describe-configs.ts';
 import { isForwarded } from './envelope.ts';
 
 const { BROKER_LOGGER } = ConfigResourceType;
@@ -91,10 +93,17 @@ function incrementalAlterConfigsRow({ controller, authorization, node }: Control
     request: incrementalAlterConfigsRequest,
     response: incrementalAlterConfigsResponse,
     handle: async (request, requestContext) => {
-      const { admitted, refused } = admitResources(authorization, requestContext, request.resources);
       const isOwn = ({ resourceType }: AlteredResource) => node !== null && resourceType === BROKER_LOGGER;
-      const own = admitted.filter(isOwn).flatMap((one) => alterOwnLoggers(node as OwnNode, one, request.validateOnly));
-      const resources = admitted.filter((resource) => !isOwn(resource));
+      const own = request.resources.filter(isOwn).flatMap((resource) => {
+        // For the log levels of a controller Kafka asks for another right than for those of a broker.
+        if (authorization.authorize(requestContext, Operation.CLUSTER_ACTION, ResourceType.CLUSTER, CLUSTER_NAME)) {
+          return alterOwnLoggers(node as OwnNode, resource, request.validateOnly);
+        }
+        const code = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
+        return refuseAll({ resources: [resource] }, code, refusalMessage(code)).responses;
+      });
+      const others = request.resources.filter((resource) => !isOwn(resource));
+      const { admitted: resources, refused } = admitResources(authorization, requestContext, others);
       // Every controller has loggers, and only the active one alters the metadata.
       if (resources.length === 0) return { throttleTimeMs: 0, responses: [...refused, ...own] };
       const altered = await controller.submit('incrementalAlterConfigs', (context) =>
@@ -104,6 +113,12 @@ function incrementalAlterConfigsRow({ controller, authorization, node }: Control
     },
     errorResponse: refuseAll,
   });
+}
+
+function describeOwnRow({ controller, authorization }: ControllerDeps, { config, logger }: OwnNode): ApiRow {
+  return describeConfigsRow(authorization, (request) =>
+    describeResources({ config, logger, image: controller.committedImage }, request),
+  );
 }
 
 const FIRST_VERSION_WITHOUT_RESULTS = 2;
@@ -151,6 +166,6 @@ export function configRows(deps: ControllerDeps): ApiRow[] {
     alterConfigsRow(deps),
     incrementalAlterConfigsRow(deps),
     updateFeaturesRow(deps),
-    ...(deps.node === null ? [] : [describeConfigsRow(deps, deps.node)]),
+    ...(deps.node === null ? [] : [describeOwnRow(deps, deps.node)]),
   ];
 }

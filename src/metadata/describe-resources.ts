@@ -1,5 +1,5 @@
 /**
- * DescribeConfigs for one resource, on a broker's listener as on a controller's (Kafka's ConfigHelper). A node describes its own
+ * What DescribeConfigs tells of resources, on a broker's listener as on a controller's (Kafka's ConfigHelper). A node describes its own
  * configs and log levels, and what all nodes know of topics, groups and client metrics subscriptions.
  */
 import type { Logger } from '../base/logger.ts';
@@ -12,23 +12,34 @@ import {
   describeDefaultBrokerConfigs,
   describeGroupConfigs,
   describeTopicConfigs,
+  notDescribed,
 } from '../config/describe-configs.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import type { DescribeConfigsRequest } from '../protocol/messages/describe-configs.ts';
 import { checkTopicName } from '../protocol/topic-name.ts';
+import { dynamicBrokerConfigs } from './dynamic-broker-configs.ts';
 import { ConfigResourceType, configsOf, type MetadataImage } from './image.ts';
 
 type Resource = DescribeConfigsRequest['resources'][number];
 
-export interface DescribingNode extends DescribeContext {
+interface DescribingNode extends DescribeContext {
   readonly image: MetadataImage;
   readonly logger: Logger;
 }
 
 const { TOPIC, BROKER, BROKER_LOGGER, CLIENT_METRICS, GROUP } = ConfigResourceType;
 
-export function describeResource(node: DescribingNode, resource: Resource) {
+export function describeResources(
+  node: Pick<DescribingNode, 'config' | 'image' | 'logger'>,
+  { resources, includeSynonyms, includeDocumentation }: DescribeConfigsRequest,
+) {
+  const dynamic = dynamicBrokerConfigs(node.image, node.config.nodeId);
+  const describing = { ...node, dynamic, includeSynonyms, includeDocumentation };
+  return resources.map((resource) => describeResource(describing, resource));
+}
+
+function describeResource(node: DescribingNode, resource: Resource) {
   try {
     const { resourceType, resourceName } = resource;
     return {
@@ -43,10 +54,6 @@ export function describeResource(node: DescribingNode, resource: Resource) {
     node.logger.error(`Error processing describe configs request for ${resource.resourceName}`, error);
     return notDescribed(resource, ErrorCode.UNKNOWN_SERVER_ERROR, null);
   }
-}
-
-export function notDescribed({ resourceType, resourceName }: Resource, errorCode: number, errorMessage: string | null) {
-  return { errorCode, errorMessage, resourceType, resourceName, configs: [] };
 }
 
 function configsOfResource(node: DescribingNode, resource: Resource): readonly DescribedConfig[] {

@@ -1,0 +1,18 @@
+/** The configs of nodes in the metadata. Controllers have them under the resource type of brokers, too. */
+import { type DynamicBrokerConfigs, usableConfigs } from '../config/config-layers.ts';
+import type { MetadataDelta } from './delta.ts';
+import { ConfigResourceType, configResourceOf, configsOf, type MetadataImage } from './image.ts';
+
+const { BROKER } = ConfigResourceType;
+
+/** The usable dynamic configs of one node, and those of all nodes. */
+export function dynamicBrokerConfigs(image: MetadataImage, nodeId: number): DynamicBrokerConfigs {
+  return {
+    node: usableConfigs(configsOf(image, BROKER, String(nodeId))),
+    cluster: usableConfigs(configsOf(image, BROKER, '')),
+  };
+}
+
+export function changesBrokerConfigs(delta: MetadataDelta): boolean {
+  return delta.configs.keys().some((key) => configResourceOf(key).type === BROKER);
+}
