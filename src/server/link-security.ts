@@ -20,6 +20,8 @@ export const PLAIN_LINKS: LinkSecurity = { brokers: PLAINTEXT, controllers: PLAI
 
 export interface LinkSecurityOptions {
   readonly config: BrokerConfig;
+  /** With the dynamic configs of the moment, whose certificates links take over as the listeners do. */
+  readonly currentConfig: () => BrokerConfig;
   readonly runtime: Runtime;
   readonly logger: Logger;
   /** Those of KAFKA_OPTS. */
@@ -53,7 +55,7 @@ export async function linkSecurity(options: LinkSecurityOptions): Promise<LinkSe
 async function channelTo(options: LinkSecurityOptions, way: Way): Promise<ChannelSecurity> {
   const { listener, protocol, mechanism } = way;
   if (protocol === 'PLAINTEXT') return PLAINTEXT;
-  const { config, runtime, logger } = options;
+  const { config, currentConfig, runtime, logger } = options;
   const [{ clientSecurity }, { nodeModule }, { secureChannel }] = await Promise.all([
     import('../security/client-security.ts'),
     import('../security/sasl/node-jaas.ts'),
@@ -61,7 +63,8 @@ async function channelTo(options: LinkSecurityOptions, way: Way): Promise<Channe
   ]);
   const values = new ListenerValues(config.values.given, listener);
   const jaas = () => nodeModule({ values, mechanism, files: runtime.files, ...options });
-  const value = (name: string): string | null => values.text(name, mechanism);
+  const value = (name: string): string | null =>
+    new ListenerValues(currentConfig().values.given, listener).text(name, mechanism);
   const certificatesKept = (failure: unknown): void =>
     logger.error(
       `Links over listener ${listener} keep their certificates, the new ones are refused: ${causeText(failure)}`,

@@ -10,8 +10,10 @@ import { causeText, type Logger } from '../base/logger.ts';
 import { randomUuid } from '../base/uuid.ts';
 import { KAFKA_VERSION } from '../base/versions.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
+import { withDynamicConfigs } from '../config/config-layers.ts';
 import { ConfigRules } from '../config/config-rules.ts';
 import { refuseBrokenPromises } from '../config/security-promises.ts';
+import { changesBrokerConfigs, dynamicBrokerConfigs } from '../metadata/dynamic-broker-configs.ts';
 import type { ApiRow } from '../network/handler.ts';
 import type { ClientQuotas } from '../network/quotas/client-quotas.ts';
 import type { Listener } from '../network/request-server.ts';
@@ -96,6 +98,8 @@ class Node implements RunningNode {
   readonly #gate: RequestGate;
   readonly #quotas: ClientQuotas;
   readonly #listeners: NodeListeners;
+  /** With the dynamic configs. */
+  #config: BrokerConfig;
   #links: LinkSecurity = PLAIN_LINKS;
   #identity: NodeIdentity | null = null;
   #metadataLock: FileLock | null = null;
@@ -117,6 +121,7 @@ class Node implements RunningNode {
   constructor(options: NodeOptions) {
     this.#options = options;
     this.nodeId = options.config.nodeId;
+    this.#config = options.config;
     this.#logger = options.logger;
     this.#gate = new RequestGate(options.runtime.timers);
     this.#quotas = nodeQuotas(options.config, options.runtime.clock);
@@ -148,7 +153,7 @@ class Node implements RunningNode {
     const identity = loadNodeIdentity(config, runtime, this.#logger);
     this.#identity = identity;
     await this.#openDirectories(roles);
-    this.#links = await linkSecurity(this.#options);
+    this.#links = await linkSecurity({ ...this.#options, currentConfig: () => this.#config });
     // Nothing may be awaited between these two: a client would be told that the node has no APIs.
     await this.#listeners.bind();
     this.#build(identity, roles);
@@ -302,7 +307,15 @@ class Node implements RunningNode {
     }
     const channels = this.#openChannels(quorum);
     this.#channels = channels;
-    if (roles.broker === null || this.#logs === null) return;
+    if (roles.broker === null || this.#logs === null) {
+      quorum.loader.addPublisher({
+        onMetadataUpdate: (delta, image) => {
+          if (!changesBrokerConfigs(delta)) return;
+          this.#reconfigure(withDynamicConfigs(config, dynamicBrokerConfigs(image, config.nodeId)));
+        },
+      });
+      return;
+    }
     this.#broker = new roles.broker.BrokerNode({
       ...common,
       incarnationId,
@@ -312,14 +325,16 @@ class Node implements RunningNode {
       answerBytes: () => this.#listeners.answerBytes,
       quorum,
       configRules,
-      configChanged: (current) => {
-        this.#listeners.reconfigure(current).catch((error: unknown) => {
-          this.#logger.error(causeText(error));
-        });
-      },
+      configChanged: (current) => this.#reconfigure(current),
     });
     this.#answer(this.#broker.rows);
     this.#listeners.brokerTable.announce(roles.broker.announcedApis(config));
+  }
+
+  /** A broker calls this in step with its logs; a controller alone follows the metadata for it. */
+  #reconfigure(config: BrokerConfig): void {
+    this.#config = config;
+    this.#listeners.reconfigure(config).catch((error: unknown) => this.#logger.error(causeText(error)));
   }
 
   #answer(rows: readonly ApiRow[]): void {

@@ -1,9 +1,13 @@
 /** A cluster in which brokers, controllers and clients get to each other only with certificates and passwords. */
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, expect, it, vi } from 'vitest';
+import { connect as tlsConnect } from 'node:tls';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { AuthenticationError, connect } from '../../src/client.ts';
+import { formatProperties } from '../../src/config/properties.ts';
 import { certificate, certificatePath, PASSWORD } from '../support/certificates/certificates.ts';
+import { runTool } from '../support/run-tool.ts';
 import { TestCluster } from './cluster-harness.ts';
 
 let cluster: TestCluster;
@@ -105,4 +109,75 @@ it('starts with the certificate of its dynamic configs where that of its file ha
   await node.stop();
   await node.start(old);
   expect(await client.listTopics()).toEqual([]);
+});
+
+describe('a certificate that comes as a dynamic config', () => {
+  const TRUST = { 'ssl.truststore.location': certificatePath('trust.jks'), 'ssl.truststore.password': PASSWORD };
+
+  function storeOf(name: string) {
+    const location = join(cluster.root, `${name}.pem`);
+    writeFileSync(location, `${certificate(name).cert}${certificate(name).key}`);
+    return { 'ssl.keystore.type': 'PEM', 'ssl.keystore.location': location };
+  }
+
+  const changes = (id: number, listener: string, keys: Readonly<Record<string, string>>) =>
+    Object.entries(keys).map(([key, value]) => {
+      const resource = { type: 4, name: String(id) } as const;
+      return { resource, operation: 0 as const, name: `listener.name.${listener}.${key}`, value };
+    });
+
+  it('is shown to other brokers in place of that of the file, which has expired', async () => {
+    cluster = await TestCluster.of(
+      { 1: ['broker', 'controller'], 2: ['broker'] },
+      {
+        'listener.security.protocol.map': 'PLAINTEXT:SSL,CONTROLLER:PLAINTEXT',
+        'ssl.client.auth': 'required',
+        ...TRUST,
+      },
+    );
+    const [first, second] = [cluster.member(1), cluster.member(2)];
+    for (const member of [first, second]) await member.start(storeOf('node'));
+    const { cert, key = '' } = certificate('client');
+    const tls = { ca: certificate('authority').cert, cert, key };
+    await using client = connect({ bootstrapServers: first.address, tls });
+    await client.admin.alterConfigs(changes(2, 'plaintext', storeOf('node')));
+    await second.stop();
+    await second.start(storeOf('expired'));
+    await client.createTopics([{ name: 'orders', partitions: 2, replicationFactor: 2 }]);
+    // Each broker leads a partition, and its record is acknowledged once the other one has fetched it.
+    const producer = client.producer();
+    const sent = await Promise.all(
+      [0, 1].map((partition) => producer.send({ topic: 'orders', partition, value: 'v' })),
+    );
+    expect(sent).toMatchObject([{ offset: 0 }, { offset: 0 }]);
+    expect(first.lines.filter((line) => line.includes('CERT_HAS_EXPIRED'))).toEqual([]);
+  });
+
+  it('is taken by a node that is a controller alone', async () => {
+    cluster = await TestCluster.of(
+      { 1: ['controller'] },
+      { 'listener.security.protocol.map': 'CONTROLLER:SSL', ...TRUST },
+    );
+    const node = cluster.member(1);
+    await node.start({ ...storeOf('node'), 'ssl.allow.dn.changes': 'true', 'ssl.allow.san.changes': 'true' });
+    const [host, port] = node.controllerAddress.split(':') as [string, string];
+    const shown = async () => {
+      const socket = tlsConnect({ host, port: Number(port), rejectUnauthorized: false });
+      await once(socket, 'secureConnect');
+      const { raw } = socket.getPeerCertificate();
+      socket.destroy();
+      return raw;
+    };
+    expect(await shown()).toEqual(certificate('node').der);
+    const file = join(cluster.root, 'client.properties');
+    const keys = Object.entries({ 'security.protocol': 'SSL', ...TRUST });
+    writeFileSync(file, formatProperties(keys));
+    const added = changes(1, 'controller', storeOf('elsewhere')).map(({ name, value }) => `${name}=${value}`);
+    const altered = await runTool([
+      ...['configs', '--bootstrap-controller', node.controllerAddress, '--command-config', file],
+      ...['--alter', '--entity-type', 'brokers', '--entity-name', '1', '--add-config', added.join()],
+    ]);
+    expect(altered).toMatchObject({ exitCode: 0, stderr: '' });
+    await expect.poll(shown, { timeout: 10_000 }).toEqual(certificate('elsewhere').der);
+  });
 });

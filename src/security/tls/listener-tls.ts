@@ -11,7 +11,7 @@ import { brokerKey } from '../../config/config-layers.ts';
 import { cryptoModule } from '../../runtime/builtin-modules.ts';
 import type { Clock, Files, ServerTls } from '../../runtime/runtime.ts';
 import { distrust, timeProblem } from './distrust.ts';
-import { FollowedStores, STORES } from './followed-stores.ts';
+import { FollowedStores, keysText } from './followed-stores.ts';
 import { type SslValue, serverTls } from './tls-settings.ts';
 import { subjectName } from './x509.ts';
 
@@ -57,7 +57,7 @@ export class ListenerTls {
     this.#options = options;
     this.#value = this.#valueIn(config);
     this.#stores = new FollowedStores(this.#value, options);
-    this.#isOfBrokers = config.interBrokerListenerName === options.listener;
+    this.#isOfBrokers = config.isBroker && config.interBrokerListenerName === options.listener;
     this.#settings = this.#readAtStart();
     this.#doubt = this.#distrusted(this.#settings, this.#settings, options.clock.nowMs());
     if (this.#doubt === undefined) this.#warnOfTime(this.#settings, this.#value);
@@ -117,7 +117,8 @@ export class ListenerTls {
   }
 
   #isSame(value: SslValue): boolean {
-    return SSL_KEYS.every((name) => value(name) === this.#value(name));
+    const isOwnSame = [ENGINE, 'ssl.client.auth'].every((name) => value(name) === this.#value(name));
+    return isOwnSame && keysText(value) === keysText(this.#value);
   }
 
   #read(value: SslValue): ServerTls {
@@ -208,22 +209,6 @@ export class ListenerTls {
     });
   }
 }
-
-const SSL_KEYS: readonly string[] = [
-  ...STORES,
-  ENGINE,
-  'ssl.keystore.type',
-  'ssl.keystore.password',
-  'ssl.key.password',
-  'ssl.keystore.key',
-  'ssl.keystore.certificate.chain',
-  'ssl.truststore.type',
-  'ssl.truststore.password',
-  'ssl.truststore.certificates',
-  'ssl.client.auth',
-  'ssl.enabled.protocols',
-  'ssl.cipher.suites',
-];
 
 interface Identity {
   readonly name: string;
