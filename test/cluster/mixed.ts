@@ -9,6 +9,7 @@ import { AckedProducers } from './support/acked-producer.ts';
 import { GroupLedgers } from './support/group-ledger.ts';
 import { type ClusterNode, type ClusterPlan, TestCluster } from './support/nodes.ts';
 import { verifyAcknowledged } from './support/read-back.ts';
+import { FIRST_USERS, secure } from './support/secured.ts';
 import { TailReaders } from './support/tail-reader.ts';
 import { TransactionLoad } from './support/transaction-load.ts';
 import { verifyBytes } from './support/verify.ts';
@@ -29,6 +30,8 @@ export interface MixedDrill {
   readonly name: string;
   readonly what: string;
   readonly plan: ClusterPlan;
+  /** Changes the nodes' files before they start. What it returns is called whenever all nodes are up. */
+  readonly prepare?: (cluster: TestCluster) => Promise<(say: Say) => Promise<void>>;
 }
 
 /** The leaders of the topic's partitions by engine, so that it is seen that both engines lead. */
@@ -53,10 +56,12 @@ async function killAndReturn(cluster: TestCluster, node: ClusterNode, producers:
   return `${node.name} was killed and is back in every Isr after ${seconds(performance.now() - began)} s, longest wait ${gap} s`;
 }
 
-async function drill({ name, what, plan }: MixedDrill, rounds: number, say: Say): Promise<void> {
+async function drill({ name, what, plan, prepare }: MixedDrill, rounds: number, say: Say): Promise<void> {
   say(`\n## ${name}: ${what}\n`);
-  const cluster = await TestCluster.start(plan);
+  const cluster = await TestCluster.make(plan);
   try {
+    const visit = await prepare?.(cluster);
+    await cluster.startAll();
     const { probe } = cluster;
     const replicas = Math.min(3, cluster.brokers.length);
     await probe.createTopics(TOPICS.map((topic) => ({ ...topic, replicas })));
@@ -69,10 +74,12 @@ async function drill({ name, what, plan }: MixedDrill, rounds: number, say: Say)
     await producers.progress();
     const controller = await cluster.controller();
     say(`${controller.name} is the active controller; ${await leaders(cluster)}`);
+    await visit?.(say);
     for (let round = 0; round < rounds; round++) {
       for (const node of cluster.nodes) {
         say(await killAndReturn(cluster, node, producers));
         transactions.replace();
+        await visit?.(say);
       }
       await probe.electPreferred();
       await sleep(1_000);
@@ -147,6 +154,34 @@ export const MIXED: readonly MixedDrill[] = [
         { id: 1, engine: 'kts' },
         { id: 2, engine: 'kts' },
         { id: 3, engine: 'kafka' },
+      ],
+    },
+  },
+  {
+    name: 'secured-kts',
+    what: 'SASL_SSL and rights, with a voter of Apache Kafka in a quorum of kts',
+    prepare: secure,
+    plan: {
+      properties: PROPERTIES,
+      format: FIRST_USERS,
+      nodes: [
+        { id: 1, engine: 'kts' },
+        { id: 2, engine: 'kts' },
+        { id: 3, engine: 'kafka' },
+      ],
+    },
+  },
+  {
+    name: 'secured-kafka',
+    what: 'SASL_SSL and rights, with a voter of kts in a quorum of Apache Kafka',
+    prepare: secure,
+    plan: {
+      properties: PROPERTIES,
+      format: FIRST_USERS,
+      nodes: [
+        { id: 1, engine: 'kafka' },
+        { id: 2, engine: 'kafka' },
+        { id: 3, engine: 'kts' },
       ],
     },
   },
