@@ -2,10 +2,10 @@
  * A broker under measurement: kts from the build, or Apache Kafka, each with its own directory on the same disk and the
  * same properties. It is ready when it answers Metadata with at least one broker.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
-import net from 'node:net';
 import path from 'node:path';
 import process from 'node:process';
 import {
@@ -20,6 +20,7 @@ import {
   incrementalAlterConfigsResponse,
 } from '../../src/protocol/messages/incremental-alter-configs.ts';
 import { metadataRequest, metadataResponse } from '../../src/protocol/messages/metadata.ts';
+import { freePort } from '../../test/support/free-port.ts';
 import { cpuSeconds, javaArguments, plainEnvironment, residentMegabytes, run, sleep } from './programs.ts';
 import { brokerProperties, FORMAT_USER, type ProtectedListener, type Protection } from './protection.ts';
 import { type Api, WireConnection } from './wire.ts';
@@ -50,16 +51,6 @@ export interface Engine {
   readonly bin: string;
   /** Options of Node for the kts broker, such as --cpu-prof. */
   readonly nodeOptions: readonly string[];
-}
-
-function freePort(): Promise<number> {
-  return new Promise((resolve) => {
-    const server = net.createServer();
-    server.listen(0, '127.0.0.1', () => {
-      const { port } = server.address() as net.AddressInfo;
-      server.close(() => resolve(port));
-    });
-  });
 }
 
 type Ports = ReadonlyMap<string, number>;

@@ -87,6 +87,7 @@ async function compare(
   return { seconds: median(ratios), cpu: cpuWithRules / cpuWithout };
 }
 
+/** One run, on two brokers that have just been made. */
 async function withRules(
   session: Session,
   engine: Engine,
@@ -97,21 +98,24 @@ async function withRules(
   await ruled.createAcls(rules());
   for (const broker of [open, ruled]) await broker.createTopic(TOPIC);
   const requests = session.count(REQUESTS_OF_SLICE);
-  for (let round = 0; round <= session.settings.runs; round++) {
-    session.say(`acls: ${engine.name}, ${round === 0 ? 'to warm up' : `run ${round}`}`);
-    settleDisk();
-    const { seconds, cpu } = await compare({ open, ruled }, requests);
-    if (round > 0) session.record(engine.name, { [ROWS.time.key]: seconds, [ROWS.cpu.key]: cpu });
-  }
+  // The first pass warms them up.
+  await compare({ open, ruled }, requests);
+  settleDisk();
+  const { seconds, cpu } = await compare({ open, ruled }, requests);
+  session.record(engine.name, { [ROWS.time.key]: seconds, [ROWS.cpu.key]: cpu });
 }
 
 export async function acls(session: Session): Promise<void> {
-  await session.eachEngine('acls', (engine) =>
-    session.withBroker(
-      engine,
-      (open) => session.withBroker(engine, (ruled) => withRules(session, engine, { open, ruled }), RULED),
-      OPEN,
-    ),
-  );
+  await session.eachEngine('acls', async (engine) => {
+    // Two processes that are alike differ by some percent for as long as they live, which is as much as is to be measured.
+    for (let run = 1; run <= session.settings.runs; run++) {
+      session.say(`acls: ${engine.name}, run ${run}`);
+      await session.withBroker(
+        engine,
+        (open) => session.withBroker(engine, (ruled) => withRules(session, engine, { open, ruled }), RULED),
+        OPEN,
+      );
+    }
+  });
   session.report([ROWS.time, ROWS.cpu]);
 }
