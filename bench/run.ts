@@ -23,7 +23,7 @@ import { members } from './loads/members.ts';
 import { memory } from './loads/memory.ts';
 import { growingConnections, kcatProduce, perf1k, perf100, small } from './loads/produce.ts';
 import { shareConsume } from './loads/share.ts';
-import { logInRate, tls } from './loads/tls.ts';
+import { kcatOverTls, logInRate, tls } from './loads/tls.ts';
 import { tools } from './loads/tools.ts';
 import { transactions } from './loads/transactions.ts';
 
@@ -73,6 +73,7 @@ const LOADS: Readonly<Record<string, Load>> = {
   tools: { needs: 'java', run: tools },
   library: { run: library },
   tls: { needs: 'java', run: tls },
+  'tls-kcat': { needs: 'kcat', run: kcatOverTls },
   'log-ins': { run: logInRate },
   acls: { run: acls },
   growth: { run: growth },

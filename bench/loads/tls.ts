@@ -1,16 +1,17 @@
 /**
  * What protection costs: producing and consuming over TLS, connections that log in, each beside Apache Kafka, on brokers of
  * their own with the same certificate and user. Java's tools spend more on TLS than either broker, and so they say little of
- * its throughput: that is measured with the bench's own client.
+ * its throughput: that is measured with the bench's own client, and with kcat.
  */
 
 import { forEachBatch, nextOffsetAt } from '../../src/protocol/batch.ts';
 import { decodeResponseFrame, encodeRequestFrame } from '../../src/protocol/frames.ts';
 import { fetchRequest, fetchResponse } from '../../src/protocol/messages/fetch.ts';
+import { certificatePath } from '../../test/support/certificates/certificates.ts';
 import type { Broker } from '../harness/broker.ts';
 import { connectAsUser } from '../harness/log-in.ts';
-import { produceFirst, produceFrame, produceTimes } from '../harness/producing.ts';
-import { keepCached } from '../harness/programs.ts';
+import { lineOf, produceFirst, produceFrame, produceTimes } from '../harness/producing.ts';
+import { keepCached, run } from '../harness/programs.ts';
 import { overTls } from '../harness/protection.ts';
 import type { Row } from '../harness/rows.ts';
 import type { Session, SharedLoad } from '../harness/session.ts';
@@ -34,7 +35,7 @@ const produceTls = ofKilobytes(
   overTls,
 );
 
-/** Of the bench's own client over TLS: megabytes a second, and the CPU of the broker for them. */
+/** Of a client over TLS that can keep a broker busy: megabytes a second, and the CPU of the broker for them. */
 function throughputRows(key: string, what: string): readonly [rate: Row, cpu: Row] {
   const rate: Row = {
     key,
@@ -68,6 +69,32 @@ const produceRate: SharedLoad = {
         connection.close();
       }
     }),
+};
+
+const [BY_KCAT, BY_KCAT_CPU] = throughputRows('tls-kcat', 'kcat -P');
+
+const kcatRate: SharedLoad = {
+  rows: [BY_KCAT, BY_KCAT_CPU],
+  run: (broker, session) => {
+    const records = session.count(OF_1_KB.records);
+    const { recordBytes } = OF_1_KB.shape;
+    const inputFile = session.inputFile(records, (index) => lineOf(recordBytes, index));
+    const keys = ['security.protocol=ssl', `ssl.ca.location=${certificatePath('authority.pem')}`, 'batch.size=65536'];
+    return onNewTopic(broker, session, { cpu: BY_KCAT_CPU.key }, async (topic) => {
+      const args = [
+        '-P',
+        '-b',
+        overTls(broker).bootstrap,
+        '-t',
+        topic,
+        '-p',
+        '0',
+        ...keys.flatMap((key) => ['-X', key]),
+      ];
+      const { wallMs } = await run('kcat', args, { inputFile });
+      return { [BY_KCAT.key]: (records * recordBytes) / MEGABYTE / (wallMs / 1_000) };
+    });
+  },
 };
 
 const FETCH_VERSION = 11;
@@ -175,6 +202,10 @@ export function tls(session: Session): Promise<void> {
     await session.measure('TLS, consuming', consumeTls, brokers);
   };
   return session.withBrokers(both, { listeners: ['SSL'] });
+}
+
+export function kcatOverTls(session: Session): Promise<void> {
+  return session.withBrokers((brokers) => session.measure('TLS, kcat', kcatRate, brokers), { listeners: ['SSL'] });
 }
 
 export function logInRate(session: Session): Promise<void> {
