@@ -90,11 +90,13 @@ export class LogDirectory {
     return this.#written.size > 0;
   }
 
-  /** The path of a log for which the directory has to be recovered at the next start, whichever engine makes that. */
-  get doubtfulLog(): string | undefined {
+  /** Why the next start has to recover the directory, be it that of kts or of Kafka; undefined where it need not. */
+  get doubt(): string | undefined {
     // A log whose assert failed was closed as it was, without the ends of its indexes and its producer snapshot.
     const open = [...this.logs].find((log) => log.gapAt !== null || log.health.failure !== null);
-    return (open ?? [...this.unopened.values()].find((log) => log.needsRecovery))?.path;
+    if (open !== undefined) return `${open.path} may lack records`;
+    const unopened = [...this.unopened.values()].find((log) => log.needsRecovery);
+    return unopened && `${unopened.path} could not be opened, and has to be repaired or moved away`;
   }
 
   get offline(): boolean {

@@ -315,9 +315,9 @@ export class LogManager {
       await directory.writeOffsetCheckpoints();
       await directory.writeHighWatermarks();
       if (directory.offline) return;
-      const { doubtfulLog } = directory;
-      if (doubtfulLog !== undefined) {
-        this.#logger.warn(`${doubtfulLog} may lack records: the next start recovers ${directory.path} again`);
+      const { doubt } = directory;
+      if (doubt !== undefined) {
+        this.#logger.warn(`${doubt}: the next start recovers ${directory.path} again`);
         return;
       }
       this.#logger.debug(`Writing clean shutdown marker for ${directory.path}`);
