@@ -8,7 +8,7 @@ import type { BrokerConfig } from '../config/broker-config.ts';
 import { ListenerValues } from '../config/listener-values.ts';
 import type { SecurityProtocol } from '../config/listeners.ts';
 import { type ChannelSecurity, PLAINTEXT } from '../network/channel-security.ts';
-import type { Runtime } from '../runtime/runtime.ts';
+import type { ClientTls, Runtime, ServerTls } from '../runtime/runtime.ts';
 
 export interface LinkSecurity {
   /** Of links to other brokers. */
@@ -20,8 +20,8 @@ export const PLAIN_LINKS: LinkSecurity = { brokers: PLAINTEXT, controllers: PLAI
 
 export interface LinkSecurityOptions {
   readonly config: BrokerConfig;
-  /** With the dynamic configs of the moment, whose certificates links take over as the listeners do. */
-  readonly currentConfig: () => BrokerConfig;
+  /** What the node's own listener of that name shows and trusts now, where it has one. */
+  readonly listenerTls: (listener: string) => ServerTls | undefined;
   readonly runtime: Runtime;
   readonly logger: Logger;
   /** Those of KAFKA_OPTS. */
@@ -52,10 +52,26 @@ export async function linkSecurity(options: LinkSecurityOptions): Promise<LinkSe
   return { brokers, controllers };
 }
 
+/**
+ * A link shows and trusts what its listener does, which takes new files and dynamic configs only after it has checked them. Without
+ * such a listener, as from a broker alone to its controllers, the link follows the files that the node's own file names.
+ */
+function asListener(ofFiles: () => ClientTls, ofListener: () => ServerTls | undefined): () => ClientTls {
+  const { verifyHostName = true } = ofFiles();
+  const made = new WeakMap<ServerTls, ClientTls>();
+  return () => {
+    const settings = ofListener();
+    if (settings === undefined) return ofFiles();
+    const tls = made.get(settings) ?? { ...settings, verifyHostName };
+    made.set(settings, tls);
+    return tls;
+  };
+}
+
 async function channelTo(options: LinkSecurityOptions, way: Way): Promise<ChannelSecurity> {
   const { listener, protocol, mechanism } = way;
   if (protocol === 'PLAINTEXT') return PLAINTEXT;
-  const { config, currentConfig, runtime, logger } = options;
+  const { config, runtime, logger } = options;
   const [{ clientSecurity }, { nodeModule }, { secureChannel }] = await Promise.all([
     import('../security/client-security.ts'),
     import('../security/sasl/node-jaas.ts'),
@@ -63,15 +79,14 @@ async function channelTo(options: LinkSecurityOptions, way: Way): Promise<Channe
   ]);
   const values = new ListenerValues(config.values.given, listener);
   const jaas = () => nodeModule({ values, mechanism, files: runtime.files, ...options });
-  const value = (name: string): string | null =>
-    new ListenerValues(currentConfig().values.given, listener).text(name, mechanism);
+  const value = (name: string): string | null => values.text(name, mechanism);
   const certificatesKept = (failure: unknown): void =>
     logger.error(
       `Links over listener ${listener} keep their certificates, the new ones are refused: ${causeText(failure)}`,
     );
   try {
-    const security = await clientSecurity({ protocol, mechanism, value, jaas, runtime, certificatesKept });
-    return secureChannel(security);
+    const { tls, login } = await clientSecurity({ protocol, mechanism, value, jaas, runtime, certificatesKept });
+    return secureChannel({ login, tls: tls && asListener(tls, () => options.listenerTls(listener)) });
   } catch (error) {
     throw new KtsError(`This node cannot get to others over listener ${listener}: ${causeText(error)}`, {
       cause: error,

@@ -4,7 +4,7 @@ import type { BrokerConfig } from '../config/broker-config.ts';
 import type { Endpoint } from '../config/listeners.ts';
 import type { Authenticator } from '../network/authenticator.ts';
 import type { ListenerOptions } from '../network/request-server.ts';
-import type { Runtime } from '../runtime/runtime.ts';
+import type { Runtime, ServerTls } from '../runtime/runtime.ts';
 import { ANONYMOUS } from '../security/principal.ts';
 import { ListenerTls, listenerValue } from '../security/tls/listener-tls.ts';
 import { type PrincipalMapping, principalMapping } from '../security/tls/principal-mapping.ts';
@@ -18,7 +18,7 @@ export interface ListenerSecurityOptions {
 
 export class ListenerSecurity {
   readonly #options: ListenerSecurityOptions;
-  readonly #secured: ListenerTls[] = [];
+  readonly #secured = new Map<string, ListenerTls>();
 
   constructor(options: ListenerSecurityOptions) {
     this.#options = options;
@@ -29,20 +29,24 @@ export class ListenerSecurity {
     const { config, runtime, logger } = this.#options;
     const hasSasl = securityProtocol === 'SASL_SSL';
     const secured = new ListenerTls(config, { listener, hasSasl, ...runtime, logger });
-    this.#secured.push(secured);
+    this.#secured.set(listener, secured);
     const tls = () => secured.settings;
     if (hasSasl) return { tls };
     const rules = listenerValue(config, listener)('ssl.principal.mapping.rules') ?? 'DEFAULT';
     return { tls, authenticator: byCertificate(principalMapping(rules), logger) };
   }
 
+  tlsOf(listener: string): ServerTls | undefined {
+    return this.#secured.get(listener)?.settings;
+  }
+
   /** Throws a ConfigError when a listener could not go on with these configs. */
   check(config: BrokerConfig): void {
-    for (const secured of this.#secured) secured.check(config);
+    for (const secured of this.#secured.values()) secured.check(config);
   }
 
   update(config: BrokerConfig): void {
-    for (const secured of this.#secured) secured.update(config);
+    for (const secured of this.#secured.values()) secured.update(config);
   }
 }
 

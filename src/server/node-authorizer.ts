@@ -6,7 +6,7 @@ import { EXIT, KtsError } from '../base/kts-error.ts';
 import type { Logger } from '../base/logger.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import { changedAcls } from '../metadata/acls.ts';
-import type { MetadataPublisher } from '../metadata/loader.ts';
+import { isCaughtUp, type MetadataPublisher } from '../metadata/loader.ts';
 import { AclAuthorizer } from '../security/authorizer/acl-authorizer.ts';
 import { Authorization } from '../security/authorizer/authorization.ts';
 import type { QuorumNode } from './quorum-node.ts';
@@ -58,10 +58,8 @@ export class AclPublisher implements MetadataPublisher {
   readonly onMetadataUpdate: MetadataPublisher['onMetadataUpdate'] = (delta, image) => {
     for (const [id, acl] of changedAcls(delta)) this.#authorizer.update(id, acl);
     if (this.#isLoaded) return;
-    // A node that starts reads older metadata first, in which a prohibition may be missing. Until it knows how far the
-    // committed metadata goes, the high watermark is -1.
-    const highWatermark = this.#highWatermark();
-    if (highWatermark < 0 || image.offset + 1 < highWatermark) return;
+    // A node that starts reads older metadata first, in which a prohibition may be missing.
+    if (!isCaughtUp(image, this.#highWatermark())) return;
     this.#isLoaded = true;
     this.#authorizer.completeInitialLoad();
   };

@@ -20,7 +20,7 @@ import { RequestMetrics } from '../network/request-metrics.ts';
 import { type Listener, type ListenerOptions, RequestServer } from '../network/request-server.ts';
 import type { VoterEndpoint } from '../raft/voters.ts';
 import { addressesOf, canonicalHostName } from '../runtime/host-names.ts';
-import type { Runtime } from '../runtime/runtime.ts';
+import type { Runtime, ServerTls } from '../runtime/runtime.ts';
 import { listenerKind } from '../zookeeper/era.ts';
 import type { ListenerDeps, ListenerKind } from './listener-kind.ts';
 import type { ListenerSecurity } from './listener-security.ts';
@@ -200,8 +200,17 @@ export class NodeListeners {
 
   /** Applies configs that were changed while the node runs. Rejects as `limitConnections` does. */
   reconfigure(config: BrokerConfig): Promise<void> {
-    this.#security?.update(config);
+    this.renewCertificates(config);
     return this.limitConnections(config);
+  }
+
+  renewCertificates(config: BrokerConfig): void {
+    this.#security?.update(config);
+  }
+
+  /** What a listener shows and trusts now; undefined where this node has none of that name with TLS. */
+  tlsOf(listener: string): ServerTls | undefined {
+    return this.#security?.tlsOf(listener);
   }
 
   /**

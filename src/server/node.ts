@@ -10,10 +10,8 @@ import { causeText, type Logger } from '../base/logger.ts';
 import { randomUuid } from '../base/uuid.ts';
 import { KAFKA_VERSION } from '../base/versions.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
-import { withDynamicConfigs } from '../config/config-layers.ts';
 import { ConfigRules } from '../config/config-rules.ts';
 import { refuseBrokenPromises } from '../config/security-promises.ts';
-import { changesBrokerConfigs, dynamicBrokerConfigs } from '../metadata/dynamic-broker-configs.ts';
 import type { ApiRow } from '../network/handler.ts';
 import type { ClientQuotas } from '../network/quotas/client-quotas.ts';
 import type { Listener } from '../network/request-server.ts';
@@ -22,6 +20,7 @@ import type { FileLock, Runtime } from '../runtime/runtime.ts';
 import { ALLOW_ALL } from '../security/authorizer/authorization.ts';
 import type { LogManager } from '../storage/log-manager.ts';
 import type { BrokerNode } from './broker-node.ts';
+import { followCaughtUpConfigs } from './caught-up-configs.ts';
 import { ControllerChannels } from './controller-channels.ts';
 import type { ControllerNode } from './controller-node.ts';
 import { lockDirectory } from './directory-lock.ts';
@@ -98,8 +97,6 @@ class Node implements RunningNode {
   readonly #gate: RequestGate;
   readonly #quotas: ClientQuotas;
   readonly #listeners: NodeListeners;
-  /** With the dynamic configs. */
-  #config: BrokerConfig;
   #links: LinkSecurity = PLAIN_LINKS;
   #identity: NodeIdentity | null = null;
   #metadataLock: FileLock | null = null;
@@ -121,7 +118,6 @@ class Node implements RunningNode {
   constructor(options: NodeOptions) {
     this.#options = options;
     this.nodeId = options.config.nodeId;
-    this.#config = options.config;
     this.#logger = options.logger;
     this.#gate = new RequestGate(options.runtime.timers);
     this.#quotas = nodeQuotas(options.config, options.runtime.clock);
@@ -153,7 +149,7 @@ class Node implements RunningNode {
     const identity = loadNodeIdentity(config, runtime, this.#logger);
     this.#identity = identity;
     await this.#openDirectories(roles);
-    this.#links = await linkSecurity({ ...this.#options, currentConfig: () => this.#config });
+    this.#links = await linkSecurity({ ...this.#options, listenerTls: (name) => this.#listeners.tlsOf(name) });
     // Nothing may be awaited between these two: a client would be told that the node has no APIs.
     await this.#listeners.bind();
     this.#build(identity, roles);
@@ -308,12 +304,7 @@ class Node implements RunningNode {
     const channels = this.#openChannels(quorum);
     this.#channels = channels;
     if (roles.broker === null || this.#logs === null) {
-      quorum.loader.addPublisher({
-        onMetadataUpdate: (delta, image) => {
-          if (!changesBrokerConfigs(delta)) return;
-          this.#reconfigure(withDynamicConfigs(config, dynamicBrokerConfigs(image, config.nodeId)));
-        },
-      });
+      followCaughtUpConfigs(quorum, config, (current) => this.#listeners.renewCertificates(current));
       return;
     }
     this.#broker = new roles.broker.BrokerNode({
@@ -325,16 +316,14 @@ class Node implements RunningNode {
       answerBytes: () => this.#listeners.answerBytes,
       quorum,
       configRules,
-      configChanged: (current) => this.#reconfigure(current),
+      configChanged: (current) => {
+        this.#listeners.reconfigure(current).catch((error: unknown) => {
+          this.#logger.error(causeText(error));
+        });
+      },
     });
     this.#answer(this.#broker.rows);
     this.#listeners.brokerTable.announce(roles.broker.announcedApis(config));
-  }
-
-  /** A broker calls this in step with its logs; a controller alone follows the metadata for it. */
-  #reconfigure(config: BrokerConfig): void {
-    this.#config = config;
-    this.#listeners.reconfigure(config).catch((error: unknown) => this.#logger.error(causeText(error)));
   }
 
   #answer(rows: readonly ApiRow[]): void {

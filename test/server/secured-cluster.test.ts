@@ -1,6 +1,6 @@
 /** A cluster in which brokers, controllers and clients get to each other only with certificates and passwords. */
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect as tlsConnect } from 'node:tls';
 import { afterEach, describe, expect, it, vi } from 'vitest';
@@ -8,7 +8,7 @@ import { AuthenticationError, connect } from '../../src/client.ts';
 import { formatProperties } from '../../src/config/properties.ts';
 import { certificate, certificatePath, PASSWORD } from '../support/certificates/certificates.ts';
 import { runTool } from '../support/run-tool.ts';
-import { TestCluster } from './cluster-harness.ts';
+import { type Member, TestCluster } from './cluster-harness.ts';
 
 let cluster: TestCluster;
 afterEach(() => cluster.remove());
@@ -153,31 +153,78 @@ describe('a certificate that comes as a dynamic config', () => {
     expect(first.lines.filter((line) => line.includes('CERT_HAS_EXPIRED'))).toEqual([]);
   });
 
-  it('is taken by a node that is a controller alone', async () => {
-    cluster = await TestCluster.of(
-      { 1: ['controller'] },
-      { 'listener.security.protocol.map': 'CONTROLLER:SSL', ...TRUST },
-    );
-    const node = cluster.member(1);
-    await node.start({ ...storeOf('node'), 'ssl.allow.dn.changes': 'true', 'ssl.allow.san.changes': 'true' });
-    const [host, port] = node.controllerAddress.split(':') as [string, string];
-    const shown = async () => {
-      const socket = tlsConnect({ host, port: Number(port), rejectUnauthorized: false });
-      await once(socket, 'secureConnect');
-      const { raw } = socket.getPeerCertificate();
-      socket.destroy();
-      return raw;
-    };
-    expect(await shown()).toEqual(certificate('node').der);
+  const OF_CONTROLLERS = {
+    'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:SSL',
+    'ssl.client.auth': 'required',
+    ...TRUST,
+  };
+  const STORE_KEY = 'listener.name.controller.ssl.keystore.location';
+  const naming = (name: string) => ['--add-config', `${STORE_KEY}=${storeOf(name)['ssl.keystore.location']}`];
+  const linesWith = (member: Member, text: string) => member.lines.filter((line) => line.includes(text));
+
+  async function alterAtController(controller: Member, nodeId: number, words: readonly string[]) {
     const file = join(cluster.root, 'client.properties');
-    const keys = Object.entries({ 'security.protocol': 'SSL', ...TRUST });
-    writeFileSync(file, formatProperties(keys));
-    const added = changes(1, 'controller', storeOf('elsewhere')).map(({ name, value }) => `${name}=${value}`);
-    const altered = await runTool([
-      ...['configs', '--bootstrap-controller', node.controllerAddress, '--command-config', file],
-      ...['--alter', '--entity-type', 'brokers', '--entity-name', '1', '--add-config', added.join()],
-    ]);
-    expect(altered).toMatchObject({ exitCode: 0, stderr: '' });
-    await expect.poll(shown, { timeout: 10_000 }).toEqual(certificate('elsewhere').der);
+    writeFileSync(
+      file,
+      formatProperties(Object.entries({ 'security.protocol': 'SSL', ...TRUST, ...storeOf('client') })),
+    );
+    const command = [
+      ...['configs', '--bootstrap-controller', controller.controllerAddress, '--command-config', file],
+      ...['--alter', '--entity-type', 'brokers', '--entity-name', String(nodeId), ...words],
+    ];
+    // It is refused until the controllers have elected one of them, and know each other.
+    await expect.poll(() => runTool(command), { timeout: 30_000 }).toMatchObject({ exitCode: 0, stderr: '' });
+  }
+
+  async function shownBy({ controllerAddress }: Member) {
+    const [host, port] = controllerAddress.split(':') as [string, string];
+    const { cert, key } = certificate('client');
+    const socket = tlsConnect({ host, port: Number(port), cert, key, rejectUnauthorized: false });
+    await once(socket, 'secureConnect');
+    const { subject } = socket.getPeerCertificate();
+    socket.destroy();
+    return subject.CN;
+  }
+
+  it('is taken by a node that is a controller alone, which passes over former ones when it starts', async () => {
+    cluster = await TestCluster.of({ 1: ['controller'] }, OF_CONTROLLERS);
+    const node = cluster.member(1);
+    const file = { ...storeOf('node'), 'ssl.allow.dn.changes': 'true', 'ssl.allow.san.changes': 'true' };
+    await node.start(file);
+    expect(await shownBy(node)).toBe('node');
+    writeFileSync(join(cluster.root, 'former.pem'), readFileSync(file['ssl.keystore.location']));
+    await alterAtController(node, 1, ['--add-config', `${STORE_KEY}=${join(cluster.root, 'former.pem')}`]);
+    await alterAtController(node, 1, naming('elsewhere'));
+    await expect.poll(() => shownBy(node), { timeout: 10_000 }).toBe('elsewhere');
+    await node.stop();
+    node.lines.length = 0;
+    await node.start(file);
+    await expect.poll(() => shownBy(node), { timeout: 10_000 }).toBe('elsewhere');
+    expect(linesWith(node, 'has new certificates')).toHaveLength(1);
+  });
+
+  it('is not shown to other controllers where the listener has refused it', async () => {
+    cluster = await TestCluster.of({ 1: ['controller'], 2: ['controller'] }, OF_CONTROLLERS);
+    await Promise.all(cluster.members.map((member) => member.start(storeOf('node'))));
+    const leader = await vi.waitUntil(() => cluster.activeController(), 30_000);
+    const follower = cluster.member(3 - leader.id);
+    await alterAtController(leader, follower.id, naming('expired'));
+    await vi.waitUntil(() => linesWith(follower, 'keeps its certificates').length > 0, 30_000);
+    await leader.kill();
+    await leader.start(storeOf('node'));
+    // It takes both to commit this.
+    await alterAtController(leader, follower.id, ['--delete-config', STORE_KEY]);
+    expect(linesWith(leader, 'CERT_HAS_EXPIRED')).toEqual([]);
+  });
+
+  it('does not cut a broker off from its controller, where no listener of its own could check it', async () => {
+    cluster = await TestCluster.of({ 1: ['controller'], 2: ['broker'] }, OF_CONTROLLERS);
+    await Promise.all(cluster.members.map((member) => member.start(storeOf('node'))));
+    const [controller, client] = [cluster.member(1), cluster.client()];
+    await client.admin.alterConfigs(changes(2, 'controller', storeOf('expired')));
+    await controller.stop();
+    await controller.start(storeOf('node'));
+    await client.createTopics([{ name: 'orders', partitions: 1, replicationFactor: 1 }]);
+    expect(linesWith(controller, 'CERT_HAS_EXPIRED')).toEqual([]);
   });
 });

@@ -2,25 +2,7 @@
 import type { Clock, Files } from '../../runtime/runtime.ts';
 import type { SslValue } from './tls-settings.ts';
 
-const STORES = ['ssl.keystore.location', 'ssl.truststore.location'] as const;
-/** Those that both ends of a connection have. */
-const SSL_KEYS: readonly string[] = [
-  ...STORES,
-  'ssl.keystore.type',
-  'ssl.keystore.password',
-  'ssl.key.password',
-  'ssl.keystore.key',
-  'ssl.keystore.certificate.chain',
-  'ssl.truststore.type',
-  'ssl.truststore.password',
-  'ssl.truststore.certificates',
-  'ssl.enabled.protocols',
-  'ssl.cipher.suites',
-];
-
-/** Differs where a key differs that may change while a node runs. It has passwords, and is only to be compared. */
-export const keysText = (value: SslValue): string => JSON.stringify(SSL_KEYS.map((name) => value(name)));
-
+export const STORES = ['ssl.keystore.location', 'ssl.truststore.location'] as const;
 /** How often the stores are looked at, at most. */
 const LOOK_EVERY_MS = 1000;
 /**

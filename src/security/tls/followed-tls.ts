@@ -1,9 +1,9 @@
 /**
- * The TLS settings of a node's links to others, which follow their keys and files: after a change of either the stores are read
- * again with the next connection. What cannot be read is left, since it may be written just then.
+ * The TLS settings of a node's links to others, which follow their files: a store that has been replaced is read again with
+ * the next connection. What cannot be read is left, since it may be written just then.
  */
 import type { ClientTls, Clock, Files } from '../../runtime/runtime.ts';
-import { FollowedStores, keysText } from './followed-stores.ts';
+import { FollowedStores } from './followed-stores.ts';
 import { clientTls, type SslValue } from './tls-settings.ts';
 
 interface FollowedTlsOptions {
@@ -17,14 +17,11 @@ interface FollowedTlsOptions {
 export function followedTls(value: SslValue, { files, clock, kept }: FollowedTlsOptions): () => ClientTls {
   const stores = new FollowedStores(value, { files, clock });
   let settings = clientTls(value, files);
-  let keys = keysText(value);
   const read = (): void => {
     settings = clientTls(value, files);
   };
   return () => {
-    const before = keys;
-    keys = keysText(value);
-    if (keys !== before || stores.haveChanged(value)) stores.take(value, read, (failure) => kept?.(failure));
+    if (stores.haveChanged(value)) stores.take(value, read, (failure) => kept?.(failure));
     return settings;
   };
 }

@@ -11,7 +11,7 @@ import { brokerKey } from '../../config/config-layers.ts';
 import { cryptoModule } from '../../runtime/builtin-modules.ts';
 import type { Clock, Files, ServerTls } from '../../runtime/runtime.ts';
 import { distrust, timeProblem } from './distrust.ts';
-import { FollowedStores, keysText } from './followed-stores.ts';
+import { FollowedStores, STORES } from './followed-stores.ts';
 import { type SslValue, serverTls } from './tls-settings.ts';
 import { subjectName } from './x509.ts';
 
@@ -117,8 +117,7 @@ export class ListenerTls {
   }
 
   #isSame(value: SslValue): boolean {
-    const isOwnSame = [ENGINE, 'ssl.client.auth'].every((name) => value(name) === this.#value(name));
-    return isOwnSame && keysText(value) === keysText(this.#value);
+    return SSL_KEYS.every((name) => value(name) === this.#value(name));
   }
 
   #read(value: SslValue): ServerTls {
@@ -209,6 +208,22 @@ export class ListenerTls {
     });
   }
 }
+
+const SSL_KEYS: readonly string[] = [
+  ...STORES,
+  ENGINE,
+  'ssl.keystore.type',
+  'ssl.keystore.password',
+  'ssl.key.password',
+  'ssl.keystore.key',
+  'ssl.keystore.certificate.chain',
+  'ssl.truststore.type',
+  'ssl.truststore.password',
+  'ssl.truststore.certificates',
+  'ssl.client.auth',
+  'ssl.enabled.protocols',
+  'ssl.cipher.suites',
+];
 
 interface Identity {
   readonly name: string;
