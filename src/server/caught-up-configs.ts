@@ -14,7 +14,7 @@ export function followCaughtUpConfigs(
   let hasCaughtUp = false;
   quorum.loader.addPublisher({
     onMetadataUpdate: (delta, image) => {
-      if (hasCaughtUp ? !changesBrokerConfigs(delta) : !isCaughtUp(image, quorum.raft.highWatermark())) return;
+      if (hasCaughtUp ? !changesBrokerConfigs(delta) : !isCaughtUp(image, quorum.raft.knownHighWatermark())) return;
       hasCaughtUp = true;
       changed(withDynamicConfigs(config, dynamicBrokerConfigs(image, config.nodeId)));
     },

@@ -40,7 +40,7 @@ export function openAuthorization({ config, quorum, logger }: NodeAuthorizerOpti
     allowIfNoAcl: given.get('allow.everyone.if.no.acl.found')?.trim().toLowerCase() === 'true',
     logger,
   });
-  quorum.loader.addPublisher(new AclPublisher(authorizer, () => quorum.raft.highWatermark()));
+  quorum.loader.addPublisher(new AclPublisher(authorizer, () => quorum.raft.knownHighWatermark()));
   return new Authorization(authorizer);
 }
 
