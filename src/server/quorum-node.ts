@@ -182,9 +182,10 @@ function logContext({ config, runtime, logger, onFatal }: QuorumNodeOptions): Lo
   };
 }
 
-function raftLinks({ config, runtime, security }: QuorumNodeOptions): RaftLinks {
+function raftLinks({ config, runtime, security, logger }: QuorumNodeOptions): RaftLinks {
   const connectTimeoutMs = Math.max(1, config['controller.quorum.request.timeout.ms']);
-  return new RaftLinks({ runtime, security, nodeId: config.nodeId, connectTimeoutMs });
+  const named = logger.named('org.apache.kafka.clients.NetworkClient');
+  return new RaftLinks({ runtime, security, logger: named, nodeId: config.nodeId, connectTimeoutMs });
 }
 
 /** The settings of this node for a quorum of several voters. */

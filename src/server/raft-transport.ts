@@ -3,10 +3,12 @@
  * is refused, the node's process is gone, and raft is told at once.
  */
 import type { Backoff } from '../base/backoff.ts';
+import type { Logger } from '../base/logger.ts';
 import { KTS_VERSION } from '../base/versions.ts';
+import { addressText } from '../network/address.ts';
 import { type Api, api } from '../network/api.ts';
 import type { ChannelSecurity } from '../network/channel-security.ts';
-import type { Link } from '../network/link.ts';
+import { type Link, LinkError } from '../network/link.ts';
 import type { LinkTraffic } from '../network/link-traffic.ts';
 import { NetworkClient } from '../network/network-client.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
@@ -53,6 +55,7 @@ const RECONNECT_BACKOFF: Backoff = { firstMs: 20, maxMs: 200 };
 export interface RaftLinksOptions {
   readonly runtime: Runtime;
   readonly security: ChannelSecurity;
+  readonly logger: Logger;
   readonly nodeId: number;
   /** controller.quorum.request.timeout.ms */
   readonly connectTimeoutMs: number;
@@ -61,8 +64,12 @@ export interface RaftLinksOptions {
 export class RaftLinks implements RaftTransport {
   readonly #client: NetworkClient<NodeAddress>;
   #events: RaftTransportEvents = { refused: () => {} };
+  readonly #logger: Logger;
+  /** What was logged of an address since its last connection: it is tried several times a second. */
+  readonly #told = new Map<string, string>();
 
-  constructor({ runtime, security, nodeId, connectTimeoutMs }: RaftLinksOptions) {
+  constructor({ runtime, security, logger, nodeId, connectTimeoutMs }: RaftLinksOptions) {
+    this.#logger = logger;
     this.#client = new NetworkClient({
       runtime,
       security,
@@ -72,7 +79,11 @@ export class RaftLinks implements RaftTransport {
       reconnectBackoff: RECONNECT_BACKOFF,
       // A refused connection proves that the process is gone, which no timeout can.
       reconnectsAtOnce: true,
-      events: { unreachable: (address, error) => isRefusal(error) && this.#events.refused(address) },
+      events: {
+        connected: (address) => this.#told.delete(addressText(address)),
+        unreachable: (address, error) =>
+          isRefusal(error) ? this.#events.refused(address) : this.#tell(address, error),
+      },
     });
   }
 
@@ -97,6 +108,16 @@ export class RaftLinks implements RaftTransport {
     const response = await call(await this.#linkTo(address), API_VERSIONS, software, timeoutMs);
     const range = response?.supportedFeatures.find(({ name }) => name === 'kraft.version');
     return range === undefined ? null : { min: range.minVersion, max: range.maxVersion };
+  }
+
+  /** A controller that is away is nothing to tell of. Certificates, passwords and protocols that do not fit need a person. */
+  #tell(address: NodeAddress, error: unknown): void {
+    if (!(error instanceof LinkError) || (!error.isRefused && error.speaks === undefined)) return;
+    const text = addressText(address);
+    if (this.#told.get(text) === error.reason) return;
+    this.#told.set(text, error.reason);
+    const hint = "compare the ssl and sasl keys of the controller listener in both nodes' files";
+    this.#logger.error(`This node cannot get to the controller at ${text}: ${error.reason}; ${hint}`);
   }
 
   /**

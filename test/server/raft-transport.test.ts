@@ -114,7 +114,13 @@ class World {
   answer: RaftResponse = HEAD;
   #server: RequestServer | null = null;
   readonly #runtime = { clock: this.time, timers: this.time, sockets: this.sockets } as unknown as Runtime;
-  readonly links = new RaftLinks({ runtime: this.#runtime, security: PLAINTEXT, nodeId: 3, connectTimeoutMs: 1_000 });
+  readonly links = new RaftLinks({
+    runtime: this.#runtime,
+    security: PLAINTEXT,
+    logger: SILENT_LOGGER,
+    nodeId: 3,
+    connectTimeoutMs: 1_000,
+  });
   readonly to = { id: 2, host: 'h', port: 9_093 };
 
   constructor() {
