@@ -47,14 +47,37 @@ export function brokerSynonyms(name: string): readonly string[] {
   return base === name ? [name] : [name, base];
 }
 
+/** Kafka takes these as dynamic configs of single listeners alone. All other keys of TLS and SASL may be set for a node. */
+export const STORE_KEYS: ReadonlySet<string> = new Set([
+  'ssl.keystore.type',
+  'ssl.keystore.location',
+  'ssl.keystore.password',
+  'ssl.key.password',
+  'ssl.keystore.key',
+  'ssl.keystore.certificate.chain',
+  'ssl.truststore.type',
+  'ssl.truststore.location',
+  'ssl.truststore.password',
+  'ssl.truststore.certificates',
+]);
+
+/** Whether a key cannot be altered for all brokers at once. */
+export function isPerBroker(name: string): boolean {
+  return BROKER_KEYS.get(withoutListenerPrefix(name))?.update === 'per-broker';
+}
+
 /**
- * The dynamic configs that a node can use. Invalid values, and keys that cannot change at run time, may come from the
- * controller's listener or from another version of Kafka; they are ignored.
+ * The dynamic configs that a node can use. Invalid values, and keys that cannot change at run time or not in this layer, may
+ * come from the controller's listener or from another version of Kafka; they are ignored, as in Kafka.
  */
-export function usableConfigs(given: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+export function usableConfigs(
+  given: ReadonlyMap<string, string>,
+  layer: keyof DynamicBrokerConfigs,
+): ReadonlyMap<string, string> {
   if (given.size === 0) return given;
   return new Map(
     [...given].filter(([name, value]) => {
+      if (STORE_KEYS.has(name) || (layer === 'cluster' && isPerBroker(name))) return false;
       const row = brokerKey(name);
       return row === undefined || (row.update !== 'read-only' && isAllowed(row, value));
     }),

@@ -11,7 +11,9 @@ import { type ConfigKey, type ConfigKeys, parseValue, REQUIRED } from './config-
 import {
   brokerKey,
   type DynamicBrokerConfigs,
+  isPerBroker,
   mergedConfigs,
+  STORE_KEYS,
   withDynamicConfigs,
   withoutListenerPrefix,
 } from './config-layers.ts';
@@ -30,20 +32,6 @@ const TOPIC = 2;
 const BROKER = 4;
 const CLIENT_METRICS = 16;
 const GROUP = 32;
-
-/** Kafka takes these as dynamic configs of single listeners alone. All other keys of TLS and SASL may be set for a node. */
-const ONLY_OF_LISTENERS: ReadonlySet<string> = new Set([
-  'ssl.keystore.type',
-  'ssl.keystore.location',
-  'ssl.keystore.password',
-  'ssl.key.password',
-  'ssl.keystore.key',
-  'ssl.keystore.certificate.chain',
-  'ssl.truststore.type',
-  'ssl.truststore.location',
-  'ssl.truststore.password',
-  'ssl.truststore.certificates',
-]);
 
 type Overrides = ReadonlyMap<string, string>;
 
@@ -191,7 +179,7 @@ export class ConfigRules {
       'Cannot update these configs dynamically',
     );
     refuseNames(
-      names.filter((name) => ONLY_OF_LISTENERS.has(name)),
+      names.filter((name) => STORE_KEYS.has(name)),
       'These security configs can be dynamically updated only per-listener using the listener prefix',
     );
     invalidConfig(() => {
@@ -202,7 +190,7 @@ export class ConfigRules {
     }, INVALID_REQUEST);
     if (!perBroker) {
       refuseNames(
-        names.filter((name) => BROKER_KEYS.get(withoutListenerPrefix(name))?.update === 'per-broker'),
+        names.filter(isPerBroker),
         'Cannot update these configs at default cluster level, broker id must be specified',
       );
     }

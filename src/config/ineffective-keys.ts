@@ -83,6 +83,9 @@ export function isIneffectiveWhileRunning(name: string, text: string, config: Br
   if (row.update === 'read-only' || ONLY_IN_FILE.has(name)) return config.values.given.get(name) !== text;
   // Listeners take their mechanisms and users as they are bound, as in Kafka.
   if (withoutListenerPrefix(name).startsWith('sasl.')) return config.values.given.get(name) !== text;
+  // Links to the controllers get new certificates from the listener of that name, which a broker alone does not have.
+  const isOfLinks = !config.isController && isOfControllers(name, config);
+  if (isOfLinks && withoutListenerPrefix(name).startsWith('ssl.')) return config.values.given.get(name) !== text;
   return isIneffective(name, text, config);
 }
 

@@ -8,8 +8,8 @@ const { BROKER } = ConfigResourceType;
 /** The usable dynamic configs of one node, and those of all nodes. */
 export function dynamicBrokerConfigs(image: MetadataImage, nodeId: number): DynamicBrokerConfigs {
   return {
-    node: usableConfigs(configsOf(image, BROKER, String(nodeId))),
-    cluster: usableConfigs(configsOf(image, BROKER, '')),
+    node: usableConfigs(configsOf(image, BROKER, String(nodeId)), 'node'),
+    cluster: usableConfigs(configsOf(image, BROKER, ''), 'cluster'),
   };
 }
 

@@ -6,7 +6,8 @@ import type { Authenticator } from '../network/authenticator.ts';
 import type { ListenerOptions } from '../network/request-server.ts';
 import type { Runtime, ServerTls } from '../runtime/runtime.ts';
 import { ANONYMOUS } from '../security/principal.ts';
-import { ListenerTls, listenerValue } from '../security/tls/listener-tls.ts';
+import { listenerValue } from '../security/tls/listener-keys.ts';
+import { ListenerTls } from '../security/tls/listener-tls.ts';
 import { type PrincipalMapping, principalMapping } from '../security/tls/principal-mapping.ts';
 import { subjectName } from '../security/tls/x509.ts';
 

@@ -85,8 +85,15 @@ it('configs that are only possible together are taken together, in whatever orde
 
 it('a dynamic config is usable when its key may change and its value is one, or when nobody here knows the key', () => {
   const given = { 'log.cleaner.threads': 'x', 'num.io.threads': '9', 'node.id': '4', 'some.plugin': 'y' };
-  expect(Object.fromEntries(usableConfigs(new Map(Object.entries(given))))).toEqual({
+  expect(Object.fromEntries(usableConfigs(new Map(Object.entries(given)), 'node'))).toEqual({
     'num.io.threads': '9',
     'some.plugin': 'y',
   });
+});
+
+it('a store counts only with the prefix of a listener, and a key of single brokers not for all', () => {
+  const ofOne = ['ssl.client.auth', 'listener.name.ssl.ssl.truststore.location'];
+  const given = new Map([...ofOne, 'ssl.truststore.location'].map((name) => [name, 'none']));
+  expect([...usableConfigs(given, 'node').keys()]).toEqual(ofOne);
+  expect([...usableConfigs(given, 'cluster').keys()]).toEqual([]);
 });

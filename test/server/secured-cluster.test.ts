@@ -158,22 +158,24 @@ describe('a certificate that comes as a dynamic config', () => {
     'ssl.client.auth': 'required',
     ...TRUST,
   };
+  const ANY_NAME = { 'ssl.allow.dn.changes': 'true', 'ssl.allow.san.changes': 'true' };
+  const ANY_HOST = { 'ssl.endpoint.identification.algorithm': '' };
   const STORE_KEY = 'listener.name.controller.ssl.keystore.location';
   const naming = (name: string) => ['--add-config', `${STORE_KEY}=${storeOf(name)['ssl.keystore.location']}`];
   const linesWith = (member: Member, text: string) => member.lines.filter((line) => line.includes(text));
 
-  async function alterAtController(controller: Member, nodeId: number, words: readonly string[]) {
+  async function alterAtController(controller: Member, nodeId: number, words: readonly string[], stderr = '') {
     const file = join(cluster.root, 'client.properties');
     writeFileSync(
       file,
-      formatProperties(Object.entries({ 'security.protocol': 'SSL', ...TRUST, ...storeOf('client') })),
+      formatProperties(Object.entries({ 'security.protocol': 'SSL', ...TRUST, ...ANY_HOST, ...storeOf('client') })),
     );
     const command = [
       ...['configs', '--bootstrap-controller', controller.controllerAddress, '--command-config', file],
       ...['--alter', '--entity-type', 'brokers', '--entity-name', String(nodeId), ...words],
     ];
     // It is refused until the controllers have elected one of them, and know each other.
-    await expect.poll(() => runTool(command), { timeout: 30_000 }).toMatchObject({ exitCode: 0, stderr: '' });
+    await expect.poll(() => runTool(command), { timeout: 30_000 }).toMatchObject({ exitCode: 0, stderr });
   }
 
   async function shownBy({ controllerAddress }: Member) {
@@ -189,7 +191,7 @@ describe('a certificate that comes as a dynamic config', () => {
   it('is taken by a node that is a controller alone, which passes over former ones when it starts', async () => {
     cluster = await TestCluster.of({ 1: ['controller'] }, OF_CONTROLLERS);
     const node = cluster.member(1);
-    const file = { ...storeOf('node'), 'ssl.allow.dn.changes': 'true', 'ssl.allow.san.changes': 'true' };
+    const file = { ...storeOf('node'), ...ANY_NAME };
     await node.start(file);
     expect(await shownBy(node)).toBe('node');
     writeFileSync(join(cluster.root, 'former.pem'), readFileSync(file['ssl.keystore.location']));
@@ -203,9 +205,31 @@ describe('a certificate that comes as a dynamic config', () => {
     expect(linesWith(node, 'has new certificates')).toHaveLength(1);
   });
 
+  it('is passed over by a controller that was away while it came and went', async () => {
+    cluster = await TestCluster.of({ 1: ['controller'], 2: ['controller'], 3: ['controller'] }, OF_CONTROLLERS);
+    await Promise.all(cluster.members.map((member) => member.start(storeOf('node'))));
+    const leader = await vi.waitUntil(() => cluster.activeController(), 30_000);
+    const away = cluster.member((leader.id % 3) + 1);
+    await alterAtController(leader, away.id, ['--delete-config', STORE_KEY]);
+    await away.stop();
+    await alterAtController(leader, away.id, naming('expired'));
+    // More than one fetch brings.
+    const filler = join(cluster.root, 'filler.properties');
+    for (const digit of '12345') {
+      const entries = Array.from({ length: 20 }, (_, at) => [`filler${at}`, digit.repeat(30_000)] as const);
+      writeFileSync(filler, formatProperties(entries));
+      await alterAtController(leader, leader.id, ['--add-config-file', filler], expect.any(String));
+    }
+    await alterAtController(leader, away.id, ['--add-config', `${STORE_KEY}=${join(cluster.root, 'last.pem')}`]);
+    writeFileSync(join(cluster.root, 'last.pem'), readFileSync(storeOf('node')['ssl.keystore.location']));
+    await away.start(storeOf('node'));
+    await vi.waitUntil(() => linesWith(away, 'has new certificates').length > 0, 30_000);
+    expect(linesWith(away, 'keeps its certificates')).toEqual([]);
+  });
+
   it('is not shown to other controllers where the listener has refused it', async () => {
     cluster = await TestCluster.of({ 1: ['controller'], 2: ['controller'] }, OF_CONTROLLERS);
-    await Promise.all(cluster.members.map((member) => member.start(storeOf('node'))));
+    await Promise.all(cluster.members.map((member) => member.start({ ...storeOf('node'), ...ANY_NAME })));
     const leader = await vi.waitUntil(() => cluster.activeController(), 30_000);
     const follower = cluster.member(3 - leader.id);
     await alterAtController(leader, follower.id, naming('expired'));
@@ -217,6 +241,24 @@ describe('a certificate that comes as a dynamic config', () => {
     expect(linesWith(leader, 'CERT_HAS_EXPIRED')).toEqual([]);
   });
 
+  it('makes the links of a controller trust another authority', async () => {
+    cluster = await TestCluster.of({ 1: ['controller'], 2: ['controller'] }, { ...OF_CONTROLLERS, ...ANY_HOST });
+    const former = { 'ssl.truststore.location': certificatePath('keytool.p12') };
+    await Promise.all(
+      cluster.members.map((member) => member.start({ ...storeOf('node'), ...former, 'ssl.client.auth': 'none' })),
+    );
+    const leader = await vi.waitUntil(() => cluster.activeController(), 30_000);
+    const follower = cluster.member(3 - leader.id);
+    const both = `listener.name.controller.ssl.truststore.location=${certificatePath('trust.jks')}`;
+    await alterAtController(leader, follower.id, ['--add-config', both]);
+    await vi.waitUntil(() => linesWith(follower, 'has new certificates').length > 0, 30_000);
+    await leader.kill();
+    await leader.start(storeOf('untrusted'));
+    // The follower has to connect for this: to fetch the change, or for the vote that makes it the leader.
+    await alterAtController(leader, leader.id, ['--add-config', 'log.cleaner.threads=2']);
+    expect(linesWith(follower, 'cannot get to the controller')).toEqual([]);
+  });
+
   it('does not cut a broker off from its controller, where no listener of its own could check it', async () => {
     cluster = await TestCluster.of({ 1: ['controller'], 2: ['broker'] }, OF_CONTROLLERS);
     await Promise.all(cluster.members.map((member) => member.start(storeOf('node'))));
@@ -226,5 +268,17 @@ describe('a certificate that comes as a dynamic config', () => {
     await controller.start(storeOf('node'));
     await client.createTopics([{ name: 'orders', partitions: 1, replicationFactor: 1 }]);
     expect(linesWith(controller, 'CERT_HAS_EXPIRED')).toEqual([]);
+    expect(linesWith(cluster.member(2), 'without effect')).toEqual([expect.stringContaining(STORE_KEY)]);
+  });
+
+  it('is not taken from a controller with another host name, and the log tells so once', async () => {
+    cluster = await TestCluster.of({ 1: ['controller'], 2: ['controller'] }, OF_CONTROLLERS);
+    const [first, second] = [cluster.member(1), cluster.member(2)];
+    await Promise.all([first.start(storeOf('node')), second.start(storeOf('elsewhere'))]);
+    await vi.waitUntil(() => linesWith(first, 'cannot get to the controller').length > 0, 30_000);
+    await second.stop();
+    await second.start(storeOf('node'));
+    await vi.waitUntil(() => cluster.activeController(), 30_000);
+    expect(linesWith(first, 'its certificate is not for 127.0.0.1')).toHaveLength(1);
   });
 });

@@ -136,8 +136,8 @@ function checkHere(services: BrokerServices, rules: ConfigRules, resource: Resou
   rules.checkAltered(before, after);
   rules.checkBroker(after, resourceName !== '');
   const dynamic = dynamicBrokerConfigs(services.image(), services.nodeId);
-  const layer = resourceName === '' ? { cluster: usableConfigs(after) } : { node: usableConfigs(after) };
-  rules.checkReconfiguration(dynamic, { ...dynamic, ...layer });
+  const layer = resourceName === '' ? 'cluster' : 'node';
+  rules.checkReconfiguration(dynamic, { ...dynamic, [layer]: usableConfigs(after, layer) });
 }
 
 function changed(before: ReadonlyMap<string, string>, changes: readonly Change[]): Map<string, string> {

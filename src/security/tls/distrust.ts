@@ -12,6 +12,20 @@ export interface Trust {
   readonly authorities: readonly string[];
   /** When the certificates have to be valid; at any time where it is left out. */
   readonly nowMs?: number;
+  /** Whether the certificate is shown by the end that connects as well. */
+  readonly isAlsoOfClient?: boolean;
+}
+
+const FOR_SERVERS = '1.3.6.1.5.5.7.3.1';
+const FOR_CLIENTS = '1.3.6.1.5.5.7.3.2';
+const FOR_ANYTHING = '2.5.29.37.0';
+
+/** A certificate without an extended key usage is good for all. */
+function purposeProblem({ keyUsage, raw }: X509Certificate, isAlsoOfClient: boolean): string | undefined {
+  const lacks = (purpose: string) => keyUsage?.some((one) => one === purpose || one === FOR_ANYTHING) === false;
+  if (lacks(FOR_SERVERS)) return `the extended key usage of ${subjectName(raw)} lacks serverAuth`;
+  if (!isAlsoOfClient || !lacks(FOR_CLIENTS)) return undefined;
+  return `the extended key usage of ${subjectName(raw)} lacks clientAuth, which ssl.client.auth asks of nodes too`;
 }
 
 const dayText = (date: Date): string => date.toISOString().slice(0, 10);
@@ -36,11 +50,13 @@ function readable(pem: string): X509Certificate[] {
 }
 
 /** Returns the reason, such as `CN=node has expired on 2026-12-01`; `chain` is in PEM, the own certificate first. */
-export function distrust(chain: string, { authorities, nowMs }: Trust): string | undefined {
+export function distrust(chain: string, { authorities, nowMs, isAlsoOfClient = false }: Trust): string | undefined {
   const trusted = authorities.flatMap(readable);
   const [own, ...rest] = readable(chain) as [X509Certificate, ...X509Certificate[]];
   const isTrusted = (one: X509Certificate) =>
     trusted.some(({ fingerprint256 }) => fingerprint256 === one.fingerprint256);
+  const unfit = purposeProblem(own, isAlsoOfClient);
+  if (unfit !== undefined) return unfit;
   // As in Java, who is trusted by name is not asked for anything else.
   if (isTrusted(own)) return undefined;
   for (let last: X509Certificate | undefined = own; last !== undefined; ) {

@@ -2,7 +2,7 @@
 import type { Clock, Files } from '../../runtime/runtime.ts';
 import type { SslValue } from './tls-settings.ts';
 
-export const STORES = ['ssl.keystore.location', 'ssl.truststore.location'] as const;
+const STORES = ['ssl.keystore.location', 'ssl.truststore.location'] as const;
 /** How often the stores are looked at, at most. */
 const LOOK_EVERY_MS = 1000;
 /**

@@ -6,65 +6,60 @@
 import { causeText, type Logger } from '../../base/logger.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { ConfigError } from '../../config/config-error.ts';
-import { canonicalText, parseValue } from '../../config/config-key.ts';
-import { brokerKey } from '../../config/config-layers.ts';
 import { cryptoModule } from '../../runtime/builtin-modules.ts';
 import type { Clock, Files, ServerTls } from '../../runtime/runtime.ts';
 import { distrust, timeProblem } from './distrust.ts';
-import { FollowedStores, STORES } from './followed-stores.ts';
+import { FollowedStores } from './followed-stores.ts';
+import { alteredValue, ENGINE, listenerValue, SSL_KEYS, saslListenerValue } from './listener-keys.ts';
 import { type SslValue, serverTls } from './tls-settings.ts';
 import { subjectName } from './x509.ts';
 
-const ENGINE = 'ssl.engine.factory.class';
 const DEFAULT_ENGINE = 'org.apache.kafka.common.security.ssl.DefaultSslEngineFactory';
 
 export interface ListenerTlsOptions {
   /** In upper case. */
   readonly listener: string;
-  /** With SASL clients log in otherwise: `ssl.client.auth` counts only with the listener's prefix, as in Kafka. */
   readonly hasSasl: boolean;
   readonly files: Pick<Files, 'readFileSync' | 'statSync'>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** What is given for this listener alone. Throws a ConfigError for a text that is no value of the key. */
-function ownValue(config: BrokerConfig, listener: string, name: string): string | undefined {
-  const own = config.values.given.get(`listener.name.${listener.toLowerCase()}.${name}`);
-  const row = brokerKey(name);
-  if (own === undefined || row === undefined) return undefined;
-  parseValue(row, own);
-  return canonicalText(row, own);
-}
-
-/** The keys of one listener: `listener.name.NAME.KEY`, else the key itself. */
-export function listenerValue(config: BrokerConfig, listener: string): SslValue {
-  return (name) => ownValue(config, listener, name) ?? config.values.canonical(name);
-}
-
 export class ListenerTls {
   readonly #options: ListenerTlsOptions;
+  readonly #ofFile: SslValue;
   #value: SslValue;
   #settings: ServerTls;
   readonly #stores: FollowedStores;
-  /** The other brokers come here, as well as clients. */
-  readonly #isOfBrokers: boolean;
+  /** Dynamic configs that were refused: their files may come later. */
+  #refused: { readonly value: SslValue; readonly stores: FollowedStores } | undefined;
+  readonly #isOfControllers: boolean;
+  /** Who comes here with the trust of this node, and is shown its certificate by links. Undefined where only clients are known to. */
+  #peers: 'brokers' | 'nodes' | undefined;
+  /** The dynamic configs that were left for those of the file, as they were told last. */
+  #left = '';
   /** Why other brokers would refuse the certificate of the start, until it is known whether dynamic configs replace it. */
   #doubt: ConfigError | undefined;
 
   /** Throws a ConfigError where the listener cannot be protected as its keys say. */
   constructor(config: BrokerConfig, options: ListenerTlsOptions) {
     this.#options = options;
-    this.#value = this.#valueIn(config);
+    this.#ofFile = this.#givenIn(config);
+    this.#value = this.#ofFile;
     this.#stores = new FollowedStores(this.#value, options);
-    this.#isOfBrokers = config.isBroker && config.interBrokerListenerName === options.listener;
+    this.#isOfControllers = config.controllerListenerNames.includes(options.listener);
     this.#settings = this.#readAtStart();
+    if (config.isBroker && config.interBrokerListenerName === options.listener) this.#peers = 'brokers';
     this.#doubt = this.#distrusted(this.#settings, this.#settings, options.clock.nowMs());
+    // A controller need not trust itself, and Kafka starts one that does not. Where it does, a change must not end that.
+    if (this.#isOfControllers && whyDistrusted(this.#settings, this.#settings) === undefined) this.#peers = 'nodes';
     if (this.#doubt === undefined) this.#warnOfTime(this.#settings, this.#value);
   }
 
   /** For the next connection. */
   get settings(): ServerTls {
+    const refused = this.#refused;
+    if (refused?.stores.haveChanged(refused.value)) this.#takeAltered(refused.value, 'its files have changed');
     if (this.#stores.haveChanged(this.#value)) this.#take(this.#value, 'its files have changed');
     return this.#settings;
   }
@@ -91,7 +86,8 @@ export class ListenerTls {
    */
   update(config: BrokerConfig): void {
     const value = this.#valueIn(config);
-    if (!this.#isSame(value)) this.#take(value, 'its configs have changed');
+    this.#warnOfLeft(this.#givenIn(config), value);
+    this.#takeAltered(value, 'its configs have changed');
     const doubt = this.#doubt;
     this.#doubt = undefined;
     if (doubt !== undefined) throw doubt;
@@ -109,11 +105,22 @@ export class ListenerTls {
     }
   }
 
-  #valueIn(config: BrokerConfig): SslValue {
+  #givenIn(config: BrokerConfig): SslValue {
     const { listener, hasSasl } = this.#options;
-    const value = listenerValue(config, listener);
-    if (!hasSasl) return value;
-    return (name) => (name === 'ssl.client.auth' ? (ownValue(config, listener, name) ?? 'none') : value(name));
+    return (hasSasl ? saslListenerValue : listenerValue)(config, listener);
+  }
+
+  #valueIn(config: BrokerConfig): SslValue {
+    return alteredValue(this.#ofFile, this.#givenIn(config), this.#isOfControllers);
+  }
+
+  #warnOfLeft(given: SslValue, value: SslValue): void {
+    const { listener, logger } = this.#options;
+    const left = SSL_KEYS.filter((name) => given(name) !== value(name)).join(', ');
+    if (left !== '' && left !== this.#left) {
+      logger.warn(`Listener ${listener} keeps ${left} as the node's file has it: alter it there, and restart the node`);
+    }
+    this.#left = left;
   }
 
   #isSame(value: SslValue): boolean {
@@ -135,6 +142,14 @@ export class ListenerTls {
     throw new ConfigError(`listener ${this.#options.listener} speaks SSL, and has no certificate`, {
       hint: 'set ssl.keystore.location and ssl.keystore.password, or ssl.keystore.type=PEM with the certificate itself',
     });
+  }
+
+  #takeAltered(value: SslValue, why: string): void {
+    this.#refused = undefined;
+    if (this.#isSame(value)) return;
+    const stores = new FollowedStores(value, this.#options);
+    this.#take(value, why);
+    if (this.#value !== value) this.#refused = { value, stores };
   }
 
   #take(value: SslValue, why: string): void {
@@ -161,14 +176,11 @@ export class ListenerTls {
   }
 
   /** Kafka tries a connection of the listener with itself, and refuses what could not work between brokers. */
-  #distrusted({ cert = [] }: ServerTls, { ca }: ServerTls, nowMs?: number): ConfigError | undefined {
-    if (!this.#isOfBrokers || ca === undefined) return undefined;
-    const trust = { authorities: [ca].flat() as string[], ...(nowMs === undefined ? {} : { nowMs }) };
-    const reasons = ([cert].flat() as string[]).map((chain) => distrust(chain, trust));
-    // Of keys of several kinds only one is used between brokers.
-    if (reasons.includes(undefined)) return undefined;
+  #distrusted(shown: ServerTls, trusting: ServerTls, nowMs?: number): ConfigError | undefined {
+    const reason = this.#peers === undefined ? undefined : whyDistrusted(shown, trusting, nowMs);
+    if (reason === undefined) return undefined;
     return new ConfigError(
-      `Other brokers would refuse the certificate of listener ${this.#options.listener}: ${reasons[0]}`,
+      `Other ${this.#peers} would refuse the certificate of listener ${this.#options.listener}: ${reason}`,
       {
         hint: 'kts certificates show tells what a store or a server.properties has',
       },
@@ -209,21 +221,14 @@ export class ListenerTls {
   }
 }
 
-const SSL_KEYS: readonly string[] = [
-  ...STORES,
-  ENGINE,
-  'ssl.keystore.type',
-  'ssl.keystore.password',
-  'ssl.key.password',
-  'ssl.keystore.key',
-  'ssl.keystore.certificate.chain',
-  'ssl.truststore.type',
-  'ssl.truststore.password',
-  'ssl.truststore.certificates',
-  'ssl.client.auth',
-  'ssl.enabled.protocols',
-  'ssl.cipher.suites',
-];
+function whyDistrusted({ cert = [] }: ServerTls, { ca, clientAuth }: ServerTls, nowMs?: number): string | undefined {
+  if (ca === undefined) return undefined;
+  const authorities = [ca].flat() as string[];
+  const trust = { authorities, isAlsoOfClient: clientAuth !== 'none', ...(nowMs === undefined ? {} : { nowMs }) };
+  const reasons = ([cert].flat() as string[]).map((chain) => distrust(chain, trust));
+  // Of keys of several kinds only one is used between nodes.
+  return reasons.includes(undefined) ? undefined : reasons[0];
+}
 
 interface Identity {
   readonly name: string;

@@ -13,9 +13,10 @@ const store = (name: string): string => `${certificate(name).cert}${certificate(
 function listener(
   more: Readonly<Record<string, string>> = {},
   {
+    name = 'PLAINTEXT',
     hasSasl = false,
     files: others = {},
-  }: { hasSasl?: boolean; files?: Readonly<Record<string, string | Buffer>> } = {},
+  }: { name?: string; hasSasl?: boolean; files?: Readonly<Record<string, string | Buffer>> } = {},
 ) {
   const time = new ManualTime();
   const logger = new Recorder();
@@ -39,7 +40,7 @@ function listener(
         ...Object.entries({ 'ssl.keystore.type': 'PEM', 'ssl.keystore.location': 'node.pem', ...more, ...altered }),
       ]),
     );
-  const tls = new ListenerTls(config(), { listener: 'PLAINTEXT', hasSasl, files, clock: time, logger });
+  const tls = new ListenerTls(config(), { listener: name, hasSasl, files, clock: time, logger });
   return { tls, time, logger, contents, config, opened, files };
 }
 
@@ -237,6 +238,83 @@ describe('ListenerTls', () => {
     expect(listener({ [`${PREFIX}ssl.client.auth`]: 'required' }, { hasSasl: true }).tls.settings.clientAuth).toBe(
       'required',
     );
+  });
+
+  it('takes a store that was named before its file was there', () => {
+    const { tls, time, contents, config } = listener();
+    const before = tls.settings;
+    tls.update(config({ 'ssl.keystore.location': 'late.pem' }));
+    time.advance(1000);
+    expect(tls.settings).toBe(before);
+    contents.set('late.pem', store('node'));
+    time.advance(1000);
+    expect(tls.settings).not.toBe(before);
+  });
+
+  it('forgets a refused store once the configs name it no more', () => {
+    const { tls, time, contents, config } = listener();
+    const before = tls.settings;
+    tls.update(config({ 'ssl.keystore.location': 'late.pem' }));
+    tls.update(config());
+    contents.set('late.pem', store('node'));
+    time.advance(1000);
+    expect(tls.settings).toBe(before);
+  });
+
+  it('lets dynamic configs ask more of clients than its file does, and never less', () => {
+    const { tls, logger, config } = listener({ 'ssl.client.auth': 'requested' });
+    const after = (auth: string) => {
+      tls.update(config({ [`${PREFIX}ssl.client.auth`]: auth }));
+      return tls.settings.clientAuth;
+    };
+    expect(['required', 'none', 'none'].map(after)).toEqual(['required', 'requested', 'requested']);
+    expect(logger.lines.filter((line) => line.startsWith('WARN'))).toEqual([
+      expect.stringContaining("Listener PLAINTEXT keeps ssl.client.auth as the node's file has it"),
+    ]);
+  });
+
+  it('takes nothing but stores from dynamic configs for the controllers', () => {
+    const { tls, config } = listener({}, { name: 'CONTROLLER' });
+    const before = tls.settings;
+    tls.update(config({ 'ssl.client.auth': 'required', 'ssl.enabled.protocols': 'TLSv1.2' }));
+    expect(tls.settings).toBe(before);
+  });
+
+  describe('with certificates that other nodes are shown', () => {
+    const files = Object.fromEntries(['expired', 'untrusted', 'serving'].map((name) => [name, store(name)]));
+    const trusting = (...names: string[]) => ({
+      'ssl.client.auth': 'required',
+      'ssl.truststore.type': 'PEM',
+      'ssl.truststore.certificates': names.map((name) => certificate(name).cert).join(''),
+      'ssl.allow.dn.changes': 'true',
+      'ssl.allow.san.changes': 'true',
+    });
+
+    it.each([
+      ['CONTROLLER', 'expired', /Other nodes would refuse .* has expired/],
+      ['CONTROLLER', 'untrusted', /Other nodes would refuse .* not in the trust store/],
+      ['CONTROLLER', 'serving', /Other nodes would refuse .* lacks clientAuth/],
+      ['PLAINTEXT', 'serving', /Other brokers would refuse .* lacks clientAuth/],
+    ])('refuses on %s one that would cut the node off: %s', (name, location, why) => {
+      const { tls, config } = listener(trusting('authority', 'serving'), { name, files });
+      const altered = config({ 'ssl.keystore.location': location });
+      expect(() => tls.check(altered)).toThrow(why);
+      tls.update(altered);
+      expect(certificateOf(tls)).toBe(certificate('node').cert);
+    });
+
+    it('takes one for servers alone where nobody is asked for a certificate', () => {
+      const { tls, config } = listener({ ...trusting('authority', 'serving'), 'ssl.client.auth': 'none' }, { files });
+      tls.update(config({ 'ssl.keystore.location': 'serving' }));
+      expect(certificateOf(tls)).toBe(certificate('serving').cert);
+    });
+
+    it('starts and renews a controller whose trust store is for its clients alone', () => {
+      const { tls, config } = listener(trusting('client'), { name: 'CONTROLLER', files });
+      tls.update(config());
+      tls.update(config({ 'ssl.keystore.location': 'untrusted' }));
+      expect(certificateOf(tls)).toBe(certificate('untrusted').cert);
+    });
   });
 
   it('tells which listener cannot open', () => {
