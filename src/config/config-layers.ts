@@ -66,6 +66,11 @@ export function isPerBroker(name: string): boolean {
   return BROKER_KEYS.get(withoutListenerPrefix(name))?.update === 'per-broker';
 }
 
+/** A store without a listener's prefix, or a key of single brokers among those of all. */
+export function isMisplaced(name: string, layer: keyof DynamicBrokerConfigs): boolean {
+  return STORE_KEYS.has(name) || (layer === 'cluster' && isPerBroker(name));
+}
+
 /**
  * The dynamic configs that a node can use. Invalid values, and keys that cannot change at run time or not in this layer, may
  * come from the controller's listener or from another version of Kafka; they are ignored, as in Kafka.
@@ -77,7 +82,7 @@ export function usableConfigs(
   if (given.size === 0) return given;
   return new Map(
     [...given].filter(([name, value]) => {
-      if (STORE_KEYS.has(name) || (layer === 'cluster' && isPerBroker(name))) return false;
+      if (isMisplaced(name, layer)) return false;
       const row = brokerKey(name);
       return row === undefined || (row.update !== 'read-only' && isAllowed(row, value));
     }),

@@ -134,11 +134,6 @@ export class MetadataLoader implements RaftListener {
   }
 }
 
-/** Whether the image has all that is committed. Until a node knows how far that goes, the high watermark is -1. */
-export function isCaughtUp(image: MetadataImage, highWatermark: number): boolean {
-  return highWatermark >= 0 && image.offset + 1 >= highWatermark;
-}
-
 function deltaFromNothing(image: MetadataImage): MetadataDelta {
   const delta = new MetadataDelta(EMPTY_IMAGE);
   for (const record of metadataRecordsOf(image)) delta.replay(record);

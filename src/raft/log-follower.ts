@@ -156,6 +156,7 @@ export class LogFollower {
       return;
     }
     quorum.leaderAnswered(state.nowMs());
+    state.options.onLeaderCommitted?.(fetched.highWatermark);
     let ok = true;
     if (fetched.snapshotId !== null) ok = await this.#download(flight, fetched.snapshotId, from);
     else

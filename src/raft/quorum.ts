@@ -37,7 +37,6 @@ export class Quorum {
   #election: ElectionState;
   #state: RoleState;
   #highWatermark = -1;
-  #leadersHighWatermark = -1;
   /** After a lost pre-vote, the time before which a closed connection does not lead to another election. */
   #notBeforeMs = Number.NEGATIVE_INFINITY;
   // What the running step has gathered so far.
@@ -99,11 +98,6 @@ export class Quorum {
   /** The committed end of the log, exclusive; -1 until it is known. It never falls. */
   get highWatermark(): number {
     return this.#highWatermark;
-  }
-
-  /** How far the quorum has committed, as far as this node has heard. It lies beyond the log of a follower that lags. */
-  get knownHighWatermark(): number {
-    return Math.max(this.#highWatermark, this.#leadersHighWatermark);
   }
 
   /** The offset at which this leader's epoch begins in the log; -1 when this node does not lead. */
@@ -590,7 +584,6 @@ export class Quorum {
 
   /** Takes over the leader's high watermark, up to the end of this log. Returns true when it rose. */
   leaderCommitted(highWatermark: number): boolean {
-    this.#leadersHighWatermark = Math.max(this.#leadersHighWatermark, highWatermark);
     const end = Math.min(highWatermark, this.#options.log.endOffset());
     if (end <= this.#highWatermark) return false;
     this.#highWatermark = end;

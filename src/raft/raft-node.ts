@@ -308,11 +308,6 @@ export class RaftNode implements RaftClient {
     return this.#quorum.highWatermark;
   }
 
-  /** The high watermark of the leader as it was heard last, also where this log does not reach it yet; -1 while unknown. */
-  knownHighWatermark(): number {
-    return this.#quorum.knownHighWatermark;
-  }
-
   nextOffset(): number {
     return this.#writer.queue.nextOffset;
   }

@@ -42,6 +42,8 @@ export interface RaftNodeOptions {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
+  /** Hears how far the leader has committed, also while this node's log does not reach that far. */
+  readonly onLeaderCommitted?: (highWatermark: number) => void;
   /** The log or the disk has failed: the node must stop. */
   readonly onFatal: (cause: unknown) => void;
 }

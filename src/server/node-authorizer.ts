@@ -6,7 +6,8 @@ import { EXIT, KtsError } from '../base/kts-error.ts';
 import type { Logger } from '../base/logger.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import { changedAcls } from '../metadata/acls.ts';
-import { isCaughtUp, type MetadataPublisher } from '../metadata/loader.ts';
+import type { MetadataImage } from '../metadata/image.ts';
+import type { MetadataPublisher } from '../metadata/loader.ts';
 import { AclAuthorizer } from '../security/authorizer/acl-authorizer.ts';
 import { Authorization } from '../security/authorizer/authorization.ts';
 import type { QuorumNode } from './quorum-node.ts';
@@ -29,7 +30,7 @@ export function superUsersOf(text: string): Set<string> {
 
 export interface NodeAuthorizerOptions {
   readonly config: BrokerConfig;
-  readonly quorum: Pick<QuorumNode, 'loader' | 'raft'>;
+  readonly quorum: Pick<QuorumNode, 'loader' | 'isCaughtUp'>;
   readonly logger: Logger;
 }
 
@@ -40,26 +41,26 @@ export function openAuthorization({ config, quorum, logger }: NodeAuthorizerOpti
     allowIfNoAcl: given.get('allow.everyone.if.no.acl.found')?.trim().toLowerCase() === 'true',
     logger,
   });
-  quorum.loader.addPublisher(new AclPublisher(authorizer, () => quorum.raft.knownHighWatermark()));
+  quorum.loader.addPublisher(new AclPublisher(authorizer, (image) => quorum.isCaughtUp(image)));
   return new Authorization(authorizer);
 }
 
 /** Keeps the authorizer at the committed ACLs. */
 export class AclPublisher implements MetadataPublisher {
   readonly #authorizer: AclAuthorizer;
-  readonly #highWatermark: () => number;
+  readonly #isCaughtUp: (image: MetadataImage) => boolean;
   #isLoaded = false;
 
-  constructor(authorizer: AclAuthorizer, highWatermark: () => number) {
+  constructor(authorizer: AclAuthorizer, isCaughtUp: (image: MetadataImage) => boolean) {
     this.#authorizer = authorizer;
-    this.#highWatermark = highWatermark;
+    this.#isCaughtUp = isCaughtUp;
   }
 
   readonly onMetadataUpdate: MetadataPublisher['onMetadataUpdate'] = (delta, image) => {
     for (const [id, acl] of changedAcls(delta)) this.#authorizer.update(id, acl);
     if (this.#isLoaded) return;
     // A node that starts reads older metadata first, in which a prohibition may be missing.
-    if (!isCaughtUp(image, this.#highWatermark())) return;
+    if (!this.#isCaughtUp(image)) return;
     this.#isLoaded = true;
     this.#authorizer.completeInitialLoad();
   };

@@ -20,7 +20,7 @@ import type { FileLock, Runtime } from '../runtime/runtime.ts';
 import { ALLOW_ALL } from '../security/authorizer/authorization.ts';
 import type { LogManager } from '../storage/log-manager.ts';
 import type { BrokerNode } from './broker-node.ts';
-import { followCaughtUpConfigs } from './caught-up-configs.ts';
+import { followCaughtUpConfigs, tellMisplacedConfigs } from './caught-up-configs.ts';
 import { ControllerChannels } from './controller-channels.ts';
 import type { ControllerNode } from './controller-node.ts';
 import { lockDirectory } from './directory-lock.ts';
@@ -291,6 +291,7 @@ class Node implements RunningNode {
     });
     this.#quorum = quorum;
     quorum.loader.addPublisher(quotaPublisher(this.#quotas));
+    tellMisplacedConfigs(quorum, config.nodeId, logger);
     const authorization = roles.authorizer?.openAuthorization({ config, quorum, logger }) ?? ALLOW_ALL;
     const common = { ...shared, authorization };
     if (roles.controller !== null) {

@@ -8,6 +8,7 @@ import type { Logger } from '../base/logger.ts';
 import type { Uuid } from '../base/uuid.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import { SUPPORTED_FEATURES } from '../metadata/features.ts';
+import type { MetadataImage } from '../metadata/image.ts';
 import { MetadataLoader } from '../metadata/loader.ts';
 import { SnapshotGenerator } from '../metadata/snapshot-generator.ts';
 import { addressText } from '../network/address.ts';
@@ -48,6 +49,7 @@ export class QuorumNode {
   readonly #options: QuorumNodeOptions;
   readonly #log: MetadataLog;
   readonly #links: RaftLinks;
+  #leadersHighWatermark = -1;
 
   constructor(options: QuorumNodeOptions) {
     this.#options = options;
@@ -79,6 +81,9 @@ export class QuorumNode {
       clock: runtime.clock,
       timers: runtime.timers,
       logger: logger.named('org.apache.kafka.raft.KafkaRaftClient'),
+      onLeaderCommitted: (highWatermark) => {
+        this.#leadersHighWatermark = Math.max(this.#leadersHighWatermark, highWatermark);
+      },
       onFatal: options.onFatal,
     });
   }
@@ -96,6 +101,15 @@ export class QuorumNode {
         maxIntervalMs: config['metadata.log.max.snapshot.interval.ms'],
       }),
     );
+  }
+
+  /**
+   * Whether the image has all that the quorum has committed; false until the node knows how far that goes. The high watermark of a
+   * follower does not tell, because it ends with the follower's own log.
+   */
+  isCaughtUp(image: MetadataImage): boolean {
+    const highWatermark = Math.max(this.raft.highWatermark(), this.#leadersHighWatermark);
+    return highWatermark >= 0 && image.offset + 1 >= highWatermark;
   }
 
   /** The metadata log, for the metrics. */

@@ -422,7 +422,6 @@ describe('a voter among others', () => {
     await settle();
     expect(fatal).toEqual([]);
     expect([log.endOffset(), log.lastEpoch(), node.highWatermark()]).toEqual([2, 2, 2]);
-    expect(node.knownHighWatermark(), 'it knows that it lags').toBe(9);
   });
 
   it.each([

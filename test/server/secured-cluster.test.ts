@@ -205,6 +205,16 @@ describe('a certificate that comes as a dynamic config', () => {
     expect(linesWith(node, 'has new certificates')).toHaveLength(1);
   });
 
+  it('is ignored without the prefix of a listener, and the log tells so', async () => {
+    cluster = await TestCluster.of({ 1: ['controller'] }, { ...OF_CONTROLLERS, ...ANY_NAME });
+    const node = cluster.member(1);
+    await node.start(storeOf('node'));
+    const location = storeOf('elsewhere')['ssl.keystore.location'];
+    await alterAtController(node, 1, ['--add-config', `ssl.keystore.location=${location}`]);
+    await vi.waitUntil(() => linesWith(node, 'are ignored: ssl.keystore.location;').length > 0, 30_000);
+    expect(await shownBy(node)).toBe('node');
+  });
+
   it('is passed over by a controller that was away while it came and went', async () => {
     cluster = await TestCluster.of({ 1: ['controller'], 2: ['controller'], 3: ['controller'] }, OF_CONTROLLERS);
     await Promise.all(cluster.members.map((member) => member.start(storeOf('node'))));
