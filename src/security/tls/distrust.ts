@@ -55,10 +55,10 @@ export function distrust(chain: string, { authorities, nowMs, isAlsoOfClient = f
   const [own, ...rest] = readable(chain) as [X509Certificate, ...X509Certificate[]];
   const isTrusted = (one: X509Certificate) =>
     trusted.some(({ fingerprint256 }) => fingerprint256 === one.fingerprint256);
-  const unfit = purposeProblem(own, isAlsoOfClient);
-  if (unfit !== undefined) return unfit;
   // As in Java, who is trusted by name is not asked for anything else.
   if (isTrusted(own)) return undefined;
+  const unfit = purposeProblem(own, isAlsoOfClient);
+  if (unfit !== undefined) return unfit;
   for (let last: X509Certificate | undefined = own; last !== undefined; ) {
     const current: X509Certificate = last;
     if (isTrusted(current)) return undefined;

@@ -18,18 +18,18 @@ interface FollowedStoresOptions {
 
 export class FollowedStores {
   readonly #options: FollowedStoresOptions;
-  /** When the files were written that are in use. */
-  #taken: string;
+  /** When the files were written that are in use; null while none are. */
+  #taken: string | null;
   #refused = '';
   /** What was told since. */
   #told = '';
   #refusedMs = Number.NEGATIVE_INFINITY;
   #lookedMs: number;
 
-  /** Made before the stores are read, which may be replaced meanwhile. */
-  constructor(value: SslValue, options: FollowedStoresOptions) {
+  /** Made before the stores are read, which may be replaced meanwhile. Null: none is taken yet. */
+  constructor(value: SslValue | null, options: FollowedStoresOptions) {
     this.#options = options;
-    this.#taken = this.#stampOf(value);
+    this.#taken = value === null ? null : this.#stampOf(value);
     this.#lookedMs = options.clock.monotonicMs();
   }
 

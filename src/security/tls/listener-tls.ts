@@ -30,8 +30,8 @@ export class ListenerTls {
   readonly #ofFile: SslValue;
   #value: SslValue;
   #settings: ServerTls;
-  readonly #stores: FollowedStores;
-  /** Dynamic configs that were refused: their files may come later. */
+  #stores: FollowedStores;
+  /** Dynamic configs that were refused: their files may come later, or become valid. */
   #refused: { readonly value: SslValue; readonly stores: FollowedStores } | undefined;
   readonly #isOfControllers: boolean;
   /** Who comes here with the trust of this node, and is shown its certificate by links. Undefined where only clients are known to. */
@@ -52,7 +52,8 @@ export class ListenerTls {
     if (config.isBroker && config.interBrokerListenerName === options.listener) this.#peers = 'brokers';
     this.#doubt = this.#distrusted(this.#settings, this.#settings, options.clock.nowMs());
     // A controller need not trust itself, and Kafka starts one that does not. Where it does, a change must not end that.
-    if (this.#isOfControllers && whyDistrusted(this.#settings, this.#settings) === undefined) this.#peers = 'nodes';
+    const isOfQuorum = config.controllerListenerNames[0] === options.listener;
+    if (isOfQuorum && whyDistrusted(this.#settings, this.#settings) === undefined) this.#peers = 'nodes';
     if (this.#doubt === undefined) this.#warnOfTime(this.#settings, this.#value);
   }
 
@@ -145,14 +146,15 @@ export class ListenerTls {
   }
 
   #takeAltered(value: SslValue, why: string): void {
+    const stores = this.#refused?.stores ?? new FollowedStores(null, this.#options);
     this.#refused = undefined;
     if (this.#isSame(value)) return;
-    const stores = new FollowedStores(value, this.#options);
-    this.#take(value, why);
-    if (this.#value !== value) this.#refused = { value, stores };
+    this.#take(value, why, stores);
+    if (this.#value === value) this.#stores = stores;
+    else this.#refused = { value, stores };
   }
 
-  #take(value: SslValue, why: string): void {
+  #take(value: SslValue, why: string, stores = this.#stores): void {
     const { listener, logger } = this.#options;
     const read = (): void => {
       const settings = this.#read(value);
@@ -165,7 +167,7 @@ export class ListenerTls {
       logger.info(`Listener ${listener} has new certificates: ${why}`);
       this.#warnOfTime(settings, value);
     };
-    this.#stores.take(value, read, (failure) => {
+    stores.take(value, read, (failure) => {
       logger.error(`Listener ${listener} keeps its certificates, the new ones are refused: ${causeText(failure)}`);
     });
   }

@@ -27,13 +27,14 @@ describe('distrust', () => {
     expect(distrust(pem(...chain), { authorities: [pem(...authorities)], nowMs })).toBe(why);
   });
 
-  it('refuses a certificate that is not made for its use, also one that is trusted by itself', () => {
+  it('refuses a certificate that is not made for its use, unless it is trusted by itself', () => {
     const why = (name: string, isAlsoOfClient: boolean) =>
-      distrust(pem(name), { authorities: [pem(name)], isAlsoOfClient });
+      distrust(pem(name), { authorities: [pem('short', 'authority')], isAlsoOfClient });
     expect(why('serving', false)).toBeUndefined();
     expect(why('serving', true)).toMatch(/^the extended key usage of CN=serving lacks clientAuth/);
     expect(why('calling', false)).toBe('the extended key usage of CN=calling lacks serverAuth');
     expect(why('node', true)).toBeUndefined();
+    expect(distrust(pem('serving'), { authorities: [pem('serving')], isAlsoOfClient: true })).toBeUndefined();
   });
 
   it('passes over what OpenSSL cannot read in a trust store', () => {

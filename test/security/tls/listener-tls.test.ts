@@ -96,7 +96,9 @@ describe('ListenerTls', () => {
     expect(tls.settings).toBe(before);
     expect(() => tls.update(config({ 'ssl.enabled.protocols': 'TLSv1.3' }))).not.toThrow();
     expect(tls.settings).toBe(before);
-    expect(logger.lines).toEqual([expect.stringMatching(/^ERROR Listener PLAINTEXT keeps its certificates.*EACCES/)]);
+    // Once of the files, and once of the configs.
+    const kept = expect.stringMatching(/^ERROR Listener PLAINTEXT keeps its certificates.*EACCES/);
+    expect(logger.lines).toEqual([kept, kept]);
   });
 
   it.each([
@@ -251,6 +253,20 @@ describe('ListenerTls', () => {
     expect(tls.settings).not.toBe(before);
   });
 
+  it('tries a refused store again after a minute, for a right that was missing', () => {
+    const { tls, time, config, files } = listener({}, { files: { 'locked.pem': store('node') } });
+    const [before, read] = [tls.settings, files.readFileSync];
+    files.readFileSync = () => {
+      throw new Error('EACCES: permission denied');
+    };
+    tls.update(config({ 'ssl.keystore.location': 'locked.pem' }));
+    files.readFileSync = read;
+    time.advance(59_000);
+    expect(tls.settings).toBe(before);
+    time.advance(1000);
+    expect(tls.settings).not.toBe(before);
+  });
+
   it('forgets a refused store once the configs name it no more', () => {
     const { tls, time, contents, config } = listener();
     const before = tls.settings;
@@ -296,7 +312,7 @@ describe('ListenerTls', () => {
       ['CONTROLLER', 'serving', /Other nodes would refuse .* lacks clientAuth/],
       ['PLAINTEXT', 'serving', /Other brokers would refuse .* lacks clientAuth/],
     ])('refuses on %s one that would cut the node off: %s', (name, location, why) => {
-      const { tls, config } = listener(trusting('authority', 'serving'), { name, files });
+      const { tls, config } = listener(trusting('authority', 'short'), { name, files });
       const altered = config({ 'ssl.keystore.location': location });
       expect(() => tls.check(altered)).toThrow(why);
       tls.update(altered);
@@ -304,9 +320,20 @@ describe('ListenerTls', () => {
     });
 
     it('takes one for servers alone where nobody is asked for a certificate', () => {
-      const { tls, config } = listener({ ...trusting('authority', 'serving'), 'ssl.client.auth': 'none' }, { files });
+      const { tls, config } = listener({ ...trusting('authority', 'short'), 'ssl.client.auth': 'none' }, { files });
       tls.update(config({ 'ssl.keystore.location': 'serving' }));
       expect(certificateOf(tls)).toBe(certificate('serving').cert);
+    });
+
+    it('takes any on a further listener of a controller, which no link uses', () => {
+      const second = {
+        listeners: 'PLAINTEXT://:1,CONTROLLER://:2,ADMIN://:3',
+        'controller.listener.names': 'CONTROLLER,ADMIN',
+        'listener.security.protocol.map': 'PLAINTEXT:SSL,CONTROLLER:SSL,ADMIN:SSL',
+      };
+      const { tls, config } = listener({ ...trusting('authority'), ...second }, { name: 'ADMIN', files });
+      tls.update(config({ 'ssl.keystore.location': 'untrusted' }));
+      expect(certificateOf(tls)).toBe(certificate('untrusted').cert);
     });
 
     it('starts and renews a controller whose trust store is for its clients alone', () => {

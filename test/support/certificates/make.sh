@@ -41,10 +41,8 @@ issue untrusted '/CN=mallory' 'subjectAltName=DNS:mallory' stranger
 issue elsewhere '/CN=elsewhere' 'subjectAltName=DNS:elsewhere.example' authority
 issue expired '/CN=expired' 'subjectAltName=DNS:localhost,IP:127.0.0.1' authority 20210101000000Z
 openssl req -x509 -newkey rsa:1024 -nodes -subj '/CN=old' -addext 'subjectAltName=IP:127.0.0.1' -days 36500 -keyout short.key -out short.pem
-openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj '/CN=serving' -addext extendedKeyUsage=serverAuth -days 36500 \
-  -keyout serving.key -out serving.pem
-openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj '/CN=calling' -addext extendedKeyUsage=clientAuth -days 36500 \
-  -keyout calling.key -out calling.pem
+issue serving '/CN=serving' 'extendedKeyUsage=serverAuth' short
+issue calling '/CN=calling' 'extendedKeyUsage=clientAuth' short
 
 # An authority of version 1 that was renewed with its key: the one behind it names the serial number of the former.
 issue former '/CN=Old Authority' '' self
