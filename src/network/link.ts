@@ -94,6 +94,11 @@ export class LinkError extends Error {
     this.hint = options.hint;
     this.theirWords = options.theirWords;
   }
+
+  /** Another attempt will not help. */
+  get isFinal(): boolean {
+    return this.isRefused || this.speaks !== undefined;
+  }
 }
 
 /** Why a broker could not be reached, for people. */

@@ -112,7 +112,7 @@ export class RaftLinks implements RaftTransport {
 
   /** A controller that is away is nothing to tell of. Certificates, passwords and protocols that do not fit need a person. */
   #tell(address: NodeAddress, error: unknown): void {
-    if (!(error instanceof LinkError) || (!error.isRefused && error.speaks === undefined)) return;
+    if (!(error instanceof LinkError) || !error.isFinal) return;
     const text = addressText(address);
     if (this.#told.get(text) === error.reason) return;
     this.#told.set(text, error.reason);

@@ -125,7 +125,7 @@ export class Reporter {
     if (isOver) this.counts.connectionErrors++;
     this.#options.onAttempt?.({ address, error });
     const reason = reasonOf(error);
-    const isFinal = error instanceof LinkError && (error.isRefused || error.speaks !== undefined);
+    const isFinal = error instanceof LinkError && error.isFinal;
     this.trouble(`broker ${broker}`, reason, isFinal ? '' : '; trying again');
     publish('kts:client:unreachable', () => ({ clientId, broker, reason, failures }));
     // The caller is told of what is final.
