@@ -80,13 +80,16 @@ function isOfControllers(name: string, { controllerListenerNames }: BrokerConfig
 export function isIneffectiveWhileRunning(name: string, text: string, config: BrokerConfig): boolean {
   const row = brokerKey(name);
   if (row === undefined) return true;
-  if (row.update === 'read-only' || ONLY_IN_FILE.has(name)) return config.values.given.get(name) !== text;
+  const isOfFile = row.update === 'read-only' || staysAsAtStart(name, config);
+  return isOfFile ? config.values.given.get(name) !== text : isIneffective(name, text, config);
+}
+
+function staysAsAtStart(name: string, config: BrokerConfig): boolean {
+  const base = withoutListenerPrefix(name);
   // Listeners take their mechanisms and users as they are bound, as in Kafka.
-  if (withoutListenerPrefix(name).startsWith('sasl.')) return config.values.given.get(name) !== text;
+  if (ONLY_IN_FILE.has(name) || base.startsWith('sasl.')) return true;
   // Links to the controllers get new certificates from the listener of that name, which a broker alone does not have.
-  const isOfLinks = !config.isController && isOfControllers(name, config);
-  if (isOfLinks && withoutListenerPrefix(name).startsWith('ssl.')) return config.values.given.get(name) !== text;
-  return isIneffective(name, text, config);
+  return base.startsWith('ssl.') && !config.isController && isOfControllers(name, config);
 }
 
 /** A key that is set to its default changes nothing. */
