@@ -1,7 +1,7 @@
 /** The `ssl.*` keys that count for one listener, and how far dynamic configs may change them. */
 import type { BrokerConfig } from '../../config/broker-config.ts';
-import { canonicalText, parseValue } from '../../config/config-key.ts';
-import { brokerKey, STORE_KEYS } from '../../config/config-layers.ts';
+import { STORE_KEYS } from '../../config/config-layers.ts';
+import { ListenerValues } from '../../config/listener-values.ts';
 import type { SslValue } from './tls-settings.ts';
 
 export const ENGINE = 'ssl.engine.factory.class';
@@ -17,24 +17,18 @@ export const SSL_KEYS: readonly string[] = [
   'ssl.cipher.suites',
 ];
 
-/** What is given for this listener alone. Throws a ConfigError for a text that is no value of the key. */
-function ownValue(config: BrokerConfig, listener: string, name: string): string | undefined {
-  const own = config.values.given.get(`listener.name.${listener.toLowerCase()}.${name}`);
-  const row = brokerKey(name);
-  if (own === undefined || row === undefined) return undefined;
-  parseValue(row, own);
-  return canonicalText(row, own);
-}
-
-/** The keys of one listener: `listener.name.NAME.KEY`, else the key itself. */
-export function listenerValue(config: BrokerConfig, listener: string): SslValue {
-  return (name) => ownValue(config, listener, name) ?? config.values.canonical(name);
-}
-
-/** With SASL clients log in otherwise: `ssl.client.auth` counts only with the listener's prefix, as in Kafka. */
-export function saslListenerValue(config: BrokerConfig, listener: string): SslValue {
-  const value = listenerValue(config, listener);
-  return (name) => (name === CLIENT_AUTH ? (ownValue(config, listener, name) ?? 'none') : value(name));
+/**
+ * The keys of one listener. Asking for one throws a ConfigError where its text is no value of the key. With SASL clients log in
+ * otherwise: `ssl.client.auth` counts only with the listener's prefix then, as in Kafka.
+ */
+export function listenerValue(config: BrokerConfig, listener: string, hasSasl = false): SslValue {
+  const values = new ListenerValues(config.values.given, listener);
+  return (name) => {
+    if (hasSasl && name === CLIENT_AUTH && values.ofListener(name) === undefined) return 'none';
+    // Nobody has checked the keys with a prefix yet.
+    values.value(name);
+    return values.text(name);
+  };
 }
 
 /**

@@ -10,7 +10,7 @@ import { cryptoModule } from '../../runtime/builtin-modules.ts';
 import type { Clock, Files, ServerTls } from '../../runtime/runtime.ts';
 import { distrust, timeProblem } from './distrust.ts';
 import { FollowedStores } from './followed-stores.ts';
-import { alteredValue, ENGINE, listenerValue, SSL_KEYS, saslListenerValue } from './listener-keys.ts';
+import { alteredValue, ENGINE, listenerValue, SSL_KEYS } from './listener-keys.ts';
 import { type SslValue, serverTls } from './tls-settings.ts';
 import { subjectName } from './x509.ts';
 
@@ -25,6 +25,8 @@ export interface ListenerTlsOptions {
   readonly logger: Logger;
 }
 
+type Peers = 'brokers' | 'nodes';
+
 export class ListenerTls {
   readonly #options: ListenerTlsOptions;
   readonly #ofFile: SslValue;
@@ -35,7 +37,7 @@ export class ListenerTls {
   #refused: { readonly value: SslValue; readonly stores: FollowedStores } | undefined;
   readonly #isOfControllers: boolean;
   /** Who comes here with the trust of this node, and is shown its certificate by links. Undefined where only clients are known to. */
-  #peers: 'brokers' | 'nodes' | undefined;
+  readonly #peers: Peers | undefined;
   /** The dynamic configs that were left for those of the file, as they were told last. */
   #left = '';
   /** Why other brokers would refuse the certificate of the start, until it is known whether dynamic configs replace it. */
@@ -49,11 +51,10 @@ export class ListenerTls {
     this.#stores = new FollowedStores(this.#value, options);
     this.#isOfControllers = config.controllerListenerNames.includes(options.listener);
     this.#settings = this.#readAtStart();
-    if (config.isBroker && config.interBrokerListenerName === options.listener) this.#peers = 'brokers';
-    this.#doubt = this.#distrusted(this.#settings, this.#settings, options.clock.nowMs());
-    // A controller need not trust itself, and Kafka starts one that does not. Where it does, a change must not end that.
-    const isOfQuorum = config.controllerListenerNames[0] === options.listener;
-    if (isOfQuorum && whyDistrusted(this.#settings, this.#settings) === undefined) this.#peers = 'nodes';
+    this.#peers = peersOf(options.listener, config, this.#settings);
+    // Kafka starts a controller whatever its certificate is.
+    if (this.#peers === 'brokers')
+      this.#doubt = this.#distrusted(this.#settings, this.#settings, options.clock.nowMs());
     if (this.#doubt === undefined) this.#warnOfTime(this.#settings, this.#value);
   }
 
@@ -108,7 +109,7 @@ export class ListenerTls {
 
   #givenIn(config: BrokerConfig): SslValue {
     const { listener, hasSasl } = this.#options;
-    return (hasSasl ? saslListenerValue : listenerValue)(config, listener);
+    return listenerValue(config, listener, hasSasl);
   }
 
   #valueIn(config: BrokerConfig): SslValue {
@@ -221,6 +222,13 @@ export class ListenerTls {
       }
     });
   }
+}
+
+function peersOf(listener: string, config: BrokerConfig, settings: ServerTls): Peers | undefined {
+  if (config.isBroker && config.interBrokerListenerName === listener) return 'brokers';
+  // A controller need not trust itself. Where it does, a change must not end that.
+  const isOfQuorum = config.controllerListenerNames[0] === listener;
+  return isOfQuorum && whyDistrusted(settings, settings) === undefined ? 'nodes' : undefined;
 }
 
 function whyDistrusted({ cert = [] }: ServerTls, { ca, clientAuth }: ServerTls, nowMs?: number): string | undefined {
