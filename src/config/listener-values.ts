@@ -22,15 +22,15 @@ export class ListenerValues {
     return canonical(name, this.#given.get(`${this.#prefix}${mechanism.toLowerCase()}.${name}`));
   }
 
-  /** What is given with the prefix of this listener. */
+  /** What is given with the prefix of this listener, as it was written. */
   ofListener(name: string): string | undefined {
-    return canonical(name, this.#given.get(`${this.#prefix}${name}`));
+    return this.#given.get(`${this.#prefix}${name}`);
   }
 
   /** The text of a key as Kafka prints it, with its default; null when it has none. */
   text(name: string, mechanism?: string): string | null {
     const own = mechanism === undefined ? undefined : this.ofMechanism(mechanism, name);
-    const given = own ?? this.ofListener(name) ?? canonical(name, this.#given.get(name));
+    const given = own ?? canonical(name, this.ofListener(name) ?? this.#given.get(name));
     if (given !== undefined) return given;
     const byDefault = BROKER_KEYS.get(name)?.default ?? null;
     return byDefault === REQUIRED ? null : byDefault;

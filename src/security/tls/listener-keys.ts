@@ -1,6 +1,7 @@
 /** The `ssl.*` keys that count for one listener, and how far dynamic configs may change them. */
 import type { BrokerConfig } from '../../config/broker-config.ts';
-import { STORE_KEYS } from '../../config/config-layers.ts';
+import { parseValue } from '../../config/config-key.ts';
+import { brokerKey, STORE_KEYS } from '../../config/config-layers.ts';
 import { ListenerValues } from '../../config/listener-values.ts';
 import type { SslValue } from './tls-settings.ts';
 
@@ -24,9 +25,10 @@ export const SSL_KEYS: readonly string[] = [
 export function listenerValue(config: BrokerConfig, listener: string, hasSasl = false): SslValue {
   const values = new ListenerValues(config.values.given, listener);
   return (name) => {
-    if (hasSasl && name === CLIENT_AUTH && values.ofListener(name) === undefined) return 'none';
+    const [own, row] = [values.ofListener(name), brokerKey(name)];
+    if (own === undefined && hasSasl && name === CLIENT_AUTH) return 'none';
     // Nobody has checked the keys with a prefix yet.
-    values.value(name);
+    if (own !== undefined && row !== undefined) parseValue(row, own);
     return values.text(name);
   };
 }

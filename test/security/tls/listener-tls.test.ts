@@ -362,6 +362,10 @@ describe('ListenerTls', () => {
     }
   });
 
+  it('refuses a list of its own that has nothing but commas, and would allow every protocol', () => {
+    expect(() => listener({ [`${PREFIX}ssl.enabled.protocols`]: ',' })).toThrow(/values must not be empty/);
+  });
+
   it('refuses to trust less carefully than a class of Java might', () => {
     expect(() => listener({ [`${PREFIX}ssl.engine.factory.class`]: 'com.example.Revoked' })).toThrow(
       /^listener PLAINTEXT has com\.example\.Revoked decide whom it trusts/,
