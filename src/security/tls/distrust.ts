@@ -21,7 +21,7 @@ const FOR_CLIENTS = '1.3.6.1.5.5.7.3.2';
 const FOR_ANYTHING = '2.5.29.37.0';
 
 /** A certificate without an extended key usage is good for all. */
-function purposeProblem({ keyUsage, raw }: X509Certificate, isAlsoOfClient: boolean): string | undefined {
+export function purposeProblem({ keyUsage, raw }: X509Certificate, isAlsoOfClient: boolean): string | undefined {
   const lacks = (purpose: string) => keyUsage?.some((one) => one === purpose || one === FOR_ANYTHING) === false;
   if (lacks(FOR_SERVERS)) return `the extended key usage of ${subjectName(raw)} lacks serverAuth`;
   if (!isAlsoOfClient || !lacks(FOR_CLIENTS)) return undefined;

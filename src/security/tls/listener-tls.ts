@@ -8,7 +8,7 @@ import type { BrokerConfig } from '../../config/broker-config.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { cryptoModule } from '../../runtime/builtin-modules.ts';
 import type { Clock, Files, ServerTls } from '../../runtime/runtime.ts';
-import { distrust, timeProblem } from './distrust.ts';
+import { distrust, purposeProblem, timeProblem } from './distrust.ts';
 import { FollowedStores } from './followed-stores.ts';
 import { alteredValue, ENGINE, listenerValue, SSL_KEYS } from './listener-keys.ts';
 import { type SslValue, serverTls } from './tls-settings.ts';
@@ -55,7 +55,10 @@ export class ListenerTls {
     // Kafka starts a controller whatever its certificate is.
     if (this.#peers === 'brokers')
       this.#doubt = this.#distrusted(this.#settings, this.#settings, options.clock.nowMs());
-    if (this.#doubt === undefined) this.#warnOfTime(this.#settings, this.#value);
+    if (this.#doubt !== undefined) return;
+    this.#warnOfTime(this.#settings, this.#value);
+    const unfit = this.#unfit(this.#settings);
+    if (unfit !== undefined) options.logger.warn(unfit);
   }
 
   /** For the next connection. */
@@ -190,6 +193,20 @@ export class ListenerTls {
     );
   }
 
+  /**
+   * Java passes over the usage of a certificate that is trusted by itself, and OpenSSL does not. A node starts with such a one, which
+   * does no harm while it has no peer of kts, but does not change to one.
+   */
+  #unfit({ cert = [], clientAuth }: ServerTls): string | undefined {
+    if (this.#peers === undefined) return undefined;
+    const { X509Certificate } = cryptoModule();
+    const problems = [cert]
+      .flat()
+      .map((pem) => purposeProblem(new X509Certificate(pem as string), clientAuth !== 'none'));
+    if (problems.includes(undefined)) return undefined;
+    return `Other ${this.#peers} of kts would refuse the certificate of listener ${this.#options.listener}: ${problems[0]}`;
+  }
+
   /** As in Kafka, a listener of clients takes such a certificate, and so does one of brokers that trust it by itself. */
   #warnOfTime({ cert = [] }: ServerTls, value: SslValue): void {
     const { listener, clock, logger } = this.#options;
@@ -204,6 +221,8 @@ export class ListenerTls {
 
   /** Clients know a node by its name: as in Kafka, new certificates keep it unless that is allowed to change. */
   #checkSuccessor(next: ServerTls, value: SslValue): void {
+    const unfit = this.#unfit(next);
+    if (unfit !== undefined && this.#unfit(this.#settings) === undefined) throw new ConfigError(unfit);
     const [old, young] = [identities(this.#settings), identities(next)];
     if (old.length !== young.length) {
       throw new ConfigError(

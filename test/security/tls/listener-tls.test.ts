@@ -319,6 +319,19 @@ describe('ListenerTls', () => {
       expect(certificateOf(tls)).toBe(certificate('node').cert);
     });
 
+    it('starts with one for servers alone that is trusted by itself, with a warning, and does not change to one', () => {
+      const pinned = trusting('authority', 'serving');
+      const own = { 'ssl.keystore.location': 'serving' };
+      const started = listener({ ...pinned, ...own }, { files });
+      started.tls.update(started.config());
+      expect(started.logger.lines).toEqual([expect.stringMatching(/^WARN Other brokers of kts .* lacks clientAuth/)]);
+      expect(() => started.tls.check(started.config(trusting('serving')))).not.toThrow();
+      const { tls, config } = listener(pinned, { files });
+      expect(() => tls.check(config(own))).toThrow(/Other brokers of kts would refuse .* lacks clientAuth/);
+      tls.update(config(own));
+      expect(certificateOf(tls)).toBe(certificate('node').cert);
+    });
+
     it('takes one for servers alone where nobody is asked for a certificate', () => {
       const { tls, config } = listener({ ...trusting('authority', 'short'), 'ssl.client.auth': 'none' }, { files });
       tls.update(config({ 'ssl.keystore.location': 'serving' }));
