@@ -8,30 +8,30 @@ import { longestFirst } from './test/support/longest-first.ts';
 /** Slow, and they rarely fail: they run on their own (`KTS_TEST_LONG=1 npx vitest run`), so that `npm test` stays short. */
 const LONG_TESTS = [
   'test/client/examples.test.ts',
-  'test/cluster/share-group.test.ts',
+  'test/e2e/cluster/share-group.test.ts',
   'test/commands/fleet.test.ts',
   'test/commands/three-node-transcripts.test.ts',
   'test/coordinator/transaction/storm.test.ts',
-  'test/image/image.test.ts',
-  'test/image/testcontainers.test.ts',
-  'test/packaging/readme.test.ts',
+  'test/e2e/image/image.test.ts',
+  'test/e2e/image/testcontainers.test.ts',
+  'test/e2e/packaging/readme.test.ts',
   'test/server/securing.test.ts',
   'test/simulation/canaries.test.ts',
   'test/simulation/determinism.test.ts',
   'test/simulation/more-canaries.test.ts',
   'test/simulation/more-seeds.test.ts',
-  'test/tutorials/a.test.ts',
-  'test/tutorials/b.test.ts',
-  'test/tutorials/c.test.ts',
-  'test/tutorials/d.test.ts',
-  'test/tutorials/zk-server.test.ts',
+  'test/e2e/tutorials/a.test.ts',
+  'test/e2e/tutorials/b.test.ts',
+  'test/e2e/tutorials/c.test.ts',
+  'test/e2e/tutorials/d.test.ts',
+  'test/e2e/tutorials/zk-server.test.ts',
 ];
 
 const LONGEST = [
   ...['test/commands/transcripts.test.ts', 'test/simulation/simulation.test.ts'],
-  ...['test/simulation/more-canaries.test.ts', 'test/simulation/determinism.test.ts', 'test/packaging/readme.test.ts'],
+  ...['test/simulation/more-canaries.test.ts', 'test/simulation/determinism.test.ts', 'test/e2e/packaging/readme.test.ts'],
   'test/simulation/more-seeds.test.ts',
-  ...['test/simulation/canaries.test.ts', 'test/tutorials/c.test.ts'],
+  ...['test/simulation/canaries.test.ts', 'test/e2e/tutorials/c.test.ts'],
 ];
 
 /**
@@ -50,7 +50,7 @@ const isLong = process.env['KTS_TEST_LONG'] !== undefined;
 /** Also where the machine has much else to do. */
 const timeoutMs = 120_000;
 
-const NEVER = ['test/conformance/**', '**/node_modules/**', '**/fixtures/**'];
+const NEVER = ['test/e2e/conformance/**', '**/node_modules/**', '**/fixtures/**'];
 const short = [
   { name: 'alone', include: ['test/**/*.test.ts'], exclude: [...NEVER, ...LONG_TESTS, ...SHARING] },
   { name: 'sharing', include: SHARING, exclude: [...NEVER, ...LONG_TESTS, ...MOCKING], isolate: false },

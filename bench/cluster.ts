@@ -8,7 +8,7 @@ import os from 'node:os';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { fetchKafka, KAFKA_VERSION } from '../scripts/foreign-programs.ts';
-import { type Engine, TestCluster } from '../test/cluster/support/nodes.ts';
+import { type Engine, TestCluster } from '../test/e2e/cluster/support/nodes.ts';
 import { CLUSTER_LOADS, type ClusterLoad } from './cluster/loads.ts';
 import { settleDisk } from './harness/programs.ts';
 import { headLine, judge, type Outcome, outcomeLine, type Runs } from './harness/rows.ts';

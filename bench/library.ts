@@ -9,7 +9,7 @@ import os from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
-import { connect } from '../src/client.ts';
+import { connect } from '../src/entry/client.ts';
 import { Broker, KTS_BIN } from './harness/broker.ts';
 import { settleDisk } from './harness/programs.ts';
 

@@ -2,7 +2,7 @@
 /*
  * The executable. It owns the ends of the process and nothing else: which Node runs, the closed pipe, the signals, the
  * line an error leaves, the exit code. The work is done by `start(argv, io)` of dist/start.js, or of the command's own
- * program in dist/quick (src/start.ts in a checkout that was not built; KTS_SOURCE=1 prefers the sources).
+ * program in dist/quick (src/entry/start.ts in a checkout that was not built; KTS_SOURCE=1 prefers the sources).
  *
  *   start(argv: string[], io: {
  *     stdin, stdout, stderr: Node's streams (touched only when used: each costs start-up time),
@@ -161,7 +161,7 @@ function flushed(stream) {
   });
 }
 
-/** What src/runtime/is-terminal.ts says: Node's own answer costs every command the load of its network code. */
+/** What src/runtime/terminal/is-terminal.ts says: Node's own answer costs every command the load of its network code. */
 function isTerminal(descriptor) {
   if (process.platform === 'win32') return process.getBuiltinModule('tty').isatty(descriptor);
   var fs = process.getBuiltinModule('fs');
@@ -274,14 +274,14 @@ function run() {
 function load() {
   var fs = process.getBuiltinModule('fs');
   var root = fs.realpathSync(process.argv[1]).replace(/[\\/]bin[\\/][^\\/]*$/, '');
-  var fromSource = process.env.KTS_SOURCE && fs.existsSync(root + '/src/start.ts');
+  var fromSource = process.env.KTS_SOURCE && fs.existsSync(root + '/src/entry/start.ts');
   var word = process.argv[2] === 'kafka.Kafka' ? 'server-start' : process.argv[2];
   var command = /^[a-z-]+$/.test(word) ? word : '';
   if (!fromSource && command && fs.existsSync(root + '/dist/quick/' + command + '.js')) {
     return import('../dist/quick/' + command + '.js');
   }
   if (!fromSource && fs.existsSync(root + '/dist/start.js')) return import('../dist/start.js');
-  if (fs.existsSync(root + '/src/start.ts')) return import('../src/start.ts');
+  if (fs.existsSync(root + '/src/entry/start.ts')) return import('../src/entry/start.ts');
   return Promise.reject(new Error('this copy was not built; run: npm run build'));
 }
 

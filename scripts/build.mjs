@@ -235,9 +235,9 @@ function withLoaded(file, text, before) {
 
 /** What a node loads later, and what is there by then. */
 const BEHIND = {
-  'src/controller/handlers/controller-handlers.ts': 'src/server/controller-node.ts',
-  'src/broker/handlers/further-rows.ts': 'src/server/broker-node.ts',
-  'src/server/coordinating-broker.ts': 'src/broker/handlers/further-rows.ts',
+  'src/controller/handlers/controller-handlers.ts': 'src/server/controller/controller-node.ts',
+  'src/broker/handlers/further-rows.ts': 'src/server/broker/broker-node.ts',
+  'src/server/broker/coordinating-broker.ts': 'src/broker/handlers/further-rows.ts',
 };
 
 /**
@@ -276,7 +276,7 @@ async function quickProgram(command, pages) {
   const options = { ...OPTIONS, ...SHORT, ...names, entryPoints: [{ in: 'quick:entry', out: command }] };
   const nothing = { before: new Set(), onDemand: new Set(), pages };
   const { metafile } = await build({ ...options, write: false, plugins: [inOnePiece(command, nothing)] });
-  const before = loadedWith('src/start.ts', metafile.inputs);
+  const before = loadedWith('src/entry/start.ts', metafile.inputs);
   const onDemand = new Set([...onDemandOf(metafile.inputs)].filter((file) => !before.has(file)));
   const pieces = () => ({ ...options, plugins: [inOnePiece(command, { before, onDemand, pages })] });
   if (MOSTLY_LOADED[command] !== undefined) {
@@ -287,7 +287,7 @@ async function quickProgram(command, pages) {
 }
 
 /** On demand, and yet loaded by nearly every use of the command. */
-const MOSTLY_LOADED = { 'server-start': ['src/server/broker-node.ts', 'src/server/controller-node.ts'] };
+const MOSTLY_LOADED = { 'server-start': ['src/server/broker/broker-node.ts', 'src/server/controller/controller-node.ts'] };
 
 /** The modules of the small chunks that these files are loaded with, as far as they import nothing but each other. */
 function scattered({ inputs, outputs }, files, before) {

@@ -1,6 +1,6 @@
 /**
  * Applications that others build on Kafka's transactions, which the conformance checks run against a broker: a program and
- * the libraries that its pom.xml names, in test/conformance/applications. Maven brings the libraries into the user's
+ * the libraries that its pom.xml names, in test/e2e/conformance/applications. Maven brings the libraries into the user's
  * cache, once for each content of the folder.
  */
 import { spawnSync } from 'node:child_process';

@@ -1,7 +1,7 @@
 /**
  * Kafka clients that others wrote, each in its newest version and in that of two years ago (of kafkajs both are one).
  * They are brought from their registries into the user's cache, once; what cannot be had here is left out, which the
- * caller says. The programs that they run lie in test/conformance/clients and take the address of a broker and a prefix.
+ * caller says. The programs that they run lie in test/e2e/conformance/clients and take the address of a broker and a prefix.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';

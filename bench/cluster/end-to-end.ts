@@ -3,9 +3,9 @@
  * second, to a partition with three replicas. The producer does not wait for answers, the consumer asks again at once.
  */
 
-import type { TestCluster } from '../../test/cluster/support/nodes.ts';
-import { fetchOnce } from '../../test/cluster/support/read-back.ts';
-import { Wire } from '../../test/cluster/support/wire.ts';
+import type { TestCluster } from '../../test/e2e/cluster/support/nodes.ts';
+import { fetchOnce } from '../../test/e2e/cluster/support/read-back.ts';
+import { Wire } from '../../test/e2e/cluster/support/wire.ts';
 import { produceFrame } from '../harness/producing.ts';
 import { WireConnection } from '../harness/wire.ts';
 

@@ -1,7 +1,7 @@
 /** What is measured of a cluster of three: the rows, and how each figure comes about on the cluster that it is given. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { AckedProducers } from '../../test/cluster/support/acked-producer.ts';
-import type { TestCluster } from '../../test/cluster/support/nodes.ts';
+import { AckedProducers } from '../../test/e2e/cluster/support/acked-producer.ts';
+import type { TestCluster } from '../../test/e2e/cluster/support/nodes.ts';
 import { lineOf } from '../harness/producing.ts';
 import { javaArguments, run } from '../harness/programs.ts';
 import type { Row } from '../harness/rows.ts';

@@ -1,5 +1,5 @@
 /** Produce requests from ready-made frames: the bench's load generator, which spends next to nothing per record. */
-import { buildBatch } from '../../src/protocol/batch-builder.ts';
+import { buildBatch } from '../../src/protocol/batch/batch-builder.ts';
 import { decodeResponseFrame, encodeRequestFrame } from '../../src/protocol/frames.ts';
 import { produceRequest, produceResponse } from '../../src/protocol/messages/produce.ts';
 import { sleep } from './programs.ts';

@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
 
-const LOG4J = path.resolve(import.meta.dirname, '../../test/conformance/kafka/log4j2.yaml');
+const LOG4J = path.resolve(import.meta.dirname, '../../test/e2e/conformance/kafka/log4j2.yaml');
 const TICKS_PER_SECOND = 100;
 
 const CLASSES = {

@@ -4,7 +4,7 @@
  * its throughput: that is measured with the bench's own client, and with kcat.
  */
 
-import { forEachBatch, nextOffsetAt } from '../../src/protocol/batch.ts';
+import { forEachBatch, nextOffsetAt } from '../../src/protocol/batch/batch.ts';
 import { decodeResponseFrame, encodeRequestFrame } from '../../src/protocol/frames.ts';
 import { fetchRequest, fetchResponse } from '../../src/protocol/messages/fetch.ts';
 import { certificatePath } from '../../test/support/certificates/certificates.ts';

@@ -2,7 +2,7 @@
  * Transactions one after the other, with the library's producer on both brokers. The time of a commit is that of the call, as a
  * program sees it.
  */
-import { connect } from '../../src/client.ts';
+import { connect } from '../../src/entry/client.ts';
 import { lineOf } from '../harness/producing.ts';
 import type { Row } from '../harness/rows.ts';
 import type { SharedLoad } from '../harness/session.ts';

@@ -9,7 +9,7 @@ import {
   createAcls,
   deleteAcls,
   describeAcls,
-} from '../client/admin-acls.ts';
+} from '../client/admin/acls.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import type { AdminClient } from './admin-client.ts';
 import { compareNames } from './partition-list.ts';

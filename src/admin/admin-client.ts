@@ -2,8 +2,8 @@
  * The connection of an administrator: to brokers, or to the active controller of a quorum. Controllers answer only
  * requests about configs and ACLs; like Kafka's client, this one refuses all others itself.
  */
-import { type ClusterDescription, describeCluster } from '../client/admin-cluster.ts';
-import type { ClusterClient } from '../client/cluster-client.ts';
+import { type ClusterDescription, describeCluster } from '../client/admin/cluster.ts';
+import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { toKafkaError } from '../client/error-text.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 

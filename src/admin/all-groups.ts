@@ -2,8 +2,8 @@
  * Lists groups of every kind: classic groups, consumer groups, groups of Kafka Connect, share groups and streams
  * groups.
  */
-import { type ListedGroup, listGroups } from '../client/admin-groups.ts';
-import type { ClusterClient } from '../client/cluster-client.ts';
+import { type ListedGroup, listGroups } from '../client/admin/groups.ts';
+import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 
 export const GROUP_TYPES = ['Classic', 'Consumer', 'Share', 'Streams'] as const;
 export type GroupType = (typeof GROUP_TYPES)[number];

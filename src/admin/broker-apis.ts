@@ -1,10 +1,10 @@
 /** The APIs that each broker of a cluster supports, and the versions that this client would use. */
 import { KTS_VERSION } from '../base/versions.ts';
-import type { ClusterClient } from '../client/cluster-client.ts';
+import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { toKafkaError } from '../client/error-text.ts';
-import type { BrokerView } from '../client/metadata.ts';
+import type { BrokerView } from '../client/cluster/metadata.ts';
 import { api } from '../network/api.ts';
-import type { VersionRange } from '../network/link.ts';
+import type { VersionRange } from '../network/client/link.ts';
 import { APIS, apiOf } from '../protocol/apis.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../protocol/messages/api-versions.ts';
 import { parseVersions } from '../protocol/schema.ts';

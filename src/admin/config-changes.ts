@@ -2,14 +2,14 @@
  * Changes configs, quotas and credentials. Changes that brokers would ignore or misunderstand are found before any
  * request. When a broker refuses a change, the call rejects with its `KafkaError`.
  */
-import { alterConfigs, type ConfigChange } from '../client/admin-configs.ts';
-import { alterClientQuotas, describeClientQuotas, type QuotaEntityPart } from '../client/admin-quotas.ts';
+import { alterConfigs, type ConfigChange } from '../client/admin/configs.ts';
+import { alterClientQuotas, describeClientQuotas, type QuotaEntityPart } from '../client/admin/quotas.ts';
 import {
   alterScramCredentials,
   SCRAM_MECHANISMS,
   type ScramMechanism,
   type ScramUpsertion,
-} from '../client/admin-scram.ts';
+} from '../client/admin/scram.ts';
 import { type AdminClient, needsBrokers } from './admin-client.ts';
 import {
   checkChangedEntities,

@@ -2,8 +2,8 @@
  * The entities that have configs, by the names in Kafka's tools: topics, brokers, groups, and the users, clients and
  * addresses with quotas.
  */
-import { ResourceType } from '../client/admin-configs.ts';
-import type { QuotaEntityType, QuotaFilterPart } from '../client/admin-quotas.ts';
+import { ResourceType } from '../client/admin/configs.ts';
+import type { QuotaEntityType, QuotaFilterPart } from '../client/admin/quotas.ts';
 import { shownValue } from '../client/shown-value.ts';
 import { ConfigError } from '../config/config-error.ts';
 

@@ -8,11 +8,11 @@ import {
   describeConfigs,
   listConfigResources,
   ResourceType,
-} from '../client/admin-configs.ts';
-import { listGroups } from '../client/admin-groups.ts';
-import { type ClientQuotas, describeClientQuotas } from '../client/admin-quotas.ts';
-import { describeScramCredentials, type UserScramCredentials } from '../client/admin-scram.ts';
-import { listTopics } from '../client/admin-topics.ts';
+} from '../client/admin/configs.ts';
+import { listGroups } from '../client/admin/groups.ts';
+import { type ClientQuotas, describeClientQuotas } from '../client/admin/quotas.ts';
+import { describeScramCredentials, type UserScramCredentials } from '../client/admin/scram.ts';
+import { listTopics } from '../client/admin/topics.ts';
 import { type AdminClient, clusterNodes, needsBrokers } from './admin-client.ts';
 import {
   checkEntityType,

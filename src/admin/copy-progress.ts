@@ -4,10 +4,10 @@
  * When the target is deleted, its offsets go with it. The group's name has the source's id, so that a topic that was
  * deleted and created again is copied from its beginning.
  */
-import { fetchOffsets } from '../client/admin-groups.ts';
-import type { ClusterClient } from '../client/cluster-client.ts';
+import { fetchOffsets } from '../client/admin/groups.ts';
+import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import type { OffsetToCommit } from '../client/consumer/record.ts';
-import { Coordinators } from '../client/coordinator.ts';
+import { Coordinators } from '../client/cluster/coordinator.ts';
 
 /** Whole ranges, in less than the 4096 bytes that brokers take by default. */
 const TEXT = /.{1,4000}(?:,|$)/g;

@@ -1,7 +1,7 @@
 /** Creates the topic that another one is copied to, as similar as its cluster allows. */
-import { ConfigSource, describeConfigs, ResourceType } from '../client/admin-configs.ts';
-import { createTopics, describeTopics, type TopicDescription } from '../client/admin-topics.ts';
-import type { ClusterClient } from '../client/cluster-client.ts';
+import { ConfigSource, describeConfigs, ResourceType } from '../client/admin/configs.ts';
+import { createTopics, describeTopics, type TopicDescription } from '../client/admin/topics.ts';
+import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import { checkTopicName } from '../protocol/topic-name.ts';

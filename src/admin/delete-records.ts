@@ -1,6 +1,6 @@
 /** Deletes records up to an offset, or shows with `validateOnly` what would be deleted. */
-import { deleteRecords, type RecordsToDelete } from '../client/admin-partitions.ts';
-import type { ClusterClient } from '../client/cluster-client.ts';
+import { deleteRecords, type RecordsToDelete } from '../client/admin/partitions.ts';
+import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { toKafkaError } from '../client/error-text.ts';
 import { listOffsets, type OffsetAnswer, OffsetSpec, partitionKey, type TopicPartition } from '../client/offsets.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';

@@ -2,8 +2,8 @@
  * Elects leaders. The result lists the partitions with a new leader, those that needed none, and those without a
  * possible leader.
  */
-import { electLeaders } from '../client/admin-partitions.ts';
-import { describeTopics, listTopics, type PartitionDescription } from '../client/admin-topics.ts';
+import { electLeaders } from '../client/admin/partitions.ts';
+import { describeTopics, listTopics, type PartitionDescription } from '../client/admin/topics.ts';
 import { toKafkaError } from '../client/error-text.ts';
 import type { TopicPartition } from '../client/offsets.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';

@@ -1,7 +1,7 @@
 /** The features of a cluster: the levels that its nodes support and that are in use, and changes of them. */
 import { KTS_VERSION } from '../base/versions.ts';
-import { type FeatureUpdate, updateFeatures } from '../client/admin-cluster.ts';
-import type { ClusterClient } from '../client/cluster-client.ts';
+import { type FeatureUpdate, updateFeatures } from '../client/admin/cluster.ts';
+import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { toKafkaError } from '../client/error-text.ts';
 import { api } from '../network/api.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';

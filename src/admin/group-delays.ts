@@ -2,8 +2,8 @@
  * How far groups are behind: in records, in time (the age of the next record), and whether that grows, which takes two
  * looks. However many groups there are, a look costs a few requests to each broker.
  */
-import type { AllBrokersOptions } from '../client/all-brokers.ts';
-import type { ClusterClient } from '../client/cluster-client.ts';
+import type { AllBrokersOptions } from '../client/admin/all-brokers.ts';
+import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { type GroupOffsets, offsetsOfGroups } from '../client/group-offsets.ts';
 import { listOffsets, type OffsetAnswer, OffsetSpec, partitionKey, type TopicPartition } from '../client/offsets.ts';
 import { placeKey, type RecordPlace, timesOfRecords } from '../client/record-times.ts';

@@ -10,9 +10,9 @@ import {
   isOfConsumers,
   type ListedGroup,
   listGroups,
-} from '../client/admin-groups.ts';
-import type { ClusterClient } from '../client/cluster-client.ts';
-import type { Coordinators } from '../client/coordinator.ts';
+} from '../client/admin/groups.ts';
+import type { ClusterClient } from '../client/cluster/cluster-client.ts';
+import type { Coordinators } from '../client/cluster/coordinator.ts';
 import { toKafkaError } from '../client/error-text.ts';
 import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../client/offsets.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';

@@ -1,7 +1,7 @@
 /**
  * The known names of configs by entity type, with which mistyped names are recognised: brokers accept unknown names.
  */
-import { nearestWord } from '../config/nearest.ts';
+import { nearestWord } from '../base/nearest.ts';
 import type { EntityType } from './config-entities.ts';
 
 export const QUOTAS: readonly string[] = [
@@ -24,18 +24,18 @@ const SCRAM: readonly string[] = ['SCRAM-SHA-256', 'SCRAM-SHA-512'];
 export async function knownKeys(type: EntityType): Promise<readonly string[] | undefined> {
   switch (type) {
     case 'topics': {
-      const { TOPIC_KEYS } = await import('../config/topic-keys.ts');
+      const { TOPIC_KEYS } = await import('../config/keys/topic-keys.ts');
       return [...TOPIC_KEYS.values()].filter((row) => !row.internal).map((row) => row.name);
     }
     case 'brokers': {
-      const { BROKER_KEYS } = await import('../config/broker-keys.ts');
+      const { BROKER_KEYS } = await import('../config/keys/broker-keys.ts');
       const alterable = [...BROKER_KEYS.values()].filter((row) => !row.internal && row.update !== 'read-only');
       return [...alterable.map((row) => row.name), ...THROTTLES];
     }
     case 'groups':
-      return [...(await import('../config/group-keys.ts')).GROUP_KEYS.keys()];
+      return [...(await import('../config/keys/group-keys.ts')).GROUP_KEYS.keys()];
     case 'client-metrics':
-      return [...(await import('../config/group-keys.ts')).CLIENT_METRICS_KEYS.keys()];
+      return [...(await import('../config/keys/group-keys.ts')).CLIENT_METRICS_KEYS.keys()];
     case 'users':
       return [...QUOTAS, ...SCRAM];
     case 'clients':
@@ -49,7 +49,7 @@ export async function knownKeys(type: EntityType): Promise<readonly string[] | u
 
 /** Those of the given names that a node reads only at its start, from its file. */
 export async function startKeys(names: Iterable<string>): Promise<string[]> {
-  const { BROKER_KEYS } = await import('../config/broker-keys.ts');
+  const { BROKER_KEYS } = await import('../config/keys/broker-keys.ts');
   const { AUTHORIZER_KEYS } = await import('../config/config-report.ts');
   return [...names].filter((name) => BROKER_KEYS.get(name)?.update === 'read-only' || AUTHORIZER_KEYS.has(name));
 }

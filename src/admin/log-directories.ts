@@ -1,6 +1,6 @@
 /** The log directories of brokers, and the replicas in them. */
-import { describeCluster, describeLogDirs, type LogDirectory } from '../client/admin-cluster.ts';
-import type { ClusterClient } from '../client/cluster-client.ts';
+import { describeCluster, describeLogDirs, type LogDirectory } from '../client/admin/cluster.ts';
+import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 
 export interface LogDirectoryFilter {
   /** All brokers when none are named. */

@@ -2,7 +2,7 @@
  * Plans the reset of a group's offsets: the new offset of each partition, within the range of its log. A plan changes
  * nothing. `alterGroupOffsets` commits its offsets, which brokers refuse while the group has members.
  */
-import { describeGroup, fetchOffsets } from '../client/admin-groups.ts';
+import { describeGroup, fetchOffsets } from '../client/admin/groups.ts';
 import { toKafkaError } from '../client/error-text.ts';
 import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../client/offsets.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';

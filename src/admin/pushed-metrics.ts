@@ -1,11 +1,11 @@
 /** The metrics that clients have pushed to the brokers (KIP-714). Only brokers of kts keep them. */
-import { askAllBrokers } from '../client/all-brokers.ts';
-import type { CallOptions } from '../client/cluster-client.ts';
+import { askAllBrokers } from '../client/admin/all-brokers.ts';
+import type { CallOptions } from '../client/cluster/cluster-client.ts';
 import { toKafkaError } from '../client/error-text.ts';
 import { api } from '../network/api.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
-import { type MetricPoint, pushedPoints } from '../protocol/otlp.ts';
+import { type MetricPoint, pushedPoints } from '../protocol/otlp/reader.ts';
 import {
   type DescribeClientMetricsResponse,
   describeClientMetricsRequest,

@@ -1,7 +1,7 @@
 /** The quorum of controllers: its leader, its members, and how far each of them is behind. */
-import { describeCluster, describeQuorum } from '../client/admin-cluster.ts';
-import type { ControllerEndpoint } from '../client/admin-nodes.ts';
-import type { ClusterClient } from '../client/cluster-client.ts';
+import { describeCluster, describeQuorum } from '../client/admin/cluster.ts';
+import type { ControllerEndpoint } from '../client/admin/nodes.ts';
+import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 
 export interface QuorumReplica {
   readonly nodeId: number;

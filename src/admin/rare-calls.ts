@@ -1,28 +1,28 @@
 /**
  * Administrative calls that few programs need. Their code is loaded with the first of them, so that all others start sooner.
  */
-import type { ControllerEndpoint, Voter } from '../client/admin-nodes.ts';
-import type { DeletedShareOffsets, ShareGroupDescription, ShareGroupOffset } from '../client/admin-share-groups.ts';
-import type { StreamsGroupDescription } from '../client/admin-streams-groups.ts';
-import type { DelegationToken, NewToken, Principal } from '../client/admin-tokens.ts';
+import type { ControllerEndpoint, Voter } from '../client/admin/nodes.ts';
+import type { DeletedShareOffsets, ShareGroupDescription, ShareGroupOffset } from '../client/admin/share-groups.ts';
+import type { StreamsGroupDescription } from '../client/admin/streams-groups.ts';
+import type { DelegationToken, NewToken, Principal } from '../client/admin/tokens.ts';
 import type {
   ListedTransaction,
   ProducerState,
   TransactionDescription,
   TransactionFilter,
   TransactionToAbort,
-} from '../client/admin-transactions.ts';
-import { ofGroup } from '../client/concerning.ts';
-import { Coordinators } from '../client/coordinator.ts';
+} from '../client/admin/transactions.ts';
+import { ofGroup } from '../client/admin/concerning.ts';
+import { Coordinators } from '../client/cluster/coordinator.ts';
 import type { TopicPartition } from '../client/offsets.ts';
 import type { KafkaError } from '../protocol/kafka-error.ts';
 import type { AdminClient } from './admin-client.ts';
 
-const nodes = () => import('../client/admin-nodes.ts');
-const shareGroups = () => import('../client/admin-share-groups.ts');
-const streamsGroups = () => import('../client/admin-streams-groups.ts');
-const tokens = () => import('../client/admin-tokens.ts');
-const transactions = () => import('../client/admin-transactions.ts');
+const nodes = () => import('../client/admin/nodes.ts');
+const shareGroups = () => import('../client/admin/share-groups.ts');
+const streamsGroups = () => import('../client/admin/streams-groups.ts');
+const tokens = () => import('../client/admin/tokens.ts');
+const transactions = () => import('../client/admin/transactions.ts');
 
 // ---- transactions ----
 

@@ -1,5 +1,5 @@
 /** Compares the batches that the replicas of a partition hold: equal offsets must have equal checksums. */
-import type { ReplicaRecords } from '../client/replica-fetch.ts';
+import type { ReplicaRecords } from '../client/admin/replica-fetch.ts';
 import {
   BATCH_HEADER_BYTES,
   BATCH_LENGTH_AT,
@@ -8,7 +8,7 @@ import {
   int64At,
   LAST_OFFSET_DELTA_AT,
   LOG_OVERHEAD_BYTES,
-} from '../protocol/batch.ts';
+} from '../protocol/batch/batch.ts';
 
 export interface BatchMark {
   readonly lastOffset: number;

@@ -1,12 +1,12 @@
 /** Share groups: what each has read, and what it takes to reset or delete them. */
-import { deleteGroup, type ListedGroup } from '../client/admin-groups.ts';
+import { deleteGroup, type ListedGroup } from '../client/admin/groups.ts';
 import {
   alterShareGroupOffsets,
   describeShareGroup,
   type ShareGroupDescription,
   type ShareGroupOffset,
   shareGroupOffsets,
-} from '../client/admin-share-groups.ts';
+} from '../client/admin/share-groups.ts';
 import { partitionKey } from '../client/offsets.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';

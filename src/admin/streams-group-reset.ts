@@ -1,5 +1,5 @@
 /** Resets of the groups of Kafka Streams, whose input topics are those that they have committed offsets of. */
-import { fetchOffsets } from '../client/admin-groups.ts';
+import { fetchOffsets } from '../client/admin/groups.ts';
 import { partitionKey } from '../client/offsets.ts';
 import type { GroupsClient, TopicSelection } from './groups.ts';
 import { planOffsetReset, type ResetOptions, type ResetPlan } from './offset-reset.ts';

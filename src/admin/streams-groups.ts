@@ -1,7 +1,7 @@
 /** Groups of Kafka Streams: how far they have read, and what it takes to reset or delete them with all that they keep. */
-import { deleteGroup, fetchOffsets } from '../client/admin-groups.ts';
-import { describeStreamsGroup, type StreamsGroupDescription } from '../client/admin-streams-groups.ts';
-import { deleteTopics } from '../client/admin-topics.ts';
+import { deleteGroup, fetchOffsets } from '../client/admin/groups.ts';
+import { describeStreamsGroup, type StreamsGroupDescription } from '../client/admin/streams-groups.ts';
+import { deleteTopics } from '../client/admin/topics.ts';
 import { OffsetSpec, partitionKey, requireOffsets, type TopicPartition } from '../client/offsets.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';

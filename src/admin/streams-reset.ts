@@ -1,5 +1,5 @@
 /** What it takes to let an application of Kafka Streams begin anew: offsets of its group, and its internal topics. */
-import { fetchOffsets } from '../client/admin-groups.ts';
+import { fetchOffsets } from '../client/admin/groups.ts';
 import { OffsetSpec, partitionKey, requireOffsets, type TopicPartition } from '../client/offsets.ts';
 import type { GroupsClient } from './groups.ts';
 import { type PartitionOffset, planOffsetReset, type ResetPlan, type ResetTarget } from './offset-reset.ts';

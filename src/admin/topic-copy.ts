@@ -17,9 +17,9 @@ import {
   lastOffsetAt,
   lastOffsetDeltaAt,
   recordCountAt,
-} from '../protocol/batch.ts';
-import { BatchBuilder } from '../protocol/batch-builder.ts';
-import { RecordCursor } from '../protocol/record.ts';
+} from '../protocol/batch/batch.ts';
+import { BatchBuilder } from '../protocol/batch/batch-builder.ts';
+import { RecordCursor } from '../protocol/batch/record.ts';
 import { type CopiedRanges, progressOf } from './copy-progress.ts';
 
 /** A transaction ends after so much time. */

@@ -1,6 +1,6 @@
 /** The offsets of selected partitions: their start, their end, or the offset at a time. */
-import { listTopics } from '../client/admin-topics.ts';
-import type { ClusterClient } from '../client/cluster-client.ts';
+import { listTopics } from '../client/admin/topics.ts';
+import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { listOffsets, type OffsetAnswer, partitionKey, type TopicPartition } from '../client/offsets.ts';
 
 export interface PartitionFilter {

@@ -1,6 +1,6 @@
 /** Patterns of topic names, as Kafka's tools accept them. */
-import { javaPattern } from '../base/java-pattern.ts';
-import type { ListedTopic } from '../client/admin-topics.ts';
+import { javaPattern } from '../base/java/pattern.ts';
+import type { ListedTopic } from '../client/admin/topics.ts';
 import { compareNames } from './partition-list.ts';
 
 /** Whether the pattern, as a regular expression, can only match its own text. */

@@ -2,7 +2,7 @@
  * Topics as people name them on a command line: a name, a name with gaps (`orders-*`), or a regular expression for whole
  * names. A topic that exists is meant by its own name, whatever its characters mean in an expression.
  */
-import type { ListedTopic } from '../client/admin-topics.ts';
+import type { ListedTopic } from '../client/admin/topics.ts';
 import { matchingTopics, topicPattern } from './topic-pattern.ts';
 
 /** Throws a SyntaxError for an invalid expression. */

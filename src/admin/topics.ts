@@ -1,6 +1,6 @@
 /** Topics with their configs, finds partitions with problems, and adds partitions. */
-import { type ConfigEntry, ConfigSource, describeConfigs, ResourceType } from '../client/admin-configs.ts';
-import { listReassignments, type OngoingReassignment } from '../client/admin-partitions.ts';
+import { type ConfigEntry, ConfigSource, describeConfigs, ResourceType } from '../client/admin/configs.ts';
+import { listReassignments, type OngoingReassignment } from '../client/admin/partitions.ts';
 import {
   createPartitions,
   describeTopics,
@@ -8,8 +8,8 @@ import {
   type Outcomes,
   type PartitionDescription,
   type TopicDescription,
-} from '../client/admin-topics.ts';
-import type { ClusterClient } from '../client/cluster-client.ts';
+} from '../client/admin/topics.ts';
+import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { isUnreachable } from '../client/unreachable-error.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import type { AdminClient } from './admin-client.ts';

@@ -3,16 +3,16 @@
  * know it, so that nothing will end it. Consumers with `read_committed` wait behind it until an administrator aborts
  * it.
  */
-import { listTopics } from '../client/admin-topics.ts';
+import { listTopics } from '../client/admin/topics.ts';
 import {
   describeProducers,
   describeTransaction,
   listTransactions,
   type ProducerState,
   type TransactionToAbort,
-} from '../client/admin-transactions.ts';
-import type { ClusterClient } from '../client/cluster-client.ts';
-import type { Coordinators } from '../client/coordinator.ts';
+} from '../client/admin/transactions.ts';
+import type { ClusterClient } from '../client/cluster/cluster-client.ts';
+import type { Coordinators } from '../client/cluster/coordinator.ts';
 import { toKafkaError } from '../client/error-text.ts';
 import { partitionKey, type TopicPartition } from '../client/offsets.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';

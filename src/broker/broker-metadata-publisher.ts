@@ -20,12 +20,12 @@ import {
 import type { MetadataPublisher } from '../metadata/loader.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import type { Timers } from '../runtime/runtime.ts';
-import type { LogConfig } from '../storage/log-config.ts';
-import { isOutOfSpace } from '../storage/log-context.ts';
-import type { LogManager } from '../storage/log-manager.ts';
-import type { UnifiedLog } from '../storage/unified-log.ts';
-import { Partition, type PartitionSurroundings, type TopicSettings } from './partition.ts';
-import type { ReplicaManager } from './replica-manager.ts';
+import type { LogConfig } from '../storage/log/log-config.ts';
+import { isOutOfSpace } from '../storage/log/log-context.ts';
+import type { LogManager } from '../storage/directories/log-manager.ts';
+import type { UnifiedLog } from '../storage/log/unified-log.ts';
+import { Partition, type PartitionSurroundings, type TopicSettings } from './partition/partition.ts';
+import type { ReplicaManager } from './partition/replica-manager.ts';
 import type { DirectoryMoves } from './replication/directory-moves.ts';
 import type { Followers } from './replication/replica-fetchers.ts';
 

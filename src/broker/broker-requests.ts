@@ -5,9 +5,9 @@
  */
 import type { Address } from '../network/address.ts';
 import type { Api } from '../network/api.ts';
-import type { ChannelSecurity } from '../network/channel-security.ts';
-import { LinkError, type OpenLink } from '../network/link.ts';
-import { NetworkClient } from '../network/network-client.ts';
+import type { ChannelSecurity } from '../network/client/channel-security.ts';
+import { LinkError, type OpenLink } from '../network/client/link.ts';
+import { NetworkClient } from '../network/client/network-client.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import { Deadline } from '../runtime/deadline.ts';

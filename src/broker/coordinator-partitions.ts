@@ -3,13 +3,13 @@
  * from its start up to where it ended when this broker was elected, and nothing that is not committed.
  */
 import type { AppendedBatch, PartitionLoader, PartitionWriter } from '../coordinator/partition-writer.ts';
-import { COORDINATOR_ORIGIN } from '../protocol/append-origin.ts';
-import { forEachBatch, nextOffsetAt } from '../protocol/batch.ts';
+import { COORDINATOR_ORIGIN } from '../protocol/batch/append-origin.ts';
+import { forEachBatch, nextOffsetAt } from '../protocol/batch/batch.ts';
 import { ErrorCode, errorName } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import type { Timers } from '../runtime/runtime.ts';
-import type { Partition } from './partition.ts';
-import type { ReplicaManager } from './replica-manager.ts';
+import type { Partition } from './partition/partition.ts';
+import type { ReplicaManager } from './partition/replica-manager.ts';
 
 /**
  * What all loads of a topic together may replay in one turn of the loop. After another broker was lost this one loads

@@ -26,10 +26,10 @@ import type { CoordinatorLeadership } from './broker-metadata-publisher.ts';
 import type { BrokerRequests } from './broker-requests.ts';
 import { CoordinatorPartitions } from './coordinator-partitions.ts';
 import { EndOffsets } from './end-offsets.ts';
-import type { ReplicaManager } from './replica-manager.ts';
+import type { ReplicaManager } from './partition/replica-manager.ts';
 import { ShareStatePersister } from './share/share-state-persister.ts';
-import { TransactionVerifier } from './transaction-verifier.ts';
-import { TxnMarkerSender, type TxnMarkerSenderOptions } from './txn-marker-sender.ts';
+import { TransactionVerifier } from './transactions/transaction-verifier.ts';
+import { TxnMarkerSender, type TxnMarkerSenderOptions } from './transactions/txn-marker-sender.ts';
 
 export interface CoordinatorsOptions extends Omit<CoordinatorOptions, 'writer' | 'partitionOf'> {
   readonly replicas: ReplicaManager;

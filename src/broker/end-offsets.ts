@@ -13,7 +13,7 @@ import {
   listOffsetsResponse,
 } from '../protocol/messages/list-offsets.ts';
 import type { BrokerRequests } from './broker-requests.ts';
-import type { ReplicaManager } from './replica-manager.ts';
+import type { ReplicaManager } from './partition/replica-manager.ts';
 
 const LIST_OFFSETS = { api: api(listOffsetsRequest, listOffsetsResponse), oldestVersion: 1 };
 const LATEST = -1n;

@@ -12,7 +12,7 @@ import {
   listOffsetsResponse,
 } from '../protocol/messages/list-offsets.ts';
 import type { Deadline } from '../runtime/deadline.ts';
-import type { ClusterClient } from './cluster-client.ts';
+import type { ClusterClient } from './cluster/cluster-client.ts';
 import { errorText } from './error-text.ts';
 import { isUnreachable, UnreachableError } from './unreachable-error.ts';
 

@@ -10,11 +10,11 @@ import {
   magicAt,
   maxTimestampAt,
   wholeBatchSize,
-} from '../protocol/batch.ts';
-import { RecordCursor } from '../protocol/record.ts';
-import type { ClusterClient } from './cluster-client.ts';
+} from '../protocol/batch/batch.ts';
+import { RecordCursor } from '../protocol/batch/record.ts';
+import type { ClusterClient } from './cluster/cluster-client.ts';
 import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from './offsets.ts';
-import { fetchReplicas } from './replica-fetch.ts';
+import { fetchReplicas } from './admin/replica-fetch.ts';
 
 export interface RecordPlace extends TopicPartition {
   readonly offset: number;

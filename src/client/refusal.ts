@@ -1,5 +1,5 @@
 /** Who is not accepted by the other end gets an error of its own, with Kafka's words for the tools that print them. */
-import { LinkError } from '../network/link.ts';
+import { LinkError } from '../network/client/link.ts';
 import { AuthenticationError } from '../protocol/authentication-error.ts';
 
 /** Java's client says no more about TLS. */

@@ -1,5 +1,5 @@
 /** The settings of every client, with the defaults of Kafka's clients. */
-import type { ChannelSecurity } from '../network/channel-security.ts';
+import type { ChannelSecurity } from '../network/client/channel-security.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 
 export interface ClientSettings {

@@ -2,7 +2,7 @@
 import { AddressError } from '../base/address-error.ts';
 import { EXIT, KtsError } from '../base/kts-error.ts';
 import type { Address } from '../network/address.ts';
-import { LinkError } from '../network/link.ts';
+import { LinkError } from '../network/client/link.ts';
 import { errorRow } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 

@@ -3,12 +3,12 @@
  * key is a property; keys that are used together or need a conversion have a getter.
  */
 
-import { checkBrokerConfig } from './broker-config-rules.ts';
-import { BROKER_KEYS, type KafkaBrokerValues } from './broker-keys.ts';
+import { checkBrokerConfig } from './rules/broker-config-rules.ts';
+import { BROKER_KEYS, type KafkaBrokerValues } from './keys/broker-keys.ts';
 import { ConfigError, ILLEGAL_ARGUMENT } from './config-error.ts';
 import { type ConfigKeys, type NamesOf, parseValue } from './config-key.ts';
 import { ConfigValues, type Properties } from './config-values.ts';
-import { checkCoordinatorConfig } from './coordinator-rules.ts';
+import { checkCoordinatorConfig } from './rules/coordinator-rules.ts';
 import {
   type Endpoint,
   isSecurityProtocol,
@@ -23,7 +23,7 @@ import {
   METRICS_PORT,
   OWN_BROKER_KEYS,
   type OwnBrokerValues,
-} from './own-keys.ts';
+} from './keys/kts-keys.ts';
 import { type HostAndPort, parseBootstrapServers, parseVoters, type QuorumVoter } from './quorum-voters.ts';
 
 const ALL_KEYS: ConfigKeys = new Map([...BROKER_KEYS, ...OWN_BROKER_KEYS]);

@@ -3,7 +3,7 @@
  * Java class that Kafka throws there, so that the strict manner can print the same line.
  */
 import { EXIT, KtsError } from '../base/kts-error.ts';
-import { literalHint } from './literal-values.ts';
+import { literalHint } from './sources/literal-values.ts';
 
 export const CONFIG_EXCEPTION = 'org.apache.kafka.common.config.ConfigException';
 export const ILLEGAL_ARGUMENT = 'java.lang.IllegalArgumentException';

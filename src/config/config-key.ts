@@ -3,7 +3,7 @@
  * the docs derive from it. Values are parsed as Kafka's ConfigDef does, with its error texts, because scripts and people
  * know them. LONG is a number: the few values beyond 2^53 mean "no limit", and their text is kept apart exactly.
  */
-import { javaDoubleText } from '../base/java-double.ts';
+import { javaDoubleText } from '../base/java/double.ts';
 import { invalidValue } from './config-error.ts';
 
 export type ConfigType = 'BOOLEAN' | 'STRING' | 'INT' | 'SHORT' | 'LONG' | 'DOUBLE' | 'LIST' | 'CLASS' | 'PASSWORD';

@@ -3,17 +3,17 @@
  * entries of lists. Nothing is refused here.
  */
 import type { BrokerConfig } from './broker-config.ts';
-import { listenerWarnings, logWarnings } from './broker-config-rules.ts';
-import { BROKER_KEYS, DYNAMIC_BROKER_KEYS } from './broker-keys.ts';
+import { listenerWarnings, logWarnings } from './rules/broker-config-rules.ts';
+import { BROKER_KEYS, DYNAMIC_BROKER_KEYS } from './keys/broker-keys.ts';
 import { brokerKey } from './config-layers.ts';
 import type { Properties } from './config-values.ts';
-import { coordinatorWarnings } from './coordinator-rules.ts';
-import { isIneffective } from './ineffective-keys.ts';
-import { literalValues } from './literal-values.ts';
-import { nearestWord } from './nearest.ts';
-import { OWN_BROKER_KEYS } from './own-keys.ts';
-import { brokenPromise } from './security-promises.ts';
-import { TOPIC_KEYS } from './topic-keys.ts';
+import { coordinatorWarnings } from './rules/coordinator-rules.ts';
+import { isIneffective } from './keys/ineffective-keys.ts';
+import { literalValues } from './sources/literal-values.ts';
+import { nearestWord } from '../base/nearest.ts';
+import { OWN_BROKER_KEYS } from './keys/kts-keys.ts';
+import { brokenPromise } from './rules/security-promises.ts';
+import { TOPIC_KEYS } from './keys/topic-keys.ts';
 
 export interface ConfigReport {
   /** Keys that are set and known to Kafka, but have no effect here. */

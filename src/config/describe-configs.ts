@@ -3,9 +3,9 @@
  * the chain goes from the node's dynamic config to that of all brokers, the static configuration and the default. The keys
  * come in the order of Java's hash map, whatever names the request has, because clients show them as they come.
  */
-import { inSetOrder } from '../base/java-order.ts';
+import { inSetOrder } from '../base/java/order.ts';
 import type { BrokerConfig } from './broker-config.ts';
-import { BROKER_KEYS } from './broker-keys.ts';
+import { BROKER_KEYS } from './keys/broker-keys.ts';
 import { type ConfigKey, type ConfigType, canonicalText, REQUIRED } from './config-key.ts';
 import {
   brokerKey,
@@ -14,10 +14,10 @@ import {
   withDynamicConfigs,
   withoutListenerPrefix,
 } from './config-layers.ts';
-import { documentationOf } from './documented-keys.ts';
-import { CLIENT_METRICS_KEYS, GROUP_KEYS, GROUP_SYNONYMS } from './group-keys.ts';
+import { documentationOf } from './keys/documented-keys.ts';
+import { CLIENT_METRICS_KEYS, GROUP_KEYS, GROUP_SYNONYMS } from './keys/group-keys.ts';
 import { ConfigSource, topicValue } from './topic-config.ts';
-import { TOPIC_KEYS, TOPIC_SYNONYMS } from './topic-keys.ts';
+import { TOPIC_KEYS, TOPIC_SYNONYMS } from './keys/topic-keys.ts';
 
 export interface DescribedSynonym {
   readonly name: string;

@@ -2,7 +2,7 @@
  * The keys of a node as one of its listeners sees them: `listener.name.NAME.KEY` counts before `KEY`, and for a SASL mechanism
  * `listener.name.NAME.MECHANISM.KEY` before both.
  */
-import { BROKER_KEYS } from './broker-keys.ts';
+import { BROKER_KEYS } from './keys/broker-keys.ts';
 import { type ConfigValue, canonicalText, parseValue, REQUIRED } from './config-key.ts';
 import type { Properties } from './config-values.ts';
 

@@ -3,7 +3,7 @@
  * `listener.security.protocol.map`. Equal names and ports are checked by Kafka's rules, with its messages.
  */
 import { ConfigError, ILLEGAL_ARGUMENT } from './config-error.ts';
-import { literalHint } from './literal-values.ts';
+import { literalHint } from './sources/literal-values.ts';
 
 export type SecurityProtocol = 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL';
 

@@ -5,7 +5,7 @@
 import type { BrokerConfig } from './broker-config.ts';
 import { type ConfigKey, type ConfigValue, type NamesOf, parseValue, REQUIRED } from './config-key.ts';
 import { type DynamicBrokerConfigs, NO_DYNAMIC_CONFIGS } from './config-layers.ts';
-import { TOPIC_KEYS, TOPIC_SYNONYMS, type TopicValues } from './topic-keys.ts';
+import { TOPIC_KEYS, TOPIC_SYNONYMS, type TopicValues } from './keys/topic-keys.ts';
 
 export type CompressionSetting = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 

@@ -5,10 +5,10 @@
  * while, or at once when the given addresses use another protocol than Kafka's plain one.
  */
 import { EXIT } from '../base/kts-error.ts';
-import type { ClusterClient } from '../client/cluster-client.ts';
+import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import type { Attempt } from '../client/events/reporter.ts';
 import { type Address, addressText, parseAddresses } from '../network/address.ts';
-import { LinkError, reasonOf } from '../network/link.ts';
+import { LinkError, reasonOf } from '../network/client/link.ts';
 import type { CommandContext } from './command.ts';
 import { CommandError } from './command-error.ts';
 

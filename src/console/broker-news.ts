@@ -4,7 +4,7 @@
  */
 import type { Attempt } from '../client/events/reporter.ts';
 import { addressText } from '../network/address.ts';
-import { reasonOf } from '../network/link.ts';
+import { reasonOf } from '../network/client/link.ts';
 import type { TimerHandle } from '../runtime/runtime.ts';
 import type { CommandContext } from './command.ts';
 import { lineStart } from './output.ts';

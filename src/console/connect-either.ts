@@ -1,6 +1,6 @@
 /** Connects tools that accept brokers or controllers: --bootstrap-server or --bootstrap-controller. */
-import { describeCluster, describeQuorum } from '../client/admin-cluster.ts';
-import type { ClusterClient } from '../client/cluster-client.ts';
+import { describeCluster, describeQuorum } from '../client/admin/cluster.ts';
+import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { addressText } from '../network/address.ts';
 import type { CommandContext } from './command.ts';
 import { usageError } from './command-error.ts';

@@ -1,6 +1,6 @@
 /** Creates a client from the arguments of a command: the brokers, the properties, the timeouts. */
 
-import { ClusterClient } from '../client/cluster-client.ts';
+import { ClusterClient } from '../client/cluster/cluster-client.ts';
 import type { ClientKind, ClientValues } from '../client/config/client-config.ts';
 import type { ClientSettings } from '../client/settings.ts';
 import { AdvertisedWatch } from './advertised.ts';
@@ -59,7 +59,7 @@ export async function checkProperties(
 ): Promise<CheckedProperties | undefined> {
   if (properties.size === 0) return undefined;
   const { clientReport, clientSettings, clientValues } = await import('../client/config/client-config.ts');
-  const { withLibrdkafkaKeys } = await import('../config/librdkafka-keys.ts');
+  const { withLibrdkafkaKeys } = await import('../config/keys/librdkafka-keys.ts');
   const read = (path: string) => context.runtime.files.readFileSync(path).toString('utf8');
   const values = clientValues(kind, withLibrdkafkaKeys(await withProviders(context, properties), read));
   const settings = clientSettings(values, context.env['KAFKA_OPTS']);
@@ -75,7 +75,7 @@ async function withProviders(
   properties: ReadonlyMap<string, string>,
 ): Promise<ReadonlyMap<string, string>> {
   if (!properties.has('config.providers')) return properties;
-  const { resolveProviders } = await import('../config/config-providers.ts');
+  const { resolveProviders } = await import('../config/sources/config-providers.ts');
   return resolveProviders(properties, { env, files: runtime.files });
 }
 

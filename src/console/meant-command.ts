@@ -2,8 +2,8 @@
  * The whole command that mistaken words probably mean: names of Kafka's scripts, verbs where kts has a noun, and actions
  * without their dashes. It is only said, never run.
  */
-import { nearestWord } from '../config/nearest.ts';
-import { ALL_TABLES, tableOf } from './options/all.ts';
+import { nearestWord } from '../base/nearest.ts';
+import { ALL_TABLES, tableOf } from '../commands/all-options.ts';
 import type { ToolTable } from './options/table.ts';
 import { plainName } from './parser/parsed-options.ts';
 import { shellQuoted } from './shell-words.ts';

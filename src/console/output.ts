@@ -3,8 +3,8 @@
  * written directly to the descriptor: Node's streams cost start-up time, and a short command does not need them.
  */
 import { writeSync } from 'node:fs';
-import { isTerminal } from '../runtime/is-terminal.ts';
-import { PipeReaders } from '../runtime/pipe-readers.ts';
+import { isTerminal } from '../runtime/terminal/is-terminal.ts';
+import { PipeReaders } from '../runtime/terminal/pipe-readers.ts';
 
 export interface Output {
   /** Prints data, without adding a line break. */

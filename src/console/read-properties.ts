@@ -26,14 +26,14 @@ export async function sayLiterals(
   path: string,
   properties: ReadonlyMap<string, string>,
 ): Promise<void> {
-  const { literalValues } = await import('../config/literal-values.ts');
+  const { literalValues } = await import('../config/sources/literal-values.ts');
   const start = manner === 'own' ? 'kts:' : 'WARN';
   for (const line of literalValues(properties)) output.err(`${start} ${path}: ${line}\n`);
 }
 
 /** Like readPropertiesFile, but the caller reports the errors. */
 export async function readProperties(context: CommandContext, path: string): Promise<Map<string, string>> {
-  const { parseProperties } = await import('../config/properties.ts');
+  const { parseProperties } = await import('../config/sources/properties.ts');
   let content: Buffer;
   try {
     content = context.runtime.files.readFileSync(path);

@@ -3,7 +3,7 @@ import { AddressError } from '../base/address-error.ts';
 import { EXIT, KtsError } from '../base/kts-error.ts';
 import { UnreachableError } from '../client/unreachable-error.ts';
 import { CONFIG_EXCEPTION, ConfigError } from '../config/config-error.ts';
-import { nearestWord } from '../config/nearest.ts';
+import { nearestWord } from '../base/nearest.ts';
 import { AuthenticationError } from '../protocol/authentication-error.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import { CommandError } from './command-error.ts';

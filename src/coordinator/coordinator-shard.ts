@@ -7,7 +7,7 @@ import type { AssertionFailure } from '../base/assert.ts';
 import type { Logger } from '../base/logger.ts';
 import type { MetadataDelta } from '../metadata/delta.ts';
 import type { MetadataImage } from '../metadata/image.ts';
-import type { VerificationGuard } from '../protocol/append-origin.ts';
+import type { VerificationGuard } from '../protocol/batch/append-origin.ts';
 import type { Clock, Random } from '../runtime/runtime.ts';
 import type { DeadlineQueue } from './deadlines.ts';
 import type { Timeline } from './timeline.ts';

@@ -3,7 +3,7 @@
  * like Java does, because Kafka's own brokers must find the same.
  */
 
-import { javaHashCode } from '../base/java-order.ts';
+import { javaHashCode } from '../base/java/order.ts';
 
 export function partitionFor(key: string, partitionCount: number): number {
   const hash = javaHashCode(key);

@@ -2,7 +2,7 @@
  * The interface of a coordinator to the log: a partition to append to, and its batches to load from. The broker
  * implements both with its partitions of the internal topic; tests implement them in memory.
  */
-import type { AppendOrigin } from '../protocol/append-origin.ts';
+import type { AppendOrigin } from '../protocol/batch/append-origin.ts';
 
 export interface AppendedBatch {
   /** The base offset of the batch in the log. */

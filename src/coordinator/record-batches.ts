@@ -1,7 +1,7 @@
 /** Splits the records of an operation into batches of a permitted size, and builds them as Kafka's coordinators do. */
 import { varintSize } from '../base/varint.ts';
-import { BATCH_HEADER_BYTES } from '../protocol/batch.ts';
-import { BatchBuilder, type BatchOptions } from '../protocol/batch-builder.ts';
+import { BATCH_HEADER_BYTES } from '../protocol/batch/batch.ts';
+import { BatchBuilder, type BatchOptions } from '../protocol/batch/batch-builder.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import type { RecordBytes } from './coordinator-shard.ts';

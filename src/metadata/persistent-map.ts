@@ -2,7 +2,7 @@
  * An immutable map that is cheap to change: `with` copies the buckets it touches and shares the rest. A metadata image
  * of thousands of topics gets a successor for each committed batch, while readers keep the image they hold.
  */
-import { javaHashCode } from '../base/java-order.ts';
+import { javaHashCode } from '../base/java/order.ts';
 
 const BUCKETS = 256;
 

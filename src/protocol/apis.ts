@@ -1,6 +1,6 @@
 /**
  * One row for each API of the protocol, under its name in Kafka. From it derive the schemas' keys and versions, the
- * headers of requests, the answer to ApiVersions, the rows of the handler tables and docs/apis.md. No schema is loaded here,
+ * headers of requests, the answer to ApiVersions, the rows of the handler tables and docs/reference/protocol-apis.md. No schema is loaded here,
  * so that naming an API costs a command nothing.
  */
 import { parseVersions, type VersionRange, type VersionText } from './schema.ts';

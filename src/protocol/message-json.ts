@@ -2,7 +2,7 @@
  * A decoded message as JSON text, in the form that Kafka's tools print: the fields of that version in the order of the
  * schema, tagged fields only where they differ from their default, bytes as base64.
  */
-import { javaDoubleText } from '../base/java-double.ts';
+import { javaDoubleText } from '../base/java/double.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
 import { type FieldSpec, inVersions, type Message, type StructSpec } from './schema.ts';
 

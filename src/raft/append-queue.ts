@@ -3,7 +3,7 @@
  * does within controller.quorum.append.linger.ms. Offsets are assigned at once, so that the controller can continue.
  */
 import { assert } from '../base/assert.ts';
-import { BatchBuilder } from '../protocol/batch-builder.ts';
+import { BatchBuilder } from '../protocol/batch/batch-builder.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import type { Clock, Timers } from '../runtime/runtime.ts';

@@ -11,7 +11,7 @@ import {
   isControlAt,
   lastOffsetAt,
   nextOffsetAt,
-} from '../protocol/batch.ts';
+} from '../protocol/batch/batch.ts';
 import type { LeaderAndEpoch, RaftListener } from './raft-client.ts';
 import type { RaftState } from './raft-state.ts';
 import { BOOTSTRAP_SNAPSHOT, batchTimes, batchValues, compareSnapshotIds } from './snapshot-files.ts';

@@ -3,11 +3,11 @@
  * snapshot begins and ends.
  */
 
-import { int16At } from '../protocol/batch.ts';
-import { buildControlBatch, type ControlRecordInput } from '../protocol/batch-builder.ts';
+import { int16At } from '../protocol/batch/batch.ts';
+import { buildControlBatch, type ControlRecordInput } from '../protocol/batch/batch-builder.ts';
 import { decodeMessage, encodeMessage } from '../protocol/codec.ts';
 import { ProtocolError } from '../protocol/kafka-error.ts';
-import { forEachRecord } from '../protocol/record.ts';
+import { forEachRecord } from '../protocol/batch/record.ts';
 import {
   kRaftVersionRecord,
   leaderChangeMessage,

@@ -4,7 +4,7 @@
  * it has fetched.
  */
 import { assert } from '../base/assert.ts';
-import { baseOffsetAt, partitionLeaderEpochAt } from '../protocol/batch.ts';
+import { baseOffsetAt, partitionLeaderEpochAt } from '../protocol/batch/batch.ts';
 import { AppendQueue } from './append-queue.ts';
 import { type ControlContent, controlBatch, readControlBatch } from './control-records.ts';
 import type { FetchServer } from './fetch-server.ts';

@@ -1,5 +1,5 @@
 /**
- * The messages between nodes of a quorum, independent of their wire format, which src/server/raft-wire.ts reads and
+ * The messages between nodes of a quorum, independent of their wire format, which src/server/quorum/raft-wire.ts reads and
  * writes. Every answer names the leader and epoch that its sender knows, so that a node that is behind catches up at
  * once.
  */

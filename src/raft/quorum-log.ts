@@ -1,7 +1,7 @@
 /** Reads the state of the quorum from the log and the snapshots, and checks that the two fit together. */
 import { assert } from '../base/assert.ts';
 import { KtsError } from '../base/kts-error.ts';
-import { baseOffsetAt, forEachBatch, isControlAt, nextOffsetAt } from '../protocol/batch.ts';
+import { baseOffsetAt, forEachBatch, isControlAt, nextOffsetAt } from '../protocol/batch/batch.ts';
 import { readControlBatch } from './control-records.ts';
 import type { RaftLog } from './raft-log.ts';
 import type { SnapshotFiles } from './snapshot-files.ts';

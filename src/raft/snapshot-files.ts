@@ -15,9 +15,9 @@ import {
   maxTimestampAt,
   partitionLeaderEpochAt,
   recordCountAt,
-} from '../protocol/batch.ts';
-import { BatchBuilder } from '../protocol/batch-builder.ts';
-import { forEachRecord } from '../protocol/record.ts';
+} from '../protocol/batch/batch.ts';
+import { BatchBuilder } from '../protocol/batch/batch-builder.ts';
+import { forEachRecord } from '../protocol/batch/record.ts';
 import type { FileHandle, Files, Timers } from '../runtime/runtime.ts';
 import {
   type ControlContent,

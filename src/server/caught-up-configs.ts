@@ -4,7 +4,7 @@ import type { BrokerConfig } from '../config/broker-config.ts';
 import { withDynamicConfigs } from '../config/config-layers.ts';
 import { changesBrokerConfigs, dynamicBrokerConfigs, misplacedConfigs } from '../metadata/dynamic-broker-configs.ts';
 import type { MetadataImage } from '../metadata/image.ts';
-import type { QuorumNode } from './quorum-node.ts';
+import type { QuorumNode } from './quorum/quorum-node.ts';
 
 /** A node that starts reads older metadata first, with configs that are gone: `changed` hears of none of those. */
 function follow(quorum: QuorumNode, changed: (image: MetadataImage) => void): void {

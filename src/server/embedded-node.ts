@@ -2,11 +2,11 @@
 import { join } from 'node:path';
 import type { Logger } from '../base/logger.ts';
 import { BrokerConfig } from '../config/broker-config.ts';
-import { resolveProviders } from '../config/config-providers.ts';
+import { resolveProviders } from '../config/sources/config-providers.ts';
 import { nodeProcesses } from '../runtime/processes.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 import { META_PROPERTIES } from '../storage/file-names.ts';
-import { clientListener } from './client-address.ts';
+import { clientListener } from './channel/client-address.ts';
 import { embeddedProperties } from './embedded-default.ts';
 import { type RunningNode, startNode } from './node.ts';
 

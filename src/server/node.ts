@@ -10,28 +10,28 @@ import { causeText, type Logger } from '../base/logger.ts';
 import { randomUuid } from '../base/uuid.ts';
 import { KAFKA_VERSION } from '../base/versions.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
-import { ConfigRules } from '../config/config-rules.ts';
-import { refuseBrokenPromises } from '../config/security-promises.ts';
-import type { ApiRow } from '../network/handler.ts';
+import { ConfigRules } from '../config/rules/config-rules.ts';
+import { refuseBrokenPromises } from '../config/rules/security-promises.ts';
+import type { ApiRow } from '../network/server/handler.ts';
 import type { ClientQuotas } from '../network/quotas/client-quotas.ts';
-import type { Listener } from '../network/request-server.ts';
-import { useNativeCrc } from '../protocol/crc32c.ts';
+import type { Listener } from '../network/server/request-server.ts';
+import { useNativeCrc } from '../protocol/batch/crc32c.ts';
 import type { FileLock, Runtime } from '../runtime/runtime.ts';
 import { ALLOW_ALL } from '../security/authorizer/authorization.ts';
-import type { LogManager } from '../storage/log-manager.ts';
-import type { BrokerNode } from './broker-node.ts';
+import type { LogManager } from '../storage/directories/log-manager.ts';
+import type { BrokerNode } from './broker/broker-node.ts';
 import { followCaughtUpConfigs, tellMisplacedConfigs } from './caught-up-configs.ts';
-import { ControllerChannels } from './controller-channels.ts';
-import type { ControllerNode } from './controller-node.ts';
+import { ControllerChannels } from './channel/controller-channels.ts';
+import type { ControllerNode } from './controller/controller-node.ts';
 import { lockDirectory } from './directory-lock.ts';
-import { type LinkSecurity, linkSecurity, PLAIN_LINKS } from './link-security.ts';
-import { LocalControllerChannel } from './local-controller-channel.ts';
+import { type LinkSecurity, linkSecurity, PLAIN_LINKS } from './listeners/link-security.ts';
+import { LocalControllerChannel } from './channel/local-controller-channel.ts';
 import type { MetricsEndpoint } from './metrics/metrics-endpoint.ts';
 import { loadNodeIdentity, type NodeIdentity } from './node-identity.ts';
-import { NodeListeners } from './node-listeners.ts';
-import { nodeQuotas, quotaPublisher } from './node-quotas.ts';
-import { QuorumNode } from './quorum-node.ts';
-import { RequestGate } from './request-gate.ts';
+import { NodeListeners } from './listeners/node-listeners.ts';
+import { nodeQuotas, quotaPublisher } from './listeners/node-quotas.ts';
+import { QuorumNode } from './quorum/quorum-node.ts';
+import { RequestGate } from './listeners/request-gate.ts';
 
 /** How long requests in flight may take to be answered when the node stops. */
 const CLOSE_GRACE_MS = 5_000;
@@ -75,17 +75,17 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
 
 /** The code of this node's roles. */
 interface Roles {
-  readonly broker: typeof import('./broker-node.ts') | null;
-  readonly controller: typeof import('./controller-node.ts') | null;
+  readonly broker: typeof import('./broker/broker-node.ts') | null;
+  readonly controller: typeof import('./controller/controller-node.ts') | null;
   /** Null where every client may do everything. */
-  readonly authorizer: typeof import('./node-authorizer.ts') | null;
+  readonly authorizer: typeof import('./listeners/node-authorizer.ts') | null;
 }
 
 async function loadRoles(config: BrokerConfig): Promise<Roles> {
   const [broker, controller, authorizer] = await Promise.all([
-    config.isBroker ? import('./broker-node.ts') : null,
-    config.isController ? import('./controller-node.ts') : null,
-    config['authorizer.class.name'] === '' ? null : import('./node-authorizer.ts'),
+    config.isBroker ? import('./broker/broker-node.ts') : null,
+    config.isController ? import('./controller/controller-node.ts') : null,
+    config['authorizer.class.name'] === '' ? null : import('./listeners/node-authorizer.ts'),
   ]);
   return { broker, controller, authorizer };
 }

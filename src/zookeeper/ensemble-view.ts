@@ -4,7 +4,7 @@
  * request.
  */
 import type { Address } from '../network/address.ts';
-import { askController, EndpointType } from '../network/ask-controller.ts';
+import { askController, EndpointType } from '../network/client/ask-controller.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 
 export interface EnsembleBroker {

@@ -9,12 +9,12 @@
 import type { Logger } from '../base/logger.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import type { Properties } from '../config/config-values.ts';
-import type { ContainerConfig } from '../config/container-environment.ts';
+import type { ContainerConfig } from '../config/sources/container-environment.ts';
 import type { CommandContext } from '../console/command.ts';
 import type { ModernWords } from '../console/old-habits.ts';
 import type { ToolTable } from '../console/options/table.ts';
 import type { Runtime } from '../runtime/runtime.ts';
-import type { ListenerKind } from '../server/listener-kind.ts';
+import type { ListenerKind } from '../server/listeners/listener-kind.ts';
 
 /** The controllers' listener that stands for ZooKeeper's client port. */
 export const ENSEMBLE_LISTENER = 'ZOOKEEPER';

@@ -1,7 +1,7 @@
 /** ACLs as data: what a resource can be asked for, what clients need, and how a list is put in order. */
 import { describe, expect, it } from 'vitest';
 import { aclsByResource, filtersOf, operationsOfRoles, unsupportedAcl } from '../../src/admin/acls.ts';
-import type { AclEntry, AclResource } from '../../src/client/admin-acls.ts';
+import type { AclEntry, AclResource } from '../../src/client/admin/acls.ts';
 
 const resource = (type: AclResource['type'], name = 'x'): AclResource => ({ type, name, pattern: 'LITERAL' });
 const entry = (operation: AclEntry['operation'], principal = 'User:a'): AclEntry => {

@@ -12,7 +12,7 @@ import {
   proposeReassignment,
   reassignmentProgress,
   reassignPartitions,
-} from '../../src/client.ts';
+} from '../../src/entry/client.ts';
 import { AdminCluster } from './support/admin-cluster.ts';
 
 const PLAN = { partitions: [], moves: [] };

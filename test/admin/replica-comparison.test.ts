@@ -1,7 +1,7 @@
 /** Replicas are compared batch by batch, up to the high watermark and no further than all of them reach. */
 import { expect, it } from 'vitest';
 import { compareReplicas } from '../../src/admin/replica-comparison.ts';
-import { buildBatch } from '../../src/protocol/batch-builder.ts';
+import { buildBatch } from '../../src/protocol/batch/batch-builder.ts';
 
 const batch = (value: string, baseOffset: number) => {
   const bytes = buildBatch([{ key: null, value: Buffer.from(value), timestamp: 0, headers: [] }]);

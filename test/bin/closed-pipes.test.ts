@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import path from 'node:path';
 import process from 'node:process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Broker, startBroker } from '../../src/broker.ts';
+import { type Broker, startBroker } from '../../src/entry/broker.ts';
 import { KTS_SOURCE } from '../support/kts-source.ts';
 import { runTool, withoutDelays } from '../support/run-tool.ts';
 

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
 import { BrokerRequests } from '../../src/broker/broker-requests.ts';
 import { api } from '../../src/network/api.ts';
-import { PLAINTEXT } from '../../src/network/channel-security.ts';
-import type { Link, LinkOptions } from '../../src/network/link.ts';
+import { PLAINTEXT } from '../../src/network/client/channel-security.ts';
+import type { Link, LinkOptions } from '../../src/network/client/link.ts';
 import {
   addPartitionsToTxnRequest,
   addPartitionsToTxnResponse,
 } from '../../src/protocol/messages/add-partitions-to-txn.ts';
 import { writeTxnMarkersRequest, writeTxnMarkersResponse } from '../../src/protocol/messages/write-txn-markers.ts';
-import { nodeRuntime } from '../../src/runtime/node-runtime.ts';
+import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 
 const MARKERS = { api: api(writeTxnMarkersRequest, writeTxnMarkersResponse), oldestVersion: 1 };
 const ADD_PARTITIONS = { api: api(addPartitionsToTxnRequest, addPartitionsToTxnResponse), oldestVersion: 4 };

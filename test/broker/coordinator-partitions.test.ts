@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { CoordinatorPartitions } from '../../src/broker/coordinator-partitions.ts';
-import { RecordBatch, setInt64At } from '../../src/protocol/batch.ts';
+import { RecordBatch, setInt64At } from '../../src/protocol/batch/batch.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../src/protocol/kafka-error.ts';
 import { BrokerHarness, configRecord, partitionChange, records, topicId, turn } from './harness.ts';

@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { LOST_DIR, UNASSIGNED_DIR } from '../../src/base/uuid.ts';
-import type { IsrProposal } from '../../src/broker/isr-proposal.ts';
+import type { IsrProposal } from '../../src/broker/partition/isr-proposal.ts';
 import { RECOVERED, RECOVERING } from '../../src/metadata/image.ts';
 import { metadataRecord } from '../../src/metadata/records.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { FetchWaiter } from '../../src/broker/fetch-waiter.ts';
-import type { IsrProposal } from '../../src/broker/isr-proposal.ts';
-import { Partition, type PartitionState } from '../../src/broker/partition.ts';
+import { FetchWaiter } from '../../src/broker/fetch/fetch-waiter.ts';
+import type { IsrProposal } from '../../src/broker/partition/isr-proposal.ts';
+import { Partition, type PartitionState } from '../../src/broker/partition/partition.ts';
 import { RECOVERING } from '../../src/metadata/image.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import {

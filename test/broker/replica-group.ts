@@ -3,10 +3,10 @@
  * comes late, fetches and their answers are held back or lost, proposals are applied without their answer coming home.
  * After every step the promises of replication are checked.
  */
-import { lookAtPartitions, type PartitionRead } from '../../src/broker/fetch-read.ts';
-import type { IsrAnswer, IsrProposal } from '../../src/broker/isr-proposal.ts';
-import { Partition, type PartitionState } from '../../src/broker/partition.ts';
-import { appendFetched, followOffsets, truncateToDivergence } from '../../src/broker/partition-follower.ts';
+import { lookAtPartitions, type PartitionRead } from '../../src/broker/fetch/fetch-read.ts';
+import type { IsrAnswer, IsrProposal } from '../../src/broker/partition/isr-proposal.ts';
+import { Partition, type PartitionState } from '../../src/broker/partition/partition.ts';
+import { appendFetched, followOffsets, truncateToDivergence } from '../../src/broker/partition/partition-follower.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../src/protocol/kafka-error.ts';
 import {

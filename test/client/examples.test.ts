@@ -5,8 +5,8 @@ import os from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Broker, startBroker } from '../../src/broker.ts';
-import { connect } from '../../src/client.ts';
+import { type Broker, startBroker } from '../../src/entry/broker.ts';
+import { connect } from '../../src/entry/client.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
 const HOOK = path.join(import.meta.dirname, 'support/resolve-kts.ts');
@@ -71,12 +71,12 @@ describe('the program in the README', () => {
   });
 });
 
-describe('the program in docs/client.md about transactions', () => {
+describe('the program in docs/guides/client.md about transactions', () => {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'kts-client-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   it('writes a label for each parcel', async () => {
-    const section = readFileSync(path.join(ROOT, 'docs/client.md'), 'utf8').split('\n## Transactions\n')[1] ?? '';
+    const section = readFileSync(path.join(ROOT, 'docs/guides/client.md'), 'utf8').split('\n## Transactions\n')[1] ?? '';
     const text = /^```ts\n([\s\S]*?)^```/m.exec(section)?.[1] ?? '';
     const before = [
       `import { connect } from 'kts/client';`,

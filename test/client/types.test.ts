@@ -10,7 +10,7 @@ import {
   type ProducerRecord,
   type Serializer,
   serdes,
-} from '../../src/client.ts';
+} from '../../src/entry/client.ts';
 
 interface Order {
   readonly item: string;

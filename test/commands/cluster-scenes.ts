@@ -1,5 +1,5 @@
 /** The scenes of the tools that look at brokers and partitions without changing them. */
-import { connect } from '../../src/client.ts';
+import { connect } from '../../src/entry/client.ts';
 import type { TranscriptCase } from '../support/transcripts.ts';
 import type { Scene } from './transcript-scenes.ts';
 import { own, type World } from './transcript-world.ts';

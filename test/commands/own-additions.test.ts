@@ -4,13 +4,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Broker, startBroker } from '../../src/broker.ts';
+import { type Broker, startBroker } from '../../src/entry/broker.ts';
 import { Command, type CommandContext } from '../../src/console/command.ts';
-import { candidates } from '../../src/console/completion/candidates.ts';
-import { topicsTable } from '../../src/console/options/topics.ts';
+import { candidates } from '../../src/commands/completion/candidates.ts';
+import { topicsTable } from '../../src/commands/topics/options.ts';
 import { ParsedOptions } from '../../src/console/parser/parsed-options.ts';
 import { watch } from '../../src/console/show/watch.ts';
-import { nodeRuntime } from '../../src/runtime/node-runtime.ts';
+import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 import { MemoryOutput, runTool, type ToolOptions } from '../support/run-tool.ts';
 
 const TERMINAL = { columns: 100, rows: 30 };

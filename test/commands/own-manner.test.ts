@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Broker, startBroker } from '../../src/broker.ts';
-import { connect } from '../../src/client.ts';
+import { type Broker, startBroker } from '../../src/entry/broker.ts';
+import { connect } from '../../src/entry/client.ts';
 import { runTool, type ToolOptions } from '../support/run-tool.ts';
 
 let broker: Broker;

@@ -2,7 +2,7 @@
  * Logs made anew from what Kafka's dump-log printed of them: each record is encoded from its JSON by the schema that it
  * names. The sizes and positions in the same lines tell whether that gave the same bytes.
  */
-import { buildBatch, type RecordInput } from '../../src/protocol/batch-builder.ts';
+import { buildBatch, type RecordInput } from '../../src/protocol/batch/batch-builder.ts';
 import { encodeMessage } from '../../src/protocol/codec.ts';
 import {
   consumerProtocolAssignment,

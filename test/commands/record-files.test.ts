@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Broker, startBroker } from '../../src/broker.ts';
-import { type Client, connect } from '../../src/client.ts';
+import { type Broker, startBroker } from '../../src/entry/broker.ts';
+import { type Client, connect } from '../../src/entry/client.ts';
 import { runTool, type ToolOptions } from '../support/run-tool.ts';
 
 let broker: Broker;

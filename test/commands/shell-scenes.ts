@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { METADATA_VERSIONS } from '../../src/metadata/features.ts';
 import { encodeRecord, type MetadataRecord, metadataRecord } from '../../src/metadata/records.ts';
-import { buildBatch } from '../../src/protocol/batch-builder.ts';
+import { buildBatch } from '../../src/protocol/batch/batch-builder.ts';
 import { substitute, type TranscriptCase } from '../support/transcripts.ts';
 import type { Scene } from './transcript-scenes.ts';
 import type { World } from './transcript-world.ts';

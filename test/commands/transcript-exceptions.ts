@@ -4,8 +4,8 @@
 export const ELSEWHERE: Readonly<Record<string, string>> = {
   'daemon-flag': "the script around Kafka's class takes it, and so do we: test/console/shims.test.ts",
   'topics-closed-pipe': 'ends quietly with 141, as the shell has it: test/bin/closed-pipes.test.ts',
-  'acls-remove-tty': 'the question, and what an answer does: test/console/acls/acls.test.ts',
-  'acls-remove-tty-yes': 'the question, and what an answer does: test/console/acls/acls.test.ts',
+  'acls-remove-tty': 'the question, and what an answer does: test/commands/acls/acls.test.ts',
+  'acls-remove-tty-yes': 'the question, and what an answer does: test/commands/acls/acls.test.ts',
   'throughput-0': 'sends nothing until it is stopped: test/commands/perf-tools.test.ts',
   'consumer-closed-pipe': 'ends quietly with 141, as the shell has it: test/bin/closed-pipes.test.ts',
 };
@@ -27,7 +27,7 @@ export const DIFFERENT: Readonly<Record<string, string>> = {
   'server-start cluster-ids-differ': 'which of two directories is called wrong is a matter of their order',
   'server-start port-in-use': 'one error that names the address, instead of three of which the last does not',
   'configs describe-broker-all':
-    "every broker has its own file's values: test/commands/configs.test.ts compares the rest",
+    "every broker has its own file's values: test/commands/configs/command.test.ts compares the rest",
   'metadata-quorum missing-bootstrap': 'one line, not wrapped at 80 columns',
   'metadata-quorum both-bootstraps': 'one line, not wrapped at 80 columns',
   'metadata-quorum unknown-command': 'one line, not wrapped at 80 columns',

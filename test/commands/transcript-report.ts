@@ -12,7 +12,7 @@ import { embeddedWorld, type World } from './transcript-world.ts';
 
 /** What runs longer than this in the own manner would run until somebody stops it. */
 const OWN_LIMIT_MS = 3_000;
-const TERMINAL = 'in a terminal: test/conformance/terminal.test.ts';
+const TERMINAL = 'in a terminal: test/e2e/conformance/terminal.test.ts';
 const NEEDS: Readonly<Record<string, string>> = {
   configs: 'quotas and credentials',
   acls: 'an authorizer',
@@ -21,7 +21,7 @@ const NEEDS: Readonly<Record<string, string>> = {
   'share-groups': 'share groups',
   'streams-groups': 'groups of Kafka Streams',
 };
-const ELSEWHERE_PLAYED = 'against Apache Kafka, test/conformance/transcripts.test.ts';
+const ELSEWHERE_PLAYED = 'against Apache Kafka, test/e2e/conformance/transcripts.test.ts';
 
 const MEANT = { ...DIFFERENT, ...DIFFERENT_BY_BROKER, ...EITHER };
 

@@ -4,7 +4,7 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect } from '../../src/client.ts';
+import { connect } from '../../src/entry/client.ts';
 import { runTool } from '../support/run-tool.ts';
 import { readTranscript, substitute, type TranscriptCase } from '../support/transcripts.ts';
 import { adminScenes } from './admin-scenes.ts';

@@ -1,9 +1,9 @@
 /** Every key row against Kafka's own definitions. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { javaDoubleText } from '../../src/base/java-double.ts';
-import { BROKER_KEYS } from '../../src/config/broker-keys.ts';
-import { ADMIN_KEYS, CONSUMER_KEYS, PRODUCER_KEYS } from '../../src/config/client-keys.ts';
+import { javaDoubleText } from '../../src/base/java/double.ts';
+import { BROKER_KEYS } from '../../src/config/keys/broker-keys.ts';
+import { ADMIN_KEYS, CONSUMER_KEYS, PRODUCER_KEYS } from '../../src/config/keys/client-keys.ts';
 import {
   type ConfigKeys,
   type ConfigType,
@@ -12,8 +12,8 @@ import {
   parseValue,
   REQUIRED,
 } from '../../src/config/config-key.ts';
-import { CLIENT_METRICS_KEYS, GROUP_KEYS, GROUP_SYNONYMS } from '../../src/config/group-keys.ts';
-import { TOPIC_KEYS, TOPIC_SYNONYMS } from '../../src/config/topic-keys.ts';
+import { CLIENT_METRICS_KEYS, GROUP_KEYS, GROUP_SYNONYMS } from '../../src/config/keys/group-keys.ts';
+import { TOPIC_KEYS, TOPIC_SYNONYMS } from '../../src/config/keys/topic-keys.ts';
 
 interface Fact {
   readonly name: string;
@@ -55,7 +55,7 @@ describe.each(Object.keys(TABLES) as Kind[])('the %s keys', (kind) => {
       checked: row.valid !== null,
     }));
     const facts = FACTS[kind].map(({ validator, ...fact }) => ({ ...fact, checked: validator !== null }));
-    expect(rows, 'a key that Kafka does not have stands in src/config/own-keys.ts').toEqual(facts);
+    expect(rows, 'a key that Kafka does not have stands in src/config/keys/kts-keys.ts').toEqual(facts);
   });
 
   it('all accept their own defaults, which print as they are', () => {

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { BrokerConfig } from '../../src/config/broker-config.ts';
-import { BROKER_KEYS } from '../../src/config/broker-keys.ts';
+import { BROKER_KEYS } from '../../src/config/keys/broker-keys.ts';
 import { NO_DYNAMIC_CONFIGS } from '../../src/config/config-layers.ts';
 import {
   type DescribedConfig,
@@ -132,7 +132,7 @@ describe('DescribeConfigs', () => {
     ];
     expect(
       all.filter(({ documentation }) => !/^[A-Zm].*\.$/.test(documentation ?? '')).map(({ name }) => name),
-      'each has its sentence in src/config/documented-keys.ts',
+      'each has its sentence in src/config/keys/documented-keys.ts',
     ).toEqual([]);
     const [retention] = describeTopicConfigs(new Map(), ['retention.ms'], told);
     expect(retention?.documentation).toBe('How long records are kept; -1 for ever.');

@@ -1,8 +1,8 @@
 /** A key that claims an effect is read somewhere: by its own name, or by that of the topic key in front of it. */
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { BROKER_KEYS } from '../../src/config/broker-keys.ts';
-import { TOPIC_KEYS, TOPIC_SYNONYMS } from '../../src/config/topic-keys.ts';
+import { BROKER_KEYS } from '../../src/config/keys/broker-keys.ts';
+import { TOPIC_KEYS, TOPIC_SYNONYMS } from '../../src/config/keys/topic-keys.ts';
 
 const ROOT = new URL('../../src/', import.meta.url);
 
@@ -33,6 +33,6 @@ describe('keys with effect', () => {
     const read = new Set(Array.from(sources.matchAll(/\b(?:config|this)\['([a-z.]+)'\]/g), (match) => match[1]));
     const silent = [...BROKER_KEYS.values()].filter((row) => !row.effect && read.has(row.name)).map(({ name }) => name);
     expect(read.size).toBeGreaterThan(0);
-    expect(silent, 'their rows in src/config/broker-keys.ts lack effect: true').toEqual([]);
+    expect(silent, 'their rows in src/config/keys/broker-keys.ts lack effect: true').toEqual([]);
   });
 });

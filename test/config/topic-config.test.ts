@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { BrokerConfig } from '../../src/config/broker-config.ts';
 import { withDynamicConfigs } from '../../src/config/config-layers.ts';
 import { configReport } from '../../src/config/config-report.ts';
-import { propertiesFromEnvironment } from '../../src/config/environment.ts';
+import { propertiesFromEnvironment } from '../../src/config/sources/environment.ts';
 import { topicConfig } from '../../src/config/topic-config.ts';
-import { DEFAULT_LOG_CONFIG } from '../../src/storage/log-config.ts';
+import { DEFAULT_LOG_CONFIG } from '../../src/storage/log/log-config.ts';
 import { NODE } from './node-properties.ts';
 
 const config = BrokerConfig.from(NODE);

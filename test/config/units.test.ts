@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { nearestWord } from '../../src/config/nearest.ts';
+import { nearestWord } from '../../src/base/nearest.ts';
 import { parseBytes, parseMilliseconds } from '../../src/config/units.ts';
 
 describe('units', () => {

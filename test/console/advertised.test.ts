@@ -1,9 +1,9 @@
 /** An address that a broker names and that nobody can reach is given up on; a broker that is away is not. */
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { ClusterClient } from '../../src/client/cluster-client.ts';
+import type { ClusterClient } from '../../src/client/cluster/cluster-client.ts';
 import { AdvertisedWatch } from '../../src/console/advertised.ts';
 import type { CommandContext } from '../../src/console/command.ts';
-import { LinkError } from '../../src/network/link.ts';
+import { LinkError } from '../../src/network/client/link.ts';
 import { ManualTime } from '../support/manual-time.ts';
 
 let time: ManualTime;

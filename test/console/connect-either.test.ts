@@ -1,7 +1,7 @@
 /** Which controllers a command knows once it is connected. */
 import { expect, it } from 'vitest';
-import type { ClusterClient } from '../../src/client/cluster-client.ts';
-import { Metadata } from '../../src/client/metadata.ts';
+import type { ClusterClient } from '../../src/client/cluster/cluster-client.ts';
+import { Metadata } from '../../src/client/cluster/metadata.ts';
 import type { CommandContext } from '../../src/console/command.ts';
 import { activeController } from '../../src/console/connect-either.ts';
 

@@ -7,7 +7,7 @@ import type { CommandContext } from '../../src/console/command.ts';
 import { bootstrapOf, clientProperties } from '../../src/console/connect.ts';
 import { defaultTopic, profilesPath } from '../../src/console/defaults.ts';
 import { ParsedOptions } from '../../src/console/parser/parsed-options.ts';
-import { nodeRuntime } from '../../src/runtime/node-runtime.ts';
+import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 import { runTool } from '../support/run-tool.ts';
 
 let home: string;

@@ -1,6 +1,6 @@
 /** The examples in help and in the reference are commands that their tools understand. */
 import { describe, expect, it } from 'vitest';
-import { ALL_TABLES, tableOf } from '../../src/console/options/all.ts';
+import { ALL_TABLES, tableOf } from '../../src/commands/all-options.ts';
 import type { ToolTable } from '../../src/console/options/table.ts';
 import { parseArgparse4j } from '../../src/console/parser/argparse4j.ts';
 import { parseJoptsimple } from '../../src/console/parser/joptsimple.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { COMMANDS } from '../../src/console/command-table.ts';
+import { COMMANDS } from '../../src/commands/table.ts';
 import { toolOfClass } from '../../src/console/java-classes.ts';
 import { javaProgram } from '../../src/console/java-programs.ts';
 

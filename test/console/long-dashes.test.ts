@@ -2,9 +2,9 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { CommandContext } from '../../src/console/command.ts';
 import { withoutLongDashes } from '../../src/console/long-dashes.ts';
-import { storageTable } from '../../src/console/options/storage.ts';
+import { storageTable } from '../../src/commands/storage/options.ts';
 import type { ToolTable } from '../../src/console/options/table.ts';
-import { topicsTable } from '../../src/console/options/topics.ts';
+import { topicsTable } from '../../src/commands/topics/options.ts';
 import { MemoryOutput, runTool } from '../support/run-tool.ts';
 
 let output: MemoryOutput;

@@ -1,7 +1,7 @@
 /** The option tables hold Kafka's facts: names, arity, types, defaults, and which option took another's place. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { ALL_TABLES } from '../../src/console/options/all.ts';
+import { ALL_TABLES } from '../../src/commands/all-options.ts';
 import type { OptionRow } from '../../src/console/options/table.ts';
 
 interface RecordedOption {

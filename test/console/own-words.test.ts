@@ -6,7 +6,7 @@ import path from 'node:path';
 import process from 'node:process';
 import { expect, it, vi } from 'vitest';
 import { shownWords } from '../../src/console/configs/secrets.ts';
-import { ownProcesses } from '../../src/runtime/node-children.ts';
+import { ownProcesses } from '../../src/runtime/node/node-children.ts';
 
 it.each([
   ['--override ssl.key.password=sesame-7 --port 1', '--override ssl.key.password=[hidden] --port 1'],

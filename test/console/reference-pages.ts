@@ -1,16 +1,16 @@
 /**
- * The pages of docs/commands, made from the option tables. What stands between the two marks of a page is written by hand
+ * The pages of docs/reference/commands, made from the option tables. What stands between the two marks of a page is written by hand
  * and stays.
  */
 import fs from 'node:fs';
 import path from 'node:path';
 import { classOfTool } from '../../src/console/java-classes.ts';
 import { helpGroupOf, helpGroups, OTHERS } from '../../src/console/oclif/help-groups.ts';
-import { ALL_TABLES } from '../../src/console/options/all.ts';
+import { ALL_TABLES } from '../../src/commands/all-options.ts';
 import type { Example, OptionRow, ToolTable } from '../../src/console/options/table.ts';
 import { plainName } from '../../src/console/parser/parsed-options.ts';
 
-export const FOLDER = path.resolve(import.meta.dirname, '../../docs/commands');
+export const FOLDER = path.resolve(import.meta.dirname, '../../docs/reference/commands');
 export const FRONT_PAGE = path.resolve(FOLDER, '../commands.md');
 const NOTES = '<!-- notes: written by hand, kept when this page is written anew -->';
 const NOTES_END = '<!-- end of notes -->';

@@ -1,10 +1,10 @@
 /** The reference of commands says what the option tables say: `npx vitest run test/console/reference.test.ts -u` writes it. */
 import fs from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { ALL_TABLES } from '../../src/console/options/all.ts';
+import { ALL_TABLES } from '../../src/commands/all-options.ts';
 import { FOLDER, FRONT_PAGE, frontPage, notesOf, pageFile, referencePage } from './reference-pages.ts';
 
-describe('docs/commands', () => {
+describe('docs/reference/commands', () => {
   it.each(ALL_TABLES.map((table) => [table.name, table] as const))('%s', async (name, table) => {
     await expect(referencePage(table)).toMatchFileSnapshot(pageFile(name));
   });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { EXIT } from '../../src/base/kts-error.ts';
 import { UnreachableError } from '../../src/client/unreachable-error.ts';
-import { tableOf } from '../../src/console/options/all.ts';
+import { tableOf } from '../../src/commands/all-options.ts';
 import type { ToolTable } from '../../src/console/options/table.ts';
 import { toCommandError } from '../../src/console/to-command-error.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';

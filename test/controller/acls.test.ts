@@ -4,12 +4,12 @@ import { describe, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../src/base/logger.ts';
 import { clusterOperation } from '../../src/controller/handlers/cluster-rights.ts';
 import { controllerHandlers } from '../../src/controller/handlers/controller-handlers.ts';
-import { type ApiRow, handlerTable, type RequestContext } from '../../src/network/handler.ts';
+import { type ApiRow, handlerTable, type RequestContext } from '../../src/network/server/handler.ts';
 import { APIS, ApiKey } from '../../src/protocol/apis.ts';
 import { createAclsRequest, createAclsResponse } from '../../src/protocol/messages/create-acls.ts';
 import { AclAuthorizer } from '../../src/security/authorizer/acl-authorizer.ts';
 import { ALLOW_ALL, Authorization } from '../../src/security/authorizer/authorization.ts';
-import { LocalControllerChannel } from '../../src/server/local-controller-channel.ts';
+import { LocalControllerChannel } from '../../src/server/channel/local-controller-channel.ts';
 import { playAcls, type Send } from './acls/game.ts';
 import { Harness, type HarnessOptions } from './harness.ts';
 

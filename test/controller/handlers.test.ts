@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { createLogger, type Logger } from '../../src/base/logger.ts';
 import { BrokerConfig } from '../../src/config/broker-config.ts';
 import { controllerHandlers } from '../../src/controller/handlers/controller-handlers.ts';
-import type { ApiRow, RequestContext } from '../../src/network/handler.ts';
+import type { ApiRow, RequestContext } from '../../src/network/server/handler.ts';
 import { decodeMessage, encodeMessage } from '../../src/protocol/codec.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { decodeResponseFrame, encodeRequestFrame } from '../../src/protocol/frames.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { javaHashCode } from '../../src/base/java-order.ts';
+import { javaHashCode } from '../../src/base/java/order.ts';
 import { javaAddress, partitionFor } from '../../src/coordinator/partition-for.ts';
 
 describe('the partition of a group', () => {

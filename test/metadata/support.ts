@@ -5,7 +5,7 @@ import { MetadataDelta } from '../../src/metadata/delta.ts';
 import { EMPTY_IMAGE, type MetadataImage } from '../../src/metadata/image.ts';
 import { ImageBuilder } from '../../src/metadata/image-builder.ts';
 import type { MetadataRecord } from '../../src/metadata/records.ts';
-import { baseOffsetAt, batchSizeAt, forEachBatch, isControlAt, lastOffsetAt } from '../../src/protocol/batch.ts';
+import { baseOffsetAt, batchSizeAt, forEachBatch, isControlAt, lastOffsetAt } from '../../src/protocol/batch/batch.ts';
 import type { CommittedBatch } from '../../src/raft/raft-client.ts';
 import { batchTimes, batchValues } from '../../src/raft/snapshot-files.ts';
 

@@ -3,7 +3,7 @@ import v8 from 'node:v8';
 import vm from 'node:vm';
 import { beforeEach, expect, it } from 'vitest';
 import { AssertionFailure } from '../../src/base/assert.ts';
-import { type HandlerResult, LaterAnswer } from '../../src/network/handler.ts';
+import { type HandlerResult, LaterAnswer } from '../../src/network/server/handler.ts';
 import { idsOf, listFrame, type ProduceAnswer, produceFrame, ServerHarness, settled } from './server-harness.ts';
 
 let h: ServerHarness;

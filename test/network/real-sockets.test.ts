@@ -3,12 +3,12 @@ import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../src/base/logger.ts';
 import { FrameReader } from '../../src/network/frame-reader.ts';
-import { apiRow, handlerTable } from '../../src/network/handler.ts';
-import { RequestServer } from '../../src/network/request-server.ts';
+import { apiRow, handlerTable } from '../../src/network/server/handler.ts';
+import { RequestServer } from '../../src/network/server/request-server.ts';
 import { decodeResponseFrame, encodeRequestFrame } from '../../src/protocol/frames.ts';
 import { produceRequest, produceResponse } from '../../src/protocol/messages/produce.ts';
-import { nodeSockets } from '../../src/runtime/node-sockets.ts';
-import { nodeClock, nodeTimers } from '../../src/runtime/node-time.ts';
+import { nodeSockets } from '../../src/runtime/node/node-sockets.ts';
+import { nodeClock, nodeTimers } from '../../src/runtime/node/node-time.ts';
 
 /** What came, told as an error message: a digest of the records as the handler saw them when it answered. */
 const digest = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex');

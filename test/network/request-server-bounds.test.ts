@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { ConnectionLimitOptions } from '../../src/network/connection-limits.ts';
-import { apiRow, CLOSE_CONNECTION, handlerTable } from '../../src/network/handler.ts';
+import type { ConnectionLimitOptions } from '../../src/network/server/connection-limits.ts';
+import { apiRow, CLOSE_CONNECTION, handlerTable } from '../../src/network/server/handler.ts';
 import { encodeRequestFrame } from '../../src/protocol/frames.ts';
 import { fetchRequest, fetchResponse } from '../../src/protocol/messages/fetch.ts';
 import type { MemoryClient } from '../support/memory-sockets.ts';

@@ -1,7 +1,7 @@
 /** A request server over sockets in memory, with two APIs whose behaviour each test sets. */
 import type { AssertionFailure } from '../../src/base/assert.ts';
 import type { Logger } from '../../src/base/logger.ts';
-import type { ApiTable } from '../../src/network/api-table.ts';
+import type { ApiTable } from '../../src/network/server/api-table.ts';
 import {
   type ApiRow,
   apiRow,
@@ -9,8 +9,8 @@ import {
   handlerTable,
   type LaterAnswer,
   type RequestContext,
-} from '../../src/network/handler.ts';
-import { type ListenerOptions, RequestServer, type RequestServerOptions } from '../../src/network/request-server.ts';
+} from '../../src/network/server/handler.ts';
+import { type ListenerOptions, RequestServer, type RequestServerOptions } from '../../src/network/server/request-server.ts';
 import { encodeRequestFrame } from '../../src/protocol/frames.ts';
 import { apiVersionsRequest } from '../../src/protocol/messages/api-versions.ts';
 import { listGroupsRequest, listGroupsResponse } from '../../src/protocol/messages/list-groups.ts';

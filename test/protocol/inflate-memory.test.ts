@@ -1,8 +1,8 @@
 /** In a file of its own: what the check inflates into grows with the first batches that a process sees. */
 import { describe, expect, it } from 'vitest';
-import { buildBatch } from '../../src/protocol/batch-builder.ts';
-import { ProducedBatch, type ProducedBatchRules, validateProducedBatch } from '../../src/protocol/batch-validation.ts';
-import { CODEC } from '../../src/protocol/compression.ts';
+import { buildBatch } from '../../src/protocol/batch/batch-builder.ts';
+import { ProducedBatch, type ProducedBatchRules, validateProducedBatch } from '../../src/protocol/batch/batch-validation.ts';
+import { CODEC } from '../../src/protocol/compression/compression.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 
 const NOW = 1_795_276_977_342;

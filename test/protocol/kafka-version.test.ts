@@ -11,7 +11,7 @@ it('is the one that kts names, is held against, and formats for: 4.4.0', () => {
   expect(read('../fixtures/kafka-version.txt').trim()).toBe('4.4.0');
   expect(KAFKA_VERSION).toBe('4.4.0');
   expect(foreign.KAFKA_VERSION).toBe(KAFKA_VERSION);
-  expect(read('../conformance/kafka/pom.xml')).toContain(`<kafka.version>${KAFKA_VERSION}</kafka.version>`);
+  expect(read('../e2e/conformance/kafka/pom.xml')).toContain(`<kafka.version>${KAFKA_VERSION}</kafka.version>`);
   expect(JSON.parse(read('../fixtures/transcripts/options.json')).kafkaVersion).toBe(KAFKA_VERSION);
   expect(METADATA_VERSIONS.find(({ level }) => level === MV.latest)?.release).toBe('4.4');
 });

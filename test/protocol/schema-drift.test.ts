@@ -68,7 +68,7 @@ function describeDefault(name: string, { spec }: Field, fact: FieldFact | undefi
   return 'none declared';
 }
 
-const NOT_RECORDED = 'an API is added with its facts: docs/TESTING.md, "Following the next Kafka"';
+const NOT_RECORDED = 'an API is added with its facts: docs/internals/testing.md, "Following the next Kafka"';
 
 describe('the schemas and the recorded facts', () => {
   it('are of the same messages', () => {
@@ -127,7 +127,7 @@ describe('the tables beside the schemas', () => {
     for (const key of [-1, 4, 5, 6, 7, 95, 32767]) expect(firstFlexibleVersion(key)).toBeUndefined();
   });
 
-  it('docs/apis.md shows the rows', async () => {
+  it('docs/reference/protocol-apis.md shows the rows', async () => {
     const rows = APIS.map((api) => {
       const { min, max } = advertisedVersions(api);
       const listeners = api.listeners.join(', ');
@@ -142,7 +142,7 @@ describe('the tables beside the schemas', () => {
       '| API | key | versions | listeners | operations on resources |',
       '|---|---|---|---|---|',
     ];
-    await expect(`${[...head, ...rows].join('\n')}\n`).toMatchFileSnapshot('../../docs/apis.md');
+    await expect(`${[...head, ...rows].join('\n')}\n`).toMatchFileSnapshot('../../docs/reference/protocol-apis.md');
   });
 
   it('hold the error codes as recorded', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { AddressBook } from '../../src/raft/address-book.ts';
-import { nodeRuntime } from '../../src/runtime/node-runtime.ts';
+import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 
 const book = () =>
   new AddressBook({

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { RecordBatch } from '../../src/protocol/batch.ts';
-import { readRecords } from '../../src/protocol/record.ts';
+import { RecordBatch } from '../../src/protocol/batch/batch.ts';
+import { readRecords } from '../../src/protocol/batch/record.ts';
 import { AppendQueue } from '../../src/raft/append-queue.ts';
 import { ManualTime } from '../support/manual-time.ts';
 

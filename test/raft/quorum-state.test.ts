@@ -3,7 +3,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { NO_ELECTION, parseQuorumState, QuorumStateFile, quorumStateText } from '../../src/raft/quorum-state.ts';
-import { nodeFiles } from '../../src/runtime/node-files.ts';
+import { nodeFiles } from '../../src/runtime/node/node-files.ts';
 import { MemoryFiles } from './support.ts';
 
 const ZERO = 'AAAAAAAAAAAAAAAAAAAAAA';

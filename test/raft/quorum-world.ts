@@ -4,7 +4,7 @@
  */
 import { expect } from 'vitest';
 import { SILENT_LOGGER } from '../../src/base/logger.ts';
-import { forEachBatch, nextOffsetAt } from '../../src/protocol/batch.ts';
+import { forEachBatch, nextOffsetAt } from '../../src/protocol/batch/batch.ts';
 import type { NodeAddress, RaftRequest, RaftResponse } from '../../src/raft/messages.ts';
 import type { CommittedBatch, LeaderAndEpoch, RaftListener, SnapshotReader } from '../../src/raft/raft-client.ts';
 import type { RaftTransport, RaftTransportEvents } from '../../src/raft/raft-log.ts';

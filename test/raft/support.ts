@@ -5,7 +5,7 @@ import {
   forEachBatch,
   nextOffsetAt,
   partitionLeaderEpochAt,
-} from '../../src/protocol/batch.ts';
+} from '../../src/protocol/batch/batch.ts';
 import type {
   CommittedBatch,
   LeaderAndEpoch,

@@ -7,7 +7,7 @@ import {
 import { createAclsRequest, createAclsResponse } from '../../src/protocol/messages/create-acls.ts';
 import { envelopeRequest, envelopeResponse } from '../../src/protocol/messages/envelope.ts';
 import { Operation, PatternType, Permission, ResourceType } from '../../src/security/authorizer/acl.ts';
-import { superUsersOf } from '../../src/server/node-authorizer.ts';
+import { superUsersOf } from '../../src/server/listeners/node-authorizer.ts';
 import { Home } from './node-harness.ts';
 
 const AUTHORIZER = { 'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer' };

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../src/base/logger.ts';
-import { nodeRuntime } from '../../src/runtime/node-runtime.ts';
+import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 import { startEmbeddedNode } from '../../src/server/embedded-node.ts';
 import { FaultyFiles } from '../storage/faulty-files.ts';
 import { Home } from './node-harness.ts';

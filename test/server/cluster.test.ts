@@ -2,15 +2,15 @@
 import fs from 'node:fs';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { ActivityWatch } from '../../src/admin/cluster-activity.ts';
-import type { Client } from '../../src/client.ts';
+import type { Client } from '../../src/entry/client.ts';
 import { SUPPORTED_FEATURES } from '../../src/metadata/features.ts';
 import { errorName } from '../../src/protocol/error-codes.ts';
 import {
   brokerRegistrationRequest,
   brokerRegistrationResponse,
 } from '../../src/protocol/messages/broker-registration.ts';
-import { nodeFiles } from '../../src/runtime/node-files.ts';
-import { type MetaProperties, readMetaProperties } from '../../src/storage/meta-properties.ts';
+import { nodeFiles } from '../../src/runtime/node/node-files.ts';
+import { type MetaProperties, readMetaProperties } from '../../src/storage/directories/meta-properties.ts';
 import { RawConnection } from '../support/raw-connection.ts';
 import { type Role, TestCluster } from './cluster-harness.ts';
 

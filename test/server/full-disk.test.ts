@@ -1,7 +1,7 @@
 /** A full disk as the node sees it: nothing is lost, nothing stops, and everything goes on when there is space. */
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import { RESERVED_BYTES } from '../../src/storage/space-guard.ts';
+import { RESERVED_BYTES } from '../../src/storage/directories/space-guard.ts';
 import { FaultyFiles } from '../storage/faulty-files.ts';
 import { Home } from './node-harness.ts';
 

@@ -1,7 +1,7 @@
 /** An idempotent producer across clean stops, with five batches in flight: each record is there once, in order. */
 
 import { afterEach, expect, it, vi } from 'vitest';
-import { RawProducer } from '../conformance/support/raw-producer.ts';
+import { RawProducer } from '../e2e/conformance/support/raw-producer.ts';
 import { freePort } from '../support/free-port.ts';
 import { Home, type TestNode } from './node-harness.ts';
 

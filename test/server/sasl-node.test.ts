@@ -13,7 +13,7 @@ import {
 import { metadataRequest, metadataResponse } from '../../src/protocol/messages/metadata.ts';
 import { saslAuthenticateRequest, saslAuthenticateResponse } from '../../src/protocol/messages/sasl-authenticate.ts';
 import { saslHandshakeRequest, saslHandshakeResponse } from '../../src/protocol/messages/sasl-handshake.ts';
-import { nodeRuntime } from '../../src/runtime/node-runtime.ts';
+import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 import { ScramClient } from '../../src/security/sasl/scram-client.ts';
 import { SHA_256 } from '../security/sasl/support.ts';
 import type { RawConnection } from '../support/raw-connection.ts';

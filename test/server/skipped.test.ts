@@ -9,8 +9,8 @@ const home = new Home();
 
 afterAll(() => home.remove());
 
-it('docs/skipped.md names every API of a broker that is not advertised, and no other', async () => {
-  const text = fs.readFileSync(new URL('../../docs/skipped.md', import.meta.url), 'utf8');
+it('docs/reference/differences.md names every API of a broker that is not advertised, and no other', async () => {
+  const text = fs.readFileSync(new URL('../../docs/reference/differences.md', import.meta.url), 'utf8');
   const rows = text.split('\n').filter((line) => /^\| [A-Z]/.test(line) && !line.startsWith('| APIs'));
   const skipped = rows.flatMap((row) => (row.split('|')[1] as string).split(',').map((name) => name.trim()));
   const node = await home.start();

@@ -2,18 +2,18 @@
  * Planted bugs, one or more for each checker: a checker that finds nothing in a sick cluster is worth nothing. They are
  * wrapped around methods of the product in the process of the simulation, for the length of one run.
  */
-import { Partition } from '../../src/broker/partition.ts';
+import { Partition } from '../../src/broker/partition/partition.ts';
 import { ReplicaFetchers } from '../../src/broker/replication/replica-fetchers.ts';
-import { TxnMarkerSender } from '../../src/broker/txn-marker-sender.ts';
+import { TxnMarkerSender } from '../../src/broker/transactions/txn-marker-sender.ts';
 import { PartitionQueue } from '../../src/client/producer/partition-queue.ts';
-import { OffsetStore } from '../../src/coordinator/group/offset-store.ts';
+import { OffsetStore } from '../../src/coordinator/group/offsets/offset-store.ts';
 import { isInternalTopic } from '../../src/coordinator/internal-topics.ts';
-import { baseOffsetAt, batchSizeAt } from '../../src/protocol/batch.ts';
+import { baseOffsetAt, batchSizeAt } from '../../src/protocol/batch/batch.ts';
 import { VoteTally } from '../../src/raft/vote-tally.ts';
-import { METADATA_TOPIC, MetadataLog } from '../../src/server/metadata-log.ts';
+import { METADATA_TOPIC, MetadataLog } from '../../src/server/quorum/metadata-log.ts';
 import { LatestRecords } from '../../src/storage/cleaner/latest-records.ts';
-import { ProducerState } from '../../src/storage/producer-state.ts';
-import { UnifiedLog } from '../../src/storage/unified-log.ts';
+import { ProducerState } from '../../src/storage/producers/producer-state.ts';
+import { UnifiedLog } from '../../src/storage/log/unified-log.ts';
 import { GROUP_CANARIES } from './group-canaries.ts';
 import { NEWER_GROUP_CANARIES } from './groups/canaries.ts';
 import { type Canary, replace } from './planting.ts';

@@ -1,5 +1,5 @@
 /** The clients of a simulation: what they run on, and their connections to the cluster. */
-import { ClusterClient } from '../../src/client/cluster-client.ts';
+import { ClusterClient } from '../../src/client/cluster/cluster-client.ts';
 import type { Runtime } from '../../src/runtime/runtime.ts';
 import type { Seeded } from '../support/sim/seeded.ts';
 

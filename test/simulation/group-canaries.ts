@@ -2,7 +2,7 @@
 import { ConsumerGroup } from '../../src/coordinator/group/consumer/consumer-group.ts';
 import { assignmentValue } from '../../src/coordinator/group/consumer/consumer-member.ts';
 import { Progress } from '../../src/coordinator/group/consumer/progress.ts';
-import { OffsetStore } from '../../src/coordinator/group/offset-store.ts';
+import { OffsetStore } from '../../src/coordinator/group/offsets/offset-store.ts';
 import { type Canary, replace } from './planting.ts';
 
 export const GROUP_CANARIES: readonly Canary[] = [

@@ -1,7 +1,7 @@
 /** What clients do during a simulation: the real producer, consumers in a group, and questions about ends and offsets. */
 
-import { Admin } from '../../src/client/admin.ts';
-import type { ClusterClient } from '../../src/client/cluster-client.ts';
+import { Admin } from '../../src/client/admin/admin.ts';
+import type { ClusterClient } from '../../src/client/cluster/cluster-client.ts';
 import { Consumer } from '../../src/client/consumer/consumer.ts';
 import { OffsetSpec } from '../../src/client/offsets.ts';
 import { Producer } from '../../src/client/producer/producer.ts';

@@ -2,8 +2,8 @@
  * What an administrator does meanwhile: replicas are moved, also between the directories of a broker, leaders elected, other
  * topics made, grown and deleted.
  */
-import type { Admin } from '../../src/client/admin.ts';
-import type { ClusterClient } from '../../src/client/cluster-client.ts';
+import type { Admin } from '../../src/client/admin/admin.ts';
+import type { ClusterClient } from '../../src/client/cluster/cluster-client.ts';
 import { api } from '../../src/network/api.ts';
 import { addRaftVoterRequest, addRaftVoterResponse } from '../../src/protocol/messages/add-raft-voter.ts';
 import { removeRaftVoterRequest, removeRaftVoterResponse } from '../../src/protocol/messages/remove-raft-voter.ts';

@@ -1,5 +1,5 @@
 /** The replicas of a partition as they lie on the disks of their hosts, batch by batch. */
-import { baseOffsetAt, batchSizeAt, LOG_OVERHEAD_BYTES, lastOffsetAt } from '../../src/protocol/batch.ts';
+import { baseOffsetAt, batchSizeAt, LOG_OVERHEAD_BYTES, lastOffsetAt } from '../../src/protocol/batch/batch.ts';
 import { DiskDirectory } from '../support/sim/disk.ts';
 import { DiskFile } from '../support/sim/disk-file.ts';
 import type { SimNode } from '../support/sim/sim-node.ts';

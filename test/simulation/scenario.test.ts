@@ -1,7 +1,7 @@
 /** What a seed does not ask of a cluster: Kafka does not promise it either. */
 import { afterEach, expect, test } from 'vitest';
-import { Admin } from '../../src/client/admin.ts';
-import type { TopicDescription } from '../../src/client/admin-topics.ts';
+import { Admin } from '../../src/client/admin/admin.ts';
+import type { TopicDescription } from '../../src/client/admin/topics.ts';
 import { KafkaError } from '../../src/protocol/kafka-error.ts';
 import { simulate } from './scenario.ts';
 

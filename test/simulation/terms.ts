@@ -1,5 +1,5 @@
 /** Which node leads which partition, as the nodes themselves take it. A term lasts as long as the epoch in one process. */
-import type { Partition } from '../../src/broker/partition.ts';
+import type { Partition } from '../../src/broker/partition/partition.ts';
 
 export interface Term {
   readonly partition: Partition;

@@ -3,10 +3,10 @@
  * takes for the leader, and who appends to a partition as its leader. Product code knows nothing of it: the methods are
  * wrapped in this process, once.
  */
-import { Partition } from '../../src/broker/partition.ts';
+import { Partition } from '../../src/broker/partition/partition.ts';
 import { MetadataLoader } from '../../src/metadata/loader.ts';
 import { decodeRecord } from '../../src/metadata/records.ts';
-import { crc32c } from '../../src/protocol/crc32c.ts';
+import { crc32c } from '../../src/protocol/batch/crc32c.ts';
 import { QuorumStateFile } from '../../src/raft/quorum-state.ts';
 import type { CommittedBatch, LeaderAndEpoch } from '../../src/raft/raft-client.ts';
 import { THE_WORLD, type World } from '../support/sim/world.ts';

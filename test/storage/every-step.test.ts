@@ -4,11 +4,11 @@
  */
 import { describe, expect, it } from 'vitest';
 import { KtsError } from '../../src/base/kts-error.ts';
-import type { RecordBatch } from '../../src/protocol/batch.ts';
+import type { RecordBatch } from '../../src/protocol/batch/batch.ts';
 import { KafkaError } from '../../src/protocol/kafka-error.ts';
 import type { Runtime } from '../../src/runtime/runtime.ts';
-import { LogManager } from '../../src/storage/log-manager.ts';
-import type { UnifiedLog } from '../../src/storage/unified-log.ts';
+import { LogManager } from '../../src/storage/directories/log-manager.ts';
+import type { UnifiedLog } from '../../src/storage/log/unified-log.ts';
 import type { CrashKind, DiskOperation } from '../support/sim/disk.ts';
 import { outside } from '../support/sim/outside.ts';
 import { DIRECTORY, hostOf, NEEDS_SPACE, run, SEED } from './lives.ts';

@@ -4,7 +4,7 @@
  * that were written without a sync are emptied.
  */
 import fs from 'node:fs';
-import { nodeFiles } from '../../src/runtime/node-files.ts';
+import { nodeFiles } from '../../src/runtime/node/node-files.ts';
 import type { FileHandle, FileLock, FileStat, Files, OpenMode, Random } from '../../src/runtime/runtime.ts';
 
 export interface Fault {

@@ -5,7 +5,7 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import type { UnifiedLog } from '../../src/storage/unified-log.ts';
+import type { UnifiedLog } from '../../src/storage/log/unified-log.ts';
 import { logConfig, openLog, removeDirectory, temporaryDirectory, testContext } from './support.ts';
 
 const FILES: Record<string, string> = JSON.parse(

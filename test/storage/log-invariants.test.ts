@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { AssertionFailure } from '../../src/base/assert.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import type { KafkaError } from '../../src/protocol/kafka-error.ts';
-import type { UnifiedLog } from '../../src/storage/unified-log.ts';
+import type { UnifiedLog } from '../../src/storage/log/unified-log.ts';
 import { FaultyFiles } from './faulty-files.ts';
 import { batch, logConfig, openLog, readAll, removeDirectory, temporaryDirectory, testContext } from './support.ts';
 

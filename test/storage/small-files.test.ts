@@ -2,37 +2,37 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { nodeFiles } from '../../src/runtime/node-files.ts';
+import { nodeFiles } from '../../src/runtime/node/node-files.ts';
 import {
   CorruptCheckpointError,
   encodeEpochCheckpoint,
   encodeOffsetCheckpoint,
   readEpochCheckpoint,
   readOffsetCheckpoint,
-} from '../../src/storage/checkpoint-file.ts';
+} from '../../src/storage/directories/checkpoint-file.ts';
 import {
   readCleanShutdownFile,
   removeCleanShutdownFile,
   writeCleanShutdownFile,
-} from '../../src/storage/clean-shutdown-file.ts';
+} from '../../src/storage/directories/clean-shutdown-file.ts';
 import {
   markedPartitionDirectory,
   offsetName,
   offsetOfName,
   parsePartitionDirectory,
 } from '../../src/storage/file-names.ts';
-import { GroupCommit } from '../../src/storage/group-commit.ts';
-import { encodeMetaProperties, parseMetaProperties, readMetaProperties } from '../../src/storage/meta-properties.ts';
+import { GroupCommit } from '../../src/storage/log/group-commit.ts';
+import { encodeMetaProperties, parseMetaProperties, readMetaProperties } from '../../src/storage/directories/meta-properties.ts';
 import {
   CorruptPartitionMetadataError,
   encodePartitionMetadata,
   readPartitionMetadata,
-} from '../../src/storage/partition-metadata.ts';
+} from '../../src/storage/log/partition-metadata.ts';
 import {
   CorruptSnapshotError,
   decodeProducerSnapshot,
   encodeProducerSnapshot,
-} from '../../src/storage/producer-snapshot.ts';
+} from '../../src/storage/producers/producer-snapshot.ts';
 import { removeDirectory, TOPIC_ID, temporaryDirectory } from './support.ts';
 
 let directory: string;

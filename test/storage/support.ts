@@ -3,15 +3,15 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Logger } from '../../src/base/logger.ts';
-import { RecordBatch } from '../../src/protocol/batch.ts';
-import { type BatchOptions, buildBatch } from '../../src/protocol/batch-builder.ts';
-import { nodeFiles } from '../../src/runtime/node-files.ts';
+import { RecordBatch } from '../../src/protocol/batch/batch.ts';
+import { type BatchOptions, buildBatch } from '../../src/protocol/batch/batch-builder.ts';
+import { nodeFiles } from '../../src/runtime/node/node-files.ts';
 import type { Clock, Files, Random, TimerHandle, Timers } from '../../src/runtime/runtime.ts';
 import { FilePool } from '../../src/storage/file-pool.ts';
-import { DEFAULT_LOG_CONFIG, type LogConfig } from '../../src/storage/log-config.ts';
-import type { LogContext } from '../../src/storage/log-context.ts';
-import type { OpenLogOptions } from '../../src/storage/open-log-options.ts';
-import { UnifiedLog } from '../../src/storage/unified-log.ts';
+import { DEFAULT_LOG_CONFIG, type LogConfig } from '../../src/storage/log/log-config.ts';
+import type { LogContext } from '../../src/storage/log/log-context.ts';
+import type { OpenLogOptions } from '../../src/storage/log/open-log-options.ts';
+import { UnifiedLog } from '../../src/storage/log/unified-log.ts';
 
 export const TOPIC_ID = 'p8IZ3nGdT7mq1g9zHkY6Vw';
 

@@ -1,6 +1,6 @@
 /** What transactions a log holds, found in a list of all its batches in the most obvious way. */
-import { isEndTxnAt, readEndTxnMarker } from '../../src/protocol/control-batch.ts';
-import type { UnifiedLog } from '../../src/storage/unified-log.ts';
+import { isEndTxnAt, readEndTxnMarker } from '../../src/protocol/batch/control-batch.ts';
+import type { UnifiedLog } from '../../src/storage/log/unified-log.ts';
 import { readAll } from './support.ts';
 
 export interface Written {

@@ -5,12 +5,12 @@
  */
 import { describe, expect, it } from 'vitest';
 import { KtsError } from '../../src/base/kts-error.ts';
-import { CLIENT_ORIGIN, COORDINATOR_ORIGIN } from '../../src/protocol/append-origin.ts';
-import { encodeEndTxnMarker } from '../../src/protocol/control-batch.ts';
+import { CLIENT_ORIGIN, COORDINATOR_ORIGIN } from '../../src/protocol/batch/append-origin.ts';
+import { encodeEndTxnMarker } from '../../src/protocol/batch/control-batch.ts';
 import { KafkaError } from '../../src/protocol/kafka-error.ts';
 import type { Runtime } from '../../src/runtime/runtime.ts';
-import { LogManager } from '../../src/storage/log-manager.ts';
-import type { UnifiedLog } from '../../src/storage/unified-log.ts';
+import { LogManager } from '../../src/storage/directories/log-manager.ts';
+import type { UnifiedLog } from '../../src/storage/log/unified-log.ts';
 import type { CrashKind, DiskOperation } from '../support/sim/disk.ts';
 import { outside } from '../support/sim/outside.ts';
 import type { SimHost } from '../support/sim/sim-host.ts';

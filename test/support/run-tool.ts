@@ -1,11 +1,11 @@
 /** Runs a command in this process, with its input and outputs in memory, from its words to its exit code. */
 import { KtsError } from '../../src/base/kts-error.ts';
 import type { CommandContext, StopReason } from '../../src/console/command.ts';
-import { COMMANDS } from '../../src/console/command-table.ts';
+import { COMMANDS } from '../../src/commands/table.ts';
 import type { Input } from '../../src/console/input.ts';
 import type { Output } from '../../src/console/output.ts';
 import { runCommand } from '../../src/console/run-command.ts';
-import { nodeRuntime } from '../../src/runtime/node-runtime.ts';
+import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 import type { Runtime, TimerHandle } from '../../src/runtime/runtime.ts';
 
 export class MemoryOutput implements Output {

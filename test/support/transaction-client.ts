@@ -3,11 +3,11 @@
  * `src/client/producer`. It speaks as clients do before and after KIP-890. Each call ends with its answer or throws; what a
  * transaction has come to after an error is for its caller to judge.
  */
-import type { ClusterClient } from '../../src/client/cluster-client.ts';
-import { Coordinators } from '../../src/client/coordinator.ts';
+import type { ClusterClient } from '../../src/client/cluster/cluster-client.ts';
+import { Coordinators } from '../../src/client/cluster/coordinator.ts';
 import { isUnreachable } from '../../src/client/unreachable-error.ts';
 import { type Api, api } from '../../src/network/api.ts';
-import { buildBatch } from '../../src/protocol/batch-builder.ts';
+import { buildBatch } from '../../src/protocol/batch/batch-builder.ts';
 import { ErrorCode, errorRow } from '../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../src/protocol/kafka-error.ts';
 import { addOffsetsToTxnRequest, addOffsetsToTxnResponse } from '../../src/protocol/messages/add-offsets-to-txn.ts';

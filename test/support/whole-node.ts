@@ -5,8 +5,8 @@
 import '../../src/broker/handlers/further-rows.ts';
 import '../../src/controller/handlers/controller-handlers.ts';
 import '../../src/runtime/threads.ts';
-import '../../src/server/broker-node.ts';
-import '../../src/server/controller-node.ts';
-import '../../src/server/coordinating-broker.ts';
+import '../../src/server/broker/broker-node.ts';
+import '../../src/server/controller/controller-node.ts';
+import '../../src/server/broker/coordinating-broker.ts';
 import '../../src/storage/cleaner/shared-thread.ts';
-import '../../src/storage/old-segments.ts';
+import '../../src/storage/recovery/old-segments.ts';

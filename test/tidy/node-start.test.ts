@@ -1,16 +1,16 @@
 /**
  * What a plain node loads before it answers its first client. Each kilobyte of code costs every start of every node; what
- * clients ask for later is loaded behind the start (docs/ARCHITECTURE.md, "Start and stop").
+ * clients ask for later is loaded behind the start (docs/internals/architecture.md, "Start and stop").
  */
 import { expect, it } from 'vitest';
 import { readSource } from './tree.ts';
 
 /** The command, and what `server/node` imports for a node of both roles. */
 const ENTRIES = [
-  'src/start.ts',
-  'src/commands/server-start.ts',
-  'src/server/broker-node.ts',
-  'src/server/controller-node.ts',
+  'src/entry/start.ts',
+  'src/commands/server-start/command.ts',
+  'src/server/broker/broker-node.ts',
+  'src/server/controller/controller-node.ts',
 ];
 
 /** A ratchet, in kilobytes of code: it only goes down. */

@@ -49,45 +49,45 @@ export const BEYOND: Readonly<Record<string, readonly string[]>> = {
  */
 export const ZOOKEEPER_DOORS: Readonly<Record<string, readonly string[]>> = {
   'src/zookeeper/era.ts': [
-    'src/commands/server-start.ts',
-    'src/console/image/environment-node.ts',
+    'src/commands/server-start/command.ts',
+    'src/commands/server-start/image/environment-node.ts',
     'src/console/old-habits.ts',
-    'src/server/node-listeners.ts',
+    'src/server/listeners/node-listeners.ts',
   ],
-  'src/zookeeper/option-tables.ts': ['src/console/options/all.ts', 'src/commands/zookeeper-server-start.ts'],
-  'src/zookeeper/tools/scripts.ts': ['src/commands/shims.ts'],
-  'src/zookeeper/tools/zk-cli.ts': ['src/commands/zk-cli.ts'],
-  'src/zookeeper/tools/zk-server.ts': ['src/commands/zk-server.ts'],
-  'src/zookeeper/tools/zookeeper-server-stop.ts': ['src/commands/zookeeper-server-stop.ts'],
-  'src/zookeeper/tools/ensemble-processes.ts': ['src/commands/zookeeper-server-start.ts'],
-  'src/zookeeper/config/zoo-config.ts': ['src/commands/zookeeper-server-start.ts'],
-  'src/zookeeper/node/prepare.ts': ['src/commands/zookeeper-server-start.ts'],
+  'src/zookeeper/option-tables.ts': ['src/commands/all-options.ts', 'src/commands/zookeeper-server-start/command.ts'],
+  'src/zookeeper/tools/scripts.ts': ['src/commands/shims/command.ts'],
+  'src/zookeeper/tools/zk-cli.ts': ['src/commands/zk-cli/command.ts'],
+  'src/zookeeper/tools/zk-server.ts': ['src/commands/zk-server/command.ts'],
+  'src/zookeeper/tools/zookeeper-server-stop.ts': ['src/commands/zookeeper-server-stop/command.ts'],
+  'src/zookeeper/tools/ensemble-processes.ts': ['src/commands/zookeeper-server-start/command.ts'],
+  'src/zookeeper/config/zoo-config.ts': ['src/commands/zookeeper-server-start/command.ts'],
+  'src/zookeeper/node/prepare.ts': ['src/commands/zookeeper-server-start/command.ts'],
 };
 
 /** A ratchet: how many lines of other files name ZooKeeper. They are rows of tables and facts of Kafka, not its code. */
 export const ZOOKEEPER_LINES: Readonly<Record<string, number>> = {
-  'src/client/controller.ts': 1,
-  'src/commands/server-start.ts': 1,
-  'src/commands/shims.ts': 2,
-  'src/commands/zk-cli.ts': 3,
-  'src/commands/zk-server.ts': 3,
-  'src/commands/zookeeper-server-start.ts': 11,
-  'src/commands/zookeeper-server-stop.ts': 3,
+  'src/client/cluster/controller.ts': 1,
+  'src/commands/server-start/command.ts': 1,
+  'src/commands/shims/command.ts': 2,
+  'src/commands/zk-cli/command.ts': 3,
+  'src/commands/zk-server/command.ts': 3,
+  'src/commands/zookeeper-server-start/command.ts': 11,
+  'src/commands/zookeeper-server-stop/command.ts': 3,
   'src/config/config-report.ts': 2,
-  'src/config/container-environment.ts': 2,
-  'src/console/command-table.ts': 4,
-  'src/console/image/environment-node.ts': 1,
+  'src/config/sources/container-environment.ts': 2,
+  'src/commands/table.ts': 4,
+  'src/commands/server-start/image/environment-node.ts': 1,
   'src/console/image/foreign-command.ts': 1,
   'src/console/java-classes.ts': 3,
   'src/console/old-habits.ts': 4,
-  'src/console/options/all.ts': 9,
+  'src/commands/all-options.ts': 9,
   'src/controller/brokers/registration.ts': 1,
-  'src/server/node-listeners.ts': 1,
-  'src/storage/meta-properties.ts': 2,
+  'src/server/listeners/node-listeners.ts': 1,
+  'src/storage/directories/meta-properties.ts': 2,
 };
 
 /** The one table of commands names each command's file, and loads none before it is asked for. */
-export const LAZY_TABLES: Readonly<Record<string, string>> = { 'src/console/command-table.ts': 'commands' };
+export const LAZY_TABLES: Readonly<Record<string, string>> = { 'src/commands/table.ts': 'commands' };
 
 /** Files beside the folders: the command path and the public modules. */
 export const TOP_FILES: Readonly<Record<string, readonly string[]>> = {
@@ -149,7 +149,7 @@ export const DOORS: Readonly<Record<string, readonly string[]>> = {
   'src/console/output.ts': ['node:fs', 'node:tty'],
   'src/console/input.ts': ['node:fs'],
   'src/console/consumer/bulk-output.ts': ['node:fs'],
-  'src/protocol/compression-native.ts': ['node:module'],
+  'src/protocol/compression/native.ts': ['node:module'],
 };
 
 export interface Ban {

@@ -92,7 +92,7 @@ describe('layers', () => {
   });
 
   it('the start loads little before it knows the command', () => {
-    const start = byPath.get('src/start.ts');
+    const start = byPath.get('src/entry/start.ts');
     if (start === undefined) return;
     const wrong: string[] = [];
     const seen = new Set<string>();
@@ -294,9 +294,9 @@ describe('files', () => {
   });
 });
 
-describe('docs/ARCHITECTURE.md', () => {
+describe('docs/internals/architecture.md', () => {
   it('names files and folders that are there', () => {
-    const text = fs.readFileSync(path.join(ROOT, 'docs/ARCHITECTURE.md'), 'utf8');
+    const text = fs.readFileSync(path.join(ROOT, 'docs/internals/architecture.md'), 'utf8');
     const names = Array.from(text.matchAll(/`([a-z][a-z0-9-]*\/[a-z0-9./-]*)`/g), (match) => match[1] as string);
     const isThere = (name: string) =>
       [`src/${name}`, `src/${name}.ts`, name].some((file) => fs.existsSync(path.join(ROOT, file)));

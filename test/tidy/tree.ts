@@ -82,7 +82,7 @@ export function readSource(file: string): SourceFile {
   return { path: file, text, code: blank(text), imports: importsOf(file, text) };
 }
 
-/** 'storage' for src/storage/segment.ts, 'start.ts' for src/start.ts. */
+/** 'storage' for src/storage/segment.ts, 'start.ts' for src/entry/start.ts. */
 export function folderOf(file: string): string {
   return file.split('/')[1] as string;
 }

@@ -1,5 +1,5 @@
 /** Cancels a plan: partitions return to their former replicas, and replicas stay in their directories. */
-import { alterReassignments, type ReplicaMove } from '../../client/admin-partitions.ts';
+import { alterReassignments, type ReplicaMove } from '../../client/admin/partitions.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { AdminClient } from '../admin-client.ts';

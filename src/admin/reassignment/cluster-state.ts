@@ -2,10 +2,10 @@
  * The state of a cluster as far as reassignments need it: running reassignments, live brokers, and the directories of
  * replicas.
  */
-import { inSetOrder } from '../../base/java-order.ts';
-import { describeLogDirs } from '../../client/admin-cluster.ts';
-import { listReassignments, type OngoingReassignment } from '../../client/admin-partitions.ts';
-import { describeTopics, type TopicDescription } from '../../client/admin-topics.ts';
+import { inSetOrder } from '../../base/java/order.ts';
+import { describeLogDirs } from '../../client/admin/cluster.ts';
+import { listReassignments, type OngoingReassignment } from '../../client/admin/partitions.ts';
+import { describeTopics, type TopicDescription } from '../../client/admin/topics.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';

@@ -1,5 +1,5 @@
 /** Starts moves of replicas between the log directories of their brokers, and determines their state. */
-import { alterReplicaLogDirs, type ReplicaMove } from '../../client/admin-partitions.ts';
+import { alterReplicaLogDirs, type ReplicaMove } from '../../client/admin/partitions.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
 import { pause } from '../../runtime/deadline.ts';

@@ -1,5 +1,5 @@
 /** Plans of reassignments: the new replicas of partitions, and their log directories. */
-import type { ReplicaMove } from '../../client/admin-partitions.ts';
+import type { ReplicaMove } from '../../client/admin/partitions.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import { compareNames, partitionText } from '../partition-list.ts';
 

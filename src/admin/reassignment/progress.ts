@@ -1,5 +1,5 @@
 /** The progress of a plan: its partitions, and the replicas that change their directory. */
-import { describeTopics } from '../../client/admin-topics.ts';
+import { describeTopics } from '../../client/admin/topics.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';

@@ -1,6 +1,6 @@
 /** Executes a plan, with throttles if they are requested. */
-import { numbersInSetOrder } from '../../base/java-order.ts';
-import { alterReassignments, type OngoingReassignment } from '../../client/admin-partitions.ts';
+import { numbersInSetOrder } from '../../base/java/order.ts';
+import { alterReassignments, type OngoingReassignment } from '../../client/admin/partitions.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { AdminClient } from '../admin-client.ts';

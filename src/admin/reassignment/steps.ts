@@ -1,5 +1,5 @@
 /** The common options of reassignment calls, and the steps that they report once each is done. */
-import type { ReplicaMove } from '../../client/admin-partitions.ts';
+import type { ReplicaMove } from '../../client/admin/partitions.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import type { ReassignmentPlan } from './plan.ts';
 import type { PartitionProgress } from './progress.ts';

@@ -2,9 +2,9 @@
  * The throttles of a reassignment: for each topic the replicas that send and receive under them, and for each broker
  * the bytes per second. They are set before the moves, and have to be removed afterwards.
  */
-import { inSetOrder, numbersInSetOrder } from '../../base/java-order.ts';
-import { alterConfigs, alterEach, type ConfigChange, type Resource, ResourceType } from '../../client/admin-configs.ts';
-import type { OngoingReassignment } from '../../client/admin-partitions.ts';
+import { inSetOrder, numbersInSetOrder } from '../../base/java/order.ts';
+import { alterConfigs, alterEach, type ConfigChange, type Resource, ResourceType } from '../../client/admin/configs.ts';
+import type { OngoingReassignment } from '../../client/admin/partitions.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { AdminClient } from '../admin-client.ts';

@@ -5,10 +5,10 @@
  */
 import { alterLoggersOf, checkNodeName } from '../../config/broker-loggers.ts';
 import { usableConfigs } from '../../config/config-layers.ts';
-import type { ConfigRules } from '../../config/config-rules.ts';
+import type { ConfigRules } from '../../config/rules/config-rules.ts';
 import { dynamicBrokerConfigs } from '../../metadata/dynamic-broker-configs.ts';
 import { ConfigResourceType, configsOf } from '../../metadata/image.ts';
-import { type ApiRow, apiRow, type RequestContext } from '../../network/handler.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { alterConfigsRequest, alterConfigsResponse } from '../../protocol/messages/alter-configs.ts';
@@ -18,7 +18,7 @@ import {
 } from '../../protocol/messages/incremental-alter-configs.ts';
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts';
 import { resourceRefusal } from '../../security/authorizer/config-rights.ts';
-import { onBehalfOf } from '../on-behalf-of.ts';
+import { onBehalfOf } from '../topics/on-behalf-of.ts';
 import type { BrokerServices } from '../services.ts';
 
 const SET = 0;

@@ -1,5 +1,5 @@
 /** AlterReplicaLogDirs: replicas move to other log directories of this broker (KIP-113). */
-import { type ApiRow, apiRow } from '../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
   type AlterReplicaLogDirsRequest,

@@ -1,6 +1,6 @@
 /** Quotas of clients: this broker describes them from its metadata, and the controller changes them. */
 import { clientQuotasByEntity, type EntityQuotas, type QuotaEntityPart } from '../../metadata/client-quotas.ts';
-import { type ApiRow, apiRow } from '../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { alterClientQuotasRequest, alterClientQuotasResponse } from '../../protocol/messages/alter-client-quotas.ts';

@@ -4,7 +4,7 @@
  */
 
 import { isInternalTopic } from '../../coordinator/internal-topics.ts';
-import { type ApiRow, apiRow, type RequestContext } from '../../network/handler.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import {
@@ -14,7 +14,7 @@ import {
 } from '../../protocol/messages/delete-records.ts';
 import type { Encodable } from '../../protocol/schema.ts';
 import { allowedTopics } from '../../security/authorizer/allowed-topics.ts';
-import type { Partition } from '../partition.ts';
+import type { Partition } from '../partition/partition.ts';
 import type { BrokerServices } from '../services.ts';
 
 type Response = Encodable<typeof deleteRecordsResponse>;

@@ -1,5 +1,5 @@
 /** DescribeCluster on a broker's listener: the brokers, fenced ones on request (KIP-1073). */
-import { type ApiRow, apiRow } from '../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { describeClusterRequest, describeClusterResponse } from '../../protocol/messages/describe-cluster.ts';
 import { clusterOperations, OPERATIONS_NOT_ASKED } from '../authorized-operations.ts';

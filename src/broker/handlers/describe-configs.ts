@@ -1,8 +1,8 @@
 /** DescribeConfigs on a broker's listener. */
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { describeResources } from '../../metadata/describe-resources.ts';
-import { describeConfigsRow as sharedRow } from '../../network/describe-configs-row.ts';
-import type { ApiRow } from '../../network/handler.ts';
+import { describeConfigsRow as sharedRow } from '../../handlers/describe-configs.ts';
+import type { ApiRow } from '../../network/server/handler.ts';
 import type { BrokerServices } from '../services.ts';
 
 export function describeConfigsRow(services: BrokerServices, config: BrokerConfig): ApiRow {

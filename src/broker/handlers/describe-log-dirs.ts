@@ -1,5 +1,5 @@
 /** DescribeLogDirs: the directories, what they hold, and how full their disks are (KIP-113, KIP-827). */
-import { type ApiRow, apiRow } from '../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
   type DescribeLogDirsRequest,
@@ -7,10 +7,10 @@ import {
   describeLogDirsResponse,
 } from '../../protocol/messages/describe-log-dirs.ts';
 import { Operation } from '../../security/authorizer/acl.ts';
-import { isDiskError } from '../../storage/log-context.ts';
-import type { LogDirectory } from '../../storage/log-directory.ts';
-import type { UnifiedLog } from '../../storage/unified-log.ts';
-import type { Partition } from '../partition.ts';
+import { isDiskError } from '../../storage/log/log-context.ts';
+import type { LogDirectory } from '../../storage/directories/log-directory.ts';
+import type { UnifiedLog } from '../../storage/log/unified-log.ts';
+import type { Partition } from '../partition/partition.ts';
 import type { BrokerServices } from '../services.ts';
 
 export function describeLogDirsRow(services: BrokerServices): ApiRow {

@@ -1,12 +1,12 @@
 /**
  * DescribeProducers (KIP-664): the idempotent producers that a partition remembers. Every replica answers for itself.
  */
-import { type ApiRow, apiRow } from '../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { describeProducersRequest, describeProducersResponse } from '../../protocol/messages/describe-producers.ts';
 import { allowedTopics } from '../../security/authorizer/allowed-topics.ts';
 import { refusalMessage } from '../../security/authorizer/refusals.ts';
-import type { ProducerEntry } from '../../storage/producer-state.ts';
+import type { ProducerEntry } from '../../storage/producers/producer-state.ts';
 import type { BrokerServices } from '../services.ts';
 
 const { TOPIC_AUTHORIZATION_FAILED } = ErrorCode;

@@ -2,7 +2,7 @@
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { isInternalTopic } from '../../coordinator/internal-topics.ts';
 import type { MetadataImage, TopicImage } from '../../metadata/image.ts';
-import { type ApiRow, apiRow, type RequestContext } from '../../network/handler.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import {
@@ -12,7 +12,7 @@ import {
 } from '../../protocol/messages/describe-topic-partitions.ts';
 import type { Encodable } from '../../protocol/schema.ts';
 import { Operation, ResourceType } from '../../security/authorizer/acl.ts';
-import { absentTopicError } from '../absent-partition.ts';
+import { absentTopicError } from '../partition/absent-partition.ts';
 import { OPERATIONS_NOT_ASKED, topicOperations } from '../authorized-operations.ts';
 import { partitionAnswer } from '../cluster-nodes.ts';
 import type { BrokerServices } from '../services.ts';

@@ -3,12 +3,12 @@
  * answered in the same turn of the loop; otherwise a FetchWaiter looks again when its partitions have news.
  */
 import { ZERO_UUID } from '../../base/uuid.ts';
-import { type ApiRow, apiRow, type HandlerResult, type RequestContext } from '../../network/handler.ts';
+import { type ApiRow, apiRow, type HandlerResult, type RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { type FetchRequest, fetchRequest, fetchResponse } from '../../protocol/messages/fetch.ts';
 import { EMPTY_BYTES, type Encodable } from '../../protocol/schema.ts';
-import { answerRoom } from '../answer-room.ts';
-import { AWAITED_WAIT_MS } from '../awaited-followers.ts';
+import { answerRoom } from '../fetch/answer-room.ts';
+import { AWAITED_WAIT_MS } from '../partition/awaited-followers.ts';
 import { CurrentLeaders, namesLeader } from '../current-leaders.ts';
 import {
   type FetchLook,
@@ -18,15 +18,15 @@ import {
   lookAtPartitions,
   type PartitionRead,
   topicKey,
-} from '../fetch-read.ts';
-import type { FetchContext, FetchPartitionRequest, ForgottenPartitions } from '../fetch-session.ts';
-import { FetchWaiter, type Wakeable } from '../fetch-waiter.ts';
-import type { Partition } from '../partition.ts';
-import { preferredReplica, selectsByRack } from '../preferred-replica.ts';
-import { isThrottled } from '../replication-quota.ts';
+} from '../fetch/fetch-read.ts';
+import type { FetchContext, FetchPartitionRequest, ForgottenPartitions } from '../fetch/fetch-session.ts';
+import { FetchWaiter, type Wakeable } from '../fetch/fetch-waiter.ts';
+import type { Partition } from '../partition/partition.ts';
+import { preferredReplica, selectsByRack } from '../fetch/preferred-replica.ts';
+import { isThrottled } from '../replication/replication-quota.ts';
 import type { BrokerServices } from '../services.ts';
-import { refusedMembers } from './fetch-authorization.ts';
-import { maxBytesWithinQuota, throttledAnswer, throttleTimeOf } from './fetch-quota.ts';
+import { refusedMembers } from '../fetch/fetch-authorization.ts';
+import { maxBytesWithinQuota, throttledAnswer, throttleTimeOf } from '../fetch/fetch-quota.ts';
 
 type Response = Encodable<typeof fetchResponse>;
 type PartitionAnswer = Response['responses'][number]['partitions'][number];

@@ -1,7 +1,7 @@
 /** The APIs that a broker answers as soon as it has started. All others are loaded while it runs. */
 import type { BrokerConfig } from '../../config/broker-config.ts';
-import { CLIENT_METRICS } from '../../config/own-keys.ts';
-import type { ApiRow } from '../../network/handler.ts';
+import { CLIENT_METRICS } from '../../config/keys/kts-keys.ts';
+import type { ApiRow } from '../../network/server/handler.ts';
 import { APIS, type Api, ApiKey, type ApiName, apiOf } from '../../protocol/apis.ts';
 import type { BrokerServices } from '../services.ts';
 import { fetchRow } from './fetch.ts';

@@ -3,8 +3,8 @@
  * client gets the controller's own answer (KIP-590).
  */
 import { storedAcls } from '../../metadata/acls.ts';
-import { createAclsRow, deleteAclsRow, describeAclsRow } from '../../network/acl-rows.ts';
-import { type ApiRow, apiRow, type HandlerResult, type RequestContext } from '../../network/handler.ts';
+import { createAclsRow, deleteAclsRow, describeAclsRow } from '../../handlers/acls.ts';
+import { type ApiRow, apiRow, type HandlerResult, type RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { addRaftVoterRequest, addRaftVoterResponse } from '../../protocol/messages/add-raft-voter.ts';
 import {

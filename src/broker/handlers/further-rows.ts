@@ -3,8 +3,8 @@
  * are known by then.
  */
 import type { BrokerConfig } from '../../config/broker-config.ts';
-import type { ConfigRules } from '../../config/config-rules.ts';
-import type { ApiRow } from '../../network/handler.ts';
+import type { ConfigRules } from '../../config/rules/config-rules.ts';
+import type { ApiRow } from '../../network/server/handler.ts';
 import type { BrokerServices } from '../services.ts';
 import { alterConfigsRows } from './alter-configs.ts';
 import { brokerRows } from './broker-rows.ts';

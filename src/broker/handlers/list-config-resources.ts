@@ -1,6 +1,6 @@
 /** ListConfigResources (KIP-1142): the names of everything that has configs, by type. */
 import { ConfigResourceType, configResourceOf, type MetadataImage } from '../../metadata/image.ts';
-import { type ApiRow, apiRow } from '../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
   listConfigResourcesRequest,

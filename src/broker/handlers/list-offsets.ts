@@ -3,7 +3,7 @@
  * latest tiered, earliest pending upload). Clients see nothing above the high watermark; while a new leader's is still
  * that of an epoch before, they are told to come again rather than an offset that would go back.
  */
-import { type ApiRow, apiRow } from '../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import {
@@ -13,7 +13,7 @@ import {
 } from '../../protocol/messages/list-offsets.ts';
 import type { Encodable } from '../../protocol/schema.ts';
 import { allowedTopics } from '../../security/authorizer/allowed-topics.ts';
-import type { Partition } from '../partition.ts';
+import type { Partition } from '../partition/partition.ts';
 import type { BrokerServices } from '../services.ts';
 
 type Response = Encodable<typeof listOffsetsResponse>;

@@ -5,14 +5,14 @@
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { isInternalTopic } from '../../coordinator/internal-topics.ts';
 import type { MetadataImage, TopicImage } from '../../metadata/image.ts';
-import { type ApiRow, apiRow, type RequestContext } from '../../network/handler.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { type MetadataRequest, metadataRequest, metadataResponse } from '../../protocol/messages/metadata.ts';
 import type { Encodable } from '../../protocol/schema.ts';
 import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer/acl.ts';
 import { type AuthorizedNames, EVERY_NAME } from '../../security/authorizer/authorization.ts';
-import { absentTopicError } from '../absent-partition.ts';
+import { absentTopicError } from '../partition/absent-partition.ts';
 import { clusterOperations, OPERATIONS_NOT_ASKED, topicOperations } from '../authorized-operations.ts';
 import { aliveNodes, partitionAnswer, topicsByName } from '../cluster-nodes.ts';
 import type { BrokerServices } from '../services.ts';

@@ -1,5 +1,5 @@
 /** OffsetForLeaderEpoch (KIP-101, KIP-320): where the log of an epoch ends. */
-import { type ApiRow, apiRow, type RequestContext } from '../../network/handler.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
   type OffsetForLeaderEpochRequest,

@@ -11,7 +11,7 @@ import {
   type LaterAnswer,
   NO_RESPONSE,
   type RequestContext,
-} from '../../network/handler.ts';
+} from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { type ProduceRequest, produceRequest, produceResponse } from '../../protocol/messages/produce.ts';
 import type { Encodable } from '../../protocol/schema.ts';
@@ -19,7 +19,7 @@ import { Operation, ResourceType } from '../../security/authorizer/acl.ts';
 import type { AuthorizedNames } from '../../security/authorizer/authorization.ts';
 import { CurrentLeaders, namesLeader } from '../current-leaders.ts';
 import type { BrokerServices } from '../services.ts';
-import { admitTransactional, hasTransactionalRecords, type ProduceAdmissions } from './produce-admission.ts';
+import { admitTransactional, hasTransactionalRecords, type ProduceAdmissions } from '../produce/produce-admission.ts';
 import {
   appendPartition,
   type MutableAnswer,
@@ -27,7 +27,7 @@ import {
   refusal,
   settleHeld,
   type Waits,
-} from './produce-partition.ts';
+} from '../produce/produce-partition.ts';
 
 /**
  * Kafka's name for tools that may write to internal topics. Other clients may not: only the coordinators write there.

@@ -1,8 +1,8 @@
 /** Passwords of users: this broker tells who has one, and the controller changes them. */
-import { inMapOrder } from '../../base/java-order.ts';
+import { inMapOrder } from '../../base/java/order.ts';
 import type { VerbatimRecords } from '../../metadata/image.ts';
 import { scramCredentials } from '../../metadata/scram-credentials.ts';
-import { type ApiRow, apiRow } from '../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
   alterUserScramCredentialsRequest,

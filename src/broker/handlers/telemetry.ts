@@ -3,8 +3,8 @@
  * such rows, and nothing is advertised, where the node does not receive metrics of clients.
  */
 import { ZERO_UUID } from '../../base/uuid.ts';
-import { type ApiRow, apiRow } from '../../network/handler.ts';
-import { CODEC } from '../../protocol/compression.ts';
+import { type ApiRow, apiRow } from '../../network/server/handler.ts';
+import { CODEC } from '../../protocol/compression/compression.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import {

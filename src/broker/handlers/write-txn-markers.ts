@@ -1,5 +1,5 @@
 /** WriteTxnMarkers: a transaction coordinator ends transactions in the partitions that this broker leads. */
-import { type ApiRow, apiRow } from '../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import {
   type WriteTxnMarkersRequest,
   writeTxnMarkersRequest,
@@ -8,7 +8,7 @@ import {
 import type { Encodable } from '../../protocol/schema.ts';
 import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer/acl.ts';
 import type { BrokerServices } from '../services.ts';
-import { type MarkerResult, type TxnMarkers, writeTxnMarkers } from '../txn-markers.ts';
+import { type MarkerResult, type TxnMarkers, writeTxnMarkers } from '../transactions/txn-markers.ts';
 
 type Response = Encodable<typeof writeTxnMarkersResponse>;
 type RequestedMarker = WriteTxnMarkersRequest['markers'][number];

@@ -12,10 +12,10 @@ import { LOST_DIR, type Uuid } from '../../base/uuid.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Timers } from '../../runtime/runtime.ts';
-import type { LogManager } from '../../storage/log-manager.ts';
-import type { UnifiedLog } from '../../storage/unified-log.ts';
-import type { Partition } from '../partition.ts';
-import { appendFetched, truncateToDivergence } from '../partition-follower.ts';
+import type { LogManager } from '../../storage/directories/log-manager.ts';
+import type { UnifiedLog } from '../../storage/log/unified-log.ts';
+import type { Partition } from '../partition/partition.ts';
+import { appendFetched, truncateToDivergence } from '../partition/partition-follower.ts';
 import type { FollowerQuota } from './replica-fetcher.ts';
 
 export interface DirectoryMovesOptions {

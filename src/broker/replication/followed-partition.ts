@@ -2,8 +2,8 @@
  * A partition in its fetcher: which leader epoch it follows, what was last requested for it, and its recent failures.
  */
 import type { Uuid } from '../../base/uuid.ts';
-import { type UnifiedLog, wholeEnd } from '../../storage/unified-log.ts';
-import type { Partition } from '../partition.ts';
+import { type UnifiedLog, wholeEnd } from '../../storage/log/unified-log.ts';
+import type { Partition } from '../partition/partition.ts';
 
 export class FollowedPartition {
   readonly partition: Partition;

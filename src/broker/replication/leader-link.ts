@@ -1,9 +1,9 @@
 /** The requests of a follower to the broker that leads (Kafka's RemoteLeaderEndPoint), over a connection of its own. */
 import { type Address, addressText } from '../../network/address.ts';
 import { type Api, api } from '../../network/api.ts';
-import type { ChannelSecurity } from '../../network/channel-security.ts';
-import { type Link, LinkError, type OpenLink } from '../../network/link.ts';
-import { NetworkClient } from '../../network/network-client.ts';
+import type { ChannelSecurity } from '../../network/client/channel-security.ts';
+import { type Link, LinkError, type OpenLink } from '../../network/client/link.ts';
+import { NetworkClient } from '../../network/client/network-client.ts';
 import { fetchRequest, fetchResponse } from '../../protocol/messages/fetch.ts';
 import { listOffsetsRequest, listOffsetsResponse } from '../../protocol/messages/list-offsets.ts';
 import type { Decoded, Encodable } from '../../protocol/schema.ts';

@@ -4,8 +4,8 @@
  */
 import { causeText, type Logger } from '../../base/logger.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
-import { wholeEnd } from '../../storage/unified-log.ts';
-import { truncateFollower } from '../partition-follower.ts';
+import { wholeEnd } from '../../storage/log/unified-log.ts';
+import { truncateFollower } from '../partition/partition-follower.ts';
 import type { FollowedPartition } from './followed-partition.ts';
 import type { LeaderLink } from './leader-link.ts';
 

@@ -12,22 +12,22 @@ import type { Logger } from '../../base/logger.ts';
 import { causeText } from '../../base/logger.ts';
 import { RecentRate } from '../../base/recent-rate.ts';
 import type { Uuid } from '../../base/uuid.ts';
-import { FetchSessionHandler, type SessionFetch } from '../../network/fetch-session-handler.ts';
-import { reasonOf } from '../../network/link.ts';
-import { BATCH_HEADER_BYTES, baseOffsetAt } from '../../protocol/batch.ts';
+import { FetchSessionHandler, type SessionFetch } from '../../network/client/fetch-session-handler.ts';
+import { reasonOf } from '../../network/client/link.ts';
+import { BATCH_HEADER_BYTES, baseOffsetAt } from '../../protocol/batch/batch.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
-import { inTodaysFormat } from '../../protocol/fetched-formats.ts';
+import { inTodaysFormat } from '../../protocol/batch/fetched-formats.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
-import { type UnifiedLog, wholeEnd } from '../../storage/unified-log.ts';
-import type { Partition } from '../partition.ts';
+import { type UnifiedLog, wholeEnd } from '../../storage/log/unified-log.ts';
+import type { Partition } from '../partition/partition.ts';
 import {
   appendFetched,
   followOffsets,
   type Truncating,
   truncateFollower,
   truncateToDivergence,
-} from '../partition-follower.ts';
+} from '../partition/partition-follower.ts';
 import type { FetchSettings } from './fetcher-settings.ts';
 import { FollowedPartition } from './followed-partition.ts';
 import type { FetchAnswer, FetchQuestion, LeaderLink } from './leader-link.ts';

@@ -2,14 +2,14 @@
  * The fetchers of a broker (Kafka's ReplicaFetcherManager): for each leader `num.replica.fetchers` loops, each over its
  * own connection. At most one of them fetches a partition; none does when this broker leads it or it has no leader.
  */
-import { javaHashCode } from '../../base/java-order.ts';
+import { javaHashCode } from '../../base/java/order.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Address } from '../../network/address.ts';
-import type { ChannelSecurity } from '../../network/channel-security.ts';
-import type { OpenLink } from '../../network/link.ts';
+import type { ChannelSecurity } from '../../network/client/channel-security.ts';
+import type { OpenLink } from '../../network/client/link.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
-import type { UnifiedLog } from '../../storage/unified-log.ts';
-import type { Partition } from '../partition.ts';
+import type { UnifiedLog } from '../../storage/log/unified-log.ts';
+import type { Partition } from '../partition/partition.ts';
 import type { ReplicaFetcherSettings } from './fetcher-settings.ts';
 import { LeaderLink } from './leader-link.ts';
 import { type FollowerQuota, ReplicaFetcher } from './replica-fetcher.ts';

@@ -9,8 +9,8 @@ import type { SharePartitionKey, SharePersister, ShareStateBatch } from '../../c
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Clock, TimerHandle, Timers } from '../../runtime/runtime.ts';
-import { type FetchWaiter, type Wakeable, wakeAll } from '../fetch-waiter.ts';
-import type { Partition } from '../partition.ts';
+import { type FetchWaiter, type Wakeable, wakeAll } from '../fetch/fetch-waiter.ts';
+import type { Partition } from '../partition/partition.ts';
 import { type GivenUpRange, givenUpRanges } from './dead-letter-batches.ts';
 import type { DeadLetters } from './dead-letters.ts';
 import { type AcknowledgementBatch, InFlight, runsOf } from './in-flight.ts';

@@ -6,10 +6,10 @@
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import type { SharePersister } from '../../coordinator/share/persister.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
-import type { RequestContext } from '../../network/handler.ts';
+import type { RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { Clock, Timers } from '../../runtime/runtime.ts';
-import type { Partition } from '../partition.ts';
+import type { Partition } from '../partition/partition.ts';
 import type { DeadLetters } from './dead-letters.ts';
 import { type ShareGroupSettings, shareGroupSettings } from './share-group-settings.ts';
 import { SharePartition } from './share-partition.ts';

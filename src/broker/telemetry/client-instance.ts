@@ -1,8 +1,8 @@
 /** One client that is asked for its metrics: who it is, what it is asked for, when it has come, and what it has pushed. */
-import { javaHashCode } from '../../base/java-order.ts';
+import { javaHashCode } from '../../base/java/order.ts';
 import type { Uuid } from '../../base/uuid.ts';
-import type { RequestContext } from '../../network/handler.ts';
-import { crc32c } from '../../protocol/crc32c.ts';
+import type { RequestContext } from '../../network/server/handler.ts';
+import { crc32c } from '../../protocol/batch/crc32c.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ClientAttributes, Subscriptions, Wanted } from './subscriptions.ts';
 

@@ -8,14 +8,14 @@
  */
 import { randomUuid, type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
-import { CLIENT_METRICS } from '../../config/own-keys.ts';
+import { CLIENT_METRICS } from '../../config/keys/kts-keys.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
-import type { RequestContext } from '../../network/handler.ts';
-import { codecName, InflatedTooLargeError } from '../../protocol/compression.ts';
+import type { RequestContext } from '../../network/server/handler.ts';
+import { codecName, InflatedTooLargeError } from '../../protocol/compression/compression.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
 import type { PushTelemetryRequest } from '../../protocol/messages/push-telemetry.ts';
-import { pushedPoints } from '../../protocol/otlp.ts';
+import { pushedPoints } from '../../protocol/otlp/reader.ts';
 import type { Clock, Random, Runtime } from '../../runtime/runtime.ts';
 import { ClientInstance } from './client-instance.ts';
 import { Subscriptions } from './subscriptions.ts';

@@ -1,7 +1,7 @@
 /** The subscriptions to metrics of clients, as the cluster's configs have them, and which of them concern a client. */
 
 import { parseValue } from '../../config/config-key.ts';
-import { CLIENT_METRICS_KEYS } from '../../config/group-keys.ts';
+import { CLIENT_METRICS_KEYS } from '../../config/keys/group-keys.ts';
 import { type ConfigMap, ConfigResourceType, configResourceOf, type MetadataImage } from '../../metadata/image.ts';
 import { linearRegExp } from '../../runtime/linear-regexp.ts';
 

@@ -1,7 +1,7 @@
 /** Java's keys for TLS and SASL, as a client's channel. Loaded only where `security.protocol` asks for it. */
 import type { SecurityProtocol } from '../../config/listeners.ts';
-import type { ChannelSecurity } from '../../network/channel-security.ts';
-import { secureChannel } from '../../network/secure-channel.ts';
+import type { ChannelSecurity } from '../../network/client/channel-security.ts';
+import { secureChannel } from '../../network/client/secure-channel.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { clientSecurity } from '../../security/client-security.ts';
 import { clientModule } from '../../security/sasl/client-jaas.ts';

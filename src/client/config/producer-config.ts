@@ -3,7 +3,7 @@
  * producer.
  */
 import { ConfigError } from '../../config/config-error.ts';
-import { codecOf } from '../../protocol/compression.ts';
+import { codecOf } from '../../protocol/compression/compression.ts';
 import { type Partitioner, roundRobin } from '../producer/partitioner.ts';
 import { DEFAULT_PRODUCER_SETTINGS, type ProducerSettings } from '../producer/settings.ts';
 import { serializerNamed } from '../serdes.ts';

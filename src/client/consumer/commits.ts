@@ -13,9 +13,9 @@ import {
   fetchOffsets,
   type MemberIdentity,
   type PartitionOutcomes,
-} from '../admin-groups.ts';
-import type { ClusterClient } from '../cluster-client.ts';
-import type { Coordinators } from '../coordinator.ts';
+} from '../admin/groups.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
+import type { Coordinators } from '../cluster/coordinator.ts';
 import { toKafkaError } from '../error-text.ts';
 import { ignoreRejection } from '../ignore-rejection.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';

@@ -4,10 +4,10 @@
  * never runs ahead of the application. Each step of a `for await` loop is a poll.
  */
 import { KtsError } from '../../base/kts-error.ts';
-import type { CommittedOffset } from '../admin-groups.ts';
+import type { CommittedOffset } from '../admin/groups.ts';
 import { atMost } from '../at-most.ts';
-import type { ClusterClient } from '../cluster-client.ts';
-import { Coordinators } from '../coordinator.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
+import { Coordinators } from '../cluster/coordinator.ts';
 import type { PartitionLag } from '../events/participants.ts';
 import { ignoreRejection } from '../ignore-rejection.ts';
 import {

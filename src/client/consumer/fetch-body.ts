@@ -1,9 +1,9 @@
 /** The Fetch request for what a session tells the broker, with the limits and the rack of the consumer. */
 import { ZERO_UUID } from '../../base/uuid.ts';
-import type { SessionFetch } from '../../network/fetch-session-handler.ts';
+import type { SessionFetch } from '../../network/client/fetch-session-handler.ts';
 import type { fetchRequest } from '../../protocol/messages/fetch.ts';
 import type { Encodable } from '../../protocol/schema.ts';
-import { groupByTopic } from '../admin-groups.ts';
+import { groupByTopic } from '../admin/groups.ts';
 import type { ConsumerSettings } from './settings.ts';
 import type { Wanted } from './wanted.ts';
 

@@ -3,7 +3,7 @@
  * the records of one partition out of one answer. Those of a paused partition lie aside, in memory of their own, since
  * a view of them would keep the whole answer, and come back when it is resumed.
  */
-import { FramePool } from '../../network/frame-pool.ts';
+import { FramePool } from '../../network/server/frame-pool.ts';
 import type { FetchedPartition } from './fetched.ts';
 import type { TopicPartitionState } from './topic-partition-state.ts';
 

@@ -3,10 +3,10 @@
  * They have connections of their own, because long polls delay later requests.
  */
 import { api } from '../../network/api.ts';
-import { FetchSessionHandler, type SessionFetch } from '../../network/fetch-session-handler.ts';
+import { FetchSessionHandler, type SessionFetch } from '../../network/client/fetch-session-handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { type FetchResponse, fetchRequest, fetchResponse } from '../../protocol/messages/fetch.ts';
-import type { ClusterClient } from '../cluster-client.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { fetchBody, namesTopics } from './fetch-body.ts';
 import type { ConsumerSettings } from './settings.ts';
 import { isSameWanted, type Wanted, wantedKey } from './wanted.ts';

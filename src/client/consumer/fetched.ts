@@ -14,9 +14,9 @@ import {
   producerIdAt,
   recordCountAt,
   wholeBatchSize,
-} from '../../protocol/batch.ts';
+} from '../../protocol/batch/batch.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
-import { RecordCursor } from '../../protocol/record.ts';
+import { RecordCursor } from '../../protocol/batch/record.ts';
 import { DamagedBatchError } from './damaged-batch-error.ts';
 
 export interface AbortedTransaction {

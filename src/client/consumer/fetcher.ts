@@ -5,13 +5,13 @@
  */
 import { asError } from '../../base/as-error.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
-import { BATCH_INCOMPLETE, wholeBatchSize } from '../../protocol/batch.ts';
+import { BATCH_INCOMPLETE, wholeBatchSize } from '../../protocol/batch/batch.ts';
 import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
-import { inTodaysFormat } from '../../protocol/fetched-formats.ts';
+import { inTodaysFormat } from '../../protocol/batch/fetched-formats.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { FetchResponse } from '../../protocol/messages/fetch.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
-import type { ClusterClient } from '../cluster-client.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { toKafkaError } from '../error-text.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
 import { mayPass } from '../unreachable-error.ts';

@@ -13,9 +13,9 @@ import { type JoinGroupResponse, joinGroupRequest, joinGroupResponse } from '../
 import { leaveGroupRequest, leaveGroupResponse } from '../../protocol/messages/leave-group.ts';
 import { syncGroupRequest, syncGroupResponse } from '../../protocol/messages/sync-group.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
-import type { MemberIdentity } from '../admin-groups.ts';
-import type { ClusterClient } from '../cluster-client.ts';
-import type { Coordinators } from '../coordinator.ts';
+import type { MemberIdentity } from '../admin/groups.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
+import type { Coordinators } from '../cluster/coordinator.ts';
 import { toKafkaError } from '../error-text.ts';
 import type { TopicPartition } from '../offsets.ts';
 import { mayPass } from '../unreachable-error.ts';

@@ -11,7 +11,7 @@ import {
   consumerGroupHeartbeatResponse,
 } from '../../protocol/messages/consumer-group-heartbeat.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
-import type { MemberIdentity } from '../admin-groups.ts';
+import type { MemberIdentity } from '../admin/groups.ts';
 import { toKafkaError } from '../error-text.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
 import { mayPass } from '../unreachable-error.ts';

@@ -3,8 +3,8 @@
  * together.
  */
 import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
-import type { CommittedOffset } from '../admin-groups.ts';
-import type { ClusterClient } from '../cluster-client.ts';
+import type { CommittedOffset } from '../admin/groups.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { toKafkaError } from '../error-text.ts';
 import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../offsets.ts';
 import type { ConsumerSettings, OffsetReset } from './settings.ts';

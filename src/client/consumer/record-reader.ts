@@ -3,7 +3,7 @@
  * is always that of the next one. A piece is dropped at once when reading continues elsewhere.
  */
 import { ProtocolError } from '../../protocol/kafka-error.ts';
-import type { RecordCursor, RecordHeader } from '../../protocol/record.ts';
+import type { RecordCursor, RecordHeader } from '../../protocol/batch/record.ts';
 import { RecordDeserializationError } from './deserialization-error.ts';
 import { PieceReader } from './fetched.ts';
 import type { Fetcher } from './fetcher.ts';

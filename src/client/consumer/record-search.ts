@@ -2,9 +2,9 @@
  * Searches records for a pattern: in keys, values and headers. Where every match contains a certain text, a batch
  * without that text is refused as a whole, without looking at its records.
  */
-import { BATCH_HEADER_BYTES, batchSizeAt, codecAt } from '../../protocol/batch.ts';
-import { CODEC, decompress } from '../../protocol/compression.ts';
-import { DEFAULT_MAX_INFLATED_BYTES, type RecordCursor } from '../../protocol/record.ts';
+import { BATCH_HEADER_BYTES, batchSizeAt, codecAt } from '../../protocol/batch/batch.ts';
+import { CODEC, decompress } from '../../protocol/compression/compression.ts';
+import { DEFAULT_MAX_INFLATED_BYTES, type RecordCursor } from '../../protocol/batch/record.ts';
 
 export type RecordPart = 'key' | 'value' | 'headers';
 

@@ -1,5 +1,5 @@
 /** The records and callbacks of a consumer. */
-import type { RecordHeader } from '../../protocol/record.ts';
+import type { RecordHeader } from '../../protocol/batch/record.ts';
 import type { TopicPartition } from '../offsets.ts';
 
 export interface ConsumerRecord<K = Buffer, V = Buffer> {

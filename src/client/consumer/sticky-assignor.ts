@@ -3,7 +3,7 @@
  * with the fewest, and a partition moves only when its member has at least two more than another one that could take
  * it.
  */
-import { groupByTopic } from '../admin-groups.ts';
+import { groupByTopic } from '../admin/groups.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
 import type { Assignment, AssignmentMember, Assignor } from './assignors.ts';
 

@@ -2,7 +2,7 @@
 import { decodeMessage, encodeMessage } from '../../protocol/codec.ts';
 import { consumerProtocolAssignment, consumerProtocolSubscription } from '../../protocol/messages/consumer-protocol.ts';
 import type { JoinGroupResponse } from '../../protocol/messages/join-group.ts';
-import { groupByTopic } from '../admin-groups.ts';
+import { groupByTopic } from '../admin/groups.ts';
 import type { TopicPartition } from '../offsets.ts';
 import type { AssignmentMember, GroupAssignor } from './assignors.ts';
 

@@ -11,8 +11,8 @@ import {
   offsetForLeaderEpochRequest,
   offsetForLeaderEpochResponse,
 } from '../../protocol/messages/offset-for-leader-epoch.ts';
-import { groupByTopic } from '../admin-groups.ts';
-import type { ClusterClient } from '../cluster-client.ts';
+import { groupByTopic } from '../admin/groups.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { toKafkaError } from '../error-text.ts';
 import { partitionKey } from '../offsets.ts';
 import type { Place, TopicPartitionState } from './topic-partition-state.ts';

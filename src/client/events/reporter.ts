@@ -4,7 +4,7 @@
  * process when no broker can be reached at all, since such a client would wait silently.
  */
 import { addressText } from '../../base/address-text.ts';
-import { LinkError, reasonOf } from '../../network/link.ts';
+import { LinkError, reasonOf } from '../../network/client/link.ts';
 import { ApiKey } from '../../protocol/apis.ts';
 import { errorName } from '../../protocol/error-codes.ts';
 import type { TopicPartition } from '../offsets.ts';

@@ -3,7 +3,7 @@
  * value is a ConfigError at once, which names the right option. Fields that are undefined count as left out.
  */
 import { ConfigError } from '../../config/config-error.ts';
-import { nearestWord } from '../../config/nearest.ts';
+import { nearestWord } from '../../base/nearest.ts';
 import { shownValue } from '../shown-value.ts';
 import { isObject, type Option } from './option.ts';
 import {

@@ -3,7 +3,7 @@
  * (which node-rdkafka shares), then those of kafkajs and others: a program that uses one of them is told the name in
  * kts.
  */
-import type { NewTopic } from '../admin-topics.ts';
+import type { NewTopic } from '../admin/topics.ts';
 import { ASSIGNORS } from '../consumer/assignors.ts';
 import type { ConsumerSettings } from '../consumer/settings.ts';
 import type { Logger } from '../events/logger.ts';

@@ -1,6 +1,6 @@
 /** The options of `producer()`, converted to settings. Options that exclude each other are refused. */
 import { ConfigError } from '../../config/config-error.ts';
-import { CODEC, type CodecName, codecName } from '../../protocol/compression.ts';
+import { CODEC, type CodecName, codecName } from '../../protocol/compression/compression.ts';
 import type { Data } from '../producer/record.ts';
 import type { ProducerSettings } from '../producer/settings.ts';
 import type { Serializer } from '../serdes.ts';

@@ -1,6 +1,6 @@
 /** The options `tls` and `sasl` of `connect`: their checks, and the channel that is made of them with the first connection. */
 import { ConfigError } from '../../config/config-error.ts';
-import type { ChannelSecurity } from '../../network/channel-security.ts';
+import type { ChannelSecurity } from '../../network/client/channel-security.ts';
 import type { ClientTls, Runtime, Timers, TlsVersion } from '../../runtime/runtime.ts';
 import { isObject } from './option.ts';
 
@@ -103,7 +103,7 @@ export function securityOf({ tls = false, sasl }: SecurityOptions) {
   if (sasl !== undefined) checkSasl(sasl);
   if (tls === false && sasl === undefined) return undefined;
   return async (runtime: Runtime): Promise<ChannelSecurity> => {
-    const { secureChannel } = await import('../../network/secure-channel.ts');
+    const { secureChannel } = await import('../../network/client/secure-channel.ts');
     const login = sasl === undefined ? undefined : await loginOf(sasl, runtime);
     if (tls === false) return secureChannel({ login });
     const settings = clientTls(tls === true ? {} : tls);

@@ -4,13 +4,13 @@
  */
 
 import { asError } from '../../base/as-error.ts';
-import { BATCH_HEADER_BYTES, batchSizeAt, recordCountAt } from '../../protocol/batch.ts';
+import { BATCH_HEADER_BYTES, batchSizeAt, recordCountAt } from '../../protocol/batch/batch.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { MAX_TOPIC_NAME_LENGTH } from '../../protocol/topic-name.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
-import type { ClusterClient } from '../cluster-client.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { toKafkaError } from '../error-text.ts';
-import type { TopicView } from '../metadata.ts';
+import type { TopicView } from '../cluster/metadata.ts';
 import { adoptBatch, BatchWriter, type Bytes, batchSizeBound, type EncodedHeader } from './batch-writer.ts';
 import { BufferPool } from './buffer-pool.ts';
 import { MergedBatch } from './merged-batch.ts';

@@ -26,7 +26,7 @@ import {
   setInt32At,
   setInt64At,
   TRANSACTIONAL_BIT,
-} from '../../protocol/batch.ts';
+} from '../../protocol/batch/batch.ts';
 
 /** A range of bytes; nothing is copied until the record is encoded. */
 export interface Bytes {

@@ -6,7 +6,7 @@
 
 import { api } from '../../network/api.ts';
 import { initProducerIdRequest, initProducerIdResponse } from '../../protocol/messages/init-producer-id.ts';
-import type { ClusterClient } from '../cluster-client.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { toKafkaError } from '../error-text.ts';
 import { mayPass } from '../unreachable-error.ts';
 

@@ -1,5 +1,5 @@
 /** The connection to one broker, and the partitions that wait to send to it. */
-import type { Link } from '../../network/link.ts';
+import type { Link } from '../../network/client/link.ts';
 import type { PartitionQueue } from './partition-queue.ts';
 
 export class LeaderConnection {

@@ -6,7 +6,7 @@
 import { isUtf8 } from 'node:buffer';
 import { Newlines } from '../../base/newlines.ts';
 import { unsignedVarintSize, writeUnsignedVarint } from '../../base/varint.ts';
-import { NOTHING_YET, type PieceWriter, STOPPED } from '../../runtime/piece-writer.ts';
+import { NOTHING_YET, type PieceWriter, STOPPED } from '../../runtime/terminal/piece-writer.ts';
 
 export interface LineEncoding {
   /** The number of bytes that are read at once, which is more than the longest line. */

@@ -19,7 +19,7 @@ import {
   codecAt,
   maxTimestampAt,
   recordCountAt,
-} from '../../protocol/batch.ts';
+} from '../../protocol/batch/batch.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
 import { writeHeader } from './batch-writer.ts';
 

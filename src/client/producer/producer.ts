@@ -7,7 +7,7 @@ import { KtsError } from '../../base/kts-error.ts';
 import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
 import type { Deadline } from '../../runtime/deadline.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
-import type { ClusterClient } from '../cluster-client.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { ConsumerInTransaction, type GroupMetadata } from '../consumer/in-transaction.ts';
 import type { OffsetToCommit } from '../consumer/record.ts';
 import { toKafkaError } from '../error-text.ts';

@@ -8,11 +8,11 @@
  */
 import { asError } from '../../base/as-error.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
-import type { Link } from '../../network/link.ts';
+import type { Link } from '../../network/client/link.ts';
 import { ApiKey } from '../../protocol/apis.ts';
 import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
-import type { ClusterClient } from '../cluster-client.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { toKafkaError } from '../error-text.ts';
 import { isUnreachable } from '../unreachable-error.ts';
 import { stampProducer } from './batch-writer.ts';

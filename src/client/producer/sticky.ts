@@ -2,7 +2,7 @@
  * Chooses the partition for records without a key: the same one until a batch's worth of bytes was written, then
  * another one. Partitions with fewer waiting batches are chosen more often, and those without a leader never (KIP-794).
  */
-import type { ClusterClient } from '../cluster-client.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
 import type { Sender } from './sender.ts';
 import type { ProducerSettings } from './settings.ts';
 

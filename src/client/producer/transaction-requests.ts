@@ -15,11 +15,11 @@ import { endTxnRequest, endTxnResponse } from '../../protocol/messages/end-txn.t
 import { initProducerIdRequest, initProducerIdResponse } from '../../protocol/messages/init-producer-id.ts';
 import { txnOffsetCommitRequest, txnOffsetCommitResponse } from '../../protocol/messages/txn-offset-commit.ts';
 import { type Deadline, pause } from '../../runtime/deadline.ts';
-import { groupByTopic } from '../admin-groups.ts';
-import type { ClusterClient } from '../cluster-client.ts';
+import { groupByTopic } from '../admin/groups.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
 import type { GroupMetadata } from '../consumer/in-transaction.ts';
 import type { OffsetToCommit } from '../consumer/record.ts';
-import { Coordinators } from '../coordinator.ts';
+import { Coordinators } from '../cluster/coordinator.ts';
 import { toKafkaError } from '../error-text.ts';
 import type { TopicPartition } from '../offsets.ts';
 import type { ProducerIdentity } from './identity.ts';

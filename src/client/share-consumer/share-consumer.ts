@@ -7,7 +7,7 @@ import { errorRow } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { ShareFetchResponse } from '../../protocol/messages/share-fetch.ts';
 import { atMost } from '../at-most.ts';
-import type { ClusterClient } from '../cluster-client.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { WakeupError } from '../consumer/consumer.ts';
 import { PollTimes } from '../consumer/poll-times.ts';
 import { Signal } from '../consumer/signal.ts';

@@ -5,11 +5,11 @@
 import { asError } from '../../base/as-error.ts';
 import { api } from '../../network/api.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { inTodaysFormat } from '../../protocol/fetched-formats.ts';
+import { inTodaysFormat } from '../../protocol/batch/fetched-formats.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
 import { shareAcknowledgeRequest, shareAcknowledgeResponse } from '../../protocol/messages/share-acknowledge.ts';
 import { type ShareFetchResponse, shareFetchRequest, shareFetchResponse } from '../../protocol/messages/share-fetch.ts';
-import type { ClusterClient } from '../cluster-client.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { toKafkaError } from '../error-text.ts';
 import { partitionKey } from '../offsets.ts';
 import { type Acknowledgements, acknowledgementBatches, type SharePartition } from './acknowledgements.ts';

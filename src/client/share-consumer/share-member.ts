@@ -12,8 +12,8 @@ import {
   shareGroupHeartbeatResponse,
 } from '../../protocol/messages/share-group-heartbeat.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
-import type { ClusterClient } from '../cluster-client.ts';
-import { Coordinators } from '../coordinator.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
+import { Coordinators } from '../cluster/coordinator.ts';
 import { toKafkaError } from '../error-text.ts';
 import { mayPass } from '../unreachable-error.ts';
 import type { SharePartition } from './acknowledgements.ts';

@@ -1,6 +1,6 @@
 /** Java's clientInstanceId, for whatever a program has of its client. */
 import type { Uuid } from '../../base/uuid.ts';
-import type { ClusterClient } from '../cluster-client.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
 
 /** A client, or one of its producers, consumers and its admin. */
 export type OfClient = { readonly cluster: ClusterClient } | { readonly admin: { readonly cluster: ClusterClient } };

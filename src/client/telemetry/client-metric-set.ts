@@ -2,9 +2,9 @@
  * The metrics of a client under the names of Kafka's clients, out of what this client counts anyway: a metric of Kafka's that
  * it does not count is left out. Rates, averages and maxima are of the time since the last push.
  */
-import type { LinkTraffic } from '../../network/link-traffic.ts';
+import type { LinkTraffic } from '../../network/client/link-traffic.ts';
 import { ApiKey } from '../../protocol/apis.ts';
-import { encodeMetrics, type NewPoint } from '../../protocol/otlp-writer.ts';
+import { encodeMetrics, type NewPoint } from '../../protocol/otlp/writer.ts';
 import type { Clock } from '../../runtime/runtime.ts';
 import type { Measure } from '../events/measures.ts';
 import type { ParticipantKind, Participants, PartitionLag } from '../events/participants.ts';

@@ -4,8 +4,8 @@
  */
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { api } from '../../network/api.ts';
-import type { Link } from '../../network/link.ts';
-import { CODEC, codecName, compress } from '../../protocol/compression.ts';
+import type { Link } from '../../network/client/link.ts';
+import { CODEC, codecName, compress } from '../../protocol/compression/compression.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { encodeRequestFrame } from '../../protocol/frames.ts';
 import {
@@ -19,7 +19,7 @@ import {
   pushTelemetryResponse,
 } from '../../protocol/messages/push-telemetry.ts';
 import type { Deadline } from '../../runtime/deadline.ts';
-import type { ClusterClient } from '../cluster-client.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { toKafkaError } from '../error-text.ts';
 import type { ClientMetricSet } from './client-metric-set.ts';
 

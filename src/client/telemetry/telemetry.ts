@@ -5,11 +5,11 @@
  */
 import { KtsError } from '../../base/kts-error.ts';
 import type { Uuid } from '../../base/uuid.ts';
-import { type Link, reasonOf } from '../../network/link.ts';
+import { type Link, reasonOf } from '../../network/client/link.ts';
 import { ApiKey } from '../../protocol/apis.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
-import type { ClusterClient } from '../cluster-client.ts';
-import type { ClusterConnections } from '../cluster-connections.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
+import type { ClusterConnections } from '../cluster/cluster-connections.ts';
 import type { Participant } from '../events/participants.ts';
 import type { MetricsPusher } from './metrics-pusher.ts';
 

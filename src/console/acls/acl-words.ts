@@ -8,8 +8,8 @@ import type {
   AclPermission,
   AclResource,
   AclResourceType,
-} from '../../client/admin-acls.ts';
-import { nearestWord } from '../../config/nearest.ts';
+} from '../../client/admin/acls.ts';
+import { nearestWord } from '../../base/nearest.ts';
 import { ACL_OPERATIONS } from '../../security/authorizer/acl.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { OptionError } from '../parser/option-error.ts';

@@ -1,5 +1,5 @@
 /** Hides secrets in the arguments of a command, so that they do not appear on a screen or in the log of a script. */
-import { HIDDEN, isSecretKey } from '../../config/secret-keys.ts';
+import { HIDDEN, isSecretKey } from '../../config/keys/secret-keys.ts';
 
 /** In Kafka's tool, brackets hold a value with commas. */
 export const NOT_IN_BRACKETS = '(?=[^\\]]*(?:\\[|$))';

@@ -2,7 +2,7 @@
  * Collects records in large pieces for stdout. Large outputs are written by a separate thread, so that the next piece
  * is filled while the reader of a pipe takes the last one.
  */
-import { BackgroundWriter } from '../../runtime/background-writer.ts';
+import { BackgroundWriter } from '../../runtime/terminal/background-writer.ts';
 import type { Output } from '../output.ts';
 
 const PIECE_BYTES = 1 << 18;

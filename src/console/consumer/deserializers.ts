@@ -1,5 +1,5 @@
 /** The deserializers of Kafka's clients, with printable results. */
-import { javaDoubleText, javaFloatText } from '../../base/java-double.ts';
+import { javaDoubleText, javaFloatText } from '../../base/java/double.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { CommandError } from '../command-error.ts';
 

@@ -2,8 +2,8 @@
  * The formatters of records: Kafka's default one with all of its properties, one that prints nothing, and those of
  * internal topics.
  */
-import { nearestWord } from '../../config/nearest.ts';
-import type { RecordCursor } from '../../protocol/record.ts';
+import { nearestWord } from '../../base/nearest.ts';
+import type { RecordCursor } from '../../protocol/batch/record.ts';
 import { usageError } from '../command-error.ts';
 import type { BulkOutput } from './bulk-output.ts';
 import { type Deserialize, deserializerOf } from './deserializers.ts';

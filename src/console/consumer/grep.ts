@@ -1,5 +1,5 @@
 /** `--grep`: prints only records whose key or value matches. */
-import type { RecordCursor } from '../../protocol/record.ts';
+import type { RecordCursor } from '../../protocol/batch/record.ts';
 import { usageError } from '../command-error.ts';
 
 /** Whether the expression means something else without the flag u. */

@@ -4,7 +4,7 @@
  * be told apart.
  */
 import { isUtf8 } from 'node:buffer';
-import type { RecordCursor } from '../../protocol/record.ts';
+import type { RecordCursor } from '../../protocol/batch/record.ts';
 import { csvCell } from '../show/csv.ts';
 import type { Paint } from '../show/paint.ts';
 import type { Format } from '../show/shown.ts';

@@ -4,7 +4,7 @@
  */
 
 import { EXIT } from '../../base/kts-error.ts';
-import { BATCH_HEADER_BYTES, batchSizeAt, LOG_OVERHEAD_BYTES, MAGIC_AT } from '../../protocol/batch.ts';
+import { BATCH_HEADER_BYTES, batchSizeAt, LOG_OVERHEAD_BYTES, MAGIC_AT } from '../../protocol/batch/batch.ts';
 import type { FileHandle } from '../../runtime/runtime.ts';
 import { CommandError } from '../command-error.ts';
 import { javaError } from './java-error.ts';

@@ -1,7 +1,7 @@
 /** `consumer-groups --describe`: prints offsets and lag, members and state in Kafka's columns. */
 import { type GroupsClient, groupLag, type PartitionLag } from '../../admin/groups.ts';
 import { inSlices } from '../../base/in-slices.ts';
-import { describeGroup, type GroupDescription } from '../../client/admin-groups.ts';
+import { describeGroup, type GroupDescription } from '../../client/admin/groups.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import { addressText } from '../../network/address.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';

@@ -1,7 +1,7 @@
 /** `--list` of the tools for one kind of groups, with the filter of states. */
 import { type GroupType, listAllGroups } from '../../admin/all-groups.ts';
-import { inSetOrder } from '../../base/java-order.ts';
-import type { ClusterClient } from '../../client/cluster-client.ts';
+import { inSetOrder } from '../../base/java/order.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { usageError } from '../command-error.ts';
 import { longest } from '../longest.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';

@@ -1,6 +1,6 @@
 /** `consumer-groups --list`, with filters by state and type. */
 import { type GroupsClient, listConsumerGroups } from '../../admin/groups.ts';
-import type { ListedGroup } from '../../client/admin-groups.ts';
+import type { ListedGroup } from '../../client/admin/groups.ts';
 import { usageError } from '../command-error.ts';
 import { longest } from '../longest.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';

@@ -9,10 +9,10 @@ import {
   type ResetPlan,
   type ResetTarget,
 } from '../../admin/offset-reset.ts';
-import { inSetOrder, partitionsInSetOrder } from '../../base/java-order.ts';
+import { inSetOrder, partitionsInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import { commitOffsets, describeGroup } from '../../client/admin-groups.ts';
-import { listTopics } from '../../client/admin-topics.ts';
+import { commitOffsets, describeGroup } from '../../client/admin/groups.ts';
+import { listTopics } from '../../client/admin/topics.ts';
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';

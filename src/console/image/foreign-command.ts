@@ -2,7 +2,7 @@
  * The image's entry point is kts, but people pass it commands that they passed to another image before: `bash -c '…'`,
  * `/opt/kafka/bin/kafka-storage.sh random-uuid`. Such a command is run instead of kts.
  */
-import { becomeProgram, findProgram } from '../../runtime/node-children.ts';
+import { becomeProgram, findProgram } from '../../runtime/node/node-children.ts';
 import { classOfTool } from '../java-classes.ts';
 
 /**

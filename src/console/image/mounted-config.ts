@@ -2,7 +2,7 @@
  * Finds a server.properties that was mounted where another image expects it. As in those images, environment variables
  * take precedence.
  */
-import { parseProperties } from '../../config/properties.ts';
+import { parseProperties } from '../../config/sources/properties.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { mountPoints } from './mount-points.ts';
 

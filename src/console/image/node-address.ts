@@ -3,9 +3,9 @@
  * the node itself, its properties file takes precedence over the environment.
  */
 import { resolve } from 'node:path';
-import { containerConfig } from '../../config/container-environment.ts';
-import { parseProperties } from '../../config/properties.ts';
-import { type OtherProcess, ownProcesses, workingDirectoryOf } from '../../runtime/node-children.ts';
+import { containerConfig } from '../../config/sources/container-environment.ts';
+import { parseProperties } from '../../config/sources/properties.ts';
+import { type OtherProcess, ownProcesses, workingDirectoryOf } from '../../runtime/node/node-children.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { ktsNodes } from '../nodes/kts-processes.ts';
 import { mountedConfig } from './mounted-config.ts';

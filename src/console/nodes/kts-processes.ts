@@ -3,7 +3,7 @@
  * program that only has kts among its arguments (a shell, an editor, grep) does not count.
  */
 import { basename } from 'node:path';
-import type { OtherProcess } from '../../runtime/node-children.ts';
+import type { OtherProcess } from '../../runtime/node/node-children.ts';
 import { classOfTool, toolOfClass } from '../java-classes.ts';
 
 export interface KtsProcess {

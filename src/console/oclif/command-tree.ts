@@ -6,7 +6,7 @@
 import type { Interfaces } from '@oclif/core';
 import { Config } from '@oclif/core/config';
 import { KTS_VERSION } from '../../base/versions.ts';
-import { ALL_TABLES } from '../options/all.ts';
+import { ALL_TABLES } from '../../commands/all-options.ts';
 import { type RunTool, toolCommand } from './tool-command.ts';
 
 /** This path is never read, because the plugin is passed in memory. */

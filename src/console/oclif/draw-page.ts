@@ -2,7 +2,7 @@
  * Draws a help page with oclif. Loading oclif is slow, so that the build draws the pages for ordinary terminals in
  * advance.
  */
-import { ALL_TABLES } from '../options/all.ts';
+import { ALL_TABLES } from '../../commands/all-options.ts';
 import { loadCommandTree } from './command-tree.ts';
 import { type HelpSettings, KtsHelp } from './help.ts';
 import { PAGE_COLUMNS, pageName } from './pages.ts';

@@ -1,5 +1,5 @@
 /** What --print-metrics prints: the client's counters under Kafka's names, in the form of Kafka's tools. */
-import type { ClusterClient } from '../../client/cluster-client.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { Counts } from '../../client/events/metrics.ts';
 
 const OF_BOTH: readonly (readonly [string, keyof Counts])[] = [

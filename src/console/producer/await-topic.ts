@@ -1,5 +1,5 @@
 /** Checks that the topic exists or is created by the brokers. So a person need not wait for `max.block.ms`. */
-import type { ClusterClient } from '../../client/cluster-client.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 
 /** How long the brokers may take to create a topic. */
@@ -13,7 +13,7 @@ export async function awaitTopic(cluster: ClusterClient, topic: string): Promise
     if (deadline.passed) break;
     await cluster.pause(attempt, deadline);
   }
-  const { listTopics } = await import('../../client/admin-topics.ts');
+  const { listTopics } = await import('../../client/admin/topics.ts');
   const { noSuchTopic } = await import('../topics/select.ts');
   throw noSuchTopic(
     topic,

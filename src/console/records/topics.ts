@@ -1,8 +1,8 @@
 /** The topics that a command's words name, and their partitions. */
 import { topicsOfWords } from '../../admin/topic-words.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import { listTopics } from '../../client/admin-topics.ts';
-import type { ClusterClient } from '../../client/cluster-client.ts';
+import { listTopics } from '../../client/admin/topics.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { noSuchTopic } from '../topics/select.ts';

@@ -1,6 +1,6 @@
 /** Sets where a share group begins to read, which is a setting of the group and not of its members. */
-import { alterConfigs, ResourceType } from '../../client/admin-configs.ts';
-import type { ClusterClient } from '../../client/cluster-client.ts';
+import { alterConfigs, ResourceType } from '../../client/admin/configs.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 
 const SET = 0;
 

@@ -2,7 +2,7 @@
  * IncrementalAlterConfigs and AlterConfigs: each resource is checked separately, and the records of all valid ones form
  * one batch.
  */
-import { inMapOrder } from '../../base/java-order.ts';
+import { inMapOrder } from '../../base/java/order.ts';
 import { type ConfigMap, ConfigResourceType, configsOf, elrEnabled, type MetadataImage } from '../../metadata/image.ts';
 import { type MetadataRecord, metadataRecord } from '../../metadata/records.ts';
 import { configRecord } from '../../metadata/snapshot-records.ts';

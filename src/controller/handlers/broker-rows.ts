@@ -1,5 +1,5 @@
 /** Requests of brokers about themselves: registration, heartbeats, producer ids. */
-import { type ApiRow, apiRow } from '../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
   allocateProducerIdsRequest,

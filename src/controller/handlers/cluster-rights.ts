@@ -3,7 +3,7 @@
  * for: it follows from the API's row in protocol/apis, and is checked here, before the handler. The handlers of all others
  * judge each resource by themselves. An API that is neither is refused when the node starts.
  */
-import type { ApiRow } from '../../network/handler.ts';
+import type { ApiRow } from '../../network/server/handler.ts';
 import { type ApiName, apiOf } from '../../protocol/apis.ts';
 import { Operation } from '../../security/authorizer/acl.ts';
 import type { Authorization } from '../../security/authorizer/authorization.ts';

@@ -2,8 +2,8 @@
 import { alterLoggersOf } from '../../config/broker-loggers.ts';
 import { describeResources } from '../../metadata/describe-resources.ts';
 import { ConfigResourceType } from '../../metadata/image.ts';
-import { describeConfigsRow } from '../../network/describe-configs-row.ts';
-import { type ApiRow, apiRow, type RequestContext } from '../../network/handler.ts';
+import { describeConfigsRow } from '../../handlers/describe-configs.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { alterConfigsRequest, alterConfigsResponse } from '../../protocol/messages/alter-configs.ts';

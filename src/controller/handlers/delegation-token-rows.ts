@@ -1,12 +1,12 @@
 /** Delegation tokens: the active controller creates, renews and expires them. Brokers describe them. */
-import type { ApiRow, RequestContext } from '../../network/handler.ts';
+import type { ApiRow, RequestContext } from '../../network/server/handler.ts';
 import {
   authorizeOwner,
   requesterFields,
   requireOwnCredentials,
   tokenOwner,
   tokenRows,
-} from '../../network/token-rows.ts';
+} from '../../handlers/delegation-tokens.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { refuseTokenRequest } from '../../security/tokens/delegation-token.ts';
 import { createToken, expireToken, renewToken, type TokenChange } from '../tokens/delegation-tokens.ts';

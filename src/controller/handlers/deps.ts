@@ -1,7 +1,7 @@
 /** What the handlers of the controller listener share. */
 import type { Logger } from '../../base/logger.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
-import type { ApiRow } from '../../network/handler.ts';
+import type { ApiRow } from '../../network/server/handler.ts';
 import type { ClientQuotas } from '../../network/quotas/client-quotas.ts';
 import type { RaftClient } from '../../raft/raft-client.ts';
 import type { Authorization } from '../../security/authorizer/authorization.ts';

@@ -1,5 +1,5 @@
 /** The APIs with which nodes come up. A controller loads all others while it runs, or when the first client asks for one. */
-import type { ApiRow } from '../../network/handler.ts';
+import type { ApiRow } from '../../network/server/handler.ts';
 import { APIS, type Api, type ApiName } from '../../protocol/apis.ts';
 import { brokerRows } from './broker-rows.ts';
 import { withClusterRights } from './cluster-rights.ts';

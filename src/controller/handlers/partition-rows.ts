@@ -1,5 +1,5 @@
 /** Partitions and their leaders: AlterPartition, AssignReplicasToDirs, ElectLeaders, reassignments. */
-import { type ApiRow, apiRow } from '../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { alterPartitionRequest, alterPartitionResponse } from '../../protocol/messages/alter-partition.ts';
 import {

@@ -1,5 +1,5 @@
 /** Requests about the quorum: DescribeQuorum and DescribeCluster. */
-import { type ApiRow, apiRow } from '../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { describeClusterRequest, describeClusterResponse } from '../../protocol/messages/describe-cluster.ts';
 import {

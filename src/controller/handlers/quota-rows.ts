@@ -1,5 +1,5 @@
 /** Quotas of clients: AlterClientQuotas. Brokers answer DescribeClientQuotas themselves. */
-import { type ApiRow, apiRow } from '../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import {
   type AlterClientQuotasRequest,
   alterClientQuotasRequest,

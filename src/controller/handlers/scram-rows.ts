@@ -1,5 +1,5 @@
 /** Passwords of users: AlterUserScramCredentials. Brokers answer DescribeUserScramCredentials themselves. */
-import { type ApiRow, apiRow } from '../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import {
   type AlterUserScramCredentialsRequest,
   alterUserScramCredentialsRequest,

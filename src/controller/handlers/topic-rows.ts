@@ -1,5 +1,5 @@
 /** Topics: CreateTopics, DeleteTopics, CreatePartitions. */
-import { type ApiRow, apiRow, type RequestContext } from '../../network/handler.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../network/server/handler.ts';
 import { mutationQuota } from '../../network/quotas/mutation-quota.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';

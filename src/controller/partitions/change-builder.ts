@@ -4,7 +4,7 @@
  * gives the record that says so, or null when nothing changes. Pure.
  */
 import { assert } from '../../base/assert.ts';
-import { inCopiedSetOrder } from '../../base/java-order.ts';
+import { inCopiedSetOrder } from '../../base/java/order.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import { MV } from '../../metadata/features.ts';
 import { NO_LEADER, type PartitionImage, RECOVERING } from '../../metadata/image.ts';

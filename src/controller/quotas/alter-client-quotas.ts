@@ -2,7 +2,7 @@
  * AlterClientQuotas: each entity is checked separately, and the records of all valid ones form one batch. Which quotas an
  * entity may have depends on its types: users and client ids go together, an address stands alone.
  */
-import { inMapOrder } from '../../base/java-order.ts';
+import { inMapOrder } from '../../base/java/order.ts';
 import { clientQuotaOf, type QuotaEntityPart } from '../../metadata/client-quotas.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { type MetadataRecord, metadataRecord } from '../../metadata/records.ts';

@@ -1,5 +1,5 @@
 /** CreateTopics: each topic is checked separately, and the records of all valid ones form one batch. */
-import { inMapOrder } from '../../base/java-order.ts';
+import { inMapOrder } from '../../base/java/order.ts';
 import { randomUuid, type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import {
   ConfigResourceType,

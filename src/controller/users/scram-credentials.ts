@@ -2,7 +2,7 @@
  * AlterUserScramCredentials. Clients send salted passwords, of which only the keys are kept. Errors, their words and the
  * order of records are Kafka's. A user that is named twice is not changed at all.
  */
-import { inMapOrder } from '../../base/java-order.ts';
+import { inMapOrder } from '../../base/java/order.ts';
 import { MV } from '../../metadata/features.ts';
 import { metadataVersionOf } from '../../metadata/image.ts';
 import { type MetadataRecord, metadataRecord } from '../../metadata/records.ts';

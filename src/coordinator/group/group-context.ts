@@ -5,7 +5,7 @@ import type { TopicPatterns } from './consumer/topic-patterns.ts';
 import type { GroupCoordinatorConfig } from './group-config.ts';
 import type { GroupRecord } from './group-records.ts';
 import { GroupTable } from './group-table.ts';
-import { OffsetStore } from './offset-store.ts';
+import { OffsetStore } from './offsets/offset-store.ts';
 
 export type GroupResult<Response = void> = CoordinatorResult<GroupRecord, Response>;
 

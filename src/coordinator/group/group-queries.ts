@@ -1,9 +1,9 @@
 /** ListGroups, DescribeGroups and DeleteGroups. The first two return committed groups only. */
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import type { ClassicGroup } from './classic-group.ts';
-import type { ClassicMember } from './classic-member.ts';
+import type { ClassicGroup } from './classic/classic-group.ts';
+import type { ClassicMember } from './classic/classic-member.ts';
 import { answer, type GroupContext, type GroupResult } from './group-context.ts';
-import type { GroupOffsets } from './group-offsets.ts';
+import type { GroupOffsets } from './offsets/group-offsets.ts';
 import type { GroupRecord } from './group-records.ts';
 
 export interface ListedGroup {

@@ -4,7 +4,7 @@
  * as GroupMetadataValue 3, as Kafka does from metadata.version 4.3 on; every version can be read.
  */
 import { ZERO_UUID } from '../../base/uuid.ts';
-import { int16At, setInt16At } from '../../protocol/batch.ts';
+import { int16At, setInt16At } from '../../protocol/batch/batch.ts';
 import { decodeMessage, encodeMessage } from '../../protocol/codec.ts';
 import {
   groupMetadataKey,
@@ -16,7 +16,7 @@ import {
 } from '../../protocol/records/group.ts';
 import type { Message } from '../../protocol/schema.ts';
 import type { RecordBytes, RecordSerde } from '../coordinator-shard.ts';
-import type { OffsetAndMetadata, OffsetKey } from './committed-offset.ts';
+import type { OffsetAndMetadata, OffsetKey } from './offsets/committed-offset.ts';
 import { CONSUMER_RECORDS, type ConsumerRecord } from './consumer/consumer-records.ts';
 import type { RecordRow } from './record-rows.ts';
 import { SHARE_RECORDS, type ShareRecord } from './share/share-records.ts';

@@ -1,6 +1,6 @@
 /** The groups of one coordinator partition, of every kind, by their id. */
 import { type Timeline, TimelineMap, type View } from '../timeline.ts';
-import { ClassicGroup } from './classic-group.ts';
+import { ClassicGroup } from './classic/classic-group.ts';
 import type { Group } from './group.ts';
 
 export class GroupTable {

@@ -6,7 +6,7 @@
 import type { Uuid } from '../../base/uuid.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { View } from '../timeline.ts';
-import type { CommittedOffset } from './committed-offset.ts';
+import type { CommittedOffset } from './offsets/committed-offset.ts';
 import type { GroupRecord } from './group-records.ts';
 
 /** The type as ListGroups names it. */

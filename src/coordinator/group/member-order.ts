@@ -3,7 +3,7 @@
  * find what Kafka finds. Kafka fills a HashMap with the members that the group has, as they come out of its TimelineHashMap, and
  * then with new ones. Members that share a bucket of the HashMap stay in this order.
  */
-import { inSetOrder, javaHashCode } from '../../base/java-order.ts';
+import { inSetOrder, javaHashCode } from '../../base/java/order.ts';
 
 /** Kafka's secondary hash, after Knuth: the highest bits of the product choose the slot. */
 const MULTIPLIER = -7_046_029_254_386_353_131n;

@@ -1,6 +1,6 @@
 /** What the replay of all groups has in common whose partitions the broker assigns. */
 import { assert } from '../../base/assert.ts';
-import { ClassicGroup } from './classic-group.ts';
+import { ClassicGroup } from './classic/classic-group.ts';
 import type { Group } from './group.ts';
 import type { GroupTable } from './group-table.ts';
 

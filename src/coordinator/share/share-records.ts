@@ -2,7 +2,7 @@
  * The records of `__share_group_state`. A snapshot has the whole state of a share partition, and an update what has changed
  * since. A key begins with its type, a value with its version, two bytes each.
  */
-import { int16At, setInt16At } from '../../protocol/batch.ts';
+import { int16At, setInt16At } from '../../protocol/batch/batch.ts';
 import { decodeMessage, encodeMessage } from '../../protocol/codec.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
 import {

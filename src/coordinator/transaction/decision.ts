@@ -2,7 +2,7 @@
  * What the coordinator answers to a request, before anything is written. Decisions are pure: they see the committed
  * state of a transactional id, and whether a transition of it is under way.
  */
-import { NO_PRODUCER_ID } from '../../protocol/batch.ts';
+import { NO_PRODUCER_ID } from '../../protocol/batch/batch.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { NO_PRODUCER_EPOCH, type TransactionMetadata } from './transaction-metadata.ts';
 

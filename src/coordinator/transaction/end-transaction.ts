@@ -2,7 +2,7 @@
  * EndTxn, and the aborts that the coordinator decides by itself. Since KIP-890 (version 2) each end bumps the epoch, and
  * a request with the epoch before the current one is a retry.
  */
-import { NO_PRODUCER_ID } from '../../protocol/batch.ts';
+import { NO_PRODUCER_ID } from '../../protocol/batch/batch.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
   type Decision,

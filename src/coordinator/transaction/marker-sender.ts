@@ -1,5 +1,5 @@
 /** What the transaction coordinator needs of the broker: markers in the partitions of a transaction. */
-import type { TransactionMarker } from '../../protocol/control-batch.ts';
+import type { TransactionMarker } from '../../protocol/batch/control-batch.ts';
 import type { TopicPartitions } from './transaction-metadata.ts';
 
 /** The marker that ends a producer's transaction in a partition. */

@@ -5,7 +5,7 @@
  * Invariant: an epoch is only handed to a client while a higher one is left for fencing it.
  */
 import { assert } from '../../base/assert.ts';
-import { NO_PRODUCER_ID } from '../../protocol/batch.ts';
+import { NO_PRODUCER_ID } from '../../protocol/batch/batch.ts';
 
 /** In the order of their ids in records. Kafka writes neither of the last two. */
 export const TRANSACTION_STATES = [

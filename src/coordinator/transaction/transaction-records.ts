@@ -3,7 +3,7 @@
  * written in version 0 until `transaction.version` is 1, as Kafka does, because its older releases read nothing else.
  */
 import { assert } from '../../base/assert.ts';
-import { int16At, setInt16At } from '../../protocol/batch.ts';
+import { int16At, setInt16At } from '../../protocol/batch/batch.ts';
 import { decodeMessage, encodeMessage } from '../../protocol/codec.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
 import {

@@ -6,7 +6,7 @@
  * Nothing is measured while no client has a quota: callers ask `isSet` first.
  */
 import type { Clock } from '../../runtime/runtime.ts';
-import type { RequestContext } from '../handler.ts';
+import type { RequestContext } from '../server/handler.ts';
 import { PacedRate } from './paced-rate.ts';
 import { type QuotaMeter, type QuotaSensor, QuotaSensors } from './quota-sensors.ts';
 import { type QuotaWindows, SampledRate } from './sampled-rate.ts';

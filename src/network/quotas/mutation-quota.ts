@@ -4,7 +4,7 @@
  */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import type { RequestContext } from '../handler.ts';
+import type { RequestContext } from '../server/handler.ts';
 import { type ClientQuotas, noted, sensorOf } from './client-quotas.ts';
 import type { QuotaSensor } from './quota-sensors.ts';
 import type { TokenBucket } from './token-bucket.ts';

@@ -6,8 +6,8 @@
 import { APIS, ApiKey } from '../../protocol/apis.ts';
 import type { FetchRequest } from '../../protocol/messages/fetch.ts';
 import type { Timers } from '../../runtime/runtime.ts';
-import { CLOSE_CONNECTION, type HandlerResult, NO_RESPONSE } from '../handler.ts';
-import type { ServerRequest } from '../server-request.ts';
+import { CLOSE_CONNECTION, type HandlerResult, NO_RESPONSE } from '../server/handler.ts';
+import type { ServerRequest } from '../server/server-request.ts';
 import type { ClientQuotas } from './client-quotas.ts';
 
 const OF_NODES: ReadonlySet<number> = new Set(

@@ -3,7 +3,7 @@
  * file that KAFKA_OPTS names in `-Djava.security.auth.login.config`.
  */
 import { ConfigError, ILLEGAL_ARGUMENT } from '../../config/config-error.ts';
-import { systemProperties } from '../../config/java-options.ts';
+import { systemProperties } from '../../config/sources/java-options.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { type JaasModule, parseJaas, parseJaasFile } from './jaas.ts';
 

@@ -3,7 +3,7 @@
  * `RULE:pattern/replacement/`, with `L` or `U` behind it for lower or upper case, and `DEFAULT` for the name as it is.
  */
 
-import { javaPattern } from '../../base/java-pattern.ts';
+import { javaPattern } from '../../base/java/pattern.ts';
 import { ConfigError, ILLEGAL_ARGUMENT } from '../../config/config-error.ts';
 
 /** The user's name, or null when no rule applies: then the client is refused. */

@@ -1,11 +1,11 @@
 /**
  * Kafka's `ssl.*` keys as settings of TLS, for a listener or a client. What Kafka refuses is refused with its message.
  */
-import { inSetOrder } from '../../base/java-order.ts';
+import { inSetOrder } from '../../base/java/order.ts';
 import { causeText } from '../../base/logger.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { cryptoModule } from '../../runtime/builtin-modules.ts';
-import { checkClientTls, checkServerTls } from '../../runtime/node-tls.ts';
+import { checkClientTls, checkServerTls } from '../../runtime/node/node-tls.ts';
 import type { ClientTls, Files, ServerTls, TlsOptions, TlsVersion } from '../../runtime/runtime.ts';
 import { opensslCipher } from './cipher-suites.ts';
 import { pemCertificates, pemKeyEntry, readKeyStore, type StoreEntry } from './key-store.ts';

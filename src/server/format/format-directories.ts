@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
 import { randomUuid, type Uuid } from '../../base/uuid.ts';
 import { ConfigError } from '../../config/config-error.ts';
-import { formatProperties } from '../../config/properties.ts';
+import { formatProperties } from '../../config/sources/properties.ts';
 import { metadataVersionName } from '../../metadata/features.ts';
 import { encodeRecord, type MetadataRecord } from '../../metadata/records.ts';
 import { featureRecord } from '../../metadata/snapshot-records.ts';
@@ -14,7 +14,7 @@ import { BOOTSTRAP_SNAPSHOT, snapshotBytes, snapshotFileName } from '../../raft/
 import { SUPPORTED_KRAFT_VERSION, type Voter } from '../../raft/voters.ts';
 import { makePrivateDirectory } from '../../runtime/private-files.ts';
 import { METADATA_TOPIC_DIRECTORY } from '../../storage/file-names.ts';
-import { type MetaProperties, readMetaProperties } from '../../storage/meta-properties.ts';
+import { type MetaProperties, readMetaProperties } from '../../storage/directories/meta-properties.ts';
 import { type InitialFeatures, initialFeatures } from './format-features.ts';
 import type { FormatConfig, FormatOptions, FormatRuntime } from './format-options.ts';
 import { parseInitialControllers, voter } from './initial-controllers.ts';

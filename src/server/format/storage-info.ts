@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { causeText } from '../../base/logger.ts';
 import type { Files } from '../../runtime/runtime.ts';
-import { type MetaProperties, readMetaProperties } from '../../storage/meta-properties.ts';
+import { type MetaProperties, readMetaProperties } from '../../storage/directories/meta-properties.ts';
 import type { FormatConfig } from './format-options.ts';
 
 export interface StorageInfo {

@@ -2,8 +2,8 @@
 import { cleanableRange } from '../../storage/cleaner/cleanable.ts';
 import type { CleanerStats } from '../../storage/cleaner/cleaner-job.ts';
 import { firstTimestampMs } from '../../storage/cleaner/first-timestamp.ts';
-import type { LogManager } from '../../storage/log-manager.ts';
-import type { UnifiedLog } from '../../storage/unified-log.ts';
+import type { LogManager } from '../../storage/directories/log-manager.ts';
+import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 import { type Metric, metricsOf } from './metric.ts';
 
 export interface MeasuredCleaner {

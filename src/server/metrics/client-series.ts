@@ -1,7 +1,7 @@
 /** The latest metrics that clients have pushed (KIP-714), by name, as Prometheus wants them. */
 import type { TelemetryClient } from '../../broker/telemetry/client-instance.ts';
 import type { ClientMetricsManager } from '../../broker/telemetry/client-metrics-manager.ts';
-import { type Attribute, inflatedMetrics, type MetricPoint, metricPoints } from '../../protocol/otlp.ts';
+import { type Attribute, inflatedMetrics, type MetricPoint, metricPoints } from '../../protocol/otlp/reader.ts';
 import { type Metric, metricsOf, type Sample } from './metric.ts';
 import type { Turns } from './turns.ts';
 

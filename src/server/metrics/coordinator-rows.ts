@@ -1,6 +1,6 @@
 /** How long the coordinators of a broker take to load the partitions that it begins to lead, and to keep the state of share groups. */
 import type { Histogram } from '../../base/histogram.ts';
-import type { BrokerParts } from '../broker-node.ts';
+import type { BrokerParts } from '../broker/broker-node.ts';
 import { type Metric, metricsOf } from './metric.ts';
 
 const { counter, max, mean, rate } = metricsOf<BrokerParts>();

@@ -2,9 +2,9 @@
  * The metrics of brokers and topics that kafka_exporter serves, for dashboards that are made for it. Each partition is
  * reported by its leader.
  */
-import type { Partition } from '../../broker/partition.ts';
+import type { Partition } from '../../broker/partition/partition.ts';
 import { addressText } from '../../network/address.ts';
-import type { BrokerParts } from '../broker-node.ts';
+import type { BrokerParts } from '../broker/broker-node.ts';
 import { type Metric, metricsOf } from './metric.ts';
 
 const { gauge } = metricsOf<BrokerParts>();

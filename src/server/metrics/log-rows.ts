@@ -1,7 +1,7 @@
 /** The logs on the disks of this node: those of its broker's replicas, and the metadata log. */
-import type { LogManager } from '../../storage/log-manager.ts';
-import type { UnifiedLog } from '../../storage/unified-log.ts';
-import type { QuorumNode } from '../quorum-node.ts';
+import type { LogManager } from '../../storage/directories/log-manager.ts';
+import type { UnifiedLog } from '../../storage/log/unified-log.ts';
+import type { QuorumNode } from '../quorum/quorum-node.ts';
 import { type Metric, metricsOf } from './metric.ts';
 
 export interface MeasuredLogs {

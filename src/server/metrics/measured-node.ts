@@ -1,10 +1,10 @@
 /** The parts of a node from which its metrics are read. */
 import type { ProcessWatch } from '../../runtime/process-watch.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
-import type { BrokerParts } from '../broker-node.ts';
-import type { ControllerNode } from '../controller-node.ts';
-import type { NodeListeners } from '../node-listeners.ts';
-import type { QuorumNode } from '../quorum-node.ts';
+import type { BrokerParts } from '../broker/broker-node.ts';
+import type { ControllerNode } from '../controller/controller-node.ts';
+import type { NodeListeners } from '../listeners/node-listeners.ts';
+import type { QuorumNode } from '../quorum/quorum-node.ts';
 import type { LeaderElections } from './leader-elections.ts';
 import type { RemoteEnds } from './remote-ends.ts';
 

@@ -1,8 +1,8 @@
 /** `GET /metrics` of a node, on a port of its own. It is loaded only where `kts.metrics.port` is set. */
 import { addressText } from '../../base/address-text.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
-import { METRICS_PORT } from '../../config/own-keys.ts';
-import type { ChannelSecurity } from '../../network/channel-security.ts';
+import { METRICS_PORT } from '../../config/keys/kts-keys.ts';
+import type { ChannelSecurity } from '../../network/client/channel-security.ts';
 import { type HttpAnswer, listenHttp } from '../../runtime/http-listener.ts';
 import { ProcessWatch } from '../../runtime/process-watch.ts';
 import type { ListenerHandle } from '../../runtime/runtime.ts';

@@ -1,8 +1,8 @@
 /** Requests by API, and connections by listener, of the broker's and the controller's listeners together. */
-import type { ListenerMetrics } from '../../network/network-metrics.ts';
-import type { ApiMetrics, RequestMetrics } from '../../network/request-metrics.ts';
-import type { RequestServer } from '../../network/request-server.ts';
-import type { ServerConnection } from '../../network/server-connection.ts';
+import type { ListenerMetrics } from '../../network/server/network-metrics.ts';
+import type { ApiMetrics, RequestMetrics } from '../../network/server/request-metrics.ts';
+import type { RequestServer } from '../../network/server/request-server.ts';
+import type { ServerConnection } from '../../network/server/server-connection.ts';
 import { errorName } from '../../protocol/error-codes.ts';
 import { type Metric, metricsOf, type Sample } from './metric.ts';
 

@@ -2,8 +2,8 @@
  * Partitions, replicas and the requests that wait for them. Metrics that depend on leadership are reported by the
  * leader.
  */
-import type { Partition } from '../../broker/partition.ts';
-import type { BrokerParts } from '../broker-node.ts';
+import type { Partition } from '../../broker/partition/partition.ts';
+import type { BrokerParts } from '../broker/broker-node.ts';
 import { type Metric, metricsOf } from './metric.ts';
 
 /** The result of one pass over all partitions of the broker. */

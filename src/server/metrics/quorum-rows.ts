@@ -1,6 +1,6 @@
 /** The state of this node in the metadata quorum, as a voter or an observer. */
 import type { Histogram } from '../../base/histogram.ts';
-import type { QuorumNode } from '../quorum-node.ts';
+import type { QuorumNode } from '../quorum/quorum-node.ts';
 import { type Metric, metricsOf } from './metric.ts';
 
 export interface MeasuredQuorum {

@@ -7,8 +7,8 @@
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { Address } from '../../network/address.ts';
 import { api } from '../../network/api.ts';
-import type { ChannelSecurity } from '../../network/channel-security.ts';
-import { NetworkClient } from '../../network/network-client.ts';
+import type { ChannelSecurity } from '../../network/client/channel-security.ts';
+import { NetworkClient } from '../../network/client/network-client.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { listOffsetsRequest, listOffsetsResponse } from '../../protocol/messages/list-offsets.ts';
 import { Deadline } from '../../runtime/deadline.ts';

@@ -1,6 +1,6 @@
 /** Traffic by topic. Dashboards sum the series of all topics. Kafka's own series without a topic exists too. */
-import type { TopicMetrics } from '../../broker/topic-metrics.ts';
-import type { BrokerParts } from '../broker-node.ts';
+import type { TopicMetrics } from '../../broker/partition/topic-metrics.ts';
+import type { BrokerParts } from '../broker/broker-node.ts';
 import { type Metric, metricsOf, type Sample } from './metric.ts';
 
 const { counter } = metricsOf<BrokerParts>();

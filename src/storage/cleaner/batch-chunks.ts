@@ -1,7 +1,7 @@
 /** Reads a segment's file in chunks of whole batches into one buffer, which grows for a batch that is larger. */
-import { BATCH_HEADER_BYTES, BATCH_LENGTH_AT, batchSizeAt, MAGIC_AT, MAGIC_V2 } from '../../protocol/batch.ts';
+import { BATCH_HEADER_BYTES, BATCH_LENGTH_AT, batchSizeAt, MAGIC_AT, MAGIC_V2 } from '../../protocol/batch/batch.ts';
 import type { FileHandle } from '../../runtime/runtime.ts';
-import { damaged } from '../batch-scan.ts';
+import { damaged } from '../segment/batch-scan.ts';
 
 export class BatchChunks {
   bytes: Buffer;

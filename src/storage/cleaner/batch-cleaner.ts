@@ -17,8 +17,8 @@ import {
   producerEpochAt,
   producerIdAt,
   recordCountAt,
-} from '../../protocol/batch.ts';
-import { CODEC, decompress } from '../../protocol/compression.ts';
+} from '../../protocol/batch/batch.ts';
+import { CODEC, decompress } from '../../protocol/compression/compression.ts';
 import type { CleanedTransactions } from './cleaned-transactions.ts';
 import type { CleanerJob, ProducerMark } from './cleaner-job.ts';
 import type { LatestRecords } from './latest-records.ts';

@@ -16,10 +16,10 @@ import {
   isControlAt,
   lastOffsetAt,
   recordCountAt,
-} from '../../protocol/batch.ts';
-import { CODEC, decompress } from '../../protocol/compression.ts';
+} from '../../protocol/batch/batch.ts';
+import { CODEC, decompress } from '../../protocol/compression/compression.ts';
 import type { FileHandle } from '../../runtime/runtime.ts';
-import { damaged } from '../batch-scan.ts';
+import { damaged } from '../segment/batch-scan.ts';
 import { INDEX_SUFFIX, LOG_SUFFIX, offsetName, TIME_INDEX_SUFFIX } from '../file-names.ts';
 import { BatchChunks } from './batch-chunks.ts';
 import { BatchCleaner } from './batch-cleaner.ts';

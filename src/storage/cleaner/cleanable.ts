@@ -4,7 +4,7 @@
  * Never cleaned are the active segment, what lies above the last stable offset, and segments with a record that is younger than
  * `min.compaction.lag.ms`; always whole segments.
  */
-import { type LogConfig, NEVER_MS } from '../log-config.ts';
+import { type LogConfig, NEVER_MS } from '../log/log-config.ts';
 
 export interface CleanableSegment {
   readonly baseOffset: number;

@@ -11,7 +11,7 @@ import {
   lastOffsetAt,
   producerIdAt,
   recordCountAt,
-} from '../../protocol/batch.ts';
+} from '../../protocol/batch/batch.ts';
 import type { AbortedTransaction } from './cleaner-job.ts';
 import { RecordSpans } from './record-spans.ts';
 

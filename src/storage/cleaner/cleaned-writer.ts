@@ -3,9 +3,9 @@
  * crash removes them. All of it is on the disk before the log is asked to take it.
  */
 import { join } from 'node:path';
-import { batchSizeAt, lastOffsetAt, maxTimestampAt } from '../../protocol/batch.ts';
+import { batchSizeAt, lastOffsetAt, maxTimestampAt } from '../../protocol/batch/batch.ts';
 import type { FileHandle, Files } from '../../runtime/runtime.ts';
-import type { EntryFile } from '../entry-file.ts';
+import type { EntryFile } from '../segment/entry-file.ts';
 import {
   CLEANED_SUFFIX,
   INDEX_SUFFIX,
@@ -15,10 +15,10 @@ import {
   TXN_INDEX_SUFFIX,
 } from '../file-names.ts';
 import { FilePool } from '../file-pool.ts';
-import { OffsetIndex } from '../offset-index.ts';
-import { RESERVED_BYTES } from '../space-guard.ts';
-import { TimeIndex } from '../time-index.ts';
-import { TransactionIndex } from '../transaction-index.ts';
+import { OffsetIndex } from '../segment/offset-index.ts';
+import { RESERVED_BYTES } from '../directories/space-guard.ts';
+import { TimeIndex } from '../segment/time-index.ts';
+import { TransactionIndex } from '../segment/transaction-index.ts';
 import { removeCleaned } from './cleaned-files.ts';
 import type { AbortedTransaction } from './cleaner-job.ts';
 

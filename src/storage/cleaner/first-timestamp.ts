@@ -1,7 +1,7 @@
 /** When a segment began, by its first batch: `max.compaction.lag.ms` counts from there. */
-import { maxTimestampAt } from '../../protocol/batch.ts';
-import { walkHeaders } from '../batch-scan.ts';
-import type { LogSegment } from '../log-segment.ts';
+import { maxTimestampAt } from '../../protocol/batch/batch.ts';
+import { walkHeaders } from '../segment/batch-scan.ts';
+import type { LogSegment } from '../segment/log-segment.ts';
 
 /** Segments that take no more records keep their first one until they are replaced. */
 const known = new WeakMap<LogSegment, number>();

@@ -8,10 +8,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from '../../base/logger.ts';
 import type { Clock, Files, Timers } from '../../runtime/runtime.ts';
-import { isDiskError, isOutOfSpace } from '../log-context.ts';
-import type { LogSegment } from '../log-segment.ts';
+import { isDiskError, isOutOfSpace } from '../log/log-context.ts';
+import type { LogSegment } from '../segment/log-segment.ts';
 import { syncDirectory } from '../sync-directory.ts';
-import type { UnifiedLog } from '../unified-log.ts';
+import type { UnifiedLog } from '../log/unified-log.ts';
 import { type CleanableRange, cleanableRange } from './cleanable.ts';
 import { removeAllCleaned } from './cleaned-files.ts';
 import { type CleanedSegment, type CleanerStats, CleaningAborted } from './cleaner-job.ts';

@@ -1,5 +1,5 @@
 /** What a log has to do with the cleaner: how far it is clean, and how its segments are replaced. */
-import type { LogSegment } from '../log-segment.ts';
+import type { LogSegment } from '../segment/log-segment.ts';
 import type { CleanedSegment } from './cleaner-job.ts';
 
 /**

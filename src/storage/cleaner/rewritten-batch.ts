@@ -21,8 +21,8 @@ import {
   sealCrc,
   setInt32At,
   setInt64At,
-} from '../../protocol/batch.ts';
-import { CODEC, compress } from '../../protocol/compression.ts';
+} from '../../protocol/batch/batch.ts';
+import { CODEC, compress } from '../../protocol/compression/compression.ts';
 import { RecordSpans } from './record-spans.ts';
 
 const FIRST_BYTES = 1 << 16;

@@ -10,10 +10,10 @@ import {
   TIME_INDEX_SUFFIX,
   TXN_INDEX_SUFFIX,
 } from '../file-names.ts';
-import type { LogContext } from '../log-context.ts';
-import { newSegment, type SegmentScope } from '../log-loader.ts';
-import type { LogSegment } from '../log-segment.ts';
-import { discardSegmentLater, REPLACED_SUFFIXES } from '../segment-removal.ts';
+import type { LogContext } from '../log/log-context.ts';
+import { newSegment, type SegmentScope } from '../recovery/log-loader.ts';
+import type { LogSegment } from '../segment/log-segment.ts';
+import { discardSegmentLater, REPLACED_SUFFIXES } from '../segment/segment-removal.ts';
 import type { CleanedSegment } from './cleaner-job.ts';
 
 export interface SegmentSwap {

@@ -5,8 +5,8 @@
  */
 import { KEYS_BEFORE_KAFKA_4 } from '../../config/config-report.ts';
 import type { Properties } from '../../config/config-values.ts';
-import { nearestWord } from '../../config/nearest.ts';
-import { addListeners } from '../../config/old-listener-keys.ts';
+import { nearestWord } from '../../base/nearest.ts';
+import { addListeners } from '../../config/keys/old-listener-keys.ts';
 import type { HostAndPort } from '../../config/quorum-voters.ts';
 import { addressWords } from '../addresses.ts';
 import { ENSEMBLE_LISTENER } from '../era.ts';

@@ -2,7 +2,7 @@
  * The environment of a container that names a ZooKeeper. No other container runs a controller for it, so that its own
  * node gets one. The controller also listens at ZooKeeper's port, for tools that look for it there.
  */
-import type { ContainerConfig } from '../../config/container-environment.ts';
+import type { ContainerConfig } from '../../config/sources/container-environment.ts';
 import { addressWords, parseZookeeperConnect } from '../addresses.ts';
 import { ENSEMBLE_LISTENER } from '../era.ts';
 import { CONNECT } from './copied-properties.ts';

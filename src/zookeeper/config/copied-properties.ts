@@ -3,8 +3,8 @@
  * comments around words are removed. A value that is still invalid is refused later, as in any file.
  */
 import type { Properties } from '../../config/config-values.ts';
-import { nearestWord } from '../../config/nearest.ts';
-import { isSecretKey } from '../../config/secret-keys.ts';
+import { nearestWord } from '../../base/nearest.ts';
+import { isSecretKey } from '../../config/keys/secret-keys.ts';
 
 export const CONNECT = 'zookeeper.connect';
 

@@ -7,7 +7,7 @@ import { addressText } from '../../base/address-text.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { decodeText } from '../../base/text-encoding.ts';
 import type { Properties } from '../../config/config-values.ts';
-import { parseProperties } from '../../config/properties.ts';
+import { parseProperties } from '../../config/sources/properties.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { ENSEMBLE_LISTENER } from '../era.ts';
 import { tidyOldProperties } from './copied-properties.ts';

@@ -3,11 +3,11 @@
  * its DescribeCluster also names the brokers, because people and tools request them there. Apache Kafka's controllers
  * have no such listener.
  */
-import type { ApiRow } from '../../network/handler.ts';
+import type { ApiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { type DescribeClusterRequest, describeClusterRequest } from '../../protocol/messages/describe-cluster.ts';
 import { Operation } from '../../security/authorizer/acl.ts';
-import type { ListenerDeps, ListenerKind, ListenerNode } from '../../server/listener-kind.ts';
+import type { ListenerDeps, ListenerKind, ListenerNode } from '../../server/listeners/listener-kind.ts';
 import { type EnsembleState, fourLetterAnswer, NO_QUORUM, type QuorumFigures } from './four-letter-words.ts';
 
 const ENDPOINT_BROKERS = 1;

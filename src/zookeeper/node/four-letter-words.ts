@@ -4,7 +4,7 @@
  * unknown, because there are none.
  */
 import { KTS_VERSION } from '../../base/versions.ts';
-import type { NetworkMetrics } from '../../network/network-metrics.ts';
+import type { NetworkMetrics } from '../../network/server/network-metrics.ts';
 
 export interface QuorumFigures {
   /** Undefined while the quorum has no leader. */

@@ -17,8 +17,8 @@ import { BOOTSTRAP_SNAPSHOT, snapshotFileName } from '../../raft/snapshot-files.
 import type { Files, Runtime } from '../../runtime/runtime.ts';
 import { formatDirectories, randomClusterId } from '../../server/format/format-directories.ts';
 import { NO_FORMAT_OPTIONS } from '../../server/format/format-options.ts';
-import { METADATA_TOPIC } from '../../server/metadata-log.ts';
-import { type MetaProperties, readMetaProperties } from '../../storage/meta-properties.ts';
+import { METADATA_TOPIC } from '../../server/quorum/metadata-log.ts';
+import { type MetaProperties, readMetaProperties } from '../../storage/directories/meta-properties.ts';
 import { addressWords, parseZookeeperConnect } from '../addresses.ts';
 import {
   aloneFromZookeeper,

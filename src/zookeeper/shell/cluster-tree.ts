@@ -3,11 +3,11 @@
  * brokers each time. Nothing is stored here.
  */
 import { addressText } from '../../base/address-text.ts';
-import type { Admin } from '../../client/admin.ts';
-import type { ClusterNode } from '../../client/admin-cluster.ts';
-import { ConfigSource, ResourceType } from '../../client/admin-configs.ts';
-import type { OngoingReassignment } from '../../client/admin-partitions.ts';
-import type { TopicDescription } from '../../client/admin-topics.ts';
+import type { Admin } from '../../client/admin/admin.ts';
+import type { ClusterNode } from '../../client/admin/cluster.ts';
+import { ConfigSource, ResourceType } from '../../client/admin/configs.ts';
+import type { OngoingReassignment } from '../../client/admin/partitions.ts';
+import type { TopicDescription } from '../../client/admin/topics.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { EnsembleView } from '../ensemble-view.ts';
 import { OWN_NODES_TOPIC } from './own-nodes.ts';

@@ -2,7 +2,7 @@
  * Nodes that people create themselves (`/zk_test`). Each is a record in a compacted topic with one partition, by path.
  * The last record counts, and one without a value deletes the node.
  */
-import type { Admin } from '../../client/admin.ts';
+import type { Admin } from '../../client/admin/admin.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';

@@ -2,7 +2,7 @@
  * The commands of ZooKeeper's shell, for the tree of the cluster and for nodes that people create. Each command returns
  * the lines to print. Errors are ShellErrors, with ZooKeeper's message or the command to use instead.
  */
-import type { Admin } from '../../client/admin.ts';
+import type { Admin } from '../../client/admin/admin.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Clock } from '../../runtime/runtime.ts';
 import type { EnsembleView } from '../ensemble-view.ts';

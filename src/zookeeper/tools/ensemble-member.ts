@@ -4,7 +4,7 @@
  */
 import { dirname, join, resolve } from 'node:path';
 import { Deadline, pause } from '../../runtime/deadline.ts';
-import { kill, ownProcesses, startDetached, terminate } from '../../runtime/node-children.ts';
+import { kill, ownProcesses, startDetached, terminate } from '../../runtime/node/node-children.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { readZooConfig } from '../config/zoo-config.ts';
 import { ensembleView } from '../ensemble-view.ts';

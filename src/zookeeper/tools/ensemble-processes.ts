@@ -3,7 +3,7 @@
  * use.
  */
 import { type KtsProcess, ktsProcesses } from '../../console/nodes/kts-processes.ts';
-import type { OtherProcess } from '../../runtime/node-children.ts';
+import type { OtherProcess } from '../../runtime/node/node-children.ts';
 
 /** The Java class in the command line of such a controller, by which programs that look for a ZooKeeper find it. */
 export const ENSEMBLE_CLASS = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';

@@ -1,6 +1,6 @@
 /** `topics --alter --config` and `--delete-config`, which existed while topics were altered in ZooKeeper. */
-import { Admin } from '../../client/admin.ts';
-import { type ConfigChange, ResourceType } from '../../client/admin-configs.ts';
+import { Admin } from '../../client/admin/admin.ts';
+import { type ConfigChange, ResourceType } from '../../client/admin/configs.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { connect } from '../../console/connect.ts';

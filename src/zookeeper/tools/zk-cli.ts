@@ -1,7 +1,7 @@
 /** zkCli.sh and zookeeper-shell.sh, for the metadata of the cluster whose controllers answer at the address. */
 
 import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { Admin } from '../../client/admin.ts';
+import { Admin } from '../../client/admin/admin.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connect } from '../../console/connect.ts';
@@ -127,7 +127,7 @@ export class ZkCli extends Command<void> {
       await this.#try(shell, words);
       return 'go on';
     };
-    const editor = this.context.output.outIsTerminal ? await import('../../runtime/line-editor.ts') : undefined;
+    const editor = this.context.output.outIsTerminal ? await import('../../runtime/terminal/line-editor.ts') : undefined;
     if (editor?.isAtTerminal()) {
       const prompt = () => `[zk: ${server}(CONNECTED) ${count}] `;
       await editor.editLines({ prompt, complete: (line) => completions(shell, line) }, use);

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { assert } from '../../base/assert.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { COMMANDS } from '../../console/command-table.ts';
+import { COMMANDS } from '../../commands/table.ts';
 import { logDirectory } from '../../console/data-directory.ts';
 import { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';

@@ -2,7 +2,7 @@
 import { EXIT } from '../../base/kts-error.ts';
 import { Command, type StrictAnswer } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
-import { ownProcesses, terminate } from '../../runtime/node-children.ts';
+import { ownProcesses, terminate } from '../../runtime/node/node-children.ts';
 import { zookeeperServerStopTable } from '../option-tables.ts';
 import { ensembleMembers } from './ensemble-processes.ts';
 

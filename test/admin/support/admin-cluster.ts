@@ -1,6 +1,6 @@
 /** A cluster in memory for the use cases of an administrator: replicas, directories, groups and configs that tests set up. */
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
-import { Admin } from '../../../src/client/admin.ts';
+import { Admin } from '../../../src/client/admin/admin.ts';
 import type { ClientSettings } from '../../../src/client/settings.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { FakeCluster, type FakeRequest } from '../../client/support/fake-cluster.ts';

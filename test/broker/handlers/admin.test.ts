@@ -1,7 +1,7 @@
 /** DescribeLogDirs, the config APIs and what is passed on to the controller. */
 import fs from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { RequestContext } from '../../../src/network/handler.ts';
+import type { RequestContext } from '../../../src/network/server/handler.ts';
 import { decodeMessage } from '../../../src/protocol/codec.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { decodeRequestHeader } from '../../../src/protocol/frames.ts';

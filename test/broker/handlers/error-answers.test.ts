@@ -5,7 +5,7 @@ import { groupHandlers } from '../../../src/broker/handlers/group/group-handlers
 import { shareRows } from '../../../src/broker/handlers/share/share-rows.ts';
 import { shareStateRows } from '../../../src/broker/handlers/share/share-state-rows.ts';
 import { transactionHandlers } from '../../../src/broker/handlers/transaction/transaction-handlers.ts';
-import type { ApiRow, RequestContext } from '../../../src/network/handler.ts';
+import type { ApiRow, RequestContext } from '../../../src/network/server/handler.ts';
 import { decodeMessage, encodeMessage } from '../../../src/protocol/codec.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { type FieldSpec, parseVersions, type StructSpec } from '../../../src/protocol/schema.ts';

@@ -1,6 +1,6 @@
 /** ListOffsets, OffsetForLeaderEpoch and DeleteRecords: what a broker says of the ends of its logs. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { buildBatch } from '../../../src/protocol/batch-builder.ts';
+import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { BrokerHarness, configRecord, partitionChange, records, topicId } from '../harness.ts';
 

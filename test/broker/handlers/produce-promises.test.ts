@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { nodeFiles } from '../../../src/runtime/node-files.ts';
+import { nodeFiles } from '../../../src/runtime/node/node-files.ts';
 import type { FileHandle, Files } from '../../../src/runtime/runtime.ts';
 import { BrokerHarness, partitionChange, records, topicId, turn } from '../harness.ts';
 

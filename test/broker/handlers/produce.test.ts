@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { CLOSE_CONNECTION, NO_RESPONSE } from '../../../src/network/handler.ts';
-import type { RecordBatch } from '../../../src/protocol/batch.ts';
-import { CODEC } from '../../../src/protocol/compression.ts';
+import { CLOSE_CONNECTION, NO_RESPONSE } from '../../../src/network/server/handler.ts';
+import type { RecordBatch } from '../../../src/protocol/batch/batch.ts';
+import { CODEC } from '../../../src/protocol/compression/compression.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { ProtocolError } from '../../../src/protocol/kafka-error.ts';
 import { FaultyFiles } from '../../storage/faulty-files.ts';

@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { ConfigResourceType } from '../../../src/metadata/image.ts';
 import { ApiKey } from '../../../src/protocol/apis.ts';
-import { CODEC, compress } from '../../../src/protocol/compression.ts';
+import { CODEC, compress } from '../../../src/protocol/compression/compression.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { Operation } from '../../../src/security/authorizer/acl.ts';
 import { metricsData } from '../../support/otlp.ts';

@@ -1,10 +1,10 @@
 /** What readers see of transactions, and what the markers of a coordinator do. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { appendFetched, followOffsets } from '../../../src/broker/partition-follower.ts';
-import { CLIENT_ORIGIN } from '../../../src/protocol/append-origin.ts';
-import { RecordBatch } from '../../../src/protocol/batch.ts';
+import { appendFetched, followOffsets } from '../../../src/broker/partition/partition-follower.ts';
+import { CLIENT_ORIGIN } from '../../../src/protocol/batch/append-origin.ts';
+import { RecordBatch } from '../../../src/protocol/batch/batch.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { readRecords } from '../../../src/protocol/record.ts';
+import { readRecords } from '../../../src/protocol/batch/record.ts';
 import { BrokerHarness, records, turn } from '../harness.ts';
 
 const FETCH = 1;

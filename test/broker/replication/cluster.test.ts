@@ -1,11 +1,11 @@
 /** Three whole nodes, and what their replicas hold while leaders go and come. */
 import { afterEach, expect, it, vi } from 'vitest';
-import type { Client } from '../../../src/client.ts';
+import type { Client } from '../../../src/entry/client.ts';
 import {
   alterReplicaLogDirsRequest,
   alterReplicaLogDirsResponse,
 } from '../../../src/protocol/messages/alter-replica-log-dirs.ts';
-import { compareReplicas, replicaDirectory } from '../../cluster/support/replica-bytes.ts';
+import { compareReplicas, replicaDirectory } from '../../e2e/cluster/support/replica-bytes.ts';
 import { type Member, type Role, TestCluster } from '../../server/cluster-harness.ts';
 import { FaultyFiles } from '../../storage/faulty-files.ts';
 import { RawConnection } from '../../support/raw-connection.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { LOST_DIR } from '../../../src/base/uuid.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { UnifiedLog } from '../../../src/storage/unified-log.ts';
+import { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import { FaultyFiles } from '../../storage/faulty-files.ts';
 import { readAll } from '../../storage/support.ts';
 import {

@@ -3,13 +3,13 @@
  * and whatever else a test wants it to answer. Requests and answers go through the codec.
  */
 import type { Api } from '../../../src/network/api.ts';
-import { type Link, LinkError, type LinkOptions } from '../../../src/network/link.ts';
+import { type Link, LinkError, type LinkOptions } from '../../../src/network/client/link.ts';
 import { decodeMessage, encodeMessage } from '../../../src/protocol/codec.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import type { FetchRequest } from '../../../src/protocol/messages/fetch.ts';
 import type { ListOffsetsRequest } from '../../../src/protocol/messages/list-offsets.ts';
 import type { Message } from '../../../src/protocol/schema.ts';
-import type { UnifiedLog } from '../../../src/storage/unified-log.ts';
+import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import type { ManualTime } from '../../support/manual-time.ts';
 
 export interface LedPartition {

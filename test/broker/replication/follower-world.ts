@@ -1,8 +1,8 @@
 /** A broker that follows, without the rest of it: real logs and fetchers here, a fake leader (broker 2), time by hand. */
-import { Partition } from '../../../src/broker/partition.ts';
+import { Partition } from '../../../src/broker/partition/partition.ts';
 import { ReplicaFetchers } from '../../../src/broker/replication/replica-fetchers.ts';
-import { PLAINTEXT } from '../../../src/network/channel-security.ts';
-import type { UnifiedLog } from '../../../src/storage/unified-log.ts';
+import { PLAINTEXT } from '../../../src/network/client/channel-security.ts';
+import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import {
   openLog,
   readAll,

@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import type { UnifiedLog } from '../../../src/storage/unified-log.ts';
+import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import { batch, logConfig } from '../../storage/support.ts';
 import { bytesOf, FollowerWorld, type Pair, settled, shape } from './follower-world.ts';
 

@@ -1,6 +1,6 @@
 /** Puts the questions to a broker, as every user that may tell something, and writes down the answers. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { buildBatch } from '../../../src/protocol/batch-builder.ts';
+import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { AnswerText, type Api, apiNamed, fitted } from './messages.ts';
 import { type Question, UNKNOWN_ID, type World } from './questions/question.ts';

@@ -8,7 +8,7 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
-import { kafkaJars } from '../../cluster/support/nodes.ts';
+import { kafkaJars } from '../../e2e/cluster/support/nodes.ts';
 import { freePort } from '../../support/free-port.ts';
 import { askAll, prepareWorld } from './play.ts';
 import { RIGHTS_PROPERTIES, USERS_LISTENER } from './properties.ts';
@@ -16,7 +16,7 @@ import { QUESTIONS } from './questions/all.ts';
 import { Senders } from './senders.ts';
 
 const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qg';
-const LOG4J = path.resolve(import.meta.dirname, '../../conformance/kafka/log4j2.yaml');
+const LOG4J = path.resolve(import.meta.dirname, '../../e2e/conformance/kafka/log4j2.yaml');
 
 const root = fs.mkdtempSync(path.join(tmpdir(), 'kafka-rights-'));
 const file = path.join(root, 'server.properties');

@@ -2,9 +2,9 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { COORDINATOR_ORIGIN } from '../../../src/protocol/append-origin.ts';
-import { MAGIC_AT } from '../../../src/protocol/batch.ts';
-import { encodeEndTxnMarker } from '../../../src/protocol/control-batch.ts';
+import { COORDINATOR_ORIGIN } from '../../../src/protocol/batch/append-origin.ts';
+import { MAGIC_AT } from '../../../src/protocol/batch/batch.ts';
+import { encodeEndTxnMarker } from '../../../src/protocol/batch/control-batch.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { ResourceType } from '../../../src/security/authorizer/acl.ts';
 import type { Authorizer } from '../../../src/security/authorizer/authorization.ts';

@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { BrokerApi } from '../../../src/broker/broker-requests.ts';
 import { shareStateRows } from '../../../src/broker/handlers/share/share-state-rows.ts';
 import { ShareStatePersister } from '../../../src/broker/share/share-state-persister.ts';
-import type { RequestContext } from '../../../src/network/handler.ts';
+import type { RequestContext } from '../../../src/network/server/handler.ts';
 import { decodeMessage, encodeMessage } from '../../../src/protocol/codec.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';

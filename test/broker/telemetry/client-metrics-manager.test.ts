@@ -4,7 +4,7 @@ import { uuidFromBytes } from '../../../src/base/uuid.ts';
 import { ClientMetricsManager } from '../../../src/broker/telemetry/client-metrics-manager.ts';
 import { MetadataDelta } from '../../../src/metadata/delta.ts';
 import { ConfigResourceType, EMPTY_IMAGE } from '../../../src/metadata/image.ts';
-import type { RequestContext } from '../../../src/network/handler.ts';
+import type { RequestContext } from '../../../src/network/server/handler.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { SeededRandom } from '../../storage/support.ts';
 import { ManualTime } from '../../support/manual-time.ts';

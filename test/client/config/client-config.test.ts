@@ -9,7 +9,7 @@ import {
 } from '../../../src/client/config/client-config.ts';
 import { consumerSettings } from '../../../src/client/config/consumer-config.ts';
 import { producerSettings } from '../../../src/client/config/producer-config.ts';
-import { ADMIN_KEYS, CONSUMER_KEYS, PRODUCER_KEYS } from '../../../src/config/client-keys.ts';
+import { ADMIN_KEYS, CONSUMER_KEYS, PRODUCER_KEYS } from '../../../src/config/keys/client-keys.ts';
 import type { ConfigKey, ConfigKeys } from '../../../src/config/config-key.ts';
 
 const TABLES: readonly (readonly [ClientKind, ConfigKeys])[] = [
@@ -68,7 +68,7 @@ const OTHER_VALUES: Readonly<Record<string, string>> = {
   'sasl.login.refresh.window.jitter': '0.1',
 };
 
-/** They are gone before a client sees its settings: test/config/config-providers.test.ts. */
+/** They are gone before a client sees its settings: test/config/sources/config-providers.test.ts. */
 const BEFORE_CLIENTS: ReadonlySet<string> = new Set(['config.providers']);
 
 /** What connections pass is made of them when the first one opens: client-security.test.ts. */

@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { clientValues } from '../../../src/client/config/client-config.ts';
 import { javaSecurity } from '../../../src/client/config/client-security.ts';
-import { ADMIN_KEYS } from '../../../src/config/client-keys.ts';
-import { nodeRuntime } from '../../../src/runtime/node-runtime.ts';
+import { ADMIN_KEYS } from '../../../src/config/keys/client-keys.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { certificatePath } from '../../support/certificates/certificates.ts';
 
 const PLAIN = 'org.apache.kafka.common.security.plain.PlainLoginModule required';

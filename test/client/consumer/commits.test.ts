@@ -1,6 +1,6 @@
 /** What a consumer commits of partitions that it has by hand, and when. */
 import { afterEach, expect, it } from 'vitest';
-import { ClusterClient } from '../../../src/client/cluster-client.ts';
+import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';

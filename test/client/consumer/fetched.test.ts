@@ -1,8 +1,8 @@
 /** The walk over what a Fetch brought: what is passed over, where it stops, where it goes on. */
 import { describe, expect, it } from 'vitest';
 import { type FetchedPartition, PieceReader, visitRecords } from '../../../src/client/consumer/fetched.ts';
-import { buildBatch, buildControlBatch } from '../../../src/protocol/batch-builder.ts';
-import { CODEC } from '../../../src/protocol/compression.ts';
+import { buildBatch, buildControlBatch } from '../../../src/protocol/batch/batch-builder.ts';
+import { CODEC } from '../../../src/protocol/compression/compression.ts';
 
 interface Options {
   readonly from: number;

@@ -1,8 +1,8 @@
 /** What a group sees of programs that read record by record, and what is committed of them, with a real broker. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Broker, startBroker } from '../../../src/broker.ts';
-import { type Client, type Consumer, type ConsumerOptions, connect } from '../../../src/client.ts';
-import { nodeRuntime } from '../../../src/runtime/node-runtime.ts';
+import { type Broker, startBroker } from '../../../src/entry/broker.ts';
+import { type Client, type Consumer, type ConsumerOptions, connect } from '../../../src/entry/client.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 
 let broker: Broker;
 let client: Client;

@@ -1,7 +1,7 @@
 /** Consumers of committed records, over a broker of this process: many transactions, most of them aborted. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Broker, startBroker } from '../../../src/broker.ts';
-import { type Client, connect } from '../../../src/client.ts';
+import { type Broker, startBroker } from '../../../src/entry/broker.ts';
+import { type Client, connect } from '../../../src/entry/client.ts';
 
 const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 

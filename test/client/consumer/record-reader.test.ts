@@ -5,7 +5,7 @@ import type { Fetcher } from '../../../src/client/consumer/fetcher.ts';
 import { RecordReader } from '../../../src/client/consumer/record-reader.ts';
 import { DEFAULT_CONSUMER_SETTINGS } from '../../../src/client/consumer/settings.ts';
 import { TopicPartitionState } from '../../../src/client/consumer/topic-partition-state.ts';
-import { buildBatch, buildControlBatch } from '../../../src/protocol/batch-builder.ts';
+import { buildBatch, buildControlBatch } from '../../../src/protocol/batch/batch-builder.ts';
 
 /** Two records of a transaction and its end. */
 function start() {

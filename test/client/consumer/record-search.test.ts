@@ -1,9 +1,9 @@
 /** The search refuses whole batches only where no record can match. */
 import { describe, expect, it } from 'vitest';
 import { neededText, RecordSearch } from '../../../src/client/consumer/record-search.ts';
-import { buildBatch } from '../../../src/protocol/batch-builder.ts';
-import { CODEC } from '../../../src/protocol/compression.ts';
-import { readRecords } from '../../../src/protocol/record.ts';
+import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
+import { CODEC } from '../../../src/protocol/compression/compression.ts';
+import { readRecords } from '../../../src/protocol/batch/record.ts';
 
 describe('the text that every match contains', () => {
   it.each([

@@ -1,7 +1,7 @@
 /** What a program can learn of its consumers while they run. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { afterEach, describe, expect, it } from 'vitest';
-import { ClusterClient } from '../../../src/client/cluster-client.ts';
+import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import type { ConsumerSettings } from '../../../src/client/consumer/settings.ts';
 import type { EventName } from '../../../src/client/events/channels.ts';

@@ -1,7 +1,7 @@
 /** What a program can learn of its client while it runs: lines, events, counters. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { afterEach, describe, expect, it } from 'vitest';
-import { ClusterClient } from '../../../src/client/cluster-client.ts';
+import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import type { EventName } from '../../../src/client/events/channels.ts';
 import type { Logger, LogLevel } from '../../../src/client/events/logger.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';

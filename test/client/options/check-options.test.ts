@@ -23,8 +23,8 @@ import {
   type FromPropertiesOptions,
   type ProducerOptions,
   type ShareConsumerOptions,
-} from '../../../src/client.ts';
-import { ADMIN_KEYS, CONSUMER_KEYS, PRODUCER_KEYS } from '../../../src/config/client-keys.ts';
+} from '../../../src/entry/client.ts';
+import { ADMIN_KEYS, CONSUMER_KEYS, PRODUCER_KEYS } from '../../../src/config/keys/client-keys.ts';
 import { ConfigError } from '../../../src/config/config-error.ts';
 
 function refusal(work: () => unknown): string {

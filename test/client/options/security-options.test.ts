@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { securityOf } from '../../../src/client/options/security-options.ts';
-import type { Link } from '../../../src/network/link.ts';
-import { nodeRuntime } from '../../../src/runtime/node-runtime.ts';
+import type { Link } from '../../../src/network/client/link.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { ManualTime } from '../../support/manual-time.ts';
 
 it('waits a limited time for a token', async () => {

@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { BatchWriter, type Bytes, batchSizeBound, stampProducer } from '../../../src/client/producer/batch-writer.ts';
-import { RecordBatch } from '../../../src/protocol/batch.ts';
-import { readRecords } from '../../../src/protocol/record.ts';
+import { RecordBatch } from '../../../src/protocol/batch/batch.ts';
+import { readRecords } from '../../../src/protocol/batch/record.ts';
 import { fc } from '../../support/fast-check.ts';
 
 function bytes(buffer: Buffer | null): Bytes | null {

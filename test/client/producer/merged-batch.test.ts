@@ -2,10 +2,10 @@
 import { expect, it } from 'vitest';
 import { stampProducer } from '../../../src/client/producer/batch-writer.ts';
 import { isWorthJoining, MergedBatch, mergedSizeBound } from '../../../src/client/producer/merged-batch.ts';
-import { BATCH_HEADER_BYTES, crcMatches } from '../../../src/protocol/batch.ts';
-import { buildBatch } from '../../../src/protocol/batch-builder.ts';
-import { CODEC } from '../../../src/protocol/compression.ts';
-import { readRecords } from '../../../src/protocol/record.ts';
+import { BATCH_HEADER_BYTES, crcMatches } from '../../../src/protocol/batch/batch.ts';
+import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
+import { CODEC } from '../../../src/protocol/compression/compression.ts';
+import { readRecords } from '../../../src/protocol/batch/record.ts';
 
 const recordOf = (i: number) => ({
   key: i % 3 === 0 ? null : Buffer.from(`k${i}`),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { deliver } from '../../../src/client/share-consumer/deliver.ts';
-import { buildBatch } from '../../../src/protocol/batch-builder.ts';
+import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
 
 const WHERE = { topic: 't', topicId: 'AAAAAAAAAAAAAAAAAAAABA', partition: 0 };
 const PLAIN = { checkCrcs: true, keyDeserializer: undefined, valueDeserializer: undefined };

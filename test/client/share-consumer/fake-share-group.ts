@@ -1,6 +1,6 @@
 /** A share group of one topic: the brokers of a FakeCluster lock records, and free those that are released. */
 
-import { buildBatch } from '../../../src/protocol/batch-builder.ts';
+import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import type { FakeCluster, FakeRequest } from '../support/fake-cluster.ts';
 

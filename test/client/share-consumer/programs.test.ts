@@ -1,7 +1,7 @@
 /** Share consumers as programs create them. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Broker, startBroker } from '../../../src/broker.ts';
-import { connect, createAdmin, createShareConsumer, ResourceType } from '../../../src/client.ts';
+import { type Broker, startBroker } from '../../../src/entry/broker.ts';
+import { connect, createAdmin, createShareConsumer, ResourceType } from '../../../src/entry/client.ts';
 
 let broker: Broker;
 

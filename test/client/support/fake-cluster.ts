@@ -3,14 +3,14 @@
  * sequences as Kafka does, and meet each request with the fate that the test gives it.
  */
 
-import { ClusterClient } from '../../../src/client/cluster-client.ts';
+import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import type { ClientSettings } from '../../../src/client/settings.ts';
 import type { Api } from '../../../src/network/api.ts';
-import { type Link, LinkError, type LinkOptions, type VersionRange } from '../../../src/network/link.ts';
+import { type Link, LinkError, type LinkOptions, type VersionRange } from '../../../src/network/client/link.ts';
 import { apiOf } from '../../../src/protocol/apis.ts';
 import { decodeMessage, encodeMessage } from '../../../src/protocol/codec.ts';
 import { decodeRequestHeader } from '../../../src/protocol/frames.ts';
-import { nodeFiles } from '../../../src/runtime/node-files.ts';
+import { nodeFiles } from '../../../src/runtime/node/node-files.ts';
 import type { Runtime } from '../../../src/runtime/runtime.ts';
 import { SeededRandom } from '../../storage/support.ts';
 import { ManualTime } from '../../support/manual-time.ts';

@@ -8,10 +8,10 @@ import {
   producerEpochAt,
   producerIdAt,
   recordCountAt,
-} from '../../../src/protocol/batch.ts';
-import { buildBatch } from '../../../src/protocol/batch-builder.ts';
+} from '../../../src/protocol/batch/batch.ts';
+import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { readRecords } from '../../../src/protocol/record.ts';
+import { readRecords } from '../../../src/protocol/batch/record.ts';
 
 interface Known {
   epoch: number;

@@ -2,9 +2,9 @@
  * A transaction coordinator for a FakeCluster, small enough to be believed: identities and epochs, the partitions of the
  * open transaction, and what a reader of committed records would see. It throws when a client breaks the protocol.
  */
-import { isTransactionalAt, producerEpochAt, producerIdAt } from '../../../src/protocol/batch.ts';
+import { isTransactionalAt, producerEpochAt, producerIdAt } from '../../../src/protocol/batch/batch.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { readRecords } from '../../../src/protocol/record.ts';
+import { readRecords } from '../../../src/protocol/batch/record.ts';
 import type { FakeCluster, FakeRequest } from './fake-cluster.ts';
 
 interface Known {

@@ -5,11 +5,11 @@ import { Producer } from '../../../src/client/producer/producer.ts';
 import type { ClientSettings } from '../../../src/client/settings.ts';
 import { clientInstanceId } from '../../../src/client/telemetry/client-instance-id.ts';
 import { decodeMessage } from '../../../src/protocol/codec.ts';
-import { CODEC } from '../../../src/protocol/compression.ts';
+import { CODEC } from '../../../src/protocol/compression/compression.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { decodeRequestHeader } from '../../../src/protocol/frames.ts';
 import { pushTelemetryRequest } from '../../../src/protocol/messages/push-telemetry.ts';
-import { pushedPoints } from '../../../src/protocol/otlp.ts';
+import { pushedPoints } from '../../../src/protocol/otlp/reader.ts';
 import { FakeCluster } from '../support/fake-cluster.ts';
 
 const ID = 'p8IZ3nGdT7mq1g9zHkY6Vw';

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { BulkOutput } from '../../../src/console/consumer/bulk-output.ts';
-import { BackgroundWriter } from '../../../src/runtime/background-writer.ts';
+import { BackgroundWriter } from '../../../src/runtime/terminal/background-writer.ts';
 import { MemoryOutput } from '../../support/run-tool.ts';
 
 let directory: string;

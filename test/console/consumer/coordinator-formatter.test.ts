@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { BulkOutput } from '../../../src/console/consumer/bulk-output.ts';
 import { coordinatorFormatter } from '../../../src/console/consumer/coordinator-formatter.ts';
 import { encodeMessage } from '../../../src/protocol/codec.ts';
-import type { RecordCursor } from '../../../src/protocol/record.ts';
+import type { RecordCursor } from '../../../src/protocol/batch/record.ts';
 import {
   groupMetadataKey,
   groupMetadataValue,

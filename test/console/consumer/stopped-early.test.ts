@@ -4,8 +4,8 @@ import type { CommandContext, StopReason } from '../../../src/console/command.ts
 import { BulkOutput } from '../../../src/console/consumer/bulk-output.ts';
 import { consumeTo } from '../../../src/console/consumer/consume.ts';
 import { Printed } from '../../../src/console/consumer/printed.ts';
-import { BatchBuilder } from '../../../src/protocol/batch-builder.ts';
-import { nodeRuntime } from '../../../src/runtime/node-runtime.ts';
+import { BatchBuilder } from '../../../src/protocol/batch/batch-builder.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { MemoryOutput, runTool } from '../../support/run-tool.ts';
 
 it.each([

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import type { CommandContext } from '../../../src/console/command.ts';
 import { checkGroupsOptions } from '../../../src/console/groups/check-options.ts';
-import { consumerGroupsTable } from '../../../src/console/options/consumer-groups.ts';
+import { consumerGroupsTable } from '../../../src/commands/consumer-groups/options.ts';
 import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 import { runTool } from '../../support/run-tool.ts';
 

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { CommandContext } from '../../../src/console/command.ts';
 import { listText } from '../../../src/console/groups/list.ts';
 import { resetOffsets, resetText } from '../../../src/console/groups/reset.ts';
-import { consumerGroupsTable } from '../../../src/console/options/consumer-groups.ts';
+import { consumerGroupsTable } from '../../../src/commands/consumer-groups/options.ts';
 import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 import { AdminCluster } from '../../admin/support/admin-cluster.ts';
 import { MemoryOutput } from '../../support/run-tool.ts';

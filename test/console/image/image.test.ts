@@ -1,6 +1,6 @@
 /** What a container's node finds out by itself: where its data is, whose configuration lies there, where it listens. */
 import { describe, expect, it } from 'vitest';
-import { imageDataDirectory } from '../../../src/console/image/data-places.ts';
+import { imageDataDirectory } from '../../../src/commands/server-start/image/data-places.ts';
 import { mountedConfig } from '../../../src/console/image/mounted-config.ts';
 import { addressOf } from '../../../src/console/image/node-address.ts';
 

@@ -2,13 +2,13 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import type { CommandContext } from '../../../src/console/command.ts';
-import { COMMANDS } from '../../../src/console/command-table.ts';
+import { COMMANDS } from '../../../src/commands/table.ts';
 import { loadCommandTree } from '../../../src/console/oclif/command-tree.ts';
 import { drawPages } from '../../../src/console/oclif/draw-page.ts';
 import { helpGroups, OTHERS } from '../../../src/console/oclif/help-groups.ts';
 import { showHelp } from '../../../src/console/oclif/show-help.ts';
-import { ALL_TABLES } from '../../../src/console/options/all.ts';
-import { nodeRuntime } from '../../../src/runtime/node-runtime.ts';
+import { ALL_TABLES } from '../../../src/commands/all-options.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 
 async function pageOf(...words: string[]): Promise<string> {
   let text = '';
@@ -42,7 +42,7 @@ describe('the tree', () => {
   it('has every command, and each of them a table', async () => {
     const tree = await loadCommandTree(async () => undefined);
     const names = tree.commandIDs.filter((id) => !id.includes(':'));
-    expect(names.sort(), 'a command of command-table.ts has its options in src/console/options/all.ts').toEqual(
+    expect(names.sort(), 'a command of command-table.ts has its options in src/commands/all-options.ts').toEqual(
       Object.keys(COMMANDS).sort(),
     );
     for (const name of names) expect((await COMMANDS[name]?.())?.default.table.name).toBe(name);

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { drawPage } from '../../../src/console/oclif/draw-page.ts';
 import { twoColumns, wrapCommand } from '../../../src/console/oclif/lines.ts';
-import { ALL_TABLES } from '../../../src/console/options/all.ts';
+import { ALL_TABLES } from '../../../src/commands/all-options.ts';
 import { displayWidth } from '../../../src/console/show/width.ts';
 import { wrapWords } from '../../../src/console/show/wrap-words.ts';
 

@@ -1,6 +1,6 @@
 /** argparse4j's grammar, as kafka-storage.sh has it. */
 import { describe, expect, it } from 'vitest';
-import { storageTable } from '../../../src/console/options/storage.ts';
+import { storageTable } from '../../../src/commands/storage/options.ts';
 import { parseArgparse4j } from '../../../src/console/parser/argparse4j.ts';
 
 const storage = (...argv: string[]) => parseArgparse4j(storageTable, argv);

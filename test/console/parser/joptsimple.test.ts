@@ -1,9 +1,9 @@
 /** joptsimple's grammar: what Kafka's tools take, and their words for what they do not. */
 import { describe, expect, it } from 'vitest';
-import { consoleProducerTable } from '../../../src/console/options/console-producer.ts';
-import { consumerGroupsTable } from '../../../src/console/options/consumer-groups.ts';
-import { delegationTokensTable } from '../../../src/console/options/delegation-tokens.ts';
-import { topicsTable } from '../../../src/console/options/topics.ts';
+import { consoleProducerTable } from '../../../src/commands/console-producer/options.ts';
+import { consumerGroupsTable } from '../../../src/commands/consumer-groups/options.ts';
+import { delegationTokensTable } from '../../../src/commands/delegation-tokens/options.ts';
+import { topicsTable } from '../../../src/commands/topics/options.ts';
 import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 
 const topics = (...argv: string[]) => parseJoptsimple(topicsTable.options, argv);

@@ -5,9 +5,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ImageBuilder } from '../../../src/metadata/image-builder.ts';
 import { decodeRecord, type MetadataRecord } from '../../../src/metadata/records.ts';
 import type { Api } from '../../../src/network/api.ts';
-import { PLAINTEXT } from '../../../src/network/channel-security.ts';
-import { ClientLink } from '../../../src/network/client-link.ts';
-import { nodeRuntime } from '../../../src/runtime/node-runtime.ts';
+import { PLAINTEXT } from '../../../src/network/client/channel-security.ts';
+import { ClientLink } from '../../../src/network/client/client-link.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { committedBatches } from '../../metadata/support.ts';
 import type { Target } from './world.ts';
 

@@ -1,13 +1,13 @@
 /** Our controller over a log in memory and a clock that the script moves. */
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
-import { ConfigRules } from '../../../src/config/config-rules.ts';
+import { ConfigRules } from '../../../src/config/rules/config-rules.ts';
 import { controllerHandlers } from '../../../src/controller/handlers/controller-handlers.ts';
 import type { MetadataRecord } from '../../../src/metadata/records.ts';
 import type { Api } from '../../../src/network/api.ts';
-import { handlerTable } from '../../../src/network/handler.ts';
+import { handlerTable } from '../../../src/network/server/handler.ts';
 import type { Message } from '../../../src/protocol/schema.ts';
 import { ALLOW_ALL } from '../../../src/security/authorizer/authorization.ts';
-import { LocalControllerChannel } from '../../../src/server/local-controller-channel.ts';
+import { LocalControllerChannel } from '../../../src/server/channel/local-controller-channel.ts';
 import { Harness } from '../harness.ts';
 import { type Release, SESSION_TIMEOUT_MS, type Target } from './world.ts';
 

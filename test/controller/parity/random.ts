@@ -5,7 +5,7 @@
  *
  * Left out is what makes Kafka 4.3.1 lose its way: it does not take topics that are deleted, and replicas that ClearElr
  * clears, out of all its indexes, and then writes changes twice or answers UNKNOWN_SERVER_ERROR. Left out as well are
- * the exceptions that docs/NON-OBVIOUS.md names.
+ * the exceptions that docs/internals/implementation-notes.md names.
  */
 import type { PartitionImage } from '../../../src/metadata/image.ts';
 import { dir, type World } from './world.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ClassicGroup } from '../../../src/coordinator/group/classic-group.ts';
-import { ClassicMember, EMPTY_ASSIGNMENT } from '../../../src/coordinator/group/classic-member.ts';
+import { ClassicGroup } from '../../../src/coordinator/group/classic/classic-group.ts';
+import { ClassicMember, EMPTY_ASSIGNMENT } from '../../../src/coordinator/group/classic/classic-member.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import {
   heartbeat,

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { CONSUMER_RECORDS } from '../../../src/coordinator/group/consumer/consumer-records.ts';
 import { decodeRecord, encodeRecord, type GroupRecord } from '../../../src/coordinator/group/group-records.ts';
-import { baseOffsetAt, baseTimestampAt } from '../../../src/protocol/batch.ts';
-import { buildBatch } from '../../../src/protocol/batch-builder.ts';
+import { baseOffsetAt, baseTimestampAt } from '../../../src/protocol/batch/batch.ts';
+import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
 import { ProtocolError } from '../../../src/protocol/kafka-error.ts';
-import { readRecords } from '../../../src/protocol/record.ts';
+import { readRecords } from '../../../src/protocol/batch/record.ts';
 import { kafkaBatches } from './kafka-logs.ts';
 
 function reencoded(batch: Buffer): Buffer {

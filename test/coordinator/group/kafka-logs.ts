@@ -1,6 +1,6 @@
 /** Partitions of `__consumer_offsets` that Apache Kafka 4.3.1 wrote: see fixtures/README.md. */
 import { readFileSync } from 'node:fs';
-import { batchSizeAt, forEachBatch } from '../../../src/protocol/batch.ts';
+import { batchSizeAt, forEachBatch } from '../../../src/protocol/batch/batch.ts';
 
 export function kafkaLog(partition: number): Buffer {
   const path = new URL(`fixtures/consumer-offsets-${partition}.log.base64`, import.meta.url);

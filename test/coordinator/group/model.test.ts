@@ -4,7 +4,7 @@
  * when the storm is over, everybody must be in one generation, and the log must say the same as the memory.
  */
 import { describe, expect, it } from 'vitest';
-import type { JoinResult } from '../../../src/coordinator/group/classic-member.ts';
+import type { JoinResult } from '../../../src/coordinator/group/classic/classic-member.ts';
 import { partitionFor } from '../../../src/coordinator/partition-for.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import type { Random } from '../../../src/runtime/runtime.ts';

@@ -7,7 +7,7 @@ import { groupHandlers } from '../../../src/broker/handlers/group/group-handlers
 import { DEFAULT_CONSUMER_GROUP_CONFIG } from '../../../src/coordinator/group/consumer/consumer-config.ts';
 import { MetadataDelta } from '../../../src/metadata/delta.ts';
 import { EMPTY_IMAGE, type MetadataImage, TopicsImage } from '../../../src/metadata/image.ts';
-import { type ApiRow, handlerTable, type RequestContext } from '../../../src/network/handler.ts';
+import { type ApiRow, handlerTable, type RequestContext } from '../../../src/network/server/handler.ts';
 import { decodeMessage, encodeMessage } from '../../../src/protocol/codec.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
 import { ALLOW_ALL } from '../../../src/security/authorizer/authorization.ts';
@@ -75,7 +75,7 @@ function targetOf({ coordinator, time }: Harness): Target {
   return { topicId: TOPIC.id, ask, comes };
 }
 
-/** Games that end in another way here; see "Groups of the consumer protocol" in docs/NON-OBVIOUS.md. */
+/** Games that end in another way here; see "Groups of the consumer protocol" in docs/internals/implementation-notes.md. */
 const DIFFERENT = [
   // Kafka refuses the last commits of a member that does not know yet that its group is classic again.
   11,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { JoinResult } from '../../../src/coordinator/group/classic-member.ts';
+import type { JoinResult } from '../../../src/coordinator/group/classic/classic-member.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { assignmentOf, T, Topics } from './consumer/consumers.ts';
 import {

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { shareStateRows } from '../../../src/broker/handlers/share/share-state-rows.ts';
-import type { RequestContext } from '../../../src/network/handler.ts';
+import type { RequestContext } from '../../../src/network/server/handler.ts';
 import { decodeMessage, encodeMessage } from '../../../src/protocol/codec.ts';
 import { ALLOW_ALL } from '../../../src/security/authorizer/authorization.ts';
 import { allRecords, startCoordinator, T, U } from './harness.ts';

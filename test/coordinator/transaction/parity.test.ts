@@ -5,7 +5,7 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { transactionHandlers } from '../../../src/broker/handlers/transaction/transaction-handlers.ts';
 import { EMPTY_IMAGE, TopicsImage } from '../../../src/metadata/image.ts';
-import { handlerTable, type RequestContext } from '../../../src/network/handler.ts';
+import { handlerTable, type RequestContext } from '../../../src/network/server/handler.ts';
 import { decodeMessage, encodeMessage } from '../../../src/protocol/codec.ts';
 import { ALLOW_ALL } from '../../../src/security/authorizer/authorization.ts';
 import { type Harness, logsWith, startCoordinator } from './harness.ts';

@@ -1,6 +1,6 @@
 /** A node whose certificate is renewed shows the new one to other nodes, without a restart. */
 import { expect, it } from 'vitest';
-import { nodeRuntime } from '../../../src/runtime/node-runtime.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import type { FileStat } from '../../../src/runtime/runtime.ts';
 import { followedTls } from '../../../src/security/tls/followed-tls.ts';
 import { certificate } from '../../support/certificates/certificates.ts';

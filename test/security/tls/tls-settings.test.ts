@@ -1,6 +1,6 @@
 import { createPrivateKey } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { nodeFiles } from '../../../src/runtime/node-files.ts';
+import { nodeFiles } from '../../../src/runtime/node/node-files.ts';
 import type { TlsOptions } from '../../../src/runtime/runtime.ts';
 import { clientTls, serverTls } from '../../../src/security/tls/tls-settings.ts';
 import { certificate, certificatePath, PASSWORD } from '../../support/certificates/certificates.ts';

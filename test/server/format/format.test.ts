@@ -7,14 +7,14 @@ import { KtsError } from '../../../src/base/kts-error.ts';
 import { uuidToBytes } from '../../../src/base/uuid.ts';
 import { ConfigError } from '../../../src/config/config-error.ts';
 import { decodeRecord, type MetadataRecord } from '../../../src/metadata/records.ts';
-import { batchSizeAt } from '../../../src/protocol/batch.ts';
+import { batchSizeAt } from '../../../src/protocol/batch/batch.ts';
 import { SnapshotContent } from '../../../src/raft/snapshot-files.ts';
-import { nodeFiles } from '../../../src/runtime/node-files.ts';
-import { nodeRandom } from '../../../src/runtime/node-time.ts';
+import { nodeFiles } from '../../../src/runtime/node/node-files.ts';
+import { nodeRandom } from '../../../src/runtime/node/node-time.ts';
 import { formatDirectories } from '../../../src/server/format/format-directories.ts';
 import { type FormatConfig, type FormatOptions, NO_FORMAT_OPTIONS } from '../../../src/server/format/format-options.ts';
 import { storageInfo, storageInfoLines } from '../../../src/server/format/storage-info.ts';
-import { readMetaProperties } from '../../../src/storage/meta-properties.ts';
+import { readMetaProperties } from '../../../src/storage/directories/meta-properties.ts';
 import { fixture } from '../../metadata/support.ts';
 
 const CLUSTER_ID = 'Z2m4mKBFQvmNMZ2rQ0aQ3A';

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import type { ClientInstance } from '../../../src/broker/telemetry/client-instance.ts';
 import type { ClientMetricsManager } from '../../../src/broker/telemetry/client-metrics-manager.ts';
-import { CODEC, compress } from '../../../src/protocol/compression.ts';
+import { CODEC, compress } from '../../../src/protocol/compression/compression.ts';
 import { ClientSeries } from '../../../src/server/metrics/client-series.ts';
 import { Turns } from '../../../src/server/metrics/turns.ts';
 import { ManualTime } from '../../support/manual-time.ts';

@@ -1,8 +1,8 @@
-/** docs/metrics.md is written from the rows. `-u` writes it anew. */
+/** docs/reference/metrics.md is written from the rows. `-u` writes it anew. */
 import { expect, it } from 'vitest';
 import { NODE_METRICS } from '../../../src/server/metrics/node-metrics.ts';
 
-it('docs/metrics.md shows the rows', async () => {
+it('docs/reference/metrics.md shows the rows', async () => {
   const head = [
     '# The metrics of a node',
     '',
@@ -17,5 +17,5 @@ it('docs/metrics.md shows the rows', async () => {
     '|---|---|---|',
     ...metrics.map(({ names, labels, help }) => `| ${names.join('<br>')} | ${labels.join(', ')} | ${help} |`),
   ]);
-  await expect(`${[...head, ...groups].join('\n')}\n`).toMatchFileSnapshot('../../../docs/metrics.md');
+  await expect(`${[...head, ...groups].join('\n')}\n`).toMatchFileSnapshot('../../../docs/reference/metrics.md');
 });

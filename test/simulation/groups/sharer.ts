@@ -1,5 +1,5 @@
 /** A member of the share group: the product's own consumer, whose requests to the leaders are noted on their way. */
-import type { CallOptions, ClusterClient } from '../../../src/client/cluster-client.ts';
+import type { CallOptions, ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import type { AcknowledgeType } from '../../../src/client/share-consumer/acknowledgements.ts';
 import type { ShareRecord } from '../../../src/client/share-consumer/record.ts';
 import { ShareConsumer } from '../../../src/client/share-consumer/share-consumer.ts';

@@ -2,8 +2,8 @@
  * A member of a streams group that is small enough to be believed: it takes the tasks that it is told, commits offsets for
  * them, and gives them up before it says so. It does one thing after the other.
  */
-import type { ClusterClient } from '../../../src/client/cluster-client.ts';
-import { Coordinators } from '../../../src/client/coordinator.ts';
+import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
+import { Coordinators } from '../../../src/client/cluster/coordinator.ts';
 import { isUnreachable } from '../../../src/client/unreachable-error.ts';
 import { api } from '../../../src/network/api.ts';
 import { ErrorCode, errorName, errorRow } from '../../../src/protocol/error-codes.ts';

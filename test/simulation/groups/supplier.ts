@@ -1,9 +1,9 @@
 /** Makes the topic that share groups and streams groups read, writes to it, and asks in the end how far the share group is. */
-import { Admin } from '../../../src/client/admin.ts';
-import { ResourceType } from '../../../src/client/admin-configs.ts';
-import { shareGroupOffsets } from '../../../src/client/admin-share-groups.ts';
-import type { ClusterClient } from '../../../src/client/cluster-client.ts';
-import { Coordinators } from '../../../src/client/coordinator.ts';
+import { Admin } from '../../../src/client/admin/admin.ts';
+import { ResourceType } from '../../../src/client/admin/configs.ts';
+import { shareGroupOffsets } from '../../../src/client/admin/share-groups.ts';
+import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
+import { Coordinators } from '../../../src/client/cluster/coordinator.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
 import { pause } from '../../../src/runtime/deadline.ts';
 import type { Seeded } from '../../support/sim/seeded.ts';

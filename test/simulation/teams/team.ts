@@ -2,7 +2,7 @@
  * A service as a team runs it: instances of one group are deployed one after the other, scaled, and changed to another
  * protocol, while topics get partitions and topics come and go. Nothing fails here, so that much can be asked for.
  */
-import { Admin } from '../../../src/client/admin.ts';
+import { Admin } from '../../../src/client/admin/admin.ts';
 import type { ConsumerSettings } from '../../../src/client/consumer/settings.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
 import { pause } from '../../../src/runtime/deadline.ts';

@@ -2,7 +2,7 @@
  * The product's own transactional producer under the calls of the small client of the tests. After an error it does what
  * the error says: it aborts, goes on, or takes another producer.
  */
-import type { ClusterClient } from '../../../src/client/cluster-client.ts';
+import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
 import { TransactionError } from '../../../src/client/producer/transaction-error.ts';
 import type { InputOffset, KeyedRecord, TransactionalClient } from '../../support/transaction-client.ts';

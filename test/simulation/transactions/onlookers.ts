@@ -1,5 +1,5 @@
 /** Readers that are given committed records alone, the one who asks for offsets, and the check of everything in the end. */
-import { Admin } from '../../../src/client/admin.ts';
+import { Admin } from '../../../src/client/admin/admin.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import type { ConsumerRecord } from '../../../src/client/consumer/record.ts';
 import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../../../src/client/offsets.ts';

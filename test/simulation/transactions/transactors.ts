@@ -3,7 +3,7 @@
  * write and commit the offsets of what they have read. The next process has the same transactional ids, so that it shuts
  * this one out, whether it is dead or only thought to be.
  */
-import { Admin } from '../../../src/client/admin.ts';
+import { Admin } from '../../../src/client/admin/admin.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import type { ConsumerRecord } from '../../../src/client/consumer/record.ts';
 import { type TransactionalClient, TransactionClient } from '../../support/transaction-client.ts';

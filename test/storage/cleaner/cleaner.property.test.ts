@@ -3,15 +3,15 @@
  * start finds the last value of each key, and each record where and as it was.
  */
 import { describe, expect, it } from 'vitest';
-import { COORDINATOR_ORIGIN } from '../../../src/protocol/append-origin.ts';
-import { encodeEndTxnMarker } from '../../../src/protocol/control-batch.ts';
+import { COORDINATOR_ORIGIN } from '../../../src/protocol/batch/append-origin.ts';
+import { encodeEndTxnMarker } from '../../../src/protocol/batch/control-batch.ts';
 import { cleanLog } from '../../../src/storage/cleaner/clean-log.ts';
 import { cleanableRange } from '../../../src/storage/cleaner/cleanable.ts';
 import { CleaningAborted } from '../../../src/storage/cleaner/cleaner-job.ts';
 import { DEFAULT_CLEANER_SETTINGS } from '../../../src/storage/cleaner/cleaner-settings.ts';
 import { firstTimestampMs } from '../../../src/storage/cleaner/first-timestamp.ts';
 import { jobOf } from '../../../src/storage/cleaner/job-of.ts';
-import type { UnifiedLog } from '../../../src/storage/unified-log.ts';
+import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import {
   logConfig,
   openLog,

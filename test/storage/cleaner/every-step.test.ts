@@ -5,8 +5,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Runtime } from '../../../src/runtime/runtime.ts';
 import { DEFAULT_CLEANER_SETTINGS } from '../../../src/storage/cleaner/cleaner-settings.ts';
-import { LogManager } from '../../../src/storage/log-manager.ts';
-import type { UnifiedLog } from '../../../src/storage/unified-log.ts';
+import { LogManager } from '../../../src/storage/directories/log-manager.ts';
+import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import type { CrashKind, DiskOperation } from '../../support/sim/disk.ts';
 import { outside } from '../../support/sim/outside.ts';
 import type { SimHost } from '../../support/sim/sim-host.ts';

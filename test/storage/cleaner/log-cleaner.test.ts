@@ -1,13 +1,13 @@
 import { closeSync, openSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { nodeRuntime } from '../../../src/runtime/node-runtime.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import type { Thread } from '../../../src/runtime/runtime.ts';
 import { DEFAULT_CLEANER_SETTINGS } from '../../../src/storage/cleaner/cleaner-settings.ts';
-import type { LogDirectory } from '../../../src/storage/log-directory.ts';
-import { LogManager } from '../../../src/storage/log-manager.ts';
-import type { LogManagerOptions } from '../../../src/storage/log-manager-options.ts';
-import type { UnifiedLog } from '../../../src/storage/unified-log.ts';
+import type { LogDirectory } from '../../../src/storage/directories/log-directory.ts';
+import { LogManager } from '../../../src/storage/directories/log-manager.ts';
+import type { LogManagerOptions } from '../../../src/storage/directories/log-manager-options.ts';
+import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import { LineLogger, logConfig, readAll, removeDirectory, TOPIC_ID, temporaryDirectory } from '../support.ts';
 import { type Keyed, keyedBatch, recordsOf, tableOf } from './support.ts';
 

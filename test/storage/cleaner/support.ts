@@ -1,9 +1,9 @@
 /** Logs of keyed records, and what a reader from the start finds in them. */
-import type { RecordBatch } from '../../../src/protocol/batch.ts';
-import { type BatchOptions, buildBatch } from '../../../src/protocol/batch-builder.ts';
-import { readEndTxnMarker } from '../../../src/protocol/control-batch.ts';
-import { readRecords } from '../../../src/protocol/record.ts';
-import type { UnifiedLog } from '../../../src/storage/unified-log.ts';
+import type { RecordBatch } from '../../../src/protocol/batch/batch.ts';
+import { type BatchOptions, buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
+import { readEndTxnMarker } from '../../../src/protocol/batch/control-batch.ts';
+import { readRecords } from '../../../src/protocol/batch/record.ts';
+import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import { readAll } from '../support.ts';
 
 export interface Keyed {

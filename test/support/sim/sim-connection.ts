@@ -3,7 +3,7 @@
  * fits the window, the rest stays with the program until the other end has read.
  */
 
-import { crc32c } from '../../../src/protocol/crc32c.ts';
+import { crc32c } from '../../../src/protocol/batch/crc32c.ts';
 import type { Connection } from '../../../src/runtime/runtime.ts';
 import type { CrashKind } from './disk.ts';
 import type { SimProcess } from './sim-process.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
-import { parseProperties } from '../../../src/config/properties.ts';
+import { parseProperties } from '../../../src/config/sources/properties.ts';
 import { parseZookeeperConnect } from '../../../src/zookeeper/addresses.ts';
 import {
   aloneFromZookeeper,

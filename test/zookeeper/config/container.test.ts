@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
-import { containerConfig, overDefaults } from '../../../src/config/container-environment.ts';
+import { containerConfig, overDefaults } from '../../../src/config/sources/container-environment.ts';
 import { embeddedProperties } from '../../../src/server/embedded-default.ts';
 import { withController } from '../../../src/zookeeper/era.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
-import { parseProperties } from '../../../src/config/properties.ts';
+import { parseProperties } from '../../../src/config/sources/properties.ts';
 import { fromZooConfig, readZooConfig } from '../../../src/zookeeper/config/zoo-config.ts';
 
 const THREE = 'server.1=h1:2888:3888\nserver.2=h2:2889:3889\nserver.3=0.0.0.0:2890:3890\n';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createLogger } from '../../../src/base/logger.ts';
 import type { BrokerConfig } from '../../../src/config/broker-config.ts';
-import { nodeRuntime } from '../../../src/runtime/node-runtime.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { type RunningNode, startNode } from '../../../src/server/node.ts';
 import { prepareBroker, prepareEnsembleMember } from '../../../src/zookeeper/node/prepare.ts';
 import { freePort } from '../../support/free-port.ts';

@@ -1,7 +1,7 @@
 /** What OffsetCommit and TxnOffsetCommit share: which offsets may be committed, and the answer by topics. */
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
-import type { CommitTopic, PartitionsResult } from '../../../coordinator/group/group-offsets.ts';
-import type { RequestContext } from '../../../network/handler.ts';
+import type { CommitTopic, PartitionsResult } from '../../../coordinator/group/offsets/group-offsets.ts';
+import type { RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import { allowedTopics } from '../../../security/authorizer/allowed-topics.ts';

@@ -1,7 +1,7 @@
 /** ConsumerGroupHeartbeat and ConsumerGroupDescribe: groups whose partitions the broker assigns (KIP-848). */
 import { refusedGroup } from '../../../coordinator/group/refused-group.ts';
 import { GROUP_VERSION } from '../../../metadata/features.ts';
-import { type ApiRow, apiRow } from '../../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import {
   consumerGroupDescribeRequest,

@@ -1,5 +1,5 @@
 /** DeleteGroups: groups without members, with their offsets. */
-import { type ApiRow, apiRow } from '../../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { deleteGroupsRequest, deleteGroupsResponse } from '../../../protocol/messages/delete-groups.ts';
 import { Operation, ResourceType } from '../../../security/authorizer/acl.ts';

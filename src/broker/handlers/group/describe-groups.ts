@@ -1,5 +1,5 @@
 /** DescribeGroups: state, protocol and members of classic groups. */
-import { type ApiRow, apiRow } from '../../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { describeGroupsRequest, describeGroupsResponse } from '../../../protocol/messages/describe-groups.ts';
 import { Operation, ResourceType } from '../../../security/authorizer/acl.ts';

@@ -2,7 +2,7 @@
  * What the descriptions of groups whose partitions the broker assigns have in common: who may see a group, and which
  * operations a client may do with it.
  */
-import type { RequestContext } from '../../../network/handler.ts';
+import type { RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { Operation, ResourceType } from '../../../security/authorizer/acl.ts';
 import { allowedTopics } from '../../../security/authorizer/allowed-topics.ts';

@@ -6,7 +6,7 @@
 import { INTERNAL_TOPICS, type InternalTopic } from '../../../coordinator/internal-topics.ts';
 import { isSharePartitionName } from '../../../coordinator/share/persister.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
-import { type ApiRow, apiRow, type RequestContext } from '../../../network/handler.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
 import {
   type FindCoordinatorRequest,

@@ -5,15 +5,15 @@ import type { GroupCoordinator } from '../../../coordinator/group/group-coordina
 import { javaAddress } from '../../../coordinator/partition-for.ts';
 import { GROUP_VERSION, STREAMS_VERSION } from '../../../metadata/features.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
-import type { RequestContext } from '../../../network/handler.ts';
-import type { VerificationGuard } from '../../../protocol/append-origin.ts';
+import type { RequestContext } from '../../../network/server/handler.ts';
+import type { VerificationGuard } from '../../../protocol/batch/append-origin.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import { Operation, ResourceType } from '../../../security/authorizer/acl.ts';
 import { allowedTopics } from '../../../security/authorizer/allowed-topics.ts';
 import type { Authorization } from '../../../security/authorizer/authorization.ts';
-import type { CreatableTopic } from '../../create-topics.ts';
-import type { TransactionPartitions } from '../../transaction-verifier.ts';
+import type { CreatableTopic } from '../../topics/create-topics.ts';
+import type { TransactionPartitions } from '../../transactions/transaction-verifier.ts';
 
 export interface GroupHandlerDeps {
   readonly nodeId: number;

@@ -1,5 +1,5 @@
 /** The rows of the APIs of groups. */
-import type { ApiRow } from '../../../network/handler.ts';
+import type { ApiRow } from '../../../network/server/handler.ts';
 import { consumerGroupDescribeRow, consumerGroupHeartbeatRow } from './consumer-groups.ts';
 import { deleteGroupsRow } from './delete-groups.ts';
 import { describeGroupsRow } from './describe-groups.ts';

@@ -1,5 +1,5 @@
 /** Heartbeat: a member of a classic group is alive. */
-import { type ApiRow, apiRow } from '../../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { heartbeatRequest, heartbeatResponse } from '../../../protocol/messages/heartbeat.ts';
 import { authorizeGroup, type GroupHandlerDeps } from './group-handler-deps.ts';
 

@@ -1,8 +1,8 @@
 /** JoinGroup: answered when the generation begins. */
-import type { JoinResult } from '../../../coordinator/group/classic-member.ts';
-import { joinError } from '../../../coordinator/group/classic-member.ts';
-import type { JoinRequest as Join } from '../../../coordinator/group/join-group.ts';
-import { type ApiRow, apiRow } from '../../../network/handler.ts';
+import type { JoinResult } from '../../../coordinator/group/classic/classic-member.ts';
+import { joinError } from '../../../coordinator/group/classic/classic-member.ts';
+import type { JoinRequest as Join } from '../../../coordinator/group/classic/join-group.ts';
+import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { type JoinGroupRequest, joinGroupRequest, joinGroupResponse } from '../../../protocol/messages/join-group.ts';
 import type { Encodable } from '../../../protocol/schema.ts';
 import { authorizeGroup, type GroupHandlerDeps, requesterOf } from './group-handler-deps.ts';

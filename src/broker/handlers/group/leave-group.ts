@@ -1,6 +1,6 @@
 /** LeaveGroup: members leave by themselves, or are removed by an administrator; several at once from version 3 on. */
 import type { LeaveResult } from '../../../coordinator/group/group-coordinator.ts';
-import { type ApiRow, apiRow } from '../../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { leaveGroupRequest, leaveGroupResponse } from '../../../protocol/messages/leave-group.ts';
 import type { Encodable } from '../../../protocol/schema.ts';

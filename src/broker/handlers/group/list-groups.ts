@@ -1,5 +1,5 @@
 /** ListGroups: the groups that this broker coordinates. */
-import { type ApiRow, apiRow, type RequestContext } from '../../../network/handler.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { listGroupsRequest, listGroupsResponse } from '../../../protocol/messages/list-groups.ts';
 import { CLUSTER_NAME, Operation, ResourceType } from '../../../security/authorizer/acl.ts';

@@ -1,5 +1,5 @@
 /** OffsetCommit: how far a group has come. Topics go by name, and by id from version 10 on (KIP-848). */
-import { type ApiRow, apiRow, type RequestContext } from '../../../network/handler.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
 import {
   type OffsetCommitRequest,
   offsetCommitRequest,

@@ -1,6 +1,6 @@
 /** OffsetDelete: deletes committed offsets of topics that no member of the group subscribes to. */
-import type { PartitionsResult } from '../../../coordinator/group/group-offsets.ts';
-import { type ApiRow, apiRow, type RequestContext } from '../../../network/handler.ts';
+import type { PartitionsResult } from '../../../coordinator/group/offsets/group-offsets.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import {
   type OffsetDeleteRequest,

@@ -4,9 +4,9 @@
  */
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import type { FetchingMember } from '../../../coordinator/group/group.ts';
-import type { FetchedTopic, FetchTopic } from '../../../coordinator/group/group-offsets.ts';
+import type { FetchedTopic, FetchTopic } from '../../../coordinator/group/offsets/group-offsets.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
-import { type ApiRow, apiRow, type RequestContext } from '../../../network/handler.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import {

@@ -2,7 +2,7 @@
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import type { ShareOffset } from '../../../coordinator/group/share/share-offsets.ts';
 import { SHARE_VERSION } from '../../../metadata/features.ts';
-import { type ApiRow, apiRow, type RequestContext } from '../../../network/handler.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import {

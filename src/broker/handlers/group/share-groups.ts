@@ -1,7 +1,7 @@
 /** ShareGroupHeartbeat and ShareGroupDescribe: groups whose members share partitions (KIP-932). */
 import { refusedGroup } from '../../../coordinator/group/refused-group.ts';
 import { SHARE_VERSION } from '../../../metadata/features.ts';
-import { type ApiRow, apiRow } from '../../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import {
   shareGroupDescribeRequest,

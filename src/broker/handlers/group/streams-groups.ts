@@ -10,7 +10,7 @@ import { type InternalTopic, namedTopics } from '../../../coordinator/group/stre
 import type { TopologyDescription } from '../../../coordinator/group/streams/topology-descriptions.ts';
 import { isInternalTopic } from '../../../coordinator/internal-topics.ts';
 import { STREAMS_VERSION } from '../../../metadata/features.ts';
-import { type ApiRow, apiRow, type RequestContext } from '../../../network/handler.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import {
@@ -27,7 +27,7 @@ import {
 } from '../../../protocol/messages/streams-group-topology-description-update.ts';
 import { topicNameProblem } from '../../../protocol/topic-name.ts';
 import { CLUSTER_NAME, Operation, ResourceType } from '../../../security/authorizer/acl.ts';
-import type { CreatableTopic } from '../../create-topics.ts';
+import type { CreatableTopic } from '../../topics/create-topics.ts';
 import { describeAllowedGroups } from './described-groups.ts';
 import {
   authorizeGroup,

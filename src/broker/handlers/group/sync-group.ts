@@ -1,6 +1,6 @@
 /** SyncGroup: answered when the leader has handed in the assignment. */
-import { type SyncResult, syncError } from '../../../coordinator/group/classic-member.ts';
-import { type ApiRow, apiRow } from '../../../network/handler.ts';
+import { type SyncResult, syncError } from '../../../coordinator/group/classic/classic-member.ts';
+import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { syncGroupRequest, syncGroupResponse } from '../../../protocol/messages/sync-group.ts';
 import type { Encodable } from '../../../protocol/schema.ts';

@@ -3,7 +3,7 @@
  * on. Up to version 4 the producer has added the group's partition to its transaction with AddOffsetsToTxn; from 5 on
  * the broker adds it.
  */
-import { type ApiRow, apiRow, type RequestContext } from '../../../network/handler.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import {
   type TxnOffsetCommitRequest,

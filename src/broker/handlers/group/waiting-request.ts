@@ -2,7 +2,7 @@
  * A request whose answer may be minutes away (JoinGroup, SyncGroup). When its connection closes first, nothing is left of
  * the request; the member stays, as in Kafka: it may come back on another connection, and its session watches over it.
  */
-import { type HandlerResult, NO_RESPONSE, type RequestContext } from '../../../network/handler.ts';
+import { type HandlerResult, NO_RESPONSE, type RequestContext } from '../../../network/server/handler.ts';
 
 export function whileConnected<Result, Response>(
   context: RequestContext,

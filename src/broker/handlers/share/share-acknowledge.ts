@@ -1,5 +1,5 @@
 /** ShareAcknowledge: a member says what has become of records, without fetching others. */
-import { type ApiRow, apiRow, type RequestContext } from '../../../network/handler.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import {

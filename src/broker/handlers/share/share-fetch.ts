@@ -2,7 +2,7 @@
  * ShareFetch: a member of a share group gets records that belong to it until it says what has become of them, which it does
  * with a later fetch or with ShareAcknowledge (KIP-932).
  */
-import { type ApiRow, apiRow, type RequestContext } from '../../../network/handler.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import {
@@ -11,7 +11,7 @@ import {
   shareFetchResponse,
 } from '../../../protocol/messages/share-fetch.ts';
 import { EMPTY_BYTES, type Encodable } from '../../../protocol/schema.ts';
-import { answerRoom } from '../../answer-room.ts';
+import { answerRoom } from '../../fetch/answer-room.ts';
 import { CurrentLeaders, namesLeader } from '../../current-leaders.ts';
 import type { BrokerServices } from '../../services.ts';
 import { fetchShared, type SharedRecords } from '../../share/share-fetch.ts';
@@ -24,7 +24,7 @@ import {
   type TopicIdPartition,
   updateSession,
 } from '../../share/share-sessions.ts';
-import { maxBytesWithinQuota } from '../fetch-quota.ts';
+import { maxBytesWithinQuota } from '../../fetch/fetch-quota.ts';
 import { type AcknowledgementOutcome, acknowledgeAll } from './acknowledgements.ts';
 import { byTopic, LedPartitions, namedPartitions, requesterOf, type ShareRequester } from './share-requests.ts';
 

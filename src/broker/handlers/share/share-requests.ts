@@ -1,10 +1,10 @@
 /** What ShareFetch and ShareAcknowledge have in common: who may ask, the session, and the partitions that are named. */
 import { SHARE_VERSION } from '../../../metadata/features.ts';
-import type { RequestContext } from '../../../network/handler.ts';
+import type { RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import { Operation, ResourceType } from '../../../security/authorizer/acl.ts';
-import type { Partition } from '../../partition.ts';
+import type { Partition } from '../../partition/partition.ts';
 import type { BrokerServices } from '../../services.ts';
 import type { TopicIdPartition } from '../../share/share-sessions.ts';
 

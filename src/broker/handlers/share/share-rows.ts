@@ -1,5 +1,5 @@
 /** The rows of the APIs with which members of share groups get and acknowledge records. */
-import type { ApiRow } from '../../../network/handler.ts';
+import type { ApiRow } from '../../../network/server/handler.ts';
 import type { BrokerServices } from '../../services.ts';
 import { shareAcknowledgeRow } from './share-acknowledge.ts';
 import { shareFetchRow } from './share-fetch.ts';

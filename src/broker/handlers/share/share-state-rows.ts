@@ -9,7 +9,7 @@ import type {
   ShareStateChange,
   ShareStateSummary,
 } from '../../../coordinator/share/persister.ts';
-import { type ApiRow, apiRow, type RequestContext } from '../../../network/handler.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import {

@@ -1,6 +1,6 @@
 /** AddOffsetsToTxn: the offsets of a group become part of a transaction, like another partition. */
 import { CONSUMER_OFFSETS } from '../../../coordinator/internal-topics.ts';
-import { type ApiRow, apiRow } from '../../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { addOffsetsToTxnRequest, addOffsetsToTxnResponse } from '../../../protocol/messages/add-offsets-to-txn.ts';
 import { authorizeGroup } from '../group/group-handler-deps.ts';
 import { authorizeTransactionalId, fencedError, type TransactionHandlerDeps } from './transaction-handler-deps.ts';

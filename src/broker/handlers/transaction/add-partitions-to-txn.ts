@@ -5,7 +5,7 @@
 import { isInternalTopic } from '../../../coordinator/internal-topics.ts';
 import type { TopicPartitions } from '../../../coordinator/transaction/transaction-metadata.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
-import { type ApiRow, apiRow, type RequestContext } from '../../../network/handler.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import {
   type AddPartitionsToTxnRequest,

@@ -1,6 +1,6 @@
 /** DescribeTransactions (KIP-664): the state of transactional ids that this broker coordinates. */
 import { type DescribedTransaction, notDescribed } from '../../../coordinator/transaction/transaction-queries.ts';
-import { type ApiRow, apiRow } from '../../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import {
   describeTransactionsRequest,

@@ -1,5 +1,5 @@
 /** EndTxn: commits or aborts a transaction. From version 5 on the answer has the identity for the next one (KIP-890). */
-import { type ApiRow, apiRow } from '../../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { endTxnRequest, endTxnResponse } from '../../../protocol/messages/end-txn.ts';
 import { authorizeTransactionalId, fencedError, type TransactionHandlerDeps } from './transaction-handler-deps.ts';
 

@@ -1,5 +1,5 @@
 /** InitProducerId: an identity for an idempotent producer, or the only one for a transactional id. */
-import { type ApiRow, apiRow, type RequestContext } from '../../../network/handler.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import {
   type InitProducerIdRequest,

@@ -1,6 +1,6 @@
 /** ListTransactions (KIP-664): the transactional ids that this broker coordinates, by filters. */
 import { TRANSACTION_STATES } from '../../../coordinator/transaction/transaction-metadata.ts';
-import { type ApiRow, apiRow } from '../../../network/handler.ts';
+import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import { listTransactionsRequest, listTransactionsResponse } from '../../../protocol/messages/list-transactions.ts';

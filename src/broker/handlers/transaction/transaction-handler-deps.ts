@@ -3,7 +3,7 @@
 import type { ProducerIdSource } from '../../../coordinator/transaction/marker-sender.ts';
 import type { TransactionCoordinator } from '../../../coordinator/transaction/transaction-coordinator.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
-import type { RequestContext } from '../../../network/handler.ts';
+import type { RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import { Operation, ResourceType } from '../../../security/authorizer/acl.ts';

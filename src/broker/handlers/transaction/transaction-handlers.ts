@@ -1,5 +1,5 @@
 /** The rows of the APIs that the transaction coordinator answers. */
-import type { ApiRow } from '../../../network/handler.ts';
+import type { ApiRow } from '../../../network/server/handler.ts';
 import { addOffsetsToTxnRow } from './add-offsets-to-txn.ts';
 import { addPartitionsToTxnRow } from './add-partitions-to-txn.ts';
 import { describeTransactionsRow } from './describe-transactions.ts';

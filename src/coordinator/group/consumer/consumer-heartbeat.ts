@@ -10,7 +10,7 @@ import type {
   ConsumerGroupHeartbeatResponse,
 } from '../../../protocol/messages/consumer-group-heartbeat.ts';
 import type { ConsumerGroupMemberMetadataValue } from '../../../protocol/records/group.ts';
-import { ClassicGroup } from '../classic-group.ts';
+import { ClassicGroup } from '../classic/classic-group.ts';
 import { answer, type GroupContext, type GroupResult, type Requester } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
 import { timesOf } from '../group-times.ts';

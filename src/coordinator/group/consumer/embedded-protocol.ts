@@ -4,7 +4,7 @@
  */
 import type { Uuid } from '../../../base/uuid.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
-import { int16At, setInt16At } from '../../../protocol/batch.ts';
+import { int16At, setInt16At } from '../../../protocol/batch/batch.ts';
 import { decodePrefix, encodeMessage } from '../../../protocol/codec.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError, ProtocolError } from '../../../protocol/kafka-error.ts';

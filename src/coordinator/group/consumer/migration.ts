@@ -5,9 +5,9 @@
  */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
-import { ClassicGroup } from '../classic-group.ts';
-import { ClassicMember, joinError, syncError } from '../classic-member.ts';
-import { CONSUMER_PROTOCOL_TYPE } from '../consumer-protocol.ts';
+import { ClassicGroup } from '../classic/classic-group.ts';
+import { ClassicMember, joinError, syncError } from '../classic/classic-member.ts';
+import { CONSUMER_PROTOCOL_TYPE } from '../classic/consumer-protocol.ts';
 import type { GroupContext } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
 import { toTopicPartitions } from './assignment.ts';

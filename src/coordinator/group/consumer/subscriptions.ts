@@ -2,7 +2,7 @@
  * What follows from the subscriptions of a group's members: whether the group needs a new epoch, and its new target
  * assignment.
  */
-import { inSetOrder } from '../../../base/java-order.ts';
+import { inSetOrder } from '../../../base/java/order.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
 import type { GroupContext } from '../group-context.ts';

@@ -3,8 +3,8 @@
  * each partition as it takes to give every member the same number, or one more. Members keep what they have as far as that
  * allows.
  */
-import { JavaHashMap } from '../../../base/java-hash-map.ts';
-import { numbersInSetOrder } from '../../../base/java-order.ts';
+import { JavaHashMap } from '../../../base/java/hash-map.ts';
+import { numbersInSetOrder } from '../../../base/java/order.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import type { Assignment } from '../consumer/assignment.ts';
 import { Draft } from '../consumer/assignors/assignor.ts';

@@ -1,5 +1,5 @@
 /** Which partitions the members of a share group are to have, and when the group needs a new epoch for that. */
-import { inSetOrder } from '../../../base/java-order.ts';
+import { inSetOrder } from '../../../base/java/order.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
 import { type Assignment, NO_ASSIGNMENT, sameAssignment } from '../consumer/assignment.ts';

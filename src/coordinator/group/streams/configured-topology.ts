@@ -2,8 +2,8 @@
  * What a topology becomes with the topics that exist: how many partitions its internal topics need, how many tasks each
  * subtopology has, and what is missing or does not fit.
  */
-import { inSetOrder } from '../../../base/java-order.ts';
-import { JavaPriorityQueue } from '../../../base/java-priority-queue.ts';
+import { inSetOrder } from '../../../base/java/order.ts';
+import { JavaPriorityQueue } from '../../../base/java/priority-queue.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { TaskIds } from './tasks.ts';

@@ -1,6 +1,6 @@
 /** A process of an application while its tasks are being assigned: its members, and how much each has to do. */
-import { inSetOrder } from '../../../base/java-order.ts';
-import { JavaPriorityQueue } from '../../../base/java-priority-queue.ts';
+import { inSetOrder } from '../../../base/java/order.ts';
+import { JavaPriorityQueue } from '../../../base/java/priority-queue.ts';
 import { type TaskId, type Tasks, TaskTable } from './tasks.ts';
 
 interface Load {

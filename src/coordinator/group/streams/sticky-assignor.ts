@@ -2,8 +2,8 @@
  * Kafka's assignor `sticky`: tasks stay with the member that has them, else go to one that has their state, else to the
  * process that has the least to do. Standbys come after all active tasks, and never into a process that has the task.
  */
-import { ComputedMap, inSetOrder } from '../../../base/java-order.ts';
-import { JavaPriorityQueue } from '../../../base/java-priority-queue.ts';
+import { ComputedMap, inSetOrder } from '../../../base/java/order.ts';
+import { JavaPriorityQueue } from '../../../base/java/priority-queue.ts';
 import type { AssignedPartitions } from '../consumer/assignment.ts';
 import { ProcessLoad } from './process-load.ts';
 import { hasTask, type TaskId, type Tasks, tasksIn } from './tasks.ts';

@@ -1,7 +1,7 @@
 /** The settings of streams groups: those of the broker, and those of single groups. */
 import { assignorNames } from '../../../config/assignors.ts';
 import type { BrokerConfig } from '../../../config/broker-config.ts';
-import { TOPOLOGY_DESCRIPTIONS } from '../../../config/own-keys.ts';
+import { TOPOLOGY_DESCRIPTIONS } from '../../../config/keys/kts-keys.ts';
 import { ConfigResourceType, configsOf, type MetadataImage } from '../../../metadata/image.ts';
 import { DEFAULT_GROUP_TIMES, type GroupTimesConfig, groupTimesConfig } from '../group-times.ts';
 

@@ -6,7 +6,7 @@
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { StreamsGroupMetadataValue } from '../../../protocol/records/streams-group.ts';
 import type { View } from '../../timeline.ts';
-import type { CommittedOffset } from '../committed-offset.ts';
+import type { CommittedOffset } from '../offsets/committed-offset.ts';
 import type { Committer, FetchingMember, Group } from '../group.ts';
 import type { GroupRecord } from '../group-records.ts';
 import { MemberTable } from '../member-order.ts';

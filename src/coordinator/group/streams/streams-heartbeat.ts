@@ -10,7 +10,7 @@ import type {
   StreamsGroupHeartbeatRequest,
   StreamsGroupHeartbeatResponse,
 } from '../../../protocol/messages/streams-group-heartbeat.ts';
-import { ClassicGroup } from '../classic-group.ts';
+import { ClassicGroup } from '../classic/classic-group.ts';
 import { STATIC_LEAVE_EPOCH } from '../consumer/consumer-member.ts';
 import { requireMember } from '../consumer/members.ts';
 import { answer, type GroupContext, type GroupResult, type Requester } from '../group-context.ts';

@@ -8,7 +8,7 @@ import {
   type PartitionImage,
   TopicsImage,
 } from '../../../../src/metadata/image.ts';
-import type { RequestContext } from '../../../../src/network/handler.ts';
+import type { RequestContext } from '../../../../src/network/server/handler.ts';
 import { ALLOW_ALL } from '../../../../src/security/authorizer/authorization.ts';
 
 const ID = 'AAAAAAAAAAAAAAAAAAAAAQ';

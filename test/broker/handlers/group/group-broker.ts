@@ -8,7 +8,7 @@ import {
   type TopicImage,
   TopicsImage,
 } from '../../../../src/metadata/image.ts';
-import { type ApiRow, handlerTable, NO_RESPONSE, type RequestContext } from '../../../../src/network/handler.ts';
+import { type ApiRow, handlerTable, NO_RESPONSE, type RequestContext } from '../../../../src/network/server/handler.ts';
 import { decodeMessage, encodeMessage } from '../../../../src/protocol/codec.ts';
 import { KafkaError } from '../../../../src/protocol/kafka-error.ts';
 import type { Message } from '../../../../src/protocol/schema.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { partitionFor } from '../../../../src/coordinator/partition-for.ts';
-import { type ApiRow, NO_RESPONSE } from '../../../../src/network/handler.ts';
+import { type ApiRow, NO_RESPONSE } from '../../../../src/network/server/handler.ts';
 import { decodeMessage, encodeMessage } from '../../../../src/protocol/codec.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { Topics } from '../../../coordinator/group/consumer/consumers.ts';

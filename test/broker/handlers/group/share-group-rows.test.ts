@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { GroupHandlerDeps } from '../../../../src/broker/handlers/group/group-handler-deps.ts';
 import { groupHandlers } from '../../../../src/broker/handlers/group/group-handlers.ts';
 import { EMPTY_IMAGE } from '../../../../src/metadata/image.ts';
-import type { RequestContext } from '../../../../src/network/handler.ts';
+import type { RequestContext } from '../../../../src/network/server/handler.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 
 it('requests of share groups are refused where the feature of share groups is off', async () => {

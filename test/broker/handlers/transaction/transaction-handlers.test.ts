@@ -3,7 +3,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { transactionHandlers } from '../../../../src/broker/handlers/transaction/transaction-handlers.ts';
 import { EMPTY_IMAGE, TopicsImage } from '../../../../src/metadata/image.ts';
-import { type ApiRow, handlerTable, type RequestContext } from '../../../../src/network/handler.ts';
+import { type ApiRow, handlerTable, type RequestContext } from '../../../../src/network/server/handler.ts';
 import { decodeMessage, encodeMessage } from '../../../../src/protocol/codec.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../../../src/protocol/kafka-error.ts';

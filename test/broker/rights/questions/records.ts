@@ -1,5 +1,5 @@
 /** Writing, reading and deleting records, and where they are. */
-import { buildBatch } from '../../../../src/protocol/batch-builder.ts';
+import { buildBatch } from '../../../../src/protocol/batch/batch-builder.ts';
 import { fourTopics, type Question, threeIds, type World } from './question.ts';
 
 const BY_ID_IN_PRODUCE = 13;

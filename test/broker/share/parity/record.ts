@@ -8,9 +8,9 @@ import path from 'node:path';
 import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { randomUuid } from '../../../../src/base/uuid.ts';
-import { alterConfigs, ResourceType } from '../../../../src/client/admin-configs.ts';
-import { createTopics } from '../../../../src/client/admin-topics.ts';
-import { ClusterClient } from '../../../../src/client/cluster-client.ts';
+import { alterConfigs, ResourceType } from '../../../../src/client/admin/configs.ts';
+import { createTopics } from '../../../../src/client/admin/topics.ts';
+import { ClusterClient } from '../../../../src/client/cluster/cluster-client.ts';
 import { findCoordinatorRequest, findCoordinatorResponse } from '../../../../src/protocol/messages/find-coordinator.ts';
 import { produceRequest, produceResponse } from '../../../../src/protocol/messages/produce.ts';
 import {
@@ -23,7 +23,7 @@ import {
   shareGroupHeartbeatResponse,
 } from '../../../../src/protocol/messages/share-group-heartbeat.ts';
 import type { Message } from '../../../../src/protocol/schema.ts';
-import { nodeRuntime } from '../../../../src/runtime/node-runtime.ts';
+import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
 import { RawConnection } from '../../../support/raw-connection.ts';
 import { records } from '../../harness.ts';
 import { DELIVERY_LIMIT, LOCK_MS, playGame, type Target } from './game.ts';

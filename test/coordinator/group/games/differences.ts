@@ -42,7 +42,7 @@ export async function differenceOf(
 }
 
 /**
- * What Kafka 4.4.0 does by mistake, or what depends on its hash tables; docs/NON-OBVIOUS.md has the reasons. A game ends there,
+ * What Kafka 4.4.0 does by mistake, or what depends on its hash tables; docs/internals/implementation-notes.md has the reasons. A game ends there,
  * since all that follows may differ.
  */
 const ODDITIES: readonly { readonly after: RegExp; readonly only: RegExp }[] = [

@@ -3,7 +3,7 @@
  * a member does what a client would do next, so that groups get somewhere; else anything. Every step is played to the
  * coordinator of this repository, whose answers decide how the game goes on, and is kept for Kafka's.
  */
-import { javaHashCode } from '../../../../src/base/java-order.ts';
+import { javaHashCode } from '../../../../src/base/java/order.ts';
 import { decodeMessage, encodeMessage } from '../../../../src/protocol/codec.ts';
 import type { Message } from '../../../../src/protocol/schema.ts';
 import { Seeded } from '../../../support/sim/seeded.ts';

@@ -8,7 +8,7 @@ import { GroupCoordinator } from '../../../../src/coordinator/group/group-coordi
 import { MetadataDelta } from '../../../../src/metadata/delta.ts';
 import { EMPTY_IMAGE, type MetadataImage } from '../../../../src/metadata/image.ts';
 import { decodeRecord } from '../../../../src/metadata/records.ts';
-import { type ApiRow, handlerTable, type RequestContext } from '../../../../src/network/handler.ts';
+import { type ApiRow, handlerTable, type RequestContext } from '../../../../src/network/server/handler.ts';
 import { decodeMessage, encodeMessage } from '../../../../src/protocol/codec.ts';
 import { KafkaError } from '../../../../src/protocol/kafka-error.ts';
 import { ALLOW_ALL } from '../../../../src/security/authorizer/authorization.ts';

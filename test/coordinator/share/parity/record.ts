@@ -7,11 +7,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { decodeRecord, type ShareRecord } from '../../../../src/coordinator/share/share-records.ts';
-import { forEachBatch } from '../../../../src/protocol/batch.ts';
+import { forEachBatch } from '../../../../src/protocol/batch/batch.ts';
 import { createTopicsRequest, createTopicsResponse } from '../../../../src/protocol/messages/create-topics.ts';
 import { findCoordinatorRequest, findCoordinatorResponse } from '../../../../src/protocol/messages/find-coordinator.ts';
-import { forEachRecord } from '../../../../src/protocol/record.ts';
-import { makeHome, startNode } from '../../../conformance/support/node.ts';
+import { forEachRecord } from '../../../../src/protocol/batch/record.ts';
+import { makeHome, startNode } from '../../../e2e/conformance/support/node.ts';
 import { RawConnection } from '../../../support/raw-connection.ts';
 import { play, recordText, UPDATES_PER_SNAPSHOT } from './game.ts';
 

@@ -1,5 +1,5 @@
 /** The order in which Java walks through topic ids in a HashMap, and in which it sorts them: assignments depend on it. */
-import { inHashOrder } from '../../../../base/java-order.ts';
+import { inHashOrder } from '../../../../base/java/order.ts';
 import { type Uuid, uuidToBytes } from '../../../../base/uuid.ts';
 
 const bytes = Buffer.alloc(16);

@@ -2,7 +2,7 @@
  * The uniform assignor: every member gets the same number of partitions, or one more, and keeps what it has as far as
  * that allows.
  */
-import { numbersInSetOrder } from '../../../../base/java-order.ts';
+import { numbersInSetOrder } from '../../../../base/java/order.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { Assignment } from '../assignment.ts';
 import { type AssignorGroup, Draft } from './assignor.ts';

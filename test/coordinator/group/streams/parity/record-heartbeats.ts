@@ -10,7 +10,7 @@ import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { decodeRecord, type GroupRecord } from '../../../../../src/coordinator/group/group-records.ts';
 import { partitionFor } from '../../../../../src/coordinator/partition-for.ts';
-import { forEachBatch, nextOffsetAt } from '../../../../../src/protocol/batch.ts';
+import { forEachBatch, nextOffsetAt } from '../../../../../src/protocol/batch/batch.ts';
 import { fetchRequest, fetchResponse } from '../../../../../src/protocol/messages/fetch.ts';
 import {
   findCoordinatorRequest,
@@ -25,7 +25,7 @@ import {
   streamsGroupHeartbeatRequest,
   streamsGroupHeartbeatResponse,
 } from '../../../../../src/protocol/messages/streams-group-heartbeat.ts';
-import { forEachRecord } from '../../../../../src/protocol/record.ts';
+import { forEachRecord } from '../../../../../src/protocol/batch/record.ts';
 import { RawConnection } from '../../../../support/raw-connection.ts';
 import { GAME_COUNT, type GameTarget, playHeartbeats, TOPICS } from './heartbeat-game.ts';
 

@@ -1,0 +1,77 @@
+/**
+ * A map that is walked through in the order of Java's HashMap, also after keys were removed: where Kafka's result depends
+ * on that order, kts must find the same. `base/java/order` has the order of maps that were only filled.
+ */
+const SMALLEST_TABLE = 16;
+const LOAD_FACTOR = 0.75;
+
+export class JavaHashMap<K extends string | number, V> {
+  readonly #hashOf: (key: K) => number;
+  readonly #values = new Map<K, V>();
+  #bins: K[][];
+
+  /** `expected`: the number of entries for which the map was created; without it the map begins with the smallest table. */
+  constructor(hashOf: (key: K) => number, expected?: number) {
+    this.#hashOf = hashOf;
+    const least = expected === undefined ? SMALLEST_TABLE : Math.trunc((expected + 1) / LOAD_FACTOR) + 1;
+    this.#bins = emptyBins(2 ** Math.ceil(Math.log2(least)));
+  }
+
+  get size(): number {
+    return this.#values.size;
+  }
+
+  get(key: K): V | undefined {
+    return this.#values.get(key);
+  }
+
+  has(key: K): boolean {
+    return this.#values.has(key);
+  }
+
+  put(key: K, value: V): void {
+    if (!this.#values.has(key)) this.#binOf(key).push(key);
+    this.#values.set(key, value);
+    if (this.#isTooFull) this.#grow();
+  }
+
+  /** Java puts such a key before the others of its bin, and looks before it whether the table is too full. */
+  computeIfAbsent(key: K, make: () => V): V {
+    if (this.#isTooFull) this.#grow();
+    const existing = this.#values.get(key);
+    if (existing !== undefined) return existing;
+    const value = make();
+    this.#binOf(key).unshift(key);
+    this.#values.set(key, value);
+    return value;
+  }
+
+  remove(key: K): void {
+    if (!this.#values.delete(key)) return;
+    const bin = this.#binOf(key);
+    bin.splice(bin.indexOf(key), 1);
+  }
+
+  keys(): K[] {
+    return this.#bins.flat();
+  }
+
+  get #isTooFull(): boolean {
+    return this.#values.size > this.#bins.length * LOAD_FACTOR;
+  }
+
+  #binOf(key: K): K[] {
+    const hash = this.#hashOf(key);
+    return this.#bins[(hash ^ (hash >>> 16)) & (this.#bins.length - 1)] as K[];
+  }
+
+  #grow(): void {
+    const keys = this.keys();
+    this.#bins = emptyBins(this.#bins.length * 2);
+    for (const key of keys) this.#binOf(key).push(key);
+  }
+}
+
+function emptyBins<K>(count: number): K[][] {
+  return Array.from({ length: count }, () => []);
+}

@@ -1,0 +1,539 @@
+/**
+ * One partition that this broker hosts: its log, its state in the cluster metadata, and the requests that wait for it.
+ *
+ * Invariant: while this broker leads, the high watermark never passes what every member of the ISR has, never moves
+ * while the ISR is smaller than min(min.insync.replicas, number of replicas), and never goes back. Only the leader
+ * appends for producers; other replicas refuse with NOT_LEADER_OR_FOLLOWER.
+ */
+import type { Logger } from '../../base/logger.ts';
+import { RECOVERED, RECOVERING } from '../../metadata/image.ts';
+import { type AppendOrigin, CLIENT_ORIGIN } from '../../protocol/batch/append-origin.ts';
+import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import type { Clock } from '../../runtime/runtime.ts';
+import type { AppendResult, UnifiedLog } from '../../storage/log/unified-log.ts';
+import type { AwaitedFollowers } from './awaited-followers.ts';
+import { CommitWaiters } from './commit-waiters.ts';
+import { type FetchWaiter, type Wakeable, wakeAll } from '../fetch/fetch-waiter.ts';
+import type { IsrAnswer, IsrProposal } from './isr-proposal.ts';
+import { PartitionReplicas, type PeerBroker } from './partition-replicas.ts';
+import { type RemoteReplica, type ReplicaFetch, UNKNOWN_OFFSET } from './remote-replica.ts';
+import type { ThrottledPartitions } from '../replication/replication-quota.ts';
+import { TopicMetrics } from './topic-metrics.ts';
+
+/** The part of the metadata image that a hosted partition follows. */
+export interface PartitionState {
+  readonly leader: number;
+  readonly leaderEpoch: number;
+  readonly partitionEpoch: number;
+  readonly replicas: readonly number[];
+  readonly isr: readonly number[];
+  readonly leaderRecoveryState: number;
+}
+
+/** The settings of a topic that concern the broker and not the log. */
+export interface TopicSettings {
+  readonly minInsyncReplicas: number;
+  /** `producer` leaves batches as they came. */
+  readonly compressionType: string;
+  readonly compressionLevel: number | undefined;
+  /** The replicas of this topic whose replication is throttled (KIP-73), on the sending and on the receiving side. */
+  readonly leaderThrottled: ThrottledPartitions;
+  readonly followerThrottled: ThrottledPartitions;
+}
+
+/** What all partitions of one broker share. */
+export interface PartitionSurroundings {
+  readonly nodeId: number;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** `replica.lag.time.max.ms`. */
+  maxLagMs(): number;
+  /** This broker's own epoch; -1 before it is registered. */
+  brokerEpoch(): number;
+  /** A broker's registration in the committed metadata. */
+  peer(brokerId: number): PeerBroker | undefined;
+  /** Asks the controller for another ISR. */
+  propose(proposal: IsrProposal): void;
+  /** Records which followers have not yet fetched a partition that this broker leads. */
+  readonly awaited?: AwaitedFollowers;
+}
+
+const UNKNOWN_STATE: PartitionState = {
+  leader: -1,
+  leaderEpoch: -1,
+  partitionEpoch: -1,
+  replicas: [],
+  isr: [],
+  leaderRecoveryState: RECOVERED,
+};
+
+export class Partition implements Wakeable {
+  readonly topic: string;
+  readonly id: number;
+  /** `topic-partition`. */
+  readonly name: string;
+  /** Fetches that wake when the high watermark, the leader or the partition's existence changes. */
+  readonly waiters = new Set<FetchWaiter>();
+  /** Woken when records were appended, committed or not: followers read to the end of the log. */
+  readonly appended: Wakeable = { waiters: new Set<FetchWaiter>() };
+  /** The topic's current settings, which can change while the partition is in use. */
+  readonly settings: () => TopicSettings;
+  /** The metrics of the topic, set when the broker hosts the partition. */
+  metrics = new TopicMetrics();
+  #log: UnifiedLog;
+  readonly #around: PartitionSurroundings;
+  readonly #replicas: PartitionReplicas;
+  readonly #commitWaiters = new CommitWaiters();
+  readonly #lowWatermarkWaiters = new CommitWaiters();
+  #state: PartitionState = UNKNOWN_STATE;
+  #proposal: IsrProposal | null = null;
+  /** Where the log ended when this broker began to lead in this epoch; null while it follows. */
+  #epochStartOffset: number | null = null;
+  /** How many flushes are under way for which appended records wait. */
+  #flushes = 0;
+  /** The last flush was refused. */
+  #isFlushRefused = false;
+  /**
+   * The error code of every request after the topic was deleted or the log's directory has failed; null while the
+   * partition is open.
+   */
+  #closedWith: number | null = null;
+
+  constructor(options: {
+    readonly topic: string;
+    readonly id: number;
+    readonly log: UnifiedLog;
+    readonly around: PartitionSurroundings;
+    readonly settings: () => TopicSettings;
+  }) {
+    this.topic = options.topic;
+    this.id = options.id;
+    this.name = `${options.topic}-${options.id}`;
+    this.#log = options.log;
+    this.settings = options.settings;
+    this.#around = options.around;
+    const { nodeId } = options.around;
+    this.#replicas = new PartitionReplicas({
+      nodeId,
+      peer: (id) => options.around.peer(id),
+      maxLagMs: () => options.around.maxLagMs(),
+    });
+  }
+
+  get log(): UnifiedLog {
+    return this.#log;
+  }
+
+  /** Replaces the log by its copy in another directory, which holds the same records. */
+  replaceLog(twin: UnifiedLog): void {
+    this.#log = twin;
+  }
+
+  get leader(): number {
+    return this.#state.leader;
+  }
+
+  get leaderEpoch(): number {
+    return this.#state.leaderEpoch;
+  }
+
+  get partitionEpoch(): number {
+    return this.#state.partitionEpoch;
+  }
+
+  get isLeader(): boolean {
+    return this.#closedWith === null && this.#state.leader === this.#around.nodeId;
+  }
+
+  get isClosed(): boolean {
+    return this.#closedWith !== null;
+  }
+
+  /** The ISR that the controller has committed; a pending proposal is not part of it. */
+  get isr(): readonly number[] {
+    return this.#replicas.isr;
+  }
+
+  /** The brokers that the partition is assigned to. */
+  get assigned(): readonly number[] {
+    return this.#replicas.assigned;
+  }
+
+  /** How large the ISR must be for acks=all. */
+  get requiredInsync(): number {
+    return Math.min(this.settings().minInsyncReplicas, this.#replicas.assigned.length);
+  }
+
+  /** How many requests wait for their records to be committed, and how many for records to be deleted. */
+  get waitingCounts(): { readonly produce: number; readonly deleteRecords: number } {
+    return { produce: this.#commitWaiters.size, deleteRecords: this.#lowWatermarkWaiters.size };
+  }
+
+  /** The followers, as this broker knows them while it leads. */
+  get followers(): readonly RemoteReplica[] {
+    return this.#replicas.remotes;
+  }
+
+  /**
+   * The offset at which this leader's epoch began; null while this broker follows. A high watermark below it may be
+   * outdated.
+   */
+  get epochStartOffset(): number | null {
+    return this.#epochStartOffset;
+  }
+
+  /** The least log start offset among the replicas of brokers that are alive. */
+  get lowWatermark(): number {
+    return this.#replicas.lowWatermark(this.log.logStartOffset);
+  }
+
+  /**
+   * Applies the partition's state in the metadata. A new leader opens its epoch in the log; a former leader answers all
+   * waiting requests. A state older than the controller's last answer to this leader is ignored.
+   */
+  applyState(state: PartitionState): void {
+    const before = this.#state;
+    if (state.partitionEpoch < before.partitionEpoch) return;
+    // What was appended in the epoch that may end here lies before the next one.
+    this.log.writeHeld();
+    const isNewEpoch = state.leaderEpoch !== before.leaderEpoch;
+    if (state.partitionEpoch > before.partitionEpoch || isNewEpoch) {
+      if (state.leader === this.#around.nodeId) this.#countIsrChange(before, state.isr);
+      this.#state = state;
+      this.#proposal = null;
+      this.#awaitNobody();
+      this.#replicas.assign(state.replicas, state.isr);
+    }
+    const led = before.leader === this.#around.nodeId;
+    // The metadata may skip epochs. In a skipped one another broker may have led, and followers may have truncated
+    // their logs.
+    const ledOn = led && state.leaderEpoch <= before.leaderEpoch + 1;
+    if (state.leader === this.#around.nodeId) this.#lead(isNewEpoch, ledOn);
+    else this.#followFrom(led);
+    if (before.leader !== state.leader || isNewEpoch) this.#wakeEverybody();
+  }
+
+  /**
+   * Checks the leader epoch that a request names (KIP-320) and that this broker leads. Returns a wire error code, or 0.
+   */
+  checkLeader(requestEpoch: number): number {
+    const refused = this.checkReplica(requestEpoch);
+    if (refused !== ErrorCode.NONE) return refused;
+    return this.#state.leader === this.#around.nodeId ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+  }
+
+  /** Like checkLeader, for requests that any replica may answer (KIP-392). */
+  checkReplica(requestEpoch: number): number {
+    if (this.#closedWith !== null) return this.#closedWith;
+    if (requestEpoch >= 0 && requestEpoch < this.#state.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH;
+    return requestEpoch > this.#state.leaderEpoch ? ErrorCode.UNKNOWN_LEADER_EPOCH : ErrorCode.NONE;
+  }
+
+  /**
+   * Appends one validated batch. With `allReplicas` it is refused when the ISR is too small. With `mayHold` the log may keep it: it
+   * counts after `writeHeld` of the log and `lookAgain`.
+   */
+  append(batch: Buffer, allReplicas: boolean, origin: AppendOrigin = CLIENT_ORIGIN, mayHold = false): AppendResult {
+    if (!this.isLeader) {
+      const code = this.#closedWith ?? ErrorCode.NOT_LEADER_OR_FOLLOWER;
+      throw new KafkaError(code, `this broker does not lead partition ${this.name}`);
+    }
+    if (allReplicas && this.#replicas.isr.length < this.requiredInsync) {
+      throw new KafkaError(
+        ErrorCode.NOT_ENOUGH_REPLICAS,
+        `The size of the current ISR : ${this.#replicas.isr.length} is insufficient to satisfy the min.isr requirement of ` +
+          `${this.settings().minInsyncReplicas} for partition ${this.name}`,
+      );
+    }
+    const appended = this.log.appendAsLeader(batch, this.#state.leaderEpoch, origin, mayHold);
+    if (appended.held !== null) return appended;
+    if (appended.durable === null) this.#advanceHighWatermark();
+    else this.#advanceOnceDurable(appended.durable);
+    if (this.appended.waiters.size > 0) wakeAll(this.appended);
+    return appended;
+  }
+
+  /** True when records up to `lastOffset` are committed already, so that the request need not wait. */
+  isCommitted(lastOffset: number): boolean {
+    return this.log.highWatermark > lastOffset;
+  }
+
+  /**
+   * Calls `settle` with a wire error code once `lastOffset` is committed or no longer can be. The caller adds the
+   * timeout.
+   */
+  onCommitted(lastOffset: number, settle: (errorCode: number) => void): () => void {
+    if (this.isCommitted(lastOffset)) {
+      settle(ErrorCode.NONE);
+      return () => {};
+    }
+    // A request that comes after this broker has lost the leadership must not wait until it leads again.
+    if (!this.isLeader) {
+      settle(this.#closedWith ?? ErrorCode.NOT_LEADER_OR_FOLLOWER);
+      return () => {};
+    }
+    return this.#commitWaiters.add(lastOffset, settle);
+  }
+
+  /**
+   * Records a follower's fetch at `fetchOffset`, which tells that the follower has all records below. The caller has
+   * compared epochs, so the logs agree up to there. Returns a wire error code; after an error nothing was recorded.
+   */
+  remoteFetched(fetch: ReplicaFetch): number {
+    if (!this.isLeader) return this.#closedWith ?? ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    const remote = this.#replicas.find(fetch.replicaId);
+    // The follower may be assigned by metadata that has not reached this broker yet, and tries again.
+    if (!remote) return ErrorCode.UNKNOWN_LEADER_EPOCH;
+    if (this.#replicas.isStale(fetch.replicaId, fetch.brokerEpoch)) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    const { log } = this;
+    const leaderEnd = log.logEndOffset;
+    if (fetch.fetchOffset > leaderEnd || fetch.fetchOffset < log.logStartOffset) return ErrorCode.OFFSET_OUT_OF_RANGE;
+    if (remote.logEndOffset === UNKNOWN_OFFSET) this.#around.awaited?.delete(remote.brokerId, this);
+    remote.fetched(fetch, leaderEnd);
+    if (!remote.inMaximalIsr) this.#maybeExpandIsr(remote);
+    if (log.highWatermark < leaderEnd) this.#advanceHighWatermark();
+    if (this.#lowWatermarkWaiters.size > 0) this.#settleLowWatermark();
+    return ErrorCode.NONE;
+  }
+
+  /** Proposes that members of the ISR that have lagged for too long leave it. Called at intervals. */
+  maybeShrinkIsr(): void {
+    if (!this.isLeader) return;
+    const outOfSync =
+      this.#proposal === null ? this.#replicas.outOfSync(this.log.logEndOffset, this.#around.clock.monotonicMs()) : [];
+    if (outOfSync.length > 0) {
+      const { isr } = this.#replicas;
+      this.#propose(isr.filter((id) => !outOfSync.includes(id)));
+    }
+    this.lookAgain();
+  }
+
+  /**
+   * Checks whether waiting requests can finish because less is required now: a replica that was about to join the ISR
+   * has run out of time or is no longer eligible, or min.insync.replicas was lowered, or a full disk has refused to sync their
+   * records. On a quiet partition no fetch or append would lead to this check.
+   */
+  lookAgain(): void {
+    if (!this.isLeader) return;
+    // The disk may have space by now.
+    const durable = this.#isFlushRefused && this.#flushes === 0 ? this.log.flushIfDue() : null;
+    if (durable !== null) this.#advanceOnceDurable(durable);
+    if (this.log.highWatermark < this.log.logEndOffset) this.#advanceHighWatermark();
+    if (this.#lowWatermarkWaiters.size > 0) this.#settleLowWatermark();
+  }
+
+  /**
+   * DeleteRecords on this replica: deletes everything below `offset`, where -1 means the high watermark. Returns the
+   * resolved offset.
+   */
+  deleteRecordsBefore(offset: number): number {
+    const before = offset === -1 ? this.log.highWatermark : offset;
+    if (before < 0 || before > this.log.highWatermark) {
+      throw new KafkaError(ErrorCode.OFFSET_OUT_OF_RANGE, `offset ${offset} is above the high watermark`);
+    }
+    this.log.deleteRecordsBefore(before);
+    this.#wakeEverybody();
+    return before;
+  }
+
+  /** Calls `settle` once no live replica holds records below `offset`, or once this broker no longer leads. */
+  onLowWatermark(offset: number, settle: (errorCode: number) => void): () => void {
+    if (this.lowWatermark >= offset) {
+      settle(ErrorCode.NONE);
+      return () => {};
+    }
+    return this.#lowWatermarkWaiters.add(offset - 1, settle);
+  }
+
+  /** The topic was deleted or its directory has failed: all waiting requests are answered with `errorCode`. */
+  close(errorCode: number): void {
+    // What was appended before is in the log, as it would be if it had been written by itself. A disk that has failed refuses it.
+    this.log.writeHeld();
+    this.#closedWith = errorCode;
+    this.#awaitNobody();
+    this.#settleAll(errorCode);
+    this.#wakeEverybody();
+  }
+
+  #lead(isNewEpoch: boolean, ledBefore: boolean): void {
+    const { log } = this;
+    const begins = isNewEpoch || this.#epochStartOffset === null;
+    if (begins) {
+      this.#settleGaps();
+      const end = log.logEndOffset;
+      log.assignEpochStartOffset(this.#state.leaderEpoch);
+      this.#epochStartOffset = end;
+      this.#replicas.beginEpoch(!ledBefore, end, this.#around.clock.monotonicMs());
+    }
+    this.#awaitFollowers();
+    // A partition is RECOVERING after an unclean election. This leader serves its log as it is, so it tells the
+    // controller at once that it has recovered.
+    if (this.#state.leaderRecoveryState === RECOVERING && this.#proposal === null) this.#propose(this.#replicas.isr);
+    // Records that a crash left unsynced are flushed like records that are appended now.
+    const durable = begins ? log.flushIfDue() : null;
+    if (durable === null) this.#advanceHighWatermark();
+    else this.#advanceOnceDurable(durable);
+  }
+
+  #settleGaps(): void {
+    try {
+      this.log.acceptGaps();
+    } catch (error) {
+      // The disk has failed. The failure of its directory leads to everything else.
+      if (!(error instanceof KafkaError)) throw error;
+      this.#around.logger.error(error.message);
+    }
+  }
+
+  /** Until a member of the ISR has fetched from this new leader, every acks=all write waits for it. */
+  #awaitFollowers(): void {
+    const { awaited } = this.#around;
+    if (awaited === undefined) return;
+    for (const remote of this.#replicas.remotes) {
+      if (remote.inMaximalIsr && remote.logEndOffset === UNKNOWN_OFFSET) awaited.add(remote.brokerId, this);
+    }
+  }
+
+  #awaitNobody(): void {
+    for (const remote of this.#replicas.remotes) this.#around.awaited?.delete(remote.brokerId, this);
+  }
+
+  #followFrom(ledBefore: boolean): void {
+    this.#epochStartOffset = null;
+    if (ledBefore) this.#settleAll(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  }
+
+  /**
+   * `flush.messages`: records count only once they are on the disk. A failed flush takes the log directory offline. A
+   * full disk only refuses the flush; the next append, which may be a retry, or `lookAgain` asks for another one.
+   */
+  #advanceOnceDurable(durable: Promise<void>): void {
+    this.#flushes++;
+    durable.then(
+      () => {
+        this.#flushes--;
+        this.#isFlushRefused = false;
+        this.#advanceHighWatermark();
+      },
+      () => {
+        this.#flushes--;
+        this.#isFlushRefused = true;
+        this.#commitWaiters.settleAll(ErrorCode.KAFKA_STORAGE_ERROR);
+      },
+    );
+  }
+
+  #countIsrChange(before: PartitionState, isr: readonly number[]): void {
+    if (before === UNKNOWN_STATE) return;
+    if (isr.length < before.isr.length) this.metrics.isrShrinks++;
+    else if (isr.length > before.isr.length) this.metrics.isrExpands++;
+  }
+
+  #advanceHighWatermark(): void {
+    const { log } = this;
+    const replicas = this.#replicas;
+    if (!this.isLeader || replicas.isr.length < this.requiredInsync) return;
+    const leaderEnd = log.logEndOffset;
+    const isUnsynced = this.#isFlushRefused && log.logEndOffset - log.recoveryPoint >= log.config.flushMessages;
+    const ownEnd = this.#flushes > 0 || isUnsynced ? log.recoveryPoint : leaderEnd;
+    const end = replicas.remotes.length === 0 ? ownEnd : replicas.committedEnd(ownEnd, leaderEnd, this.#now);
+    if (!log.maybeIncrementHighWatermark(end)) return;
+    if (this.waiters.size > 0) wakeAll(this);
+    if (this.#commitWaiters.size > 0) this.#commitWaiters.settleBelow(end, ErrorCode.NONE);
+  }
+
+  readonly #now = (): number => this.#around.clock.monotonicMs();
+
+  /**
+   * Proposes a follower for the ISR once it has all committed records and everything from before this leader's epoch.
+   */
+  #maybeExpandIsr(remote: RemoteReplica): void {
+    if (this.#proposal !== null || this.#epochStartOffset === null) return;
+    if (remote.logEndOffset < this.log.highWatermark || remote.logEndOffset < this.#epochStartOffset) return;
+    if (!this.#replicas.isEligible(remote)) return;
+    this.#propose([...this.#replicas.isr, remote.brokerId]);
+  }
+
+  #propose(isr: readonly number[]): void {
+    const { nodeId, logger } = this.#around;
+    const from = this.#replicas.isr;
+    if (isr !== from) {
+      logger.info(
+        `${isr.length > from.length ? 'Expanding' : 'Shrinking'} ISR of ${this.name} from ${from.join(',')} to ${isr.join(',')}. ` +
+          `Leader: (highWatermark: ${this.log.highWatermark}, endOffset: ${this.log.logEndOffset}).`,
+      );
+    }
+    const proposal: IsrProposal = {
+      topicId: this.log.topicId,
+      partition: this.id,
+      leaderEpoch: this.#state.leaderEpoch,
+      partitionEpoch: this.#state.partitionEpoch,
+      isr: isr.map((brokerId) => ({
+        brokerId,
+        brokerEpoch: brokerId === nodeId ? this.#around.brokerEpoch() : this.#replicas.brokerEpochOf(brokerId),
+      })),
+      leaderRecoveryState: RECOVERED,
+      isCurrent: () => this.#proposal === proposal && this.#closedWith === null,
+      answered: (answer) => this.#proposal === proposal && this.#answered(answer),
+    };
+    this.#proposal = proposal;
+    this.#replicas.propose(isr);
+    this.#around.propose(proposal);
+  }
+
+  #answered(answer: IsrAnswer): boolean {
+    switch (answer.errorCode) {
+      case ErrorCode.NONE:
+        this.#committed(answer);
+        return false;
+      case ErrorCode.OPERATION_NOT_ATTEMPTED:
+      case ErrorCode.INELIGIBLE_REPLICA:
+        // The controller has answered that the partition is unchanged, so the proposal has had no effect.
+        this.#proposal = null;
+        this.#replicas.withdraw();
+        this.#advanceHighWatermark();
+        return false;
+      case ErrorCode.UNKNOWN_TOPIC_OR_PARTITION:
+      case ErrorCode.UNKNOWN_TOPIC_ID:
+      case ErrorCode.FENCED_LEADER_EPOCH:
+      case ErrorCode.INVALID_UPDATE_VERSION:
+      case ErrorCode.INVALID_REQUEST:
+      case ErrorCode.NEW_LEADER_ELECTED:
+        // Newer metadata will follow. Until then the proposal may have been applied, so that its members still count.
+        this.#around.logger.info(`AlterPartition of ${this.name} was refused: ${errorName(answer.errorCode)}`);
+        return false;
+      default:
+        this.#around.logger.warn(`AlterPartition of ${this.name} failed: ${errorName(answer.errorCode)}. Retrying.`);
+        return true;
+    }
+  }
+
+  #committed(answer: IsrAnswer): void {
+    const state = this.#state;
+    // The answer is of another leader or epoch, which the metadata will bring.
+    if (answer.leaderEpoch !== state.leaderEpoch || answer.partitionEpoch < state.partitionEpoch) return;
+    const { isr, partitionEpoch, leaderRecoveryState } = answer;
+    this.#countIsrChange(state, isr);
+    this.#state = { ...state, isr, partitionEpoch, leaderRecoveryState };
+    this.#proposal = null;
+    this.#awaitNobody();
+    this.#replicas.commit(isr);
+    this.#awaitFollowers();
+    this.#advanceHighWatermark();
+  }
+
+  #settleLowWatermark(): void {
+    this.#lowWatermarkWaiters.settleBelow(this.lowWatermark, ErrorCode.NONE);
+  }
+
+  #settleAll(errorCode: number): void {
+    this.#commitWaiters.settleAll(errorCode);
+    this.#lowWatermarkWaiters.settleAll(errorCode);
+  }
+
+  #wakeEverybody(): void {
+    wakeAll(this);
+    wakeAll(this.appended);
+  }
+}

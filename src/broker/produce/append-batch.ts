@@ -1,0 +1,145 @@
+/**
+ * Appends one produced batch to a partition: the batch is checked as a whole, stamped in place and written. Its bytes
+ * are copied only once, into the file; only a topic with a compression of its own makes the broker build the batch
+ * anew.
+ */
+import type { AppendOrigin } from '../../protocol/batch/append-origin.ts';
+import {
+  baseSequenceAt,
+  codecAt,
+  isTransactionalAt,
+  maxTimestampAt,
+  producerEpochAt,
+  producerIdAt,
+  setLogAppendTime,
+  setMaxCreateTime,
+} from '../../protocol/batch/batch.ts';
+import { buildBatch } from '../../protocol/batch/batch-builder.ts';
+import {
+  ProducedBatch,
+  type ProducedBatchRules,
+  type RecordError,
+  validateProducedBatch,
+} from '../../protocol/batch/batch-validation.ts';
+import { CODEC, codecOf } from '../../protocol/compression/compression.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { readRecords } from '../../protocol/batch/record.ts';
+import type { AppendResult } from '../../storage/log/unified-log.ts';
+import type { Partition } from '../partition/partition.ts';
+
+export interface AppendRequest {
+  /** acks=-1: the ISR must be large enough. */
+  readonly allReplicas: boolean;
+  readonly nowMs: number;
+  /** Produce before version 7 may not carry zstd. */
+  readonly allowZstd: boolean;
+  /** Set for requests with a transactional id; others may not append to a transaction. */
+  readonly origin?: AppendOrigin;
+  /** The log may keep the batch until its `writeHeld` is called. */
+  readonly mayHold?: boolean;
+}
+
+export interface AppendOutcome {
+  readonly errorCode: number;
+  /** False where the batch was refused as a part of the request, before the log was asked. */
+  readonly isOfLog: boolean;
+  readonly message: string | null;
+  readonly recordErrors: readonly { readonly batchIndex: number; readonly batchIndexErrorMessage: string }[];
+  readonly baseOffset: number;
+  readonly lastOffset: number;
+  /** The time of the append where the topic uses LogAppendTime, else -1. */
+  readonly logAppendTimeMs: number;
+  /** Set where `flush.messages` asks for a flush: the batch is on the disk once this resolves. */
+  readonly durable: Promise<void> | null;
+  /** Set where the batch is held, and may be refused yet. */
+  readonly held: AppendResult['held'];
+}
+
+const NO_RECORD_ERRORS: AppendOutcome['recordErrors'] = [];
+
+/** One object serves every append, because appends run one after another on the event loop. */
+const found = new ProducedBatch();
+
+/** Throws a KafkaError where the log refuses; answers with a code where the batch is bad. */
+export function appendBatch(partition: Partition, records: Buffer | null, request: AppendRequest): AppendOutcome {
+  const { config } = partition.log;
+  const logAppendTime = config.messageTimestampType === 'LogAppendTime';
+  const rules: ProducedBatchRules = {
+    partition: partition.name,
+    maxMessageBytes: config.maxMessageBytes,
+    maxDecompressedMessageBytes: config.maxDecompressedMessageBytes,
+    logAppendTime,
+    timestampBeforeMaxMs: config.messageTimestampBeforeMaxMs,
+    timestampAfterMaxMs: config.messageTimestampAfterMaxMs,
+    nowMs: request.nowMs,
+    compacted: config.cleanupPolicy.compact,
+    allowZstd: request.allowZstd,
+  };
+  const bytes = records ?? EMPTY;
+  const code = validateProducedBatch(bytes, 0, bytes.length, rules, found);
+  if (code !== ErrorCode.NONE) return { ...refused(code), ...complaints(found), isOfLog: found.size > 0 };
+  if (request.origin === undefined && isTransactionalAt(bytes, 0)) {
+    return refused(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+  }
+  const batch = stamped(partition, bytes, request.nowMs);
+  const result = partition.append(batch, request.allReplicas, request.origin, request.mayHold);
+  return {
+    errorCode: ErrorCode.NONE,
+    isOfLog: true,
+    message: null,
+    recordErrors: NO_RECORD_ERRORS,
+    baseOffset: result.baseOffset,
+    lastOffset: result.lastOffset,
+    logAppendTimeMs: result.logAppendTimeMs,
+    durable: result.durable,
+    held: result.held,
+  };
+}
+
+const EMPTY = Buffer.alloc(0);
+
+/** The batch with the topic's compression and kind of timestamp; the log itself numbers it. */
+function stamped(partition: Partition, bytes: Buffer, nowMs: number): Buffer {
+  const whole = found.size === bytes.length ? bytes : bytes.subarray(0, found.size);
+  const stampsTime = partition.log.config.messageTimestampType === 'LogAppendTime';
+  if (!stampsTime && maxTimestampAt(whole, 0) !== found.maxTimestamp) setMaxCreateTime(whole, 0, found.maxTimestamp);
+  const batch = compressed(partition, whole);
+  if (stampsTime) setLogAppendTime(batch, 0, nowMs);
+  return batch;
+}
+
+function compressed(partition: Partition, batch: Buffer): Buffer {
+  const { compressionType, compressionLevel } = partition.settings();
+  const own = codecAt(batch, 0);
+  const wanted = compressionType === 'producer' ? own : (codecOf(compressionType) ?? CODEC.none);
+  if (wanted === own) return batch;
+  const records = readRecords(batch);
+  partition.metrics.produceConversions += records.length;
+  return buildBatch(records, {
+    compression: wanted,
+    compressionLevel,
+    producerId: producerIdAt(batch, 0),
+    producerEpoch: producerEpochAt(batch, 0),
+    baseSequence: baseSequenceAt(batch, 0),
+    isTransactional: isTransactionalAt(batch, 0),
+  });
+}
+
+function refused(errorCode: number): AppendOutcome {
+  return {
+    errorCode,
+    isOfLog: false,
+    message: null,
+    recordErrors: NO_RECORD_ERRORS,
+    baseOffset: -1,
+    lastOffset: -1,
+    logAppendTimeMs: -1,
+    durable: null,
+    held: null,
+  };
+}
+
+function complaints({ errorMessage, recordErrors }: ProducedBatch): Pick<AppendOutcome, 'message' | 'recordErrors'> {
+  const named = ({ batchIndex, message }: RecordError) => ({ batchIndex, batchIndexErrorMessage: message });
+  return { message: errorMessage, recordErrors: recordErrors.map(named) };
+}

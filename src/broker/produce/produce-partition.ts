@@ -1,0 +1,186 @@
+/**
+ * One partition's part of a Produce: its batch is appended and counted, and its answer says what came of that. An answer whose outcome
+ * is not known yet goes among the `Waits` as well.
+ */
+import { isInternalTopic } from '../../coordinator/internal-topics.ts';
+import { CLIENT_ORIGIN } from '../../protocol/batch/append-origin.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import type { produceResponse } from '../../protocol/messages/produce.ts';
+import type { Encodable } from '../../protocol/schema.ts';
+import type { HeldGroup } from '../../storage/log/held-batches.ts';
+import { type AppendOutcome, appendBatch } from './append-batch.ts';
+import type { Partition } from '../partition/partition.ts';
+import type { BrokerServices } from '../services.ts';
+import type { TopicMetrics } from '../partition/topic-metrics.ts';
+import type { ProduceAdmission } from './produce-admission.ts';
+
+type Answer = Encodable<typeof produceResponse>['responses'][number]['partitionResponses'][number];
+export type MutableAnswer = { -readonly [K in keyof Answer]: Answer[K] };
+
+/** Records that are written but not committed yet, or with acks=1 not flushed although the topic asks for it. */
+export interface Pending {
+  readonly answer: MutableAnswer;
+  /** Calls `settle` with a wire error code when the wait is over. Returns what gives it up. */
+  readonly wait: (settle: (errorCode: number) => void) => () => void;
+}
+
+/** A batch that waits for a write which it shares with others. */
+interface Held {
+  readonly answer: MutableAnswer;
+  readonly partition: Partition;
+  readonly group: HeldGroup;
+  readonly lastOffset: number;
+  readonly bytes: number;
+}
+
+/** What the answers of one request wait for. */
+export interface Waits {
+  readonly pending: Pending[];
+  readonly held: Held[];
+}
+
+interface PartitionAppend {
+  readonly name: string | null;
+  readonly index: number;
+  readonly records: Buffer | null;
+  readonly acks: number;
+  readonly allowZstd: boolean;
+  readonly mayWriteInternal: boolean;
+  readonly mayHold: boolean;
+  /** Undefined for a batch outside of transactions. */
+  readonly admission: ProduceAdmission | undefined;
+}
+
+export function appendPartition(services: BrokerServices, append: PartitionAppend, waits: Waits): MutableAnswer {
+  const { name, index, acks, allowZstd } = append;
+  if (name === null) return refusal(index, ErrorCode.UNKNOWN_TOPIC_ID, null);
+  const partition = services.replicas.get(name, index);
+  if (!partition) return refusal(index, services.absentPartitionError(name, index), null);
+  if (isInternalTopic(name) && !append.mayWriteInternal) {
+    return refusal(index, ErrorCode.INVALID_TOPIC_EXCEPTION, `Cannot append to internal topic ${name}`);
+  }
+  const { admission } = append;
+  if (admission !== undefined && admission.errorCode !== ErrorCode.NONE) {
+    return refusal(index, admission.errorCode, admission.message);
+  }
+  const { metrics } = partition;
+  const bytes = append.records?.length ?? 0;
+  metrics.produceRequests++;
+  let outcome: AppendOutcome;
+  try {
+    outcome = appendBatch(partition, append.records, {
+      allReplicas: acks === -1,
+      nowMs: services.runtime.clock.nowMs(),
+      allowZstd,
+      mayHold: append.mayHold,
+      ...(admission && { origin: { ...CLIENT_ORIGIN, guard: admission.guard } }),
+    });
+  } catch (error) {
+    if (error instanceof KafkaError) {
+      countRefusal(metrics, error.code, bytes);
+      return { ...refusal(index, error.code, error.message), logStartOffset: startAfterRefusal(partition, error.code) };
+    }
+    countRefusal(metrics, ErrorCode.UNKNOWN_SERVER_ERROR, bytes);
+    services.logger.error(`Error processing append operation on partition ${name}-${index}`, error);
+    const { logStartOffset } = partition.log;
+    return { ...refusal(index, ErrorCode.UNKNOWN_SERVER_ERROR, null), logStartOffset };
+  }
+  if (outcome.errorCode !== ErrorCode.NONE) {
+    const { errorCode, message, recordErrors, isOfLog } = outcome;
+    countRefusal(metrics, errorCode, bytes);
+    const logStartOffset = isOfLog ? startAfterRefusal(partition, errorCode) : -1;
+    return { ...refusal(index, errorCode, message), recordErrors, logStartOffset };
+  }
+  const answer = {
+    index,
+    errorCode: ErrorCode.NONE,
+    baseOffset: outcome.baseOffset,
+    logAppendTimeMs: outcome.logAppendTimeMs,
+    logStartOffset: partition.log.logStartOffset,
+  };
+  const { lastOffset, durable, held: group } = outcome;
+  if (group !== null) {
+    waits.held.push({ answer, partition, group, lastOffset, bytes });
+    return answer;
+  }
+  countAppended(metrics, answer, lastOffset, bytes);
+  if (acks === -1) awaitCommit(answer, partition, lastOffset, waits.pending);
+  else if (acks === 1 && durable !== null) {
+    waits.pending.push({ answer, wait: (settle) => whenDurable(durable, settle) });
+  }
+  return answer;
+}
+
+/** Errors of the client or of a broken disk, which do not count as failed requests in Kafka's metrics. */
+const NO_FAILURES: ReadonlySet<number> = new Set([
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  ErrorCode.NOT_LEADER_OR_FOLLOWER,
+  ErrorCode.MESSAGE_TOO_LARGE,
+  ErrorCode.RECORD_LIST_TOO_LARGE,
+  ErrorCode.CORRUPT_MESSAGE,
+  ErrorCode.KAFKA_STORAGE_ERROR,
+]);
+
+/** Kafka names the start of the log with those refusals that it counts as failures. */
+function startAfterRefusal(partition: Partition, errorCode: number): number {
+  return NO_FAILURES.has(errorCode) ? -1 : partition.log.logStartOffset;
+}
+
+function countAppended(metrics: TopicMetrics, { baseOffset }: MutableAnswer, lastOffset: number, bytes: number): void {
+  metrics.bytesIn += bytes;
+  metrics.messagesIn += lastOffset - baseOffset + 1;
+}
+
+function countRefusal(metrics: TopicMetrics, errorCode: number, bytes: number): void {
+  if (errorCode === ErrorCode.MESSAGE_TOO_LARGE || errorCode === ErrorCode.RECORD_LIST_TOO_LARGE) {
+    metrics.bytesRejected += bytes;
+  }
+  if (!NO_FAILURES.has(errorCode)) metrics.failedProduceRequests++;
+}
+
+function whenDurable(durable: Promise<void>, settle: (errorCode: number) => void): () => void {
+  let isGivenUp = false;
+  const end = (code: number) => () => {
+    if (!isGivenUp) settle(code);
+  };
+  durable.then(end(ErrorCode.NONE), end(ErrorCode.KAFKA_STORAGE_ERROR));
+  return () => {
+    isGivenUp = true;
+  };
+}
+
+export function refusal(index: number, errorCode: number, message: string | null): MutableAnswer {
+  return {
+    index,
+    errorCode,
+    baseOffset: -1,
+    logAppendTimeMs: -1,
+    logStartOffset: -1,
+    errorMessage: message,
+  };
+}
+
+/** The batch was written, and may have to be committed; or it was refused together with its group. */
+export function settleHeld(
+  { answer, partition, group, lastOffset, bytes }: Held,
+  acks: number,
+  pending: Pending[],
+): void {
+  const { error } = group;
+  if (error === null) {
+    countAppended(partition.metrics, answer, lastOffset, bytes);
+    if (acks === -1) awaitCommit(answer, partition, lastOffset, pending);
+    return;
+  }
+  const isKnown = error instanceof KafkaError;
+  const code = isKnown ? error.code : ErrorCode.UNKNOWN_SERVER_ERROR;
+  countRefusal(partition.metrics, code, bytes);
+  const logStartOffset = startAfterRefusal(partition, code);
+  Object.assign(answer, refusal(answer.index, code, isKnown ? error.message : null), { logStartOffset });
+}
+
+function awaitCommit(answer: MutableAnswer, partition: Partition, lastOffset: number, pending: Pending[]): void {
+  if (partition.isCommitted(lastOffset)) return;
+  pending.push({ answer, wait: (settle) => partition.onCommitted(lastOffset, settle) });
+}

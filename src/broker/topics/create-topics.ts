@@ -1,0 +1,24 @@
+/** CreateTopics, sent by a broker that needs topics for a client or for itself. */
+
+import type { RequestContext } from '../../network/server/handler.ts';
+import { createTopicsRequest, createTopicsResponse } from '../../protocol/messages/create-topics.ts';
+import type { Decoded, Encodable } from '../../protocol/schema.ts';
+import { onBehalfOf } from './on-behalf-of.ts';
+import type { ControllerChannel } from '../services.ts';
+
+export type CreatableTopic = Encodable<typeof createTopicsRequest>['topics'][number];
+
+const VERSION = 7;
+const TIMEOUT_MS = 30_000;
+
+/** With the context of a client the controller looks at that client's rights, else at this broker's. */
+export function createTopics(
+  channel: ControllerChannel,
+  topics: readonly CreatableTopic[],
+  client: RequestContext | null,
+): Promise<Decoded<typeof createTopicsResponse>> {
+  const request = { topics: [...topics], timeoutMs: TIMEOUT_MS };
+  return client === null
+    ? channel.send(createTopicsRequest, createTopicsResponse, VERSION, request)
+    : channel.forward(onBehalfOf(client, createTopicsRequest, VERSION, request), createTopicsResponse);
+}

@@ -1,0 +1,28 @@
+/** The settings of this broker and of a topic as they are now: overrides, dynamic and static broker configs merged. */
+import type { BrokerConfig } from '../../config/broker-config.ts';
+import { type TopicConfig, topicConfig } from '../../config/topic-config.ts';
+import { dynamicBrokerConfigs } from '../../metadata/dynamic-broker-configs.ts';
+import { type MetadataImage, topicConfigs } from '../../metadata/image.ts';
+import type { EffectiveTopicConfig } from '../broker-metadata-publisher.ts';
+import { throttledPartitions } from '../replication/replication-quota.ts';
+
+export function effectiveTopicConfig(config: BrokerConfig, image: MetadataImage, topic: string): EffectiveTopicConfig {
+  const overrides = topicConfigs(image, topic);
+  const merged = topicConfig(config, overrides, dynamicBrokerConfigs(image, config.nodeId));
+  return {
+    log: merged,
+    settings: {
+      minInsyncReplicas: merged.minInsyncReplicas,
+      compressionType: merged.compressionType === 'uncompressed' ? 'none' : merged.compressionType,
+      compressionLevel: compressionLevel(merged),
+      leaderThrottled: throttledPartitions(overrides.get('leader.replication.throttled.replicas'), config.nodeId),
+      followerThrottled: throttledPartitions(overrides.get('follower.replication.throttled.replicas'), config.nodeId),
+    },
+  };
+}
+
+function compressionLevel(config: TopicConfig): number | undefined {
+  if (config.compressionType === 'gzip') return config.compressionGzipLevel;
+  if (config.compressionType === 'lz4') return config.compressionLz4Level;
+  return config.compressionType === 'zstd' ? config.compressionZstdLevel : undefined;
+}

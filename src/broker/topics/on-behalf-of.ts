@@ -1,0 +1,30 @@
+/** A request that this broker makes up for a client and forwards with the client's principal, whose rights then decide. */
+import type { RequestContext } from '../../network/server/handler.ts';
+import { encodeRequestFrame } from '../../protocol/frames.ts';
+import type { Message } from '../../protocol/schema.ts';
+
+const FRAME_SIZE_BYTES = 4;
+
+export function onBehalfOf(
+  context: RequestContext,
+  message: Message,
+  apiVersion: number,
+  body: object,
+): RequestContext {
+  const { correlationId, clientId } = context;
+  const frame = encodeRequestFrame(message, apiVersion, { correlationId, clientId }, body);
+  return {
+    apiKey: message.apiKey,
+    apiVersion,
+    correlationId,
+    clientId,
+    connectionId: context.connectionId,
+    listenerName: context.listenerName,
+    clientAddress: context.clientAddress,
+    principal: context.principal,
+    clientSoftwareName: context.clientSoftwareName,
+    clientSoftwareVersion: context.clientSoftwareVersion,
+    frame: frame.subarray(FRAME_SIZE_BYTES),
+    onConnectionClosed: (run) => context.onConnectionClosed(run),
+  };
+}

@@ -1,0 +1,206 @@
+/** Describes and changes the configs of topics, brokers and groups. */
+
+import { api } from '../../network/api.ts';
+import type { KafkaError } from '../../protocol/kafka-error.ts';
+import { describeConfigsRequest, describeConfigsResponse } from '../../protocol/messages/describe-configs.ts';
+import {
+  incrementalAlterConfigsRequest,
+  incrementalAlterConfigsResponse,
+} from '../../protocol/messages/incremental-alter-configs.ts';
+import { listConfigResourcesRequest, listConfigResourcesResponse } from '../../protocol/messages/list-config-resources.ts';
+import type { Deadline } from '../../runtime/deadline.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
+import { toKafkaError } from '../error-text.ts';
+
+const DESCRIBE_CONFIGS = api(describeConfigsRequest, describeConfigsResponse);
+const INCREMENTAL_ALTER_CONFIGS = api(incrementalAlterConfigsRequest, incrementalAlterConfigsResponse);
+
+/** A controller makes at most 10,000 records of a request, one of each change. */
+const CHANGES_PER_REQUEST = 5_000;
+
+const LIST_CONFIG_RESOURCES = api(listConfigResourcesRequest, listConfigResourcesResponse);
+
+export const ResourceType = { topic: 2, broker: 4, brokerLogger: 8, clientMetrics: 16, group: 32 } as const;
+export type ResourceType = (typeof ResourceType)[keyof typeof ResourceType];
+
+/** The source of a config's value. */
+export const ConfigSource = {
+  unknown: 0,
+  topic: 1,
+  dynamicBroker: 2,
+  dynamicDefaultBroker: 3,
+  staticBroker: 4,
+  default: 5,
+  dynamicBrokerLogger: 6,
+  clientMetrics: 7,
+  group: 8,
+} as const;
+
+export interface Resource {
+  readonly type: ResourceType;
+  readonly name: string;
+}
+
+export interface ConfigEntry {
+  readonly name: string;
+  readonly value: string | null;
+  readonly source: number;
+  readonly isReadOnly: boolean;
+  readonly isSensitive: boolean;
+  readonly synonyms: readonly { readonly name: string; readonly value: string | null; readonly source: number }[];
+}
+
+export interface ResourceConfigs {
+  readonly resource: Resource;
+  readonly entries: readonly ConfigEntry[];
+}
+
+interface Asking {
+  /** Set for controllers: the one that is connected may answer for nodes that are no controllers. */
+  readonly anyNode?: boolean;
+}
+
+/** The configs of a named node are requested from that node. */
+function nodeOf({ metadata }: ClusterClient, resource: Resource, { anyNode }: Asking): number | 'any' {
+  const single = resource.type === ResourceType.broker || resource.type === ResourceType.brokerLogger;
+  if (!single || resource.name === '') return 'any';
+  const id = Number(resource.name);
+  return anyNode && metadata.broker(id) === undefined ? 'any' : id;
+}
+
+export async function describeConfigs(
+  cluster: ClusterClient,
+  resources: readonly Resource[],
+  options: Asking & { readonly synonyms?: boolean } = {},
+): Promise<ResourceConfigs[]> {
+  const byNode = new Map<number | 'any', Resource[]>();
+  for (const resource of resources) {
+    const node = nodeOf(cluster, resource, options);
+    const list = byNode.get(node);
+    if (list === undefined) byNode.set(node, [resource]);
+    else list.push(resource);
+  }
+  const answers = await Promise.all([...byNode].map(([node, list]) => describeAt(cluster, node, list, options)));
+  return answers.flat();
+}
+
+async function describeAt(
+  cluster: ClusterClient,
+  node: number | 'any',
+  resources: readonly Resource[],
+  options: { readonly synonyms?: boolean },
+): Promise<ResourceConfigs[]> {
+  const response = await cluster.call(
+    DESCRIBE_CONFIGS,
+    {
+      resources: resources.map((r) => ({ resourceType: r.type, resourceName: r.name, configurationKeys: null })),
+      includeSynonyms: options.synonyms ?? false,
+    },
+    { node, doing: 'describeConfigs' },
+  );
+  return response.results.map((result) => {
+    if (result.errorCode !== 0) throw toKafkaError(result.errorCode, result.errorMessage);
+    return {
+      resource: { type: result.resourceType as ResourceType, name: result.resourceName },
+      entries: result.configs.map((c) => ({
+        name: c.name,
+        value: c.value,
+        source: c.configSource,
+        isReadOnly: c.readOnly,
+        isSensitive: c.isSensitive,
+        synonyms: c.synonyms,
+      })),
+    };
+  });
+}
+
+export interface ConfigChange {
+  readonly resource: Resource;
+  readonly name: string;
+  /** The operation's number: 0 set, 1 delete, 2 append, 3 subtract. */
+  readonly operation: 0 | 1 | 2 | 3;
+  readonly value: string | null;
+}
+
+interface Altering extends Asking {
+  readonly validateOnly?: boolean;
+  readonly deadline?: Deadline;
+}
+
+interface AlterRequest {
+  readonly node: number | 'any';
+  /** The changes of each resource. */
+  readonly lists: (readonly ConfigChange[])[];
+  size: number;
+}
+
+/** As few requests as possible, none of which has only a part of a resource's changes. */
+function alterRequests(cluster: ClusterClient, changes: readonly ConfigChange[], options: Asking): AlterRequest[] {
+  const requests: AlterRequest[] = [];
+  const latest = new Map<number | 'any', AlterRequest>();
+  for (const list of Map.groupBy(changes, ({ resource }) => `${resource.type} ${resource.name}`).values()) {
+    const { resource } = list[0] as ConfigChange;
+    // The active controller alters the configs of all nodes, but for their log levels.
+    const isOfActive = options.anyNode && resource.type !== ResourceType.brokerLogger;
+    const node = isOfActive ? 'any' : nodeOf(cluster, resource, options);
+    let request = latest.get(node);
+    if (request === undefined || request.size + list.length > CHANGES_PER_REQUEST) {
+      request = { node, lists: [], size: 0 };
+      latest.set(node, request);
+      requests.push(request);
+    }
+    request.lists.push(list);
+    request.size += list.length;
+  }
+  return requests;
+}
+
+function alteredResource(list: readonly ConfigChange[]) {
+  const { type, name } = (list[0] as ConfigChange).resource;
+  const configs = list.map((c) => ({ name: c.name, configOperation: c.operation, value: c.value }));
+  return { resourceType: type, resourceName: name, configs };
+}
+
+/** Resolves with the errors of the resources that were refused. The others are changed all the same. */
+export async function alterEach(
+  cluster: ClusterClient,
+  changes: readonly ConfigChange[],
+  options: Altering = {},
+): Promise<KafkaError[]> {
+  const { validateOnly = false, deadline } = options;
+  const errors: KafkaError[] = [];
+  for (const { node, lists } of alterRequests(cluster, changes, options)) {
+    const { responses } = await cluster.call(
+      INCREMENTAL_ALTER_CONFIGS,
+      { resources: lists.map(alteredResource), validateOnly },
+      { node, doing: 'incrementalAlterConfigs', ...(deadline === undefined ? {} : { deadline }) },
+    );
+    for (const { errorCode, errorMessage } of responses) {
+      if (errorCode !== 0) errors.push(toKafkaError(errorCode, errorMessage));
+    }
+  }
+  return errors;
+}
+
+export async function alterConfigs(
+  cluster: ClusterClient,
+  changes: readonly ConfigChange[],
+  options: Altering = {},
+): Promise<void> {
+  const [first] = await alterEach(cluster, changes, options);
+  if (first !== undefined) throw first;
+}
+
+/** Lists the resources that have configs, of the given types or of all. */
+export async function listConfigResources(
+  cluster: ClusterClient,
+  types: readonly ResourceType[] = [],
+): Promise<Resource[]> {
+  const response = await cluster.call(LIST_CONFIG_RESOURCES, types.length === 0 ? {} : { resourceTypes: [...types] }, {
+    doing: 'listConfigResources',
+  });
+  if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
+  return response.configResources.map(({ resourceName, resourceType }) => {
+    return { type: resourceType as ResourceType, name: resourceName };
+  });
+}

@@ -1,0 +1,454 @@
+/**
+ * Administration of consumer groups: they are listed and described, and their offsets are read, changed and deleted.
+ */
+
+import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
+import { api } from '../../network/api.ts';
+import { decodeMessage } from '../../protocol/codec.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { KafkaError } from '../../protocol/kafka-error.ts';
+import {
+  consumerGroupDescribeRequest,
+  consumerGroupDescribeResponse,
+} from '../../protocol/messages/consumer-group-describe.ts';
+import { consumerProtocolAssignment } from '../../protocol/messages/consumer-protocol.ts';
+import { deleteGroupsRequest, deleteGroupsResponse } from '../../protocol/messages/delete-groups.ts';
+import { describeGroupsRequest, describeGroupsResponse } from '../../protocol/messages/describe-groups.ts';
+import { leaveGroupRequest, leaveGroupResponse } from '../../protocol/messages/leave-group.ts';
+import { listGroupsRequest, listGroupsResponse } from '../../protocol/messages/list-groups.ts';
+import { offsetCommitRequest, offsetCommitResponse } from '../../protocol/messages/offset-commit.ts';
+import { offsetDeleteRequest, offsetDeleteResponse } from '../../protocol/messages/offset-delete.ts';
+import { offsetFetchRequest, offsetFetchResponse } from '../../protocol/messages/offset-fetch.ts';
+import type { Deadline } from '../../runtime/deadline.ts';
+import { askAllBrokers } from './all-brokers.ts';
+import type { CallOptions, ClusterClient } from '../cluster/cluster-client.ts';
+import type { Coordinators } from '../cluster/coordinator.ts';
+import { toKafkaError } from '../error-text.ts';
+import { partitionKey, type TopicPartition } from '../offsets.ts';
+
+const LIST_GROUPS = api(listGroupsRequest, listGroupsResponse);
+const DESCRIBE_GROUPS = api(describeGroupsRequest, describeGroupsResponse);
+const CONSUMER_GROUP_DESCRIBE = api(consumerGroupDescribeRequest, consumerGroupDescribeResponse);
+const OFFSET_FETCH = api(offsetFetchRequest, offsetFetchResponse);
+const OFFSET_COMMIT = api(offsetCommitRequest, offsetCommitResponse);
+const OFFSET_DELETE = api(offsetDeleteRequest, offsetDeleteResponse);
+const LEAVE_GROUP = api(leaveGroupRequest, leaveGroupResponse);
+const DELETE_GROUPS = api(deleteGroupsRequest, deleteGroupsResponse);
+
+const { UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION: MISSING_TOPIC } = ErrorCode;
+/** From version 10 on topics are named by id, but tools need their names. */
+const LAST_VERSION_WITH_NAMES = 9;
+
+export interface ListedGroup {
+  readonly id: string;
+  readonly protocolType: string;
+  /** Empty on brokers before 2.6, unless groups of certain states are requested. */
+  readonly state: string;
+  readonly type: string;
+}
+
+export interface GroupFilter {
+  /** By default groups of all states. */
+  readonly states?: readonly string[];
+  readonly types?: readonly string[];
+}
+
+export async function listGroups(
+  cluster: ClusterClient,
+  filter: GroupFilter = {},
+  deadline?: Deadline,
+): Promise<ListedGroup[]> {
+  const until = deadline ?? cluster.deadline();
+  await cluster.refresh([], { deadline: until, doing: 'findAllBrokers' });
+  const about = { deadline: until, doing: 'listGroups' };
+  const answers = await askAllBrokers(cluster, about, (options) => listGroupsOf(cluster, filter, options));
+  return answers.flat();
+}
+
+/** The groups that one broker coordinates. */
+export async function listGroupsOf(
+  cluster: ClusterClient,
+  filter: GroupFilter,
+  options: CallOptions,
+): Promise<ListedGroup[]> {
+  const { states = [], types = [] } = filter;
+  const answer = await cluster.call(LIST_GROUPS, { statesFilter: states, typesFilter: types }, options);
+  if (answer.errorCode !== 0) throw toKafkaError(answer.errorCode);
+  let groups: ListedGroup[] = answer.groups.map((g) => ({
+    id: g.groupId,
+    protocolType: g.protocolType,
+    state: g.groupState,
+    // Brokers that do not report a type have classic groups only.
+    type: typeName(g.groupType || 'classic'),
+  }));
+  if (filter.states !== undefined && groups.some(({ state }) => state === '')) {
+    const response = await cluster.call(DESCRIBE_GROUPS, { groups: groups.map(({ id }) => id) }, options);
+    const known = new Map(response.groups.map(({ groupId, groupState }) => [groupId, groupState]));
+    groups = groups.map((group) => ({ ...group, state: known.get(group.id) ?? '' }));
+  }
+  // Older brokers return all groups, which are filtered here.
+  return groups.filter((group) => isAmong(states, group.state) && isAmong(types, group.type));
+}
+
+/** Brokers write the type in lower case, Kafka's tools with a capital. */
+function typeName(type: string): string {
+  return (type[0] as string).toUpperCase() + type.slice(1);
+}
+
+function isAmong(words: readonly string[], word: string): boolean {
+  return words.length === 0 || words.some((one) => one.toLowerCase() === word.toLowerCase());
+}
+
+export interface GroupMember {
+  readonly memberId: string;
+  readonly instanceId: string | null;
+  readonly clientId: string;
+  readonly host: string;
+  /** Empty unless the group is one of consumers. */
+  readonly assignment: readonly TopicPartition[];
+  /** Set for groups of the consumer protocol only. */
+  readonly epoch: number | undefined;
+  readonly targetAssignment: readonly TopicPartition[] | undefined;
+}
+
+export interface GroupDescription {
+  readonly id: string;
+  readonly type: 'Classic' | 'Consumer';
+  readonly state: string;
+  readonly protocolType: string;
+  readonly assignor: string;
+  readonly groupEpoch: number | undefined;
+  readonly targetEpoch: number | undefined;
+  readonly coordinator: number;
+  readonly members: readonly GroupMember[];
+}
+
+/** A group without members may have no protocol yet. The workers of Connect, for example, have one of their own. */
+export function isOfConsumers({ protocolType }: { readonly protocolType: string }): boolean {
+  return protocolType === 'consumer' || protocolType === '';
+}
+
+interface Topics {
+  readonly topicPartitions: readonly { readonly topicName: string; readonly partitions: readonly number[] }[];
+}
+
+function flatten(assignment: Topics): TopicPartition[] {
+  return assignment.topicPartitions.flatMap((t) =>
+    t.partitions.map((partition) => ({ topic: t.topicName, partition })),
+  );
+}
+
+/** Describes a group of the consumer protocol; undefined for any other group. */
+async function describeConsumerGroup(
+  cluster: ClusterClient,
+  coordinators: Coordinators,
+  id: string,
+  deadline: Deadline,
+): Promise<GroupDescription | undefined> {
+  const doing = 'describeConsumerGroups(api=FIND_COORDINATOR)';
+  if (!(await cluster.supports(CONSUMER_GROUP_DESCRIBE, deadline, doing))) return undefined;
+  const response = await coordinators.call(
+    id,
+    CONSUMER_GROUP_DESCRIBE,
+    { groupIds: [id], includeAuthorizedOperations: false },
+    { codeOf: (r) => r.groups[0]?.errorCode ?? 0, deadline, doing: 'describeConsumerGroups' },
+  );
+  const group = response.groups[0];
+  const code = group?.errorCode ?? ErrorCode.GROUP_ID_NOT_FOUND;
+  if (code === ErrorCode.GROUP_ID_NOT_FOUND || code === ErrorCode.UNSUPPORTED_VERSION) return undefined;
+  if (group === undefined || code !== 0) throw toKafkaError(code, group?.errorMessage);
+  return {
+    id,
+    type: 'Consumer',
+    state: group.groupState,
+    protocolType: 'consumer',
+    assignor: group.assignorName,
+    groupEpoch: group.groupEpoch,
+    targetEpoch: group.assignmentEpoch,
+    coordinator: await coordinators.nodeOf(id, deadline, 'describeConsumerGroups'),
+    members: group.members.map((m) => ({
+      memberId: m.memberId,
+      instanceId: m.instanceId,
+      clientId: m.clientId,
+      host: m.clientHost,
+      assignment: flatten(m.assignment),
+      epoch: m.memberEpoch,
+      targetAssignment: flatten(m.targetAssignment),
+    })),
+  };
+}
+
+function decodeAssignment(bytes: Buffer): TopicPartition[] {
+  if (bytes.length < 2) return [];
+  const version = Math.min(bytes.readInt16BE(0), 3);
+  const assignment = decodeMessage(consumerProtocolAssignment, version, bytes, 2);
+  return assignment.assignedPartitions.flatMap((t) => t.partitions.map((partition) => ({ topic: t.topic, partition })));
+}
+
+/** Throws GROUP_ID_NOT_FOUND when there is no such group. */
+export async function describeGroup(
+  cluster: ClusterClient,
+  coordinators: Coordinators,
+  id: string,
+  deadline = cluster.deadline(),
+): Promise<GroupDescription> {
+  const consumer = await describeConsumerGroup(cluster, coordinators, id, deadline);
+  if (consumer !== undefined) return consumer;
+  const response = await coordinators.call(
+    id,
+    DESCRIBE_GROUPS,
+    { groups: [id] },
+    { codeOf: (r) => r.groups[0]?.errorCode ?? 0, deadline, doing: 'describeConsumerGroups' },
+  );
+  const group = response.groups[0];
+  const code = group?.errorCode ?? ErrorCode.GROUP_ID_NOT_FOUND;
+  // Brokers before version 6 describe a missing group as dead.
+  if (group === undefined || code !== 0 || group.groupState === 'Dead') {
+    const missing = code === 0 || code === ErrorCode.GROUP_ID_NOT_FOUND;
+    // A share group is neither of the two kinds of groups that were asked for.
+    const text = group?.errorMessage?.replace('is not a classic group', 'is not a consumer group');
+    if (missing) throw toKafkaError(ErrorCode.GROUP_ID_NOT_FOUND, text ?? `Group ${id} not found.`);
+    throw toKafkaError(code, group?.errorMessage);
+  }
+  return {
+    id,
+    type: 'Classic',
+    state: group.groupState,
+    protocolType: group.protocolType,
+    assignor: group.protocolData,
+    groupEpoch: undefined,
+    targetEpoch: undefined,
+    coordinator: await coordinators.nodeOf(id, deadline, 'describeConsumerGroups'),
+    members: group.members.map((m) => ({
+      memberId: m.memberId,
+      instanceId: m.groupInstanceId,
+      clientId: m.clientId,
+      host: m.clientHost,
+      assignment: isOfConsumers(group) ? decodeAssignment(m.memberAssignment) : [],
+      epoch: undefined,
+      targetAssignment: undefined,
+    })),
+  };
+}
+
+export interface CommittedOffset extends TopicPartition {
+  readonly offset: number;
+  readonly leaderEpoch: number;
+  readonly metadata: string;
+}
+
+export interface MemberIdentity {
+  readonly memberId: string;
+  readonly generation: number;
+  readonly instanceId: string | null;
+}
+
+/** The committed offsets of a group, for the given partitions or for all. Partitions without an offset are left out. */
+export async function fetchOffsets(
+  cluster: ClusterClient,
+  coordinators: Coordinators,
+  group: string,
+  options: {
+    readonly partitions?: readonly TopicPartition[];
+    readonly deadline?: Deadline;
+    readonly requireStable?: boolean;
+  } = {},
+): Promise<Map<string, CommittedOffset>> {
+  const deadline = options.deadline ?? cluster.deadline();
+  const topics =
+    options.partitions === undefined
+      ? null
+      : groupByTopic(options.partitions).map(([name, list]) => ({
+          name,
+          partitionIndexes: list.map((p) => p.partition),
+        }));
+  for (let attempt = 0; ; attempt++) {
+    const response = await coordinators.call(
+      group,
+      OFFSET_FETCH,
+      { groups: [{ groupId: group, topics }], requireStable: options.requireStable ?? false },
+      {
+        codeOf: (r) => r.groups[0]?.errorCode ?? 0,
+        deadline,
+        maxVersion: LAST_VERSION_WITH_NAMES,
+        doing: 'listConsumerGroupOffsets',
+      },
+    );
+    const answer = response.groups[0];
+    if (answer === undefined || answer.errorCode !== 0) throw toKafkaError(answer?.errorCode ?? -1);
+    const offsets = new Map<string, CommittedOffset>();
+    let unstable = false;
+    for (const topic of answer.topics) {
+      for (const p of topic.partitions) {
+        if (p.errorCode === ErrorCode.UNSTABLE_OFFSET_COMMIT) unstable = true;
+        else if (p.errorCode !== 0) throw toKafkaError(p.errorCode);
+        if (p.committedOffset < 0) continue;
+        const key = partitionKey(topic.name, p.partitionIndex);
+        offsets.set(key, {
+          topic: topic.name,
+          partition: p.partitionIndex,
+          offset: p.committedOffset,
+          leaderEpoch: p.committedLeaderEpoch,
+          metadata: p.metadata ?? '',
+        });
+      }
+    }
+    if (!unstable) return offsets;
+    if (deadline.passed) throw toKafkaError(ErrorCode.UNSTABLE_OFFSET_COMMIT);
+    await cluster.pause(attempt, deadline);
+  }
+}
+
+export function groupByTopic<T extends TopicPartition>(list: readonly T[]): [string, T[]][] {
+  const grouped = new Map<string, T[]>();
+  for (const entry of list) {
+    const known = grouped.get(entry.topic);
+    if (known === undefined) grouped.set(entry.topic, [entry]);
+    else known.push(entry);
+  }
+  return [...grouped];
+}
+
+/** Null for each partition that succeeded, else the error. */
+export type PartitionOutcomes = Map<string, { readonly partition: TopicPartition; readonly error: KafkaError | null }>;
+
+/** Commits offsets for a member, or from outside while the group has no members. */
+export async function commitOffsets(
+  coordinators: Coordinators,
+  group: string,
+  offsets: readonly (TopicPartition & {
+    readonly offset: number;
+    readonly leaderEpoch?: number;
+    readonly metadata?: string;
+  })[],
+  options: {
+    readonly member?: MemberIdentity;
+    readonly deadline?: Deadline;
+    readonly once?: boolean;
+    /** By partition, the topic whose records were read. With all ids no offset is stored for a new topic of the same name. */
+    readonly topicIds?: ReadonlyMap<string, Uuid>;
+  } = {},
+): Promise<PartitionOutcomes> {
+  const { topicIds = new Map<string, Uuid>() } = options;
+  const idOf = ({ topic, partition }: TopicPartition) => topicIds.get(partitionKey(topic, partition)) ?? ZERO_UUID;
+  const areIdsKnown = offsets.every((one) => idOf(one) !== ZERO_UUID);
+  const ofTopics = groupByTopic(offsets).flatMap(([, list]) => [...Map.groupBy(list, idOf)]);
+  const response = await coordinators.call(
+    group,
+    OFFSET_COMMIT,
+    {
+      groupId: group,
+      generationIdOrMemberEpoch: options.member?.generation ?? -1,
+      memberId: options.member?.memberId ?? '',
+      groupInstanceId: options.member?.instanceId ?? null,
+      topics: ofTopics.map(([topicId, list]) => ({
+        name: list[0]?.topic ?? '',
+        topicId,
+        partitions: list.map((p) => ({
+          partitionIndex: p.partition,
+          committedOffset: p.offset,
+          committedLeaderEpoch: p.leaderEpoch ?? -1,
+          committedMetadata: p.metadata ?? '',
+        })),
+      })),
+    },
+    {
+      codeOf: (r) => r.topics[0]?.partitions[0]?.errorCode ?? 0,
+      ...(areIdsKnown ? {} : { maxVersion: LAST_VERSION_WITH_NAMES }),
+      doing: 'alterConsumerGroupOffsets',
+      once: options.once ?? false,
+      ...(options.deadline === undefined ? {} : { deadline: options.deadline }),
+    },
+  );
+  const names = new Map(offsets.map((one) => [idOf(one), one.topic]));
+  return outcomes(response.topics.map((topic) => ({ ...topic, name: topic.name || (names.get(topic.topicId) ?? '') })));
+}
+
+function outcomes(
+  topics: readonly {
+    readonly name: string;
+    readonly partitions: readonly { readonly partitionIndex: number; readonly errorCode: number }[];
+  }[],
+): PartitionOutcomes {
+  const found: PartitionOutcomes = new Map();
+  for (const topic of topics) {
+    for (const p of topic.partitions) {
+      found.set(partitionKey(topic.name, p.partitionIndex), {
+        partition: { topic: topic.name, partition: p.partitionIndex },
+        error: p.errorCode === 0 ? null : toKafkaError(p.errorCode === UNKNOWN_TOPIC_ID ? MISSING_TOPIC : p.errorCode),
+      });
+    }
+  }
+  return found;
+}
+
+/** Throws when the error concerns the whole group. */
+export async function deleteOffsets(
+  coordinators: Coordinators,
+  group: string,
+  partitions: readonly TopicPartition[],
+  deadline?: Deadline,
+): Promise<PartitionOutcomes> {
+  const response = await coordinators.call(
+    group,
+    OFFSET_DELETE,
+    {
+      groupId: group,
+      topics: groupByTopic(partitions).map(([name, list]) => ({
+        name,
+        partitions: list.map((p) => ({ partitionIndex: p.partition })),
+      })),
+    },
+    {
+      codeOf: (r) => r.errorCode,
+      doing: 'deleteConsumerGroupOffsets',
+      ...(deadline === undefined ? {} : { deadline }),
+    },
+  );
+  if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
+  return outcomes(response.topics);
+}
+
+/** Returns null when the group was deleted, else the error. */
+export async function deleteGroup(
+  coordinators: Coordinators,
+  group: string,
+  deadline?: Deadline,
+): Promise<KafkaError | null> {
+  const response = await coordinators.call(
+    group,
+    DELETE_GROUPS,
+    { groupsNames: [group] },
+    {
+      codeOf: (r) => r.results[0]?.errorCode ?? 0,
+      doing: 'deleteConsumerGroups',
+      ...(deadline === undefined ? {} : { deadline }),
+    },
+  );
+  const code = response.results[0]?.errorCode ?? -1;
+  return code === 0 ? null : toKafkaError(code);
+}
+
+/** Removes the given members from their group, static ones by their instance id; by default all members. */
+export async function removeMembers(
+  cluster: ClusterClient,
+  coordinators: Coordinators,
+  group: string,
+  options: { readonly instanceIds?: readonly string[]; readonly reason?: string } = {},
+): Promise<void> {
+  const members =
+    options.instanceIds?.map((groupInstanceId) => ({ memberId: '', groupInstanceId })) ??
+    (await describeGroup(cluster, coordinators, group)).members.map(({ memberId, instanceId }) => {
+      return { memberId: instanceId === null ? memberId : '', groupInstanceId: instanceId };
+    });
+  if (members.length === 0) return;
+  const reason = options.reason ?? 'an administrator removed it';
+  const response = await coordinators.call(
+    group,
+    LEAVE_GROUP,
+    { groupId: group, members: members.map((member) => ({ ...member, reason })) },
+    { codeOf: (r) => r.errorCode, doing: 'removeMembersFromConsumerGroup' },
+  );
+  const code = response.errorCode || (response.members.find(({ errorCode }) => errorCode !== 0)?.errorCode ?? 0);
+  if (code !== 0) throw toKafkaError(code);
+}

@@ -1,0 +1,67 @@
+/** Reads the metadata log of a quorum from its leader, as a tool that is no replica. */
+import { METADATA_TOPIC_ID } from '../../base/uuid.ts';
+import { api } from '../../network/api.ts';
+import { fetchRequest, fetchResponse } from '../../protocol/messages/fetch.ts';
+import { fetchSnapshotRequest, fetchSnapshotResponse } from '../../protocol/messages/fetch-snapshot.ts';
+import { METADATA_TOPIC } from './cluster.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
+import { toKafkaError } from '../error-text.ts';
+
+const FETCH = api(fetchRequest, fetchResponse);
+const FETCH_SNAPSHOT = api(fetchSnapshotRequest, fetchSnapshotResponse);
+const MAX_BYTES = 8 * 1024 * 1024;
+const DOING = 'fetchMetadata';
+
+interface OffsetAndEpoch {
+  readonly endOffset: number;
+  readonly epoch: number;
+}
+
+export interface MetadataPiece {
+  /** Whole batches; the last one may be cut off. */
+  readonly records: Uint8Array;
+  /** Names the snapshot to read first, when the log begins behind the offset that was asked for. */
+  readonly snapshotId: OffsetAndEpoch | null;
+}
+
+/** `at` is where the reader's log ends, with the epoch of its last batch. */
+export async function fetchMetadataLog(
+  cluster: ClusterClient,
+  leaderEpoch: number,
+  at: OffsetAndEpoch,
+): Promise<MetadataPiece> {
+  const partition = {
+    partition: 0,
+    currentLeaderEpoch: leaderEpoch,
+    fetchOffset: at.endOffset,
+    lastFetchedEpoch: at.epoch,
+    partitionMaxBytes: MAX_BYTES,
+  };
+  const topics = [{ topic: METADATA_TOPIC, topicId: METADATA_TOPIC_ID, partitions: [partition] }];
+  const response = await cluster.call(FETCH, { maxWaitMs: 0, minBytes: 0, topics }, { doing: DOING });
+  const answer = response.responses[0]?.partitions[0];
+  const errorCode = response.errorCode || (answer?.errorCode ?? -1);
+  if (answer === undefined || errorCode !== 0) throw toKafkaError(errorCode);
+  const { records, snapshotId } = answer;
+  return { records: (records ?? new Uint8Array()) as Uint8Array, snapshotId: snapshotId.epoch < 0 ? null : snapshotId };
+}
+
+export async function fetchMetadataSnapshot(
+  cluster: ClusterClient,
+  leaderEpoch: number,
+  { endOffset, epoch }: OffsetAndEpoch,
+): Promise<Buffer> {
+  const pieces: Uint8Array[] = [];
+  for (let position = 0; ; ) {
+    const partition = { partition: 0, currentLeaderEpoch: leaderEpoch, snapshotId: { endOffset, epoch }, position };
+    const topics = [{ name: METADATA_TOPIC, partitions: [partition] }];
+    const response = await cluster.call(FETCH_SNAPSHOT, { maxBytes: MAX_BYTES, topics }, { doing: DOING });
+    const answer = response.topics[0]?.partitions[0];
+    const errorCode = response.errorCode || (answer?.errorCode ?? -1);
+    if (answer === undefined || errorCode !== 0) throw toKafkaError(errorCode);
+    const piece = answer.unalignedRecords as Uint8Array;
+    pieces.push(piece);
+    position += piece.length;
+    if (position >= answer.size || piece.length === 0) return Buffer.concat(pieces);
+  }
+}

@@ -1,0 +1,226 @@
+/** Administration of partitions: records are deleted, leaders elected, replicas moved. */
+
+import { type Api, api } from '../../network/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { KafkaError } from '../../protocol/kafka-error.ts';
+import {
+  alterPartitionReassignmentsRequest,
+  alterPartitionReassignmentsResponse,
+} from '../../protocol/messages/alter-partition-reassignments.ts';
+import {
+  alterReplicaLogDirsRequest,
+  alterReplicaLogDirsResponse,
+} from '../../protocol/messages/alter-replica-log-dirs.ts';
+import { deleteRecordsRequest, deleteRecordsResponse } from '../../protocol/messages/delete-records.ts';
+import { electLeadersRequest, electLeadersResponse } from '../../protocol/messages/elect-leaders.ts';
+import {
+  listPartitionReassignmentsRequest,
+  listPartitionReassignmentsResponse,
+} from '../../protocol/messages/list-partition-reassignments.ts';
+import type { Deadline } from '../../runtime/deadline.ts';
+import { groupByTopic } from './groups.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
+import { callController } from '../cluster/controller.ts';
+import { toKafkaError } from '../error-text.ts';
+import { partitionKey, type TopicPartition } from '../offsets.ts';
+import { askLeaders } from '../cluster/partition-leaders.ts';
+
+const DELETE_RECORDS = api(deleteRecordsRequest, deleteRecordsResponse);
+const ELECT_LEADERS = api(electLeadersRequest, electLeadersResponse);
+const ALTER_REASSIGNMENTS = api(alterPartitionReassignmentsRequest, alterPartitionReassignmentsResponse);
+const ALTER_REPLICA_LOG_DIRS = api(alterReplicaLogDirsRequest, alterReplicaLogDirsResponse);
+const LIST_REASSIGNMENTS = api(listPartitionReassignmentsRequest, listPartitionReassignmentsResponse);
+
+export interface RecordsToDelete extends TopicPartition {
+  /** Records before this offset are deleted; -1 deletes all. */
+  readonly beforeOffset: number;
+}
+
+/** By `topic-partition`: the new first offset, or why not. */
+export function deleteRecords(
+  cluster: ClusterClient,
+  wanted: readonly RecordsToDelete[],
+): Promise<Map<string, number | KafkaError>> {
+  return askLeaders(cluster, wanted, { doing: 'deleteRecords' }, async (list, options) => {
+    const topics = groupByTopic(list).map(([name, entries]) => ({
+      name,
+      partitions: entries.map(({ partition, beforeOffset }) => ({ partitionIndex: partition, offset: beforeOffset })),
+    }));
+    const timeoutMs = cluster.settings.requestTimeoutMs;
+    const response = await cluster.call(DELETE_RECORDS, { topics, timeoutMs }, options);
+    return response.topics.flatMap(({ name: topic, partitions }) =>
+      partitions.map(({ partitionIndex: partition, lowWatermark: result, errorCode }) => {
+        return { topic, partition, errorCode, result };
+      }),
+    );
+  });
+}
+
+/** Null for each `topic-partition` that succeeded, else the error. */
+export type PlacementOutcomes = Map<string, KafkaError | null>;
+
+function outcome(code: number, message: string | null): KafkaError | null {
+  return code === 0 ? null : toKafkaError(code, message);
+}
+
+/**
+ * Elects leaders for the given partitions, by default for all. Partitions that need no election are left out of the
+ * result then.
+ */
+export async function electLeaders(
+  cluster: ClusterClient,
+  kind: 'preferred' | 'unclean',
+  partitions: readonly TopicPartition[] | null,
+): Promise<PlacementOutcomes> {
+  const response = await callController(
+    cluster,
+    ELECT_LEADERS,
+    {
+      electionType: kind === 'preferred' ? 0 : 1,
+      topicPartitions:
+        partitions === null
+          ? null
+          : groupByTopic(partitions).map(([topic, list]) => ({ topic, partitions: list.map((one) => one.partition) })),
+      timeoutMs: cluster.settings.requestTimeoutMs,
+    },
+    {
+      first: 'controller',
+      doing: 'electLeaders',
+      codesOf: (r) => [
+        r.errorCode,
+        ...r.replicaElectionResults.flatMap((t) => t.partitionResult.map((p) => p.errorCode)),
+      ],
+    },
+  );
+  if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
+  const found: PlacementOutcomes = new Map();
+  for (const { topic, partitionResult } of response.replicaElectionResults) {
+    for (const { partitionId, errorCode, errorMessage } of partitionResult) {
+      found.set(partitionKey(topic, partitionId), outcome(errorCode, errorMessage));
+    }
+  }
+  return found;
+}
+
+export interface Reassignment extends TopicPartition {
+  /** Broker ids, the preferred leader first; null cancels a reassignment. */
+  readonly replicas: readonly number[] | null;
+}
+
+/**
+ * Reassignments are requested from the controller's broker, or from any node when the client is connected to a
+ * controller.
+ */
+export interface ReassignmentOptions {
+  readonly node?: 'controller' | 'any';
+  /** For `any`. */
+  readonly deadline?: Deadline;
+}
+
+/** Controllers do not answer Metadata, so that a client which is connected to them has found the active one before. */
+function askAboutMoves<In, Out extends { readonly errorCode: number }>(
+  cluster: ClusterClient,
+  which: Api<In, Out>,
+  value: In,
+  { node = 'controller', doing, deadline = cluster.deadline() }: ReassignmentOptions & { readonly doing: string },
+): Promise<Out> {
+  if (node === 'any') return cluster.call(which, value, { doing, deadline });
+  return callController(cluster, which, value, { first: node, doing, codesOf: (r) => [r.errorCode] });
+}
+
+/** `keepReplicationFactor` refuses assignments that would change the number of replicas. */
+export async function alterReassignments(
+  cluster: ClusterClient,
+  reassignments: readonly Reassignment[],
+  options: ReassignmentOptions & { readonly keepReplicationFactor?: boolean } = {},
+): Promise<PlacementOutcomes> {
+  const response = await askAboutMoves(
+    cluster,
+    ALTER_REASSIGNMENTS,
+    {
+      timeoutMs: cluster.settings.requestTimeoutMs,
+      ...(options.keepReplicationFactor ? { allowReplicationFactorChange: false } : {}),
+      topics: groupByTopic(reassignments).map(([name, list]) => ({
+        name,
+        partitions: list.map(({ partition, replicas }) => ({
+          partitionIndex: partition,
+          replicas: replicas && [...replicas],
+        })),
+      })),
+    },
+    { ...options, doing: 'alterPartitionReassignments' },
+  );
+  if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
+  const found: PlacementOutcomes = new Map();
+  for (const { name, partitions } of response.responses) {
+    for (const { partitionIndex, errorCode, errorMessage } of partitions) {
+      found.set(partitionKey(name, partitionIndex), outcome(errorCode, errorMessage));
+    }
+  }
+  return found;
+}
+
+export interface OngoingReassignment extends TopicPartition {
+  readonly replicas: readonly number[];
+  readonly adding: readonly number[];
+  readonly removing: readonly number[];
+}
+
+export async function listReassignments(
+  cluster: ClusterClient,
+  partitions: readonly TopicPartition[] | null = null,
+  options: ReassignmentOptions = {},
+): Promise<OngoingReassignment[]> {
+  const topics =
+    partitions === null
+      ? null
+      : groupByTopic(partitions).map(([name, list]) => ({ name, partitionIndexes: list.map((one) => one.partition) }));
+  const timeoutMs = cluster.settings.requestTimeoutMs;
+  const request = { timeoutMs, topics };
+  const doing = 'listPartitionReassignments';
+  const response = await askAboutMoves(cluster, LIST_REASSIGNMENTS, request, { ...options, doing });
+  if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
+  return response.topics.flatMap(({ name, partitions: list }) =>
+    list.map(({ partitionIndex, replicas, addingReplicas, removingReplicas }) => {
+      return { topic: name, partition: partitionIndex, replicas, adding: addingReplicas, removing: removingReplicas };
+    }),
+  );
+}
+
+/** A replica, and the log directory of its broker to which it is to move. */
+export interface ReplicaMove extends TopicPartition {
+  readonly brokerId: number;
+  readonly directory: string;
+}
+
+/**
+ * Starts moves between the log directories of brokers. Returns null or the error for each move, in their order. A
+ * replica that does not exist yet is created in that directory later, but is answered with REPLICA_NOT_AVAILABLE.
+ */
+export async function alterReplicaLogDirs(
+  cluster: ClusterClient,
+  moves: readonly ReplicaMove[],
+): Promise<(KafkaError | null)[]> {
+  const keyOf = (brokerId: number, topic: string, partition: number) => `${brokerId} ${partitionKey(topic, partition)}`;
+  const found = new Map<string, KafkaError | null>();
+  const byBroker = [...Map.groupBy(moves, ({ brokerId }) => brokerId)];
+  await Promise.all(
+    byBroker.map(async ([brokerId, ofBroker]) => {
+      const dirs = [...Map.groupBy(ofBroker, ({ directory }) => directory)].map(([path, list]) => ({
+        path,
+        topics: groupByTopic(list).map(([name, some]) => ({ name, partitions: some.map((one) => one.partition) })),
+      }));
+      const options = { node: brokerId, doing: 'alterReplicaLogDirs' };
+      const response = await cluster.call(ALTER_REPLICA_LOG_DIRS, { dirs }, options);
+      for (const { topicName, partitions } of response.results) {
+        for (const { partitionIndex, errorCode } of partitions) {
+          found.set(keyOf(brokerId, topicName, partitionIndex), outcome(errorCode, null));
+        }
+      }
+    }),
+  );
+  return moves.map(({ brokerId, topic, partition }) => {
+    const answer = found.get(keyOf(brokerId, topic, partition));
+    return answer === undefined ? toKafkaError(ErrorCode.UNKNOWN_SERVER_ERROR) : answer;
+  });
+}

@@ -1,0 +1,53 @@
+/** Reads what one replica of a partition holds, whether or not it leads: for comparisons between replicas. */
+import { api } from '../../network/api.ts';
+import { inTodaysFormat } from '../../protocol/batch/fetched-formats.ts';
+import { fetchRequest, fetchResponse } from '../../protocol/messages/fetch.ts';
+import { groupByTopic } from './groups.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
+import { partitionKey, type TopicPartition } from '../offsets.ts';
+
+const FETCH = api(fetchRequest, fetchResponse);
+/** Kafka's id for a reader that may ask any replica without being one. */
+const DEBUGGING_CONSUMER = -2;
+/** Later versions have another place for the id. */
+const LAST_VERSION = 14;
+
+export interface ReplicaRecords {
+  readonly highWatermark: number;
+  /** The records as batches, of which the last one may be cut off. */
+  readonly records: Uint8Array;
+}
+
+export interface ReplicaFetchOptions {
+  readonly node: number;
+  readonly maxBytes: number;
+  readonly maxWaitMs: number;
+}
+
+/** Returns by `topic-partition` what the broker sent; partitions with an error are left out. */
+export async function fetchReplicas(
+  cluster: ClusterClient,
+  wanted: readonly (TopicPartition & { readonly offset: number })[],
+  { node, maxBytes, maxWaitMs }: ReplicaFetchOptions,
+): Promise<Map<string, ReplicaRecords>> {
+  const topics = groupByTopic(wanted).map(([topic, partitions]) => ({
+    topic,
+    topicId: cluster.metadata.topic(topic)?.id ?? '',
+    partitions: partitions.map(({ partition, offset }) => {
+      return { partition, fetchOffset: offset, partitionMaxBytes: maxBytes };
+    }),
+  }));
+  const request = { replicaId: DEBUGGING_CONSUMER, maxWaitMs, minBytes: 1, topics };
+  const options = { node, maxVersion: LAST_VERSION, timeoutMs: cluster.settings.requestTimeoutMs + maxWaitMs };
+  const answer = await cluster.call(FETCH, request, { ...options, doing: 'fetch' });
+  const { responses } = await inTodaysFormat(answer, -1);
+  const found = new Map<string, ReplicaRecords>();
+  for (const { topic, topicId, partitions } of responses) {
+    const name = topic !== '' ? topic : (cluster.metadata.topicName(topicId) ?? '');
+    for (const { partitionIndex, errorCode, highWatermark, records } of partitions) {
+      const bytes = (records ?? new Uint8Array()) as Uint8Array;
+      if (errorCode === 0) found.set(partitionKey(name, partitionIndex), { highWatermark, records: bytes });
+    }
+  }
+  return found;
+}

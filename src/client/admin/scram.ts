@@ -1,0 +1,108 @@
+/** Describes, sets and removes the SCRAM credentials of users. Passwords are salted here and never leave the client. */
+import { api } from '../../network/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import {
+  alterUserScramCredentialsRequest,
+  alterUserScramCredentialsResponse,
+} from '../../protocol/messages/alter-user-scram-credentials.ts';
+import {
+  describeUserScramCredentialsRequest,
+  describeUserScramCredentialsResponse,
+} from '../../protocol/messages/describe-user-scram-credentials.ts';
+import {
+  MAX_ITERATIONS,
+  SCRAM_MECHANISMS as MECHANISMS,
+  type ScramMechanism as Mechanism,
+  type ScramName,
+  saltPassword,
+  scramMechanism,
+  scramNonce,
+} from '../../security/sasl/scram.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
+import { callController } from '../cluster/controller.ts';
+import { toKafkaError } from '../error-text.ts';
+
+const DESCRIBE = api(describeUserScramCredentialsRequest, describeUserScramCredentialsResponse);
+const ALTER = api(alterUserScramCredentialsRequest, alterUserScramCredentialsResponse);
+
+export type ScramMechanism = ScramName;
+export const SCRAM_MECHANISMS: readonly ScramMechanism[] = MECHANISMS.map(({ name }) => name);
+
+export interface ScramCredential {
+  /** `UNKNOWN` for a mechanism that this client does not know yet. */
+  readonly mechanism: ScramMechanism | 'UNKNOWN';
+  readonly iterations: number;
+}
+
+export interface UserScramCredentials {
+  readonly user: string;
+  readonly credentials: readonly ScramCredential[] | KafkaError;
+}
+
+/** Describes the credentials of the given users, by default of all. Users without credentials are left out. */
+export async function describeScramCredentials(
+  cluster: ClusterClient,
+  users: readonly string[],
+): Promise<UserScramCredentials[]> {
+  const asked = users.length === 0 ? null : users.map((name) => ({ name }));
+  const response = await cluster.call(DESCRIBE, { users: asked }, { doing: 'describeUserScramCredentials' });
+  if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
+  return response.results
+    .filter(({ errorCode }) => errorCode !== ErrorCode.RESOURCE_NOT_FOUND)
+    .map(({ user, errorCode, errorMessage, credentialInfos }) => ({
+      user,
+      credentials:
+        errorCode !== 0
+          ? toKafkaError(errorCode, errorMessage)
+          : credentialInfos.map(({ mechanism, iterations }) => ({ mechanism: nameOf(mechanism), iterations })),
+    }));
+}
+
+function nameOf(code: number): ScramCredential['mechanism'] {
+  return MECHANISMS.find(({ type }) => type === code)?.name ?? 'UNKNOWN';
+}
+
+export interface ScramUpsertion {
+  readonly mechanism: ScramMechanism;
+  readonly iterations: number;
+  readonly password: string;
+}
+
+export interface ScramChanges {
+  readonly upsertions: readonly ScramUpsertion[];
+  readonly deletions: readonly ScramMechanism[];
+}
+
+const mechanismOf = (name: ScramMechanism): Mechanism => scramMechanism(name) as Mechanism;
+
+async function salted(cluster: ClusterClient, name: string, { mechanism, iterations, password }: ScramUpsertion) {
+  const one = mechanismOf(mechanism);
+  const salt = Buffer.from(scramNonce(cluster.runtime.random));
+  const saltedPassword = await saltPassword(one, password, { salt, iterations });
+  return { name, mechanism: one.type, iterations, salt, saltedPassword };
+}
+
+/** Checks first what the controllers would refuse, because salting a password can take long. */
+export async function alterScramCredentials(
+  cluster: ClusterClient,
+  user: string,
+  changes: ScramChanges,
+): Promise<void> {
+  if (changes.upsertions.some(({ iterations }) => iterations > MAX_ITERATIONS)) {
+    throw new KafkaError(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'Too many iterations');
+  }
+  const upsertions = await Promise.all(changes.upsertions.map((upsertion) => salted(cluster, user, upsertion)));
+  const response = await callController(
+    cluster,
+    ALTER,
+    {
+      deletions: changes.deletions.map((name) => ({ name: user, mechanism: mechanismOf(name).type })),
+      upsertions,
+    },
+    { doing: 'alterUserScramCredentials', codesOf: (r) => r.results.map((one) => one.errorCode) },
+  );
+  for (const { errorCode, errorMessage } of response.results) {
+    if (errorCode !== 0) throw toKafkaError(errorCode, errorMessage);
+  }
+}

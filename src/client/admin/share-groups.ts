@@ -1,0 +1,145 @@
+/** Share groups (KIP-932) as an administrator sees them: members, and the offsets at which their partitions begin. */
+import { api } from '../../network/api.ts';
+import type { KafkaError } from '../../protocol/kafka-error.ts';
+import {
+  alterShareGroupOffsetsRequest,
+  alterShareGroupOffsetsResponse,
+} from '../../protocol/messages/alter-share-group-offsets.ts';
+import {
+  deleteShareGroupOffsetsRequest,
+  deleteShareGroupOffsetsResponse,
+} from '../../protocol/messages/delete-share-group-offsets.ts';
+import {
+  describeShareGroupOffsetsRequest,
+  describeShareGroupOffsetsResponse,
+} from '../../protocol/messages/describe-share-group-offsets.ts';
+import { shareGroupDescribeRequest, shareGroupDescribeResponse } from '../../protocol/messages/share-group-describe.ts';
+import { groupByTopic } from './groups.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
+import type { Coordinators } from '../cluster/coordinator.ts';
+import { toKafkaError } from '../error-text.ts';
+import type { TopicPartition } from '../offsets.ts';
+
+const DESCRIBE = api(shareGroupDescribeRequest, shareGroupDescribeResponse);
+const DESCRIBE_OFFSETS = api(describeShareGroupOffsetsRequest, describeShareGroupOffsetsResponse);
+const ALTER_OFFSETS = api(alterShareGroupOffsetsRequest, alterShareGroupOffsetsResponse);
+const DELETE_OFFSETS = api(deleteShareGroupOffsetsRequest, deleteShareGroupOffsetsResponse);
+
+export interface ShareGroupMember {
+  readonly memberId: string;
+  readonly clientId: string;
+  readonly host: string;
+  readonly epoch: number;
+  readonly assignment: readonly TopicPartition[];
+}
+
+export interface ShareGroupDescription {
+  readonly id: string;
+  readonly state: string;
+  readonly coordinator: number;
+  readonly groupEpoch: number;
+  readonly assignmentEpoch: number;
+  readonly members: readonly ShareGroupMember[];
+}
+
+export async function describeShareGroup(
+  cluster: ClusterClient,
+  coordinators: Coordinators,
+  id: string,
+): Promise<ShareGroupDescription> {
+  const doing = 'describeShareGroups';
+  const deadline = cluster.deadline();
+  const request = { groupIds: [id], includeAuthorizedOperations: false };
+  const codeOf = ({ groups: [group] }: { groups: readonly { errorCode: number }[] }) => group?.errorCode ?? -1;
+  const { groups } = await coordinators.call(id, DESCRIBE, request, { codeOf, deadline, doing });
+  const [group] = groups;
+  if (group === undefined || group.errorCode !== 0) throw toKafkaError(group?.errorCode ?? -1, group?.errorMessage);
+  return {
+    id,
+    state: group.groupState,
+    coordinator: await coordinators.nodeOf(id, deadline, doing),
+    groupEpoch: group.groupEpoch,
+    assignmentEpoch: group.assignmentEpoch,
+    members: group.members.map(({ memberId, clientId, clientHost, memberEpoch, assignment }) => ({
+      ...{ memberId, clientId, host: clientHost, epoch: memberEpoch },
+      assignment: assignment.topicPartitions.flatMap(({ topicName: topic, partitions }) =>
+        partitions.map((partition) => ({ topic, partition })),
+      ),
+    })),
+  };
+}
+
+export interface ShareGroupOffset extends TopicPartition {
+  /** Undefined while the group has not read the partition. */
+  readonly offset: number | undefined;
+  readonly leaderEpoch: number | undefined;
+  /** The number of records; undefined where the broker does not know it. */
+  readonly lag: number | undefined;
+}
+
+const known = (number: number) => (number < 0 ? undefined : number);
+
+/** Returns the offsets of all partitions that the group has read or will read. */
+export async function shareGroupOffsets(coordinators: Coordinators, id: string): Promise<ShareGroupOffset[]> {
+  const { groups } = await coordinators.call(
+    id,
+    DESCRIBE_OFFSETS,
+    { groups: [{ groupId: id, topics: null }] },
+    { codeOf: (response) => response.groups[0]?.errorCode ?? -1, doing: 'listShareGroupOffsets' },
+  );
+  const [group] = groups;
+  if (group === undefined || group.errorCode !== 0) throw toKafkaError(group?.errorCode ?? -1, group?.errorMessage);
+  return group.topics.flatMap(({ topicName: topic, partitions }) =>
+    partitions.map(({ partitionIndex: partition, startOffset, leaderEpoch, lag, errorCode, errorMessage }) => {
+      if (errorCode !== 0) throw toKafkaError(errorCode, errorMessage);
+      return { topic, partition, offset: known(startOffset), leaderEpoch: known(leaderEpoch), lag: known(lag) };
+    }),
+  );
+}
+
+/** Rejects with the first refusal; brokers refuse groups that have members. */
+export async function alterShareGroupOffsets(
+  coordinators: Coordinators,
+  id: string,
+  offsets: readonly (TopicPartition & { readonly offset: number })[],
+): Promise<void> {
+  const topics = groupByTopic(offsets).map(([topicName, list]) => ({
+    topicName,
+    partitions: list.map(({ partition, offset }) => ({ partitionIndex: partition, startOffset: offset })),
+  }));
+  const response = await coordinators.call(
+    id,
+    ALTER_OFFSETS,
+    { groupId: id, topics },
+    { codeOf: ({ errorCode }) => errorCode, doing: 'alterShareGroupOffsets' },
+  );
+  for (const { errorCode, errorMessage } of [response, ...response.responses.flatMap(({ partitions }) => partitions)]) {
+    if (errorCode !== 0) throw toKafkaError(errorCode, errorMessage);
+  }
+}
+
+export interface DeletedShareOffsets {
+  /** The error of the group as a whole. */
+  readonly error: KafkaError | null;
+  readonly topics: readonly { readonly topic: string; readonly error: KafkaError | null }[];
+}
+
+export async function deleteShareGroupOffsets(
+  coordinators: Coordinators,
+  id: string,
+  topics: readonly string[],
+): Promise<DeletedShareOffsets> {
+  const response = await coordinators.call(
+    id,
+    DELETE_OFFSETS,
+    { groupId: id, topics: topics.map((topicName) => ({ topicName })) },
+    { codeOf: ({ errorCode }) => errorCode, doing: 'deleteShareGroupOffsets' },
+  );
+  const errorOf = (code: number, message: string | null) => (code === 0 ? null : toKafkaError(code, message));
+  const error = errorOf(response.errorCode, response.errorMessage);
+  if (error !== null) return { error, topics: topics.map((topic) => ({ topic, error })) };
+  const outcomes = response.responses.map(({ topicName, errorCode, errorMessage }) => {
+    return { topic: topicName, error: errorOf(errorCode, errorMessage) };
+  });
+  return { error, topics: outcomes };
+}

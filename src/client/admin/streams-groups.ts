@@ -1,0 +1,41 @@
+/** Groups of Kafka Streams (KIP-1071) as an administrator sees them: topology, members and their tasks. */
+import { api } from '../../network/api.ts';
+import {
+  type StreamsGroupDescribeResponse,
+  streamsGroupDescribeRequest,
+  streamsGroupDescribeResponse,
+} from '../../protocol/messages/streams-group-describe.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
+import type { Coordinators } from '../cluster/coordinator.ts';
+import { toKafkaError } from '../error-text.ts';
+
+const DESCRIBE = api(streamsGroupDescribeRequest, streamsGroupDescribeResponse);
+
+type Described = StreamsGroupDescribeResponse['groups'][number];
+export type StreamsMember = Described['members'][number];
+export type StreamsTasks = StreamsMember['assignment'];
+export type StreamsTopology = NonNullable<Described['topologyDescription']>;
+
+export interface StreamsGroupDescription extends Described {
+  readonly coordinator: number;
+}
+
+export async function describeStreamsGroup(
+  cluster: ClusterClient,
+  coordinators: Coordinators,
+  id: string,
+  { withTopology = false }: { readonly withTopology?: boolean } = {},
+): Promise<StreamsGroupDescription> {
+  const doing = 'describeStreamsGroups';
+  const deadline = cluster.deadline();
+  const topology = withTopology ? { includeTopologyDescription: true } : {};
+  const { groups } = await coordinators.call(
+    id,
+    DESCRIBE,
+    { groupIds: [id], includeAuthorizedOperations: false, ...topology },
+    { codeOf: (response) => response.groups[0]?.errorCode ?? -1, deadline, doing },
+  );
+  const [group] = groups;
+  if (group === undefined || group.errorCode !== 0) throw toKafkaError(group?.errorCode ?? -1, group?.errorMessage);
+  return { ...group, coordinator: await coordinators.nodeOf(id, deadline, doing) };
+}

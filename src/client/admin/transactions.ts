@@ -1,0 +1,180 @@
+/** Transactions and their producers, as an administrator sees them: the requests of KIP-664. */
+import { api } from '../../network/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { KafkaError } from '../../protocol/kafka-error.ts';
+import { describeProducersRequest, describeProducersResponse } from '../../protocol/messages/describe-producers.ts';
+import {
+  describeTransactionsRequest,
+  describeTransactionsResponse,
+} from '../../protocol/messages/describe-transactions.ts';
+import {
+  type InitProducerIdResponse,
+  initProducerIdRequest,
+  initProducerIdResponse,
+} from '../../protocol/messages/init-producer-id.ts';
+import { listTransactionsRequest, listTransactionsResponse } from '../../protocol/messages/list-transactions.ts';
+import { writeTxnMarkersRequest, writeTxnMarkersResponse } from '../../protocol/messages/write-txn-markers.ts';
+import { groupByTopic } from './groups.ts';
+import { askAllBrokers } from './all-brokers.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
+import type { Coordinators } from '../cluster/coordinator.ts';
+import { toKafkaError } from '../error-text.ts';
+import type { TopicPartition } from '../offsets.ts';
+import { askLeaders } from '../cluster/partition-leaders.ts';
+
+const DESCRIBE_PRODUCERS = api(describeProducersRequest, describeProducersResponse);
+const DESCRIBE_TRANSACTIONS = api(describeTransactionsRequest, describeTransactionsResponse);
+const INIT_PRODUCER_ID = api(initProducerIdRequest, initProducerIdResponse);
+const LIST_TRANSACTIONS = api(listTransactionsRequest, listTransactionsResponse);
+const WRITE_TXN_MARKERS = api(writeTxnMarkersRequest, writeTxnMarkersResponse);
+/** The first versions that filter by duration and by id. */
+const SINCE = { duration: 1, pattern: 2 } as const;
+
+export interface TransactionFilter {
+  /** Leaves out transactions that have lasted no longer than this. */
+  readonly durationMs?: number | undefined;
+  /** A regular expression for whole ids, in the syntax of RE2. */
+  readonly pattern?: string | undefined;
+  readonly producerIds?: readonly number[];
+}
+
+export interface ListedTransaction {
+  readonly transactionalId: string;
+  readonly coordinator: number;
+  readonly producerId: number;
+  readonly state: string;
+}
+
+export async function listTransactions(
+  cluster: ClusterClient,
+  { durationMs, pattern, producerIds = [] }: TransactionFilter = {},
+): Promise<ListedTransaction[]> {
+  const deadline = cluster.deadline();
+  await cluster.refresh([], { deadline, doing: 'listTransactions(api=METADATA)' });
+  const minVersion = pattern !== undefined ? SINCE.pattern : durationMs === undefined ? 0 : SINCE.duration;
+  const request = {
+    stateFilters: [],
+    producerIdFilters: producerIds,
+    ...(durationMs === undefined ? {} : { durationFilter: durationMs }),
+    ...(pattern === undefined ? {} : { transactionalIdPattern: pattern }),
+  };
+  return askAllBrokers(cluster, { deadline, doing: 'listTransactions' }, async (options) => {
+    const response = await cluster.call(LIST_TRANSACTIONS, request, { ...options, minVersion });
+    if (response.errorCode !== 0) throw toKafkaError(response.errorCode, null, { broker: options.node });
+    return response.transactionStates.map(({ transactionalId, producerId, transactionState }) => {
+      return { transactionalId, coordinator: options.node, producerId, state: transactionState };
+    });
+  }).then((lists) => lists.flat());
+}
+
+export interface TransactionDescription extends ListedTransaction {
+  readonly producerEpoch: number;
+  readonly timeoutMs: number;
+  /** The value is -1 while no transaction is open. */
+  readonly startTimeMs: number;
+  /** These partitions still wait for the end of the transaction. */
+  readonly partitions: readonly TopicPartition[];
+}
+
+/** `coordinators` are those of transactions. */
+export async function describeTransaction(
+  cluster: ClusterClient,
+  coordinators: Coordinators,
+  transactionalId: string,
+): Promise<TransactionDescription> {
+  const doing = 'describeTransactions';
+  const deadline = cluster.deadline();
+  const response = await coordinators.call(
+    transactionalId,
+    DESCRIBE_TRANSACTIONS,
+    { transactionalIds: [transactionalId] },
+    { codeOf: ({ transactionStates: [state] }) => state?.errorCode ?? -1, deadline, doing },
+  );
+  const [state] = response.transactionStates;
+  if (state === undefined || state.errorCode !== 0) throw toKafkaError(state?.errorCode ?? -1);
+  return {
+    transactionalId,
+    coordinator: await coordinators.nodeOf(transactionalId, deadline, doing),
+    producerId: state.producerId,
+    producerEpoch: state.producerEpoch,
+    state: state.transactionState,
+    timeoutMs: state.transactionTimeoutMs,
+    startTimeMs: state.transactionStartTimeMs,
+    partitions: state.topics.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition }))),
+  };
+}
+
+export interface ProducerState {
+  readonly producerId: number;
+  readonly producerEpoch: number;
+  readonly lastSequence: number;
+  readonly lastTimestamp: number;
+  /** The value is -1 for a producer that has ended no transaction here. */
+  readonly coordinatorEpoch: number;
+  /** The value is -1 for a producer without an open transaction here. */
+  readonly transactionStartOffset: number;
+}
+
+/** Returns by `topic-partition` the producers that the leader remembers, or the replica on `brokerId`. */
+export function describeProducers(
+  cluster: ClusterClient,
+  partitions: readonly TopicPartition[],
+  brokerId?: number,
+): Promise<Map<string, readonly ProducerState[] | KafkaError>> {
+  return askLeaders(cluster, partitions, { doing: 'describeProducers', node: brokerId }, async (list, options) => {
+    const topics = groupByTopic(list).map(([name, entries]) => {
+      return { name, partitionIndexes: entries.map(({ partition }) => partition) };
+    });
+    const response = await cluster.call(DESCRIBE_PRODUCERS, { topics }, options);
+    return response.topics.flatMap(({ name: topic, partitions }) =>
+      partitions.map(({ partitionIndex: partition, errorCode, errorMessage, activeProducers }) => {
+        const result = activeProducers.map(({ currentTxnStartOffset, ...producer }) => {
+          return { ...producer, transactionStartOffset: currentTxnStartOffset };
+        });
+        return { topic, partition, errorCode, errorMessage, result };
+      }),
+    );
+  });
+}
+
+export interface TransactionToAbort extends TopicPartition {
+  readonly producerId: number;
+  readonly producerEpoch: number;
+  readonly coordinatorEpoch: number;
+}
+
+/** Ends a transaction in one partition, whatever its coordinator knows of it. */
+export async function abortTransaction(cluster: ClusterClient, transaction: TransactionToAbort): Promise<void> {
+  const { topic, partition, producerId, producerEpoch, coordinatorEpoch } = transaction;
+  const doing = 'abortTransaction';
+  const found = await askLeaders(cluster, [{ topic, partition }], { doing }, async (_, options) => {
+    const topics = [{ name: topic, partitionIndexes: [partition] }];
+    const marker = { producerId: producerId, producerEpoch, coordinatorEpoch, transactionResult: false, topics };
+    const response = await cluster.call(WRITE_TXN_MARKERS, { markers: [marker] }, options);
+    const errorCode = response.markers[0]?.topics[0]?.partitions[0]?.errorCode ?? -1;
+    return [{ topic, partition, errorCode, result: null }];
+  });
+  for (const error of found.values()) if (error !== null) throw error;
+}
+
+/** Takes the transactional id away from its producer, which ends what is open. */
+export async function fenceProducer(
+  cluster: ClusterClient,
+  coordinators: Coordinators,
+  transactionalId: string,
+): Promise<void> {
+  const deadline = cluster.deadline();
+  const request = { transactionalId, transactionTimeoutMs: cluster.settings.apiTimeoutMs };
+  for (let attempt = 0; ; attempt++) {
+    const options = {
+      codeOf: (response: InitProducerIdResponse) => response.errorCode,
+      deadline,
+      doing: 'fenceProducer',
+    };
+    const { errorCode } = await coordinators.call(transactionalId, INIT_PRODUCER_ID, request, options);
+    if (errorCode === 0) return;
+    // The open transaction is being ended meanwhile.
+    if (errorCode !== ErrorCode.CONCURRENT_TRANSACTIONS || deadline.passed) throw toKafkaError(errorCode);
+    await cluster.pause(attempt, deadline);
+  }
+}

@@ -1,0 +1,287 @@
+/**
+ * A client's connections to the brokers of its cluster. Until the first answer the bootstrap addresses are tried in
+ * turn; later the brokers that the metadata names, and the bootstrap addresses again when none of these answers.
+ */
+import { KtsError } from '../../base/kts-error.ts';
+import { type Address, addressText, parseAddresses } from '../../network/address.ts';
+import { builtOnUse, PLAINTEXT } from '../../network/client/channel-security.ts';
+import { type Link, LinkError, type OpenLink, reasonOf } from '../../network/client/link.ts';
+import type { LinkTraffic } from '../../network/client/link-traffic.ts';
+import { type ConnectionEvents, type ConnectOptions, NetworkClient } from '../../network/client/network-client.ts';
+import type { AuthenticationError } from '../../protocol/authentication-error.ts';
+import { Deadline } from '../../runtime/deadline.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
+import { atMost } from '../at-most.ts';
+import type { BrokerView, Metadata } from './metadata.ts';
+import { refusal } from '../refusal.ts';
+import { pauseBeforeRetry } from './retry.ts';
+import type { ClientSettings } from '../settings.ts';
+import { isUnknownHost, UnreachableError, unknownHost } from '../unreachable-error.ts';
+
+export interface ClusterConnectionsOptions {
+  readonly runtime: Runtime;
+  readonly settings: ClientSettings;
+  readonly metadata: Metadata;
+  readonly events: ConnectionEvents<Address>;
+  readonly openLink?: OpenLink | undefined;
+}
+
+/** What to do about a listener that does not speak plainly. */
+const WANTED: Readonly<Record<string, string>> = {
+  TLS: 'give the client `tls`, or security.protocol=SSL in properties',
+  SASL: 'give the client `sasl`, or sasl.mechanism and sasl.jaas.config in properties',
+};
+
+interface Found {
+  readonly link: Link | null;
+  readonly error?: unknown;
+  /** Every address speaks another protocol, and will do so next time. */
+  readonly isHopeless?: boolean;
+  /** Some have neither refused nor answered yet. */
+  readonly isSlow?: boolean;
+}
+
+interface Attempt {
+  /** The index of the candidate. */
+  readonly turn: number;
+  readonly link?: Link;
+  readonly error?: unknown;
+}
+
+/** After this time without an answer the next address is tried as well. */
+const SLOW_MS = 500;
+const SILENT = new LinkError('no answer');
+const HINT = 'kts server-start runs one; --bootstrap-server or KTS_BOOTSTRAP_SERVER name another';
+
+export class ClusterConnections {
+  readonly #options: ClusterConnectionsOptions;
+  readonly #bootstrap: readonly Address[];
+  readonly #network: NetworkClient;
+  #answered = false;
+  /** The index of the candidate to ask first: the one that answered last. */
+  #turn = 0;
+
+  constructor(options: ClusterConnectionsOptions) {
+    this.#options = options;
+    this.#bootstrap = parseAddresses(options.settings.bootstrapServers);
+    this.#network = newNetworkClient({ ...options, events: this.#watched(options.events) });
+  }
+
+  get isClosed(): boolean {
+    return this.#network.isClosed;
+  }
+
+  #watched(events: ConnectionEvents<Address>): ConnectionEvents<Address> {
+    return {
+      ...(events.slowMs === undefined ? {} : { slowMs: events.slowMs }),
+      connected: (...event) => events.connected?.(...event),
+      unreachable: (...event) => events.unreachable?.(...event),
+      disconnected: (...event) => events.disconnected?.(...event),
+      requested: (address, apiKey, durationMs, error) => {
+        if (error !== null) this.passOver(address);
+        events.requested?.(address, apiKey, durationMs, error);
+      },
+    };
+  }
+
+  /** A frozen process still accepts connections: asking it again would cost the time of another request. */
+  passOver(address: Address): void {
+    const { candidates } = this;
+    const first = candidates[this.#turn % candidates.length];
+    if (first !== undefined && addressText(first) === addressText(address)) this.#turn++;
+  }
+
+  /** The addresses to try when any broker will do. */
+  get candidates(): readonly Address[] {
+    const { metadata, settings } = this.#options;
+    if (this.#answered && settings.metadataRecovery === 'none') return metadata.brokers;
+    const known = new Set(metadata.brokers.map(addressText));
+    return [...metadata.brokers, ...this.#bootstrap.filter((address) => !known.has(addressText(address)))];
+  }
+
+  /**
+   * The bootstrap addresses tell who is there now: the known brokers are gone, or belong to another cluster, which must not get
+   * the records of this one.
+   */
+  beginAnew(): void {
+    this.#options.metadata.forgetBrokers();
+    this.#network.disconnectAll(new LinkError('the client begins with its bootstrap addresses again'));
+  }
+
+  async #connect(node: Address | BrokerView, options: ConnectOptions): Promise<Link> {
+    const { metadata, settings } = this.#options;
+    const { clusterId } = metadata;
+    const isChecked = settings.metadataClusterCheck && settings.metadataRecovery !== 'none';
+    if (!isChecked || clusterId === null || !('id' in node)) return this.#network.connect(node, options);
+    try {
+      return await this.#network.connect(node, { ...options, expected: { clusterId, nodeId: node.id } });
+    } catch (error) {
+      if (error instanceof LinkError && error.isOtherNode && metadata.clusterId === clusterId) this.beginAnew();
+      throw error;
+    }
+  }
+
+  /** Opens the connection if there is none. Rejects with a LinkError when that fails. */
+  async toBroker(broker: BrokerView, options: ConnectOptions): Promise<Link> {
+    try {
+      return await this.#connect(broker, options);
+    } catch (error) {
+      const refused = refusal(error);
+      if (refused !== undefined) throw refused;
+      const text = addressText(broker);
+      const isGiven = this.#bootstrap.some((address) => addressText(address) === text);
+      if (isGiven || !(error instanceof LinkError)) throw error;
+      const message = `broker ${broker.id} names ${text} as its address, and that cannot be reached: ${reasonOf(error)}`;
+      throw new LinkError(message, { cause: error, ...(error.hint === undefined ? {} : { hint: error.hint }) });
+    }
+  }
+
+  /** The connection to the broker that answered last, if it is open, else to the first address that answers. */
+  async toAny(deadline: Deadline, doing = 'connect'): Promise<Link> {
+    const { runtime, settings } = this.#options;
+    const patience = this.#answered
+      ? deadline
+      : new Deadline(runtime, Math.min(deadline.leftMs, settings.bootstrapPatienceMs));
+    let last: unknown;
+    for (let attempt = 0; ; attempt++) {
+      // The others may come back while a silent one is waited for.
+      const time = patience.passed ? new Deadline(runtime, Math.min(deadline.leftMs, SLOW_MS)) : patience;
+      const found = await this.#firstThatAnswers(time);
+      if (found.link !== null) return found.link;
+      last = found.error ?? last;
+      if (found.isHopeless) throw this.unreachable({ doing }, last);
+      if (this.isClosed) throw new KtsError('the client is closed');
+      const isOnlyAddress = !this.#answered && this.#bootstrap.length === 1;
+      if (isOnlyAddress && isUnknownHost(last)) throw unknownHost(this.#bootstrap);
+      const until = found.isSlow ? deadline : patience;
+      await pauseBeforeRetry(this.#options, attempt, until);
+      if (until.passed) throw this.unreachable({ doing }, last);
+    }
+  }
+
+  /**
+   * Returns the last error when no address answers; no error when all addresses are still backing off. Throws when a
+   * broker and this client do not accept each other, and no other address answers.
+   */
+  async #firstThatAnswers(patience: Deadline): Promise<Found> {
+    const { candidates } = this;
+    const first = this.#turn;
+    const attempts = new Map<number, Promise<Attempt>>();
+    let last: unknown;
+    let refused: AuthenticationError | undefined;
+    let foreign = 0;
+    for (let i = 0; i < candidates.length || attempts.size > 0; i++) {
+      const turn = (first + i) % candidates.length;
+      const address = candidates[turn] as Address;
+      if (i < candidates.length) {
+        // An address that has just failed is skipped for a while, unless it is the only one.
+        if (candidates.length > 1 && this.#network.connectionDelayMs(address) > 0) continue;
+        attempts.set(turn, this.#attempt(turn, address, patience));
+      }
+      // Another round would repeat a log-in that was refused, which can lock the account.
+      const isLast = refused !== undefined && i >= candidates.length - 1;
+      const ended = await this.#firstEnd([...attempts.values()], candidates.length > 1 && !isLast);
+      if (ended === undefined && i < candidates.length - 1) continue;
+      // Those that have failed may answer by now, and the others go on connecting.
+      if (ended === undefined) return { link: null, error: last ?? SILENT, isSlow: true };
+      attempts.delete(ended.turn);
+      const { link, error } = ended;
+      if (link !== undefined) {
+        this.#turn = ended.turn;
+        this.#answered = true;
+        return { link };
+      }
+      if (!(error instanceof LinkError)) throw error;
+      // The others are of no use either.
+      if (error.isOtherNode) return { link: null, error };
+      refused ??= refusal(error);
+      if (error.speaks !== undefined) foreign++;
+      last = error.speaks === undefined ? (error.cause ?? error) : error;
+    }
+    if (refused !== undefined) throw refused;
+    return { link: null, error: last, isHopeless: foreign === candidates.length };
+  }
+
+  async #attempt(turn: number, address: Address, deadline: Deadline): Promise<Attempt> {
+    try {
+      return { turn, link: await this.#connect(address, { deadline }) };
+    } catch (error) {
+      return { turn, error };
+    }
+  }
+
+  /**
+   * A frozen process accepts a connection and then says nothing. Where there are more addresses, undefined is returned when
+   * none of the attempts has ended soon.
+   */
+  async #firstEnd(attempts: readonly Promise<Attempt>[], hasMore: boolean): Promise<Attempt | undefined> {
+    const first = Promise.race(attempts);
+    if (!hasMore) return first;
+    let ended: Attempt | undefined;
+    const told = first.then((attempt) => {
+      ended = attempt;
+    });
+    await atMost(this.#options.runtime.timers, SLOW_MS, told);
+    return ended;
+  }
+
+  /** The error after a timeout: it names the broker that did not answer, and the reason. */
+  unreachable(
+    { node, doing = 'connect' }: { readonly node?: number | 'any' | 'controller'; readonly doing?: string },
+    cause: unknown,
+  ): UnreachableError {
+    const { metadata } = this.#options;
+    const id = node === 'controller' && metadata.controllerId >= 0 ? metadata.controllerId : node;
+    if (typeof id === 'number') {
+      const reason = reasonOf(cause);
+      const isElsewhere = reason.includes('cannot be reached');
+      const isTold = isElsewhere || reason.includes('is not in the cluster');
+      const hint = isElsewhere
+        ? 'is it running? clients must be able to reach the address: see advertised.listeners of the broker'
+        : 'is it running?';
+      const message = isTold ? reason : `${metadata.brokerText(id)} does not answer: ${reason}`;
+      const known = cause instanceof LinkError ? cause.hint : undefined;
+      return new UnreachableError(message, known ?? hint, doing, cause);
+    }
+    const addresses = this.#bootstrap.map(addressText).join(', ');
+    const wanted = cause instanceof LinkError ? (cause.hint ?? WANTED[cause.speaks ?? '']) : undefined;
+    return new UnreachableError(`no broker answers at ${addresses}: ${reasonOf(cause)}`, wanted ?? HINT, doing, cause);
+  }
+
+  get traffic(): LinkTraffic {
+    return this.#network.traffic;
+  }
+
+  /** An open connection to a broker that has the API. None is opened for it. */
+  openWith(apiKey: number): Link | undefined {
+    for (const address of this.candidates) {
+      const link = this.#network.connectionTo(address);
+      if (link?.range?.(apiKey) !== undefined) return link;
+    }
+    return undefined;
+  }
+
+  /** Closes the connections that were opened for this purpose. */
+  endPurpose(purpose: string): void {
+    const cause = new LinkError('the connection is no longer needed');
+    for (const broker of this.#options.metadata.brokers) this.#network.disconnect(broker, cause, purpose);
+  }
+
+  close(): void {
+    this.#network.close(new KtsError('the client is closed'));
+  }
+}
+
+function newNetworkClient({ runtime, settings, events, openLink }: ClusterConnectionsOptions): NetworkClient {
+  const { reconnectBackoffMs: firstMs, reconnectBackoffMaxMs, connectionsMaxIdleMs: idleMs, security } = settings;
+  return new NetworkClient({
+    ...settings,
+    runtime,
+    security: security === undefined ? PLAINTEXT : builtOnUse(() => security(runtime)),
+    idleMs,
+    reconnectBackoff: { firstMs, maxMs: Math.max(firstMs, reconnectBackoffMaxMs) },
+    jitter: runtime.random,
+    events,
+    ...(openLink === undefined ? {} : { openLink }),
+  });
+}

@@ -1,0 +1,100 @@
+/** Finds the broker that coordinates a group, and remembers it until it reports otherwise. */
+
+import { type Api, api } from '../../network/api.ts';
+import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
+import { findCoordinatorRequest, findCoordinatorResponse } from '../../protocol/messages/find-coordinator.ts';
+import type { Deadline } from '../../runtime/deadline.ts';
+import type { ClusterClient } from './cluster-client.ts';
+import { toKafkaError } from '../error-text.ts';
+import { isUnreachable } from '../unreachable-error.ts';
+
+const FIND_COORDINATOR = api(findCoordinatorRequest, findCoordinatorResponse);
+const KEY_TYPES = { group: 0, transaction: 1 } as const;
+
+export class Coordinators {
+  readonly #cluster: ClusterClient;
+  readonly #keyType: number;
+  readonly #nodes = new Map<string, number>();
+
+  constructor(cluster: ClusterClient, kind: keyof typeof KEY_TYPES = 'group') {
+    this.#cluster = cluster;
+    this.#keyType = KEY_TYPES[kind];
+  }
+
+  forget(group: string): void {
+    this.#nodes.delete(group);
+  }
+
+  async nodeOf(group: string, deadline: Deadline, doing: string): Promise<number> {
+    const known = this.#nodes.get(group);
+    if (known !== undefined) return known;
+    for (let attempt = 0; ; attempt++) {
+      const response = await this.#cluster.call(
+        FIND_COORDINATOR,
+        { keyType: this.#keyType, coordinatorKeys: [group] },
+        { deadline, doing: `${doing}(api=FIND_COORDINATOR)` },
+      );
+      const found = response.coordinators[0];
+      const code = found?.errorCode ?? ErrorCode.COORDINATOR_NOT_AVAILABLE;
+      if (found !== undefined && code === 0) {
+        const known = this.#cluster.metadata.broker(found.nodeId);
+        // A broker that was restarted may have another address.
+        const isThere = known?.host === found.host && known.port === found.port;
+        if (!isThere) await this.#cluster.refresh([], { deadline });
+        this.#nodes.set(group, found.nodeId);
+        return found.nodeId;
+      }
+      if (errorRow(code).retriable) await this.#cluster.pause(attempt, deadline);
+      if (!errorRow(code).retriable || deadline.passed) throw toKafkaError(code, found?.errorMessage);
+    }
+  }
+
+  /**
+   * Sends a request to the coordinator. Looks it up again when it has moved, is loading, or is gone, until the
+   * deadline.
+   */
+  async call<In, Out>(
+    group: string,
+    which: Api<In, Out>,
+    value: In,
+    options: {
+      readonly codeOf: (response: Out) => number;
+      readonly deadline?: Deadline;
+      readonly maxVersion?: number;
+      readonly timeoutMs?: number;
+      readonly purpose?: string;
+      readonly doing: string;
+      /** Makes only one attempt, whose error the caller gets. */
+      readonly once?: boolean;
+    },
+  ): Promise<Out> {
+    const deadline = options.deadline ?? this.#cluster.deadline();
+    for (let attempt = 0; ; attempt++) {
+      const node = await this.nodeOf(group, deadline, options.doing);
+      try {
+        const response = await this.#cluster.call(which, value, { ...options, node, deadline, once: true });
+        const isGone = isCoordinatorGone(options.codeOf(response));
+        if (isGone) this.forget(group);
+        if (!isGone || options.once) return response;
+        await this.#cluster.pause(attempt, deadline);
+        if (deadline.passed) return response;
+      } catch (error) {
+        if (!isUnreachable(error)) throw error;
+        // Another broker may coordinate the group now.
+        this.forget(group);
+        if (options.once || this.#cluster.isClosed) throw error;
+        // The pause ends at the deadline, behind which the search for a coordinator would fail for want of time.
+        await this.#cluster.pause(attempt, deadline);
+        if (deadline.passed) throw this.#cluster.unreachable({ node, doing: options.doing }, error);
+      }
+    }
+  }
+}
+
+export function isCoordinatorGone(code: number): boolean {
+  return (
+    code === ErrorCode.NOT_COORDINATOR ||
+    code === ErrorCode.COORDINATOR_NOT_AVAILABLE ||
+    code === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
+  );
+}

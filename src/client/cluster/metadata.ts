@@ -1,0 +1,145 @@
+/**
+ * The known brokers, topics and leaders of the cluster. A leader is never replaced by an older one of the same topic.
+ */
+import { ZERO_UUID } from '../../base/uuid.ts';
+import { type Address, addressText } from '../../network/address.ts';
+import type { MetadataResponse } from '../../protocol/messages/metadata.ts';
+
+export interface BrokerView extends Address {
+  readonly id: number;
+  readonly rack: string | null;
+}
+
+export interface PartitionView {
+  readonly partition: number;
+  /** -1 without a leader. */
+  readonly leader: number;
+  readonly leaderEpoch: number;
+  readonly replicas: readonly number[];
+  readonly isr: readonly number[];
+  readonly offline: readonly number[];
+  readonly errorCode: number;
+}
+
+export interface TopicView {
+  readonly name: string;
+  readonly id: string;
+  readonly isInternal: boolean;
+  readonly errorCode: number;
+  /** The partitions by their number. */
+  readonly partitions: readonly PartitionView[];
+}
+
+type TopicAnswer = MetadataResponse['topics'][number];
+
+export class Metadata {
+  clusterId: string | null = null;
+  controllerId = -1;
+  brokers: readonly BrokerView[] = [];
+  /** Incremented with every processed answer. */
+  version = 0;
+  #brokers: ReadonlyMap<number, BrokerView> = new Map();
+  #topics = new Map<string, TopicView>();
+  #topicNames = new Map<string, string>();
+
+  broker(id: number): BrokerView | undefined {
+    return this.#brokers.get(id);
+  }
+
+  /** `broker 1 at host:port`, for messages. */
+  brokerText(id: number): string {
+    const broker = this.broker(id);
+    return broker === undefined ? `broker ${id}` : `broker ${id} at ${addressText(broker)}`;
+  }
+
+  /** The topic as last reported; undefined when it was never requested. */
+  topic(name: string): TopicView | undefined {
+    return this.#topics.get(name);
+  }
+
+  topicName(id: string): string | undefined {
+    return this.#topicNames.get(id);
+  }
+
+  partition(topic: string, partition: number): PartitionView | undefined {
+    return this.#topics.get(topic)?.partitions[partition];
+  }
+
+  /** The client begins with its bootstrap addresses again. Topics stay until an answer tells of them. */
+  forgetBrokers(): void {
+    this.version++;
+    this.clusterId = null;
+    this.controllerId = -1;
+    this.brokers = [];
+    this.#brokers = new Map();
+  }
+
+  /**
+   * Controllers, which are asked by their ids alone: they are not among `brokers`, any of which may be asked for everything, as only
+   * the active controller may.
+   */
+  learnControllers(nodes: readonly BrokerView[]): void {
+    this.#brokers = new Map(nodes.map((node) => [node.id, node]));
+  }
+
+  /** `everything` means that the answer names all topics, so that missing ones are deleted. */
+  learn(response: MetadataResponse, everything: boolean): void {
+    this.version++;
+    this.clusterId = response.clusterId;
+    this.controllerId = response.controllerId;
+    // A broker that is fenced may name none, not even itself. Without an address the client could ask nobody again.
+    if (response.brokers.length > 0) {
+      this.brokers = response.brokers.map((b) => ({ id: b.nodeId, host: b.host, port: b.port, rack: b.rack }));
+      this.#brokers = new Map(this.brokers.map((broker) => [broker.id, broker]));
+    }
+    const before = this.#topics;
+    if (everything) {
+      this.#topics = new Map();
+      this.#topicNames = new Map();
+    }
+    for (const answer of response.topics) {
+      if (answer.name === null) continue;
+      const old = before.get(answer.name);
+      if (old !== undefined && old.id !== answer.topicId) this.#topicNames.delete(old.id);
+      this.#topics.set(answer.name, topicView(answer, answer.name, old));
+      if (answer.topicId !== ZERO_UUID) this.#topicNames.set(answer.topicId, answer.name);
+    }
+  }
+
+  /**
+   * Takes over a leader that the answer to another request has named. Returns false when it is not newer than the known
+   * one.
+   */
+  learnLeader(topic: string, partition: number, leader: number, leaderEpoch: number): boolean {
+    const view = this.#topics.get(topic);
+    const known = view?.partitions[partition];
+    if (view === undefined || known === undefined || leaderEpoch <= known.leaderEpoch) return false;
+    if (!this.#brokers.has(leader)) return false;
+    const partitions = view.partitions.slice();
+    partitions[partition] = { ...known, leader, leaderEpoch };
+    this.#topics.set(topic, { ...view, partitions });
+    this.version++;
+    return true;
+  }
+}
+
+function topicView(answer: TopicAnswer, name: string, old: TopicView | undefined): TopicView {
+  const partitions: PartitionView[] = [];
+  const isSame = old !== undefined && old.id === answer.topicId && answer.topicId !== ZERO_UUID;
+  for (const p of answer.partitions) {
+    const known = isSame ? old.partitions[p.partitionIndex] : undefined;
+    const isStale = known !== undefined && known.leaderEpoch > p.leaderEpoch && p.leaderEpoch >= 0;
+    partitions[p.partitionIndex] = isStale
+      ? known
+      : {
+          partition: p.partitionIndex,
+          leader: p.leaderId,
+          leaderEpoch: p.leaderEpoch,
+          replicas: p.replicaNodes,
+          isr: p.isrNodes,
+          offline: p.offlineReplicas,
+          errorCode: p.errorCode,
+        };
+  }
+  return { name, id: answer.topicId, isInternal: answer.isInternal, errorCode: answer.errorCode, partitions };
+}

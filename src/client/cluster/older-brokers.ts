@@ -1,0 +1,114 @@
+/**
+ * Translates requests for older brokers, and their answers to the form of the newest version, so that callers know only
+ * that. Only fields that have moved within a message are handled here. The encoder refuses what an old version cannot
+ * express.
+ */
+import type { deleteTopicsRequest } from '../../protocol/messages/delete-topics.ts';
+import type { FindCoordinatorResponse, findCoordinatorRequest } from '../../protocol/messages/find-coordinator.ts';
+import type { leaveGroupRequest } from '../../protocol/messages/leave-group.ts';
+import type { listConfigResourcesRequest } from '../../protocol/messages/list-config-resources.ts';
+import type { listGroupsRequest } from '../../protocol/messages/list-groups.ts';
+import type { OffsetFetchResponse, offsetFetchRequest } from '../../protocol/messages/offset-fetch.ts';
+import type { updateFeaturesRequest } from '../../protocol/messages/update-features.ts';
+import type { Encodable } from '../../protocol/schema.ts';
+
+interface Shape<In, Out> {
+  /** The first version in the current form. */
+  readonly since: number;
+  readonly ask: (value: In, version: number) => In;
+  readonly hear?: (answer: Out, value: In) => Out;
+}
+
+const CLIENT_METRICS = 16;
+const UPGRADE = 1;
+
+function shape<In, Out = unknown>(row: Shape<In, Out>): Shape<unknown, unknown> {
+  return row as Shape<unknown, unknown>;
+}
+
+/** The translations by API key. */
+const SHAPES: Readonly<Record<number, Shape<unknown, unknown>>> = {
+  // Old versions of OffsetFetch have one group. Before version 7 the answer does not wait for open transactions, which
+  // Java's client accepts too.
+  9: shape<Encodable<typeof offsetFetchRequest>, OffsetFetchResponse>({
+    since: 8,
+    ask: (value, version) => {
+      const [group, ...others] = value.groups ?? [];
+      if (group === undefined || others.length > 0) return value;
+      const { groupId = '', topics = [] } = group;
+      const requireStable = version >= 7 && (value.requireStable ?? false);
+      return { groupId, topics, requireStable };
+    },
+    hear: ({ topics, errorCode, ...rest }, value) => ({
+      ...rest,
+      topics: [],
+      errorCode: 0,
+      groups: [{ groupId: value.groups?.[0]?.groupId ?? '', topics: topics as never, errorCode }],
+    }),
+  }),
+  // Old versions of FindCoordinator have one key.
+  10: shape<Encodable<typeof findCoordinatorRequest>, FindCoordinatorResponse>({
+    since: 4,
+    ask: ({ coordinatorKeys = [], keyType = 0 }) => {
+      return coordinatorKeys.length === 1
+        ? { key: coordinatorKeys[0] as string, keyType }
+        : { coordinatorKeys, keyType };
+    },
+    hear: (answer, value) => {
+      const { errorCode, errorMessage, nodeId, host, port } = answer;
+      const key = value.coordinatorKeys?.[0] ?? '';
+      return { ...answer, coordinators: [{ key, errorCode, errorMessage, nodeId, host, port }] };
+    },
+  }),
+  // Old versions of LeaveGroup concern only the member itself.
+  13: shape<Encodable<typeof leaveGroupRequest>>({
+    since: 3,
+    ask: (value) => {
+      const [member, ...others] = value.members ?? [];
+      if (member === undefined || others.length > 0 || !member.memberId) return value;
+      return { groupId: value.groupId, memberId: member.memberId };
+    },
+  }),
+  // Old versions of ListGroups return all groups, which the caller has to filter.
+  16: shape<Encodable<typeof listGroupsRequest>>({
+    since: 5,
+    ask: ({ statesFilter = [] }, version) => (version === 4 ? { statesFilter } : {}),
+  }),
+  // Old versions of DeleteTopics have only names.
+  20: shape<Encodable<typeof deleteTopicsRequest>>({
+    since: 6,
+    ask: (value) => {
+      const names = (value.topics ?? []).flatMap(({ name }) => name ?? []);
+      if (names.length !== value.topics?.length) return value;
+      return { topicNames: names, timeoutMs: value.timeoutMs };
+    },
+  }),
+  // Old versions of UpdateFeatures have one kind of downgrade.
+  57: shape<Encodable<typeof updateFeaturesRequest>>({
+    since: 1,
+    ask: (value) => ({
+      ...value,
+      featureUpdates: value.featureUpdates.map(({ upgradeType = UPGRADE, ...update }) => {
+        return { ...update, allowDowngrade: upgradeType !== UPGRADE };
+      }),
+    }),
+  }),
+  // Old versions of ListConfigResources list only client metrics subscriptions.
+  74: shape<Encodable<typeof listConfigResourcesRequest>>({
+    since: 1,
+    ask: (value) => (value.resourceTypes?.every((type) => type === CLIENT_METRICS) ? {} : value),
+  }),
+};
+
+/** The request's value in the form of `version`. */
+export function asked<In>(apiKey: number, version: number, value: In): In {
+  const shape = SHAPES[apiKey];
+  return shape === undefined || version >= shape.since ? value : (shape.ask(value, version) as In);
+}
+
+/** The answer to `value` in the form of the newest version. */
+export function heard<Out>(apiKey: number, version: number, answer: Out, value: unknown): Out {
+  const shape = SHAPES[apiKey];
+  if (shape?.hear === undefined || version >= shape.since) return answer;
+  return shape.hear(answer, value) as Out;
+}

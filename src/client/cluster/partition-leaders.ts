@@ -1,0 +1,84 @@
+/** Requests about partitions, each sent to the broker that leads it. Leaders that move are looked up again until the time is over. */
+import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
+import type { KafkaError } from '../../protocol/kafka-error.ts';
+import type { CallOptions, ClusterClient } from './cluster-client.ts';
+import { toKafkaError } from '../error-text.ts';
+import { partitionKey, type TopicPartition } from '../offsets.ts';
+import { isUnreachable } from '../unreachable-error.ts';
+
+export interface PartitionAnswer<Result> extends TopicPartition {
+  readonly errorCode: number;
+  readonly errorMessage?: string | null;
+  readonly result: Result;
+}
+
+export type AskLeader<Wanted, Result> = (
+  list: readonly Wanted[],
+  options: CallOptions,
+) => Promise<readonly PartitionAnswer<Result>[]>;
+
+interface Round<Result> {
+  readonly found: Map<string, Result | KafkaError>;
+  readonly again: Set<string>;
+}
+
+/** Returns the leader's answer or the error by `topic-partition`. With `node` that broker is asked about its replicas instead. */
+export async function askLeaders<Wanted extends TopicPartition, Result>(
+  cluster: ClusterClient,
+  wanted: readonly Wanted[],
+  { doing, node }: { readonly doing: string; readonly node?: number | undefined },
+  ask: AskLeader<Wanted, Result>,
+): Promise<Map<string, Result | KafkaError>> {
+  const deadline = cluster.deadline();
+  const found = new Map<string, Result | KafkaError>();
+  let open = wanted;
+  for (let attempt = 0; open.length > 0; attempt++) {
+    await cluster.refresh([...new Set(open.map(({ topic }) => topic))], { deadline, doing });
+    const round: Round<Result> = { found, again: new Set() };
+    const byBroker = Map.groupBy(open, ({ topic, partition }) => {
+      const leader = cluster.metadata.partition(topic, partition)?.leader ?? -1;
+      return leader < 0 ? leader : (node ?? leader);
+    });
+    await Promise.all([...byBroker].map(([broker, list]) => askBroker(cluster, broker, list, round, doing, ask)));
+    if (deadline.passed) break;
+    open = open.filter(({ topic, partition }) => round.again.has(partitionKey(topic, partition)));
+    if (open.length > 0) await cluster.pause(attempt, deadline);
+  }
+  return found;
+}
+
+async function askBroker<Wanted extends TopicPartition, Result>(
+  cluster: ClusterClient,
+  broker: number,
+  list: readonly Wanted[],
+  { found, again }: Round<Result>,
+  doing: string,
+  ask: AskLeader<Wanted, Result>,
+): Promise<void> {
+  if (broker < 0) {
+    for (const { topic, partition } of list) {
+      const code = cluster.metadata.topic(topic)?.errorCode || ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+      found.set(partitionKey(topic, partition), toKafkaError(code));
+    }
+    return;
+  }
+  if (cluster.metadata.broker(broker) === undefined) {
+    const error = toKafkaError(ErrorCode.BROKER_NOT_AVAILABLE, `Broker ${broker} is not in the cluster.`);
+    for (const { topic, partition } of list) found.set(partitionKey(topic, partition), error);
+    return;
+  }
+  const refuse = (key: string, code: number, message?: string | null) => {
+    found.set(key, toKafkaError(code, message));
+    if (errorRow(code).retriable) again.add(key);
+  };
+  try {
+    for (const answer of await ask(list, { node: broker, doing, once: true })) {
+      const key = partitionKey(answer.topic, answer.partition);
+      if (answer.errorCode === 0) found.set(key, answer.result);
+      else refuse(key, answer.errorCode, answer.errorMessage);
+    }
+  } catch (error) {
+    if (!isUnreachable(error)) throw error;
+    for (const { topic, partition } of list) refuse(partitionKey(topic, partition), ErrorCode.NETWORK_EXCEPTION);
+  }
+}

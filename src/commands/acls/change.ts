@@ -1,0 +1,111 @@
+/** The output of `acls --add` and `--remove`, and the confirmation before anything is removed. */
+import { type AddedAcls, filtersOf, findAcls, type ResourceAcls, removeAcls } from '../../admin/acls.ts';
+import type { AdminClient } from '../../admin/admin-client.ts';
+import type { Acl } from '../../client/admin/acls.ts';
+import type { CommandContext } from '../../console/command.ts';
+import { CommandError, usageError } from '../../console/command-error.ts';
+import { readLine } from '../../console/prompt.ts';
+import { entriesText, entryText, resourceText } from '../../console/acls/acl-words.ts';
+
+export interface RemoveResult {
+  readonly removed: readonly Acl[];
+  readonly failure?: unknown;
+}
+
+export function addedText(steps: readonly AddedAcls[]): string {
+  let text = '';
+  for (const { resource, entries, existing } of steps) {
+    for (const entry of existing) {
+      text += `Acl (pattern=${resourceText(resource)}, entry=${entryText(entry)}) already exists.\n`;
+    }
+    if (entries.length > 0) {
+      text += `Adding ACLs for resource \`${resourceText(resource)}\`: \n ${entriesText(entries)}\n\n`;
+    }
+  }
+  return text;
+}
+
+/** Printed only when a later step has failed. */
+export function removedText(removed: readonly ResourceAcls[]): string {
+  return removed
+    .map(({ resource, entries }) => `Removed from resource \`${resourceText(resource)}\`:\n${entriesText(entries)}\n\n`)
+    .join('');
+}
+
+function question({ resource, entries }: ResourceAcls): string {
+  const filter = `resource filter \`${resourceText(resource)}\`? (y/n)`;
+  if (entries.length === 0) return `Are you sure you want to delete all ACLs for ${filter}`;
+  return `Are you sure you want to remove ACLs: \n ${entriesText(entries)}\n from ${filter}`;
+}
+
+const NO_CONSOLE =
+  'Cannot invoke "java.io.Console.readLine()" because the return value of "java.lang.System.console()" is null';
+
+/** Kafka's tool asks on stdout, about the request and not about existing rules, and fails without a terminal. */
+async function isConfirmedStrictly(context: CommandContext, rules: ResourceAcls): Promise<boolean> {
+  const { output } = context;
+  output.out(`${question(rules)}\n`);
+  output.flush();
+  if (!context.input().isTerminal || !output.outIsTerminal) throw new CommandError(NO_CONSOLE, { stage: 'run' });
+  return isYes(await readLine(context));
+}
+
+/** The own manner shows the existing rules. */
+async function isConfirmed(context: CommandContext, acls: readonly Acl[]): Promise<boolean> {
+  const { output } = context;
+  if (!context.input().isTerminal || !output.errIsTerminal) {
+    throw usageError('there is no terminal on which to confirm the removal', '--force removes without asking');
+  }
+  for (const { resource, entry } of acls) output.err(`${resourceText(resource)}: ${entryText(entry)}\n`);
+  output.err(`remove ${acls.length === 1 ? 'this rule' : `these ${acls.length} rules`}? (y/n) `);
+  return isYes(await readLine(context));
+}
+
+function isYes(answer: string | undefined): boolean {
+  return answer?.trim().toLowerCase() === 'y';
+}
+
+interface RemoveOptions {
+  readonly dryRun: boolean;
+  readonly force: boolean;
+}
+
+/** Returns true when the rules are to be removed. A dry run records what would be removed. */
+async function isWanted(
+  context: CommandContext,
+  client: AdminClient,
+  rules: ResourceAcls,
+  { dryRun, force }: RemoveOptions,
+  removed: Acl[],
+): Promise<boolean> {
+  if (context.manner === 'strict') return force || (await isConfirmedStrictly(context, rules));
+  if (force && !dryRun) return true;
+  const hit = await findAcls(client, filtersOf(rules));
+  if (dryRun) removed.push(...hit);
+  return !dryRun && hit.length > 0 && (await isConfirmed(context, hit));
+}
+
+/**
+ * When the work fails, this reports the rules that were removed before, and those that the same request has removed
+ * afterwards.
+ */
+export async function removeRules(
+  context: CommandContext,
+  client: AdminClient,
+  rules: readonly ResourceAcls[],
+  options: RemoveOptions,
+): Promise<RemoveResult> {
+  const removed: Acl[] = [];
+  try {
+    for (const one of rules) {
+      if (!(await isWanted(context, client, one, options, removed))) continue;
+      const outcome = await removeAcls(client, filtersOf(one));
+      removed.push(...outcome.removed);
+      if (outcome.error !== null) throw outcome.error;
+    }
+  } catch (failure) {
+    if (removed.length === 0 || options.dryRun) throw failure;
+    return { removed, failure };
+  }
+  return { removed };
+}

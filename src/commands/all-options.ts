@@ -1,0 +1,113 @@
+/** All option tables, for help and completion, which need them without running a command. */
+
+import {
+  zkCliTable,
+  zkServerTable,
+  zookeeperServerStartTable,
+  zookeeperServerStopTable,
+} from '../zookeeper/option-tables.ts';
+import { aclsTable } from './acls/options.ts';
+import { brokerApiVersionsTable } from './broker-api-versions/options.ts';
+import { certificatesTable } from './certificates/options.ts';
+import { clientMetricsTable } from './client-metrics/options.ts';
+import { clusterTable } from './cluster/options.ts';
+import { completionTable } from './completion/options.ts';
+import { configsTable } from './configs/options.ts';
+import { consoleConsumerTable } from './console-consumer/options.ts';
+import { consoleProducerTable } from './console-producer/options.ts';
+import { consoleShareConsumerTable } from './console-share-consumer/options.ts';
+import { consumerGroupsTable } from './consumer-groups/options.ts';
+import { consumerPerfTestTable } from './consumer-perf-test/options.ts';
+import { copyTable } from './copy/options.ts';
+import { delegationTokensTable } from './delegation-tokens/options.ts';
+import { deleteRecordsTable } from './delete-records/options.ts';
+import { dumpLogTable } from './dump-log/options.ts';
+import { e2eLatencyTable } from './e2e-latency/options.ts';
+import { featuresTable } from './features/options.ts';
+import { getOffsetsTable } from './get-offsets/options.ts';
+import { groupsTable } from './groups/options.ts';
+import { lagTable } from './lag/options.ts';
+import { leaderElectionTable } from './leader-election/options.ts';
+import { logDirsTable } from './log-dirs/options.ts';
+import { metadataQuorumTable } from './metadata-quorum/options.ts';
+import { metadataShellTable } from './metadata-shell/options.ts';
+import { producerPerfTestTable } from './producer-perf-test/options.ts';
+import { profileTable } from './profile/options.ts';
+import { reassignPartitionsTable } from './reassign-partitions/options.ts';
+import { exportTable, importTable } from '../console/options/record-files.ts';
+import { grepTable, tailTable } from '../console/options/records.ts';
+import { replicaVerificationTable } from './replica-verification/options.ts';
+import { readyTable, serverStartTable, serverStopTable } from '../console/options/server.ts';
+import { shareConsumerPerfTestTable } from './share-consumer-perf-test/options.ts';
+import { shareGroupsTable } from './share-groups/options.ts';
+import { jpsTable, shimsTable } from '../console/options/shims.ts';
+import { storageTable } from './storage/options.ts';
+import { streamsApplicationResetTable } from './streams-application-reset/options.ts';
+import { streamsGroupsTable } from './streams-groups/options.ts';
+import type { ToolTable } from '../console/options/table.ts';
+import { topTable } from './top/options.ts';
+import { topicsTable } from './topics/options.ts';
+import { transactionsTable } from './transactions/options.ts';
+import { verifiableConsumerTable } from './verifiable-consumer/options.ts';
+import { verifiableProducerTable } from './verifiable-producer/options.ts';
+import { verifiableShareConsumerTable } from './verifiable-share-consumer/options.ts';
+
+export const ALL_TABLES: readonly ToolTable[] = [
+  topicsTable,
+  consoleProducerTable,
+  consoleConsumerTable,
+  tailTable,
+  grepTable,
+  copyTable,
+  exportTable,
+  importTable,
+  consumerGroupsTable,
+  lagTable,
+  topTable,
+  configsTable,
+  aclsTable,
+  certificatesTable,
+  reassignPartitionsTable,
+  leaderElectionTable,
+  getOffsetsTable,
+  deleteRecordsTable,
+  logDirsTable,
+  groupsTable,
+  transactionsTable,
+  clientMetricsTable,
+  delegationTokensTable,
+  shareGroupsTable,
+  streamsGroupsTable,
+  streamsApplicationResetTable,
+  replicaVerificationTable,
+  brokerApiVersionsTable,
+  metadataQuorumTable,
+  featuresTable,
+  dumpLogTable,
+  metadataShellTable,
+  producerPerfTestTable,
+  consumerPerfTestTable,
+  e2eLatencyTable,
+  verifiableProducerTable,
+  verifiableConsumerTable,
+  verifiableShareConsumerTable,
+  consoleShareConsumerTable,
+  shareConsumerPerfTestTable,
+  serverStartTable,
+  serverStopTable,
+  storageTable,
+  clusterTable,
+  readyTable,
+  profileTable,
+  completionTable,
+  shimsTable,
+  jpsTable,
+  zookeeperServerStartTable,
+  zookeeperServerStopTable,
+  zkServerTable,
+  zkCliTable,
+];
+
+export function tableOf(name: string): ToolTable | undefined {
+  return ALL_TABLES.find((table) => table.name === name);
+}

@@ -1,0 +1,46 @@
+/** `kts broker-api-versions`: kafka-broker-api-versions.sh. */
+import { type BrokerApis, brokerApis } from '../../admin/broker-apis.ts';
+import { UnreachableError } from '../../client/unreachable-error.ts';
+import { apiLines, shownApis } from '../../console/cluster/api-listing.ts';
+import { Command, type StrictAnswer } from '../../console/command.ts';
+import { CommandError } from '../../console/command-error.ts';
+import { bootstrapOf, connectAdmin } from '../../console/connect.ts';
+import { brokerApiVersionsTable } from './options.ts';
+import type { Shown } from '../../console/show/shown.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+
+const MISSING = 'Missing required argument "[bootstrap-server]"';
+
+export default class BrokerApiVersions extends Command<readonly BrokerApis[]> {
+  static readonly table = brokerApiVersionsTable;
+
+  async run(): Promise<readonly BrokerApis[]> {
+    const { context, options } = this;
+    const bootstrap = bootstrapOf(context, options, MISSING);
+    const cluster = await connectAdmin(context, options, MISSING);
+    try {
+      return await brokerApis(cluster);
+    } catch (error) {
+      if (!this.strict || !(error instanceof UnreachableError || error instanceof KafkaError)) throw error;
+      const asked = bootstrap
+        .split(',')
+        .map((address, i) => `${address.trim()} (id: ${-1 - i} rack: null isFenced: false)`);
+      const strictText = `Request METADATA failed on brokers [${asked.join(', ')}]`;
+      throw new CommandError(error.message, { stage: 'run', strictText });
+    } finally {
+      cluster.close();
+    }
+  }
+
+  static strictAnswer({ strictText }: CommandError): StrictAnswer {
+    return { err: `${strictText}\n`, exitCode: 1 };
+  }
+
+  render(brokers: readonly BrokerApis[]): void {
+    for (const line of apiLines(brokers)) this.print(line);
+  }
+
+  override async show(brokers: readonly BrokerApis[]): Promise<Shown> {
+    return shownApis(brokers, 'broker');
+  }
+}

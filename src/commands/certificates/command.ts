@@ -1,0 +1,102 @@
+/** `kts certificates`: what TLS needs, without keytool and openssl. */
+import { resolve } from 'node:path';
+import { EXIT } from '../../base/kts-error.ts';
+import type { Made } from './folder.ts';
+import type { Looked } from './look.ts';
+import { Command } from '../../console/command.ts';
+import { CommandError, usageError } from '../../console/command-error.ts';
+import { certificatesTable } from './options.ts';
+import type { Shown } from '../../console/show/shown.ts';
+import { nodeProcesses } from '../../runtime/processes.ts';
+
+const DEFAULT_USER = 'client';
+
+interface Answer {
+  readonly text: string;
+  readonly shown: Shown;
+}
+
+const dayText = (ms: number) => new Date(ms).toISOString().slice(0, 10);
+
+export default class Certificates extends Command<Answer> {
+  static readonly table = certificatesTable;
+
+  async run(): Promise<Answer> {
+    const isCreating = this.options.subcommand === 'create';
+    const [word, extra] = this.options.words;
+    if (word === undefined) {
+      const example = isCreating ? 'create tls' : 'show tls/localhost/server.properties';
+      throw usageError(`which ${isCreating ? 'directory' : 'file'}?`, `for example: kts certificates ${example}`);
+    }
+    if (extra !== undefined) throw usageError(`unexpected argument '${extra}'`, 'name one alone');
+    const path = resolve(nodeProcesses.workingDirectory, word);
+    return isCreating ? ofMade(await this.#create(path)) : this.#look(path);
+  }
+
+  async #create(directory: string): Promise<readonly Made[]> {
+    const { options, context } = this;
+    const { checkDays, checkHosts, checkUsers } = await import('./names.ts');
+    const hosts = checkHosts(options.values('host'));
+    const users = checkUsers(options.values('user'));
+    const days = checkDays(options.integerOrDefault('days'));
+    const { CertificateFolder } = await import('./folder.ts');
+    const folder = new CertificateFolder(context.runtime, directory, days);
+    if (folder.hasAuthority && hosts.length === 0 && users.length === 0) {
+      throw usageError(`${directory} has its authority already`, 'name what to add: --host NAME… or --user NAME');
+    }
+    const authority = folder.authority();
+    const wanted = users.length === 0 && authority.made.isNew ? [DEFAULT_USER] : users;
+    const nodes = hosts.length === 0 ? [] : [folder.node(hosts, authority)];
+    return [authority.made, ...nodes, ...wanted.map((user) => folder.user(user, authority))];
+  }
+
+  async #look(path: string): Promise<Answer> {
+    const { files, clock } = this.context.runtime;
+    if (files.statSync(path) === null) {
+      throw new CommandError(`there is no file ${path}`, { stage: 'run', exitCode: EXIT.notFound });
+    }
+    const { CertificateFinder } = await import('./found.ts');
+    const { look, lookedText } = await import('./look.ts');
+    const found = new CertificateFinder(files, this.options.value('config')).find(path);
+    const looked = look(found, { nowMs: clock.nowMs(), host: this.options.value('host') });
+    if (looked.some(({ problems }) => problems.length > 0)) this.exitCode = EXIT.failed;
+    return { text: lookedText(looked), shown: shownLook(looked) };
+  }
+
+  render({ text }: Answer): void {
+    this.print(text);
+  }
+
+  override async show({ shown }: Answer): Promise<Shown | undefined> {
+    return shown;
+  }
+}
+
+/** The text is paths alone, for scripts. */
+function ofMade(made: readonly Made[]): Answer {
+  const shown: Shown = {
+    data: made.map(({ expiresMs, isNew, ...rest }) => ({ ...rest, expires: dayText(expiresMs), isNew })),
+    sheets: [
+      {
+        columns: [
+          { head: 'FOR', key: 'kind' },
+          { head: 'NAME', key: 'name', mark: () => 'name' },
+          { head: 'VALID UNTIL', key: 'expires' },
+          { head: 'FILE', key: 'file' },
+        ],
+        rows: made.map(({ kind, name, expiresMs, file }) => [kind, name, dayText(expiresMs), file]),
+      },
+    ],
+  };
+  return { text: made.map(({ file }) => file).join('\n'), shown };
+}
+
+/** Sentences say it best on a terminal too. */
+function shownLook(looked: readonly Looked[]): Shown {
+  const data = looked.map(({ validFromMs, validUntilMs, ...rest }) => ({
+    ...rest,
+    validFrom: dayText(validFromMs),
+    validUntil: dayText(validUntilMs),
+  }));
+  return { data, sheets: [] };
+}

@@ -1,0 +1,152 @@
+/**
+ * The directory of `kts certificates create`: a folder for the authority, and one for each node and user, which has all that
+ * its owner needs. An authority that is there is kept. What is made again gets a new key and certificate, and keeps its password
+ * and its properties, so that a running node goes on with the new ones.
+ */
+import { X509Certificate } from 'node:crypto';
+import { join } from 'node:path';
+import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { parseProperties } from '../../config/sources/properties.ts';
+import { makePrivateDirectory, writePrivateFile } from '../../runtime/private-files.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
+import { librdkafkaConfig, nodeProperties, userProperties } from './client-files.ts';
+import { type Authority, certificatePem, issue, keyFromPem, keyPem, type Subject } from './issue.ts';
+import { keyStore, trustStore } from './stores.ts';
+
+const DAY_MS = 86_400_000;
+/** Clocks of other machines may be behind. */
+const SLACK_MS = 3_600_000;
+const AUTHORITY_DAYS = 3650;
+const PASSWORD_BYTES = 18;
+export const AUTHORITY = 'authority';
+const AUTHORITY_SUBJECT: Subject = { name: 'kts authority' };
+
+export interface Made {
+  readonly kind: 'authority' | 'node' | 'user';
+  readonly name: string;
+  /** The file to use, or the certificate of the authority. */
+  readonly file: string;
+  readonly expiresMs: number;
+  /** Nothing was there before. */
+  readonly isNew: boolean;
+}
+
+interface Owner {
+  readonly kind: 'node' | 'user';
+  readonly name: string;
+  readonly subject: Subject;
+  readonly hosts: readonly string[];
+}
+
+const PROPERTIES = { node: 'server.properties', user: 'client.properties' } as const;
+
+export class CertificateFolder {
+  readonly #runtime: Runtime;
+  readonly #path: string;
+  readonly #days: number;
+
+  constructor(runtime: Runtime, path: string, days: number) {
+    this.#runtime = runtime;
+    this.#path = path;
+    this.#days = days;
+  }
+
+  get hasAuthority(): boolean {
+    return this.#runtime.files.statSync(join(this.#path, AUTHORITY, 'key.pem')) !== null;
+  }
+
+  /** The authority that is there, or a new one. */
+  authority(): Authority & { readonly made: Made } {
+    const { files, random } = this.#runtime;
+    const folder = join(this.#path, AUTHORITY);
+    const file = join(folder, 'certificate.pem');
+    const isNew = !this.hasAuthority;
+    const identity = isNew
+      ? issue({ kind: 'authority', subject: AUTHORITY_SUBJECT, hosts: [], ...this.#validity(AUTHORITY_DAYS) }, random)
+      : this.#readAuthority(file, join(folder, 'key.pem'));
+    if (isNew) {
+      files.makeDirectorySync(this.#path);
+      makePrivateDirectory(files, folder);
+      writePrivateFile(files, file, certificatePem(identity.certificate));
+      // Last: an authority is there when its key is.
+      writePrivateFile(files, join(folder, 'key.pem'), keyPem(identity.key));
+    }
+    const expiresMs = new X509Certificate(identity.certificate).validToDate.getTime();
+    return {
+      ...identity,
+      subject: AUTHORITY_SUBJECT,
+      made: { kind: 'authority', name: AUTHORITY, file, expiresMs, isNew },
+    };
+  }
+
+  node(hosts: readonly string[], authority: Authority): Made {
+    const [name = ''] = hosts;
+    return this.#make({ kind: 'node', name, subject: { name, unit: 'nodes' }, hosts }, authority);
+  }
+
+  user(name: string, authority: Authority): Made {
+    return this.#make({ kind: 'user', name, subject: { name }, hosts: [] }, authority);
+  }
+
+  #make(owner: Owner, authority: Authority): Made {
+    const { files, random } = this.#runtime;
+    const { kind, name } = owner;
+    const folder = join(this.#path, name.replace(/[*:]/g, '_'));
+    const file = join(folder, PROPERTIES[kind]);
+    if (files.statSync(join(folder, PROPERTIES[kind === 'node' ? 'user' : 'node'])) !== null) {
+      throw new KtsError(`${folder} is the folder of a ${kind === 'node' ? 'user' : 'node'}`, {
+        hint: 'choose another name, or another directory',
+        exitCode: EXIT.refused,
+      });
+    }
+    const validity = this.#validity(this.#days);
+    const identity = issue({ ...owner, ...validity }, random, authority);
+    const isNew = files.statSync(file) === null;
+    const password = isNew ? this.#newPassword() : this.#passwordIn(file);
+    makePrivateDirectory(files, folder);
+    const options = { password, random };
+    const write = (to: string, content: string | Uint8Array) => writePrivateFile(files, join(folder, to), content);
+    write('authority.pem', certificatePem(authority.certificate));
+    write('truststore.p12', trustStore(authority.certificate, { ...options, alias: AUTHORITY }));
+    write('key.pem', keyPem(identity.key));
+    write('certificate.pem', certificatePem(identity.certificate));
+    write('keystore.p12', keyStore(identity, { ...options, alias: name.toLowerCase() }));
+    if (kind === 'user') write('librdkafka.conf', librdkafkaConfig(folder));
+    if (isNew) write(PROPERTIES[kind], (kind === 'node' ? nodeProperties : userProperties)(folder, password));
+    return { kind, name, file, expiresMs: validity.untilMs, isNew };
+  }
+
+  #validity(days: number) {
+    const now = this.#runtime.clock.nowMs();
+    return { fromMs: now - SLACK_MS, untilMs: now + days * DAY_MS };
+  }
+
+  #newPassword(): string {
+    return Buffer.from(this.#runtime.random.bytes(PASSWORD_BYTES)).toString('base64url');
+  }
+
+  #passwordIn(file: string): string {
+    const password = parseProperties(this.#runtime.files.readFileSync(file)).get('ssl.keystore.password');
+    if (password !== undefined) return password;
+    throw new KtsError(`${file} has no ssl.keystore.password, which the new key store must have too`, {
+      hint: 'put it back, or remove the folder to have everything made anew',
+      exitCode: EXIT.refused,
+    });
+  }
+
+  #readAuthority(certificate: string, key: string) {
+    const { files } = this.#runtime;
+    try {
+      const read = new X509Certificate(files.readFileSync(certificate));
+      const identity = { certificate: read.raw, key: keyFromPem(files.readFileSync(key).toString()) };
+      if (!read.checkPrivateKey(identity.key)) throw new Error('the key is that of another certificate');
+      return identity;
+    } catch (cause) {
+      throw new KtsError(`the authority in ${this.#path} cannot be used: ${(cause as Error).message}`, {
+        hint: 'put its two files back, or choose another directory for a new authority',
+        exitCode: EXIT.refused,
+        cause,
+      });
+    }
+  }
+}

@@ -1,0 +1,116 @@
+/** Reads certificates from whatever people have: PEM, key stores, or the properties of a node or client that name them. */
+import { dirname, join, resolve } from 'node:path';
+import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { parseProperties } from '../../config/sources/properties.ts';
+import type { Files } from '../../runtime/runtime.ts';
+import {
+  isKeyStore,
+  pemCertificates,
+  pemKeyEntry,
+  readKeyStore,
+  type StoreEntry,
+} from '../../security/tls/key-store.ts';
+
+export interface Found {
+  /** The keys and certificates of who uses the file. */
+  readonly own: readonly StoreEntry[];
+  /** Authorities that the properties trust; undefined where the file says nothing about that. */
+  readonly trusted?: readonly StoreEntry[];
+}
+
+interface Store {
+  readonly path: string;
+  readonly type: string;
+  readonly password: string | undefined;
+}
+
+type Properties = ReadonlyMap<string, string>;
+
+const isProperties = (text: string) => /^\s*ssl\.(?:key|trust)store\.[\w.]+\s*[=:]/m.test(text);
+
+function without(path: string, why: string): KtsError {
+  const hint =
+    'name a certificate, a key store, or the properties with ssl.keystore.location or ssl.truststore.location';
+  return new KtsError(`${path} ${why}`, { hint, exitCode: EXIT.usage });
+}
+
+/** One entry where the text has a key, else one for each certificate. */
+function pemFile(text: string, keyPassword: string | undefined): StoreEntry[] {
+  const isOpen = keyPassword !== undefined || !text.includes('ENCRYPTED');
+  if (text.includes('PRIVATE KEY-----') && isOpen) return [pemKeyEntry(text, text, keyPassword ?? null)];
+  return pemCertificates(text).map((certificate) => ({ alias: '', key: null, certificates: [certificate] }));
+}
+
+export class CertificateFinder {
+  readonly #files: Files;
+  /** Properties with the password of a store. Without them those beside the store are asked. */
+  readonly #config: string | undefined;
+
+  constructor(files: Files, config: string | undefined) {
+    this.#files = files;
+    this.#config = config;
+  }
+
+  find(path: string): Found {
+    if (this.#files.statSync(path)?.isDirectory) throw without(path, 'is a directory');
+    const bytes = this.#files.readFileSync(path);
+    const text = bytes.toString('latin1');
+    if (isProperties(text)) return this.#ofProperties(parseProperties(bytes));
+    if (/-----BEGIN [A-Z0-9 ]*CERTIFICATE-----/.test(text)) return { own: pemFile(text, undefined) };
+    if (!isKeyStore(bytes)) throw without(path, 'has no certificate');
+    return { own: this.#store({ path, type: 'PKCS12', password: this.#passwordOf(path) }) };
+  }
+
+  #ofProperties(properties: Properties): Found {
+    const trusted = this.#named(properties, 'ssl.truststore', 'certificates');
+    const own = this.#named(properties, 'ssl.keystore', 'certificate.chain') ?? [];
+    return trusted === undefined ? { own } : { own, trusted };
+  }
+
+  /** The store of the properties, which is a file or stands in them. */
+  #named(properties: Properties, store: string, inline: string): StoreEntry[] | undefined {
+    const value = (name: string) => properties.get(`${store}.${name}`);
+    const keyPassword = properties.get('ssl.key.password');
+    const certificates = value(inline);
+    if (certificates !== undefined) return pemFile(`${value('key') ?? ''}\n${certificates}`, keyPassword);
+    const location = value('location');
+    if (location === undefined) return undefined;
+    const [path, type] = [resolve(location), value('type') ?? 'JKS'];
+    if (type === 'PEM') return pemFile(this.#files.readFileSync(path).toString('latin1'), keyPassword);
+    return this.#store({ path, type, password: value('password') });
+  }
+
+  #store({ path, type, password }: Store): StoreEntry[] {
+    const file = { path, type, bytes: this.#files.readFileSync(path), password: password ?? null, keyPassword: null };
+    try {
+      return readKeyStore({ ...file, withKeys: password !== undefined });
+    } catch (error) {
+      if (password !== undefined) throw error;
+      throw new KtsError(`${path} cannot be read without its password`, {
+        hint: 'name the properties of the node or client that have it: --config FILE',
+        exitCode: EXIT.refused,
+        cause: error,
+      });
+    }
+  }
+
+  /** So that no password has to be typed, where others can see it. */
+  #passwordOf(path: string): string | undefined {
+    const isOther = (location: string | undefined) => location === undefined || resolve(location) !== resolve(path);
+    for (const file of this.#config === undefined ? this.#propertiesBeside(path) : [this.#config]) {
+      const properties = parseProperties(this.#files.readFileSync(file));
+      for (const store of ['ssl.keystore', 'ssl.truststore']) {
+        if (this.#config === undefined && isOther(properties.get(`${store}.location`))) continue;
+        const password = properties.get(`${store}.password`);
+        if (password !== undefined) return password;
+      }
+    }
+    return undefined;
+  }
+
+  #propertiesBeside(path: string): string[] {
+    const folder = dirname(path);
+    const names = this.#files.listSync(folder).filter((name) => name.endsWith('.properties'));
+    return names.map((name) => join(folder, name));
+  }
+}

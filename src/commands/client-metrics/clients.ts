@@ -1,0 +1,199 @@
+/**
+ * `client-metrics --clients`: what clients have sent. All of them stand in one table, with the figures by which a slow one
+ * is known; a client that is named is shown with all its metrics.
+ */
+import type { AdminClient } from '../../admin/admin-client.ts';
+import { type PushingClient, pushedMetrics } from '../../admin/pushed-metrics.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import type { MetricPoint } from '../../protocol/otlp/reader.ts';
+import { CommandError } from '../../console/command-error.ts';
+import { fitTable } from '../../console/show/fit-table.ts';
+import { countText, spanText } from '../../console/show/quantity.ts';
+import type { Cell, Column, Mark, Sheet, Shown } from '../../console/show/shown.ts';
+import { printable } from '../../console/show/width.ts';
+
+const KAFKA = 'org.apache.kafka.';
+
+interface Figure extends Column {
+  /** Behind `org.apache.kafka.`. The first one that a client has counts. */
+  readonly names: readonly string[];
+  readonly text: (value: number) => string;
+}
+
+const milliseconds = (value: number): string => value.toFixed(value < 10 ? 1 : 0);
+const percent = (value: number): string => `${Math.round(value * 100)}%`;
+const badBeyondZero = (cell: Cell): Mark | undefined => (/[1-9]/.test(String(cell)) ? 'bad' : undefined);
+
+/** Of several brokers or partitions the largest value is told. */
+const FIGURES: readonly Figure[] = [
+  {
+    head: 'RECORDS/S',
+    key: 'recordsPerSecond',
+    names: [
+      'producer.record.send.rate',
+      'consumer.fetch.manager.records.consumed.rate',
+      'consumer.share.fetch.manager.records.consumed.rate',
+    ],
+    text: countText,
+  },
+  {
+    // A consumer's other requests wait for records, which says nothing.
+    head: 'REQUEST MS',
+    key: 'requestMs',
+    names: [
+      'producer.request.latency.avg',
+      'producer.node.request.latency.avg',
+      'consumer.coordinator.commit.latency.avg',
+    ],
+    text: milliseconds,
+  },
+  { head: 'QUEUE MS', key: 'queueMs', names: ['producer.record.queue.time.avg'], text: milliseconds },
+  {
+    head: 'THROTTLED MS',
+    key: 'throttledMs',
+    names: [
+      'producer.produce.throttle.time.avg',
+      'consumer.fetch.manager.fetch.throttle.time.avg',
+      'consumer.share.fetch.manager.fetch.throttle.time.avg',
+    ],
+    text: milliseconds,
+    mark: badBeyondZero,
+  },
+  {
+    head: 'LAG',
+    key: 'lag',
+    names: ['consumer.fetch.manager.records.lag', 'consumer.fetch.manager.records.lag.max'],
+    text: countText,
+  },
+  {
+    head: 'IDLE',
+    key: 'idle',
+    names: ['consumer.poll.idle.ratio.avg', 'consumer.share.poll.idle.ratio.avg'],
+    text: percent,
+  },
+];
+
+const NONE =
+  'no client has sent metrics lately; kts client-metrics --describe shows what they are asked for, and how often';
+
+export async function clientsAnswer(
+  admin: AdminClient,
+  name: string | undefined,
+  prefixes: readonly string[],
+): Promise<{ readonly lines: readonly string[]; readonly shown: Shown }> {
+  const clients = await pushedMetrics(admin, name === undefined ? [] : [name]);
+  if (clients === null) {
+    throw new CommandError('these brokers do not keep the metrics of clients', {
+      stage: 'run',
+      exitCode: EXIT.refused,
+      hint: 'set kts.client.metrics=true in the properties of each node; Apache Kafka needs a plugin for it',
+    });
+  }
+  if (name !== undefined && clients.length === 0) {
+    throw new CommandError(`there are no metrics of a client '${name}'`, {
+      stage: 'run',
+      exitCode: EXIT.notFound,
+      hint: 'kts client-metrics --clients shows the clients that have sent some',
+    });
+  }
+  const wanted = prefixes.flatMap((prefix) => prefix.split(','));
+  const isWanted = ({ name: metric }: MetricPoint) =>
+    wanted.length === 0 || wanted.some((start) => metric.startsWith(start) || metric.startsWith(KAFKA + start));
+  const shown = clients.map((client) => ({ ...client, points: client.points.filter(isWanted) }));
+  const sheets = name === undefined && wanted.length === 0 ? [clientsSheet(clients)] : shown.map(metricsSheet);
+  return { lines: linesOf(sheets), shown: { data: shown.map(dataOf), sheets, csv: csvSheet(shown), empty: NONE } };
+}
+
+function linesOf(sheets: readonly Sheet[]): string[] {
+  return sheets.flatMap((sheet) => [
+    ...[sheet.title, sheet.detail].filter((line) => line !== undefined),
+    ...(sheet.rows.length === 0 ? [] : fitTable(sheet, Number.MAX_SAFE_INTEGER, (_mark, text) => text)),
+  ]);
+}
+
+function figureOf({ points }: PushingClient, names: readonly string[]): number | null {
+  for (const name of names) {
+    const values = points.flatMap((point) => (point.name === KAFKA + name ? [point.value] : []));
+    if (values.length > 0) return values.reduce((most, value) => Math.max(most, value));
+  }
+  return null;
+}
+
+function clientsSheet(clients: readonly PushingClient[]): Sheet {
+  const columns: Column[] = [
+    { head: 'CLIENT', key: 'client', mark: () => 'name' },
+    { head: 'KIND', key: 'kind' },
+    ...FIGURES.map((figure) => ({ ...figure, right: true })),
+    { head: 'SENT', key: 'sent' },
+    { head: 'ADDRESS', key: 'address' },
+  ];
+  const rows = clients.map((client) => [
+    client.clientId,
+    kindOf(client),
+    ...FIGURES.map(({ names, text }) => {
+      const value = figureOf(client, names);
+      return value === null ? null : text(value);
+    }),
+    ageText(client),
+    client.address,
+  ]);
+  return { columns, rows };
+}
+
+/** Java's clients and others begin their names with it. Producers and consumers of kts may be one client. */
+function kindOf({ points }: PushingClient): string | null {
+  const kinds = new Set(
+    points.flatMap(({ name }) => /^org\.apache\.kafka\.(producer|consumer|admin|share|stream)/.exec(name)?.[1] ?? []),
+  );
+  if (kinds.has('producer') && kinds.has('consumer')) return 'both';
+  const [kind = null] = kinds;
+  return kind;
+}
+
+function ageText({ ageMs, terminating }: PushingClient): string {
+  return `${spanText(ageMs)} ago${terminating ? ', ended' : ''}`;
+}
+
+const METRIC_COLUMNS: readonly Column[] = [
+  { head: 'METRIC', key: 'metric' },
+  { head: 'OF', key: 'of' },
+  { head: 'VALUE', key: 'value', right: true },
+];
+
+function metricsSheet(client: PushingClient): Sheet {
+  const { clientId, softwareName, softwareVersion, address, principal, clientInstanceId } = client;
+  const said = resourceOf(client).map(([key, value]) => `${key}=${value}`);
+  const about = [`${softwareName} ${softwareVersion}`, address, principal, clientInstanceId, ...said, ageText(client)];
+  const rows = client.points.map(({ name, attributes, value }) => [
+    name.startsWith(KAFKA) ? name.slice(KAFKA.length) : name,
+    attributes.map(([key, text]) => `${key}=${text}`).join(' ') || null,
+    Number.isInteger(value) ? value : Number(value.toPrecision(6)),
+  ]);
+  rows.sort((a, b) => compare(String(a[0]), String(b[0])) || compare(String(a[1]), String(b[1])));
+  return { title: printable(clientId), detail: printable(about.join(', ')), columns: METRIC_COLUMNS, rows };
+}
+
+const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+
+function resourceOf({ points }: PushingClient): MetricPoint['resource'] {
+  return points[0]?.resource ?? [];
+}
+
+function csvSheet(clients: readonly PushingClient[]): Sheet {
+  const columns = [{ head: 'CLIENT', key: 'client' }, { head: 'INSTANCE', key: 'instance' }, ...METRIC_COLUMNS];
+  const rows = clients.flatMap((client) =>
+    client.points.map(({ name, attributes, value }) => {
+      const of = attributes.map(([key, text]) => `${key}=${text}`).join(' ');
+      return [client.clientId, client.clientInstanceId, name, of || null, value];
+    }),
+  );
+  return { columns, rows };
+}
+
+function dataOf(client: PushingClient) {
+  const { points, ...about } = client;
+  const metrics = points.map(({ name, kind, value, attributes }) => {
+    return { name, kind, value, attributes: Object.fromEntries(attributes) };
+  });
+  return { ...about, says: Object.fromEntries(resourceOf(client)), metrics };
+}

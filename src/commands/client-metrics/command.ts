@@ -1,0 +1,126 @@
+/** `kts client-metrics`: kafka-client-metrics.sh. */
+import type { AdminClient } from '../../admin/admin-client.ts';
+import {
+  alterSubscription,
+  deleteSubscription,
+  describeSubscriptions,
+  type MetricsSubscription,
+  subscriptionNames,
+} from '../../admin/metrics-subscriptions.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import { randomUuid } from '../../base/uuid.ts';
+import { Command, type StrictAnswer } from '../../console/command.ts';
+import { CommandError } from '../../console/command-error.ts';
+import { connectAdmin } from '../../console/connect.ts';
+import { checkMetricsOptions, nameOf } from './check-options.ts';
+import { clientMetricsTable } from './options.ts';
+import { serviceAnswer } from '../../console/service-answer.ts';
+import type { Shown } from '../../console/show/shown.ts';
+
+interface Answer {
+  readonly lines: readonly string[];
+  readonly shown?: Shown;
+  readonly subscriptions?: readonly MetricsSubscription[];
+}
+
+export default class ClientMetrics extends Command<Answer> {
+  static readonly table = clientMetricsTable;
+
+  static strictAnswer(error: CommandError): StrictAnswer {
+    return serviceAnswer('client metrics', error);
+  }
+
+  async run(): Promise<Answer> {
+    const { context, options } = this;
+    const action = checkMetricsOptions(context, options);
+    const client = { cluster: await connectAdmin(context, options, '') };
+    const name = nameOf(context, options);
+    try {
+      if (action === 'clients') {
+        const { clientsAnswer } = await import('./clients.ts');
+        return await clientsAnswer(client, name, options.values('metrics'));
+      }
+      if (action === 'alter') return await this.#alter(client, name);
+      if (action === 'delete') return await this.#delete(client, name as string);
+      return action === 'list' && this.#isText ? await this.#list(client) : await this.#describe(client, name);
+    } finally {
+      client.cluster.close();
+    }
+  }
+
+  /** The list as data has the settings with it. */
+  get #isText(): boolean {
+    return this.strict || !(this.options.has('output') || this.context.output.outIsTerminal);
+  }
+
+  get #isRehearsal(): boolean {
+    return !this.strict && this.options.has('dry-run');
+  }
+
+  async #list(client: AdminClient): Promise<Answer> {
+    const names = await subscriptionNames(client);
+    return { lines: this.strict ? [names.join('\n')] : names };
+  }
+
+  async #describe(client: AdminClient, name: string | undefined): Promise<Answer> {
+    const subscriptions = await describeSubscriptions(
+      client,
+      name === undefined ? await subscriptionNames(client) : [name],
+    );
+    if (name !== undefined && subscriptions.length === 0) {
+      if (this.strict)
+        return { lines: [`The client metric resource ${name} doesn't exist and doesn't have dynamic config.`] };
+      throw noSuchSubscription(name);
+    }
+    const lines = subscriptions.flatMap((one) => [
+      `Client metrics configs for ${one.name} are:`,
+      ...[...one.settings].map(([key, value]) => `  ${key}=${value}`),
+    ]);
+    return { lines, subscriptions };
+  }
+
+  async #alter(client: AdminClient, given: string | undefined): Promise<Answer> {
+    const { options, context } = this;
+    const name = given ?? randomUuid((size) => context.runtime.random.bytes(size));
+    const settings = new Map<string, string>();
+    if (options.has('interval')) settings.set('interval.ms', options.value('interval') ?? '');
+    for (const key of ['metrics', 'match']) if (options.has(key)) settings.set(key, options.values(key).join(','));
+    await alterSubscription(client, { name, settings }, { validateOnly: this.#isRehearsal });
+    return { lines: [this.#isRehearsal ? `Would alter ${name}.` : `Altered client metrics config for ${name}.`] };
+  }
+
+  async #delete(client: AdminClient, name: string): Promise<Answer> {
+    if (!this.strict && !(await subscriptionNames(client)).includes(name)) throw noSuchSubscription(name);
+    await deleteSubscription(client, name, { validateOnly: this.#isRehearsal });
+    return { lines: [this.#isRehearsal ? `Would delete ${name}.` : `Deleted client metrics config for ${name}.`] };
+  }
+
+  render({ lines }: Answer): void {
+    for (const line of lines) this.print(line);
+  }
+
+  override async show({ subscriptions, shown }: Answer): Promise<Shown | undefined> {
+    if (shown !== undefined) return shown;
+    if (subscriptions === undefined) return undefined;
+    const rows = subscriptions.map(({ name, settings }) => ({ name, ...Object.fromEntries(settings) }));
+    const columns = [
+      { head: 'NAME', key: 'name' },
+      { head: 'INTERVAL MS', key: 'interval.ms', right: true },
+      { head: 'METRICS', key: 'metrics' },
+      { head: 'CLIENTS', key: 'match' },
+    ];
+    const cells = subscriptions.map(({ name, settings }) => [
+      name,
+      ...columns.slice(1).map(({ key }) => settings.get(key) || null),
+    ]);
+    return { data: rows, sheets: [{ columns, rows: cells }], empty: 'no subscriptions yet' };
+  }
+}
+
+function noSuchSubscription(name: string): CommandError {
+  return new CommandError(`there is no subscription '${name}'`, {
+    stage: 'run',
+    exitCode: EXIT.notFound,
+    hint: 'kts client-metrics --list shows what there is',
+  });
+}

@@ -1,0 +1,306 @@
+/** The subcommands of `kts cluster` for nodes on several hosts. */
+
+import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import type { ClientSettings } from '../../../client/settings.ts';
+import { pause } from '../../../runtime/deadline.ts';
+import { chosenNodes } from '../layout.ts';
+import { type ClusterStatus, clusterStatus, isReady, showStatus, statusText } from '../local-status.ts';
+import type { CommandContext } from '../../../console/command.ts';
+import { usageError } from '../../../console/command-error.ts';
+import { checkProperties } from '../../../console/connect.ts';
+import type { ParsedOptions } from '../../../console/parser/parsed-options.ts';
+import { readPropertiesFile } from '../../../console/read-properties.ts';
+import { shellQuoted } from '../../../console/shell-words.ts';
+import type { Shown } from '../../../console/show/shown.ts';
+import { parsePeriod } from '../../../console/time.ts';
+import type { Fleet, FleetNode } from './cluster-file.ts';
+import { advertisedAddresses, diagnose, type Finding } from './diagnose.ts';
+import {
+  type FleetWork,
+  fleetPids,
+  isDown,
+  type NodeOutcome,
+  outcomeLine,
+  startFleetNodes,
+  stopFleetNodes,
+  worstExit,
+} from './fleet-nodes.ts';
+import { factsOf, tryAddresses } from './host-facts.ts';
+import { eachOf, runOnHost, unreachedHint } from './host-shell.ts';
+import { logScript } from './node-scripts.ts';
+import { rollingRestart } from './rolling-restart.ts';
+
+const POLL_MS = 250;
+
+export interface FleetAnswer {
+  readonly exitCode: number;
+  /** What is printed at the end; lines of single hosts were printed as they came. */
+  readonly text: string;
+  readonly shown: Shown;
+}
+
+/** One run of a subcommand. */
+export class FleetCommand {
+  readonly #context: CommandContext;
+  readonly #options: ParsedOptions;
+  readonly #fleet: Fleet;
+  readonly #nodes: readonly FleetNode[];
+  readonly #work: FleetWork;
+  #settings: Partial<ClientSettings> | undefined;
+
+  constructor(context: CommandContext, options: ParsedOptions, fleet: Fleet) {
+    this.#context = context;
+    this.#options = options;
+    this.#fleet = fleet;
+    const ids = options.values('node-id').map((text) => Number(text));
+    this.#nodes = chosenNodes(fleet.nodes, ids) as readonly FleetNode[];
+    this.#work = { context, limit: parallelOf(options), onOutcome: (outcome) => this.#tell(outcome) };
+  }
+
+  run(): Promise<FleetAnswer> {
+    switch (this.#options.subcommand) {
+      case 'start':
+        return this.#start();
+      case 'stop':
+        return this.#stop();
+      case 'restart':
+        return this.#restart();
+      case 'rolling-restart':
+        return this.#rolling();
+      case 'logs':
+        return this.#logs();
+      case 'exec':
+        return this.#exec();
+      case 'doctor':
+        return this.#doctor();
+      default:
+        return this.#status();
+    }
+  }
+
+  get #timeoutMs(): number {
+    const text = this.#options.valueOrDefault('timeout') ?? '60s';
+    const ms = parsePeriod(text);
+    if (ms === undefined) throw usageError(`'${text}' is not a time`, 'for example --timeout 30s');
+    return ms;
+  }
+
+  /** Data for programs is printed alone, at the end. */
+  #say(line: string): void {
+    const format = this.#options.value('output') ?? 'text';
+    if (format !== 'text' && format !== 'table') return;
+    this.#context.output.out(`${line}\n`);
+    this.#context.output.flush();
+  }
+
+  #tell(outcome: NodeOutcome): void {
+    if (isDown(outcome)) this.#context.output.err(`kts: ${outcomeLine(outcome)}\n`);
+    else this.#say(outcomeLine(outcome));
+  }
+
+  async #clientSettings(): Promise<Partial<ClientSettings>> {
+    const { client } = this.#fleet;
+    if (this.#settings === undefined) {
+      const properties = client === undefined ? new Map() : await readPropertiesFile(this.#context, client);
+      this.#settings = (await checkProperties(this.#context, 'admin', properties))?.settings ?? {};
+    }
+    return this.#settings;
+  }
+
+  async #look(work: FleetWork = this.#work): Promise<ClusterStatus> {
+    const { nodes } = this.#fleet;
+    const running = await fleetPids(nodes, work);
+    return clusterStatus(this.#context.runtime, nodes, { running, settings: await this.#clientSettings() });
+  }
+
+  async #status(): Promise<FleetAnswer> {
+    const status = await this.#look();
+    const isUnreached = status.nodes.some(({ state }) => state === 'unreached');
+    return answerOf(status, isUnreached ? EXIT.unreachable : EXIT.ok);
+  }
+
+  async #start(): Promise<FleetAnswer> {
+    const outcomes = await startFleetNodes(this.#nodes, this.#work);
+    if (worstExit(outcomes) !== EXIT.ok) return answerOf(await this.#look(quiet(this.#work)), worstExit(outcomes));
+    return this.#untilReady();
+  }
+
+  async #untilReady(): Promise<FleetAnswer> {
+    const { runtime } = this.#context;
+    const ids = new Set(this.#nodes.map(({ id }) => id));
+    const deadline = runtime.clock.monotonicMs() + this.#timeoutMs;
+    for (;;) {
+      const status = await this.#look(quiet(this.#work));
+      if (isReady(status, ids)) return answerOf(status, EXIT.ok);
+      if (runtime.clock.monotonicMs() > deadline) {
+        const late = status.nodes.find(({ node, state }) => ids.has(node.id) && state !== 'ready');
+        const { host, logs, id } = this.#nodes.find(({ id }) => id === late?.node.id) as FleetNode;
+        this.#context.output.err(`kts: ${host}: node ${id} is ${late?.state} still; its log is ${logs}/server.log\n`);
+        return answerOf(status, EXIT.partial);
+      }
+      await pause(runtime, POLL_MS);
+    }
+  }
+
+  async #stopNodes(nodes: readonly FleetNode[]): Promise<NodeOutcome[]> {
+    const seconds = Math.ceil(this.#timeoutMs / 1000);
+    return stopFleetNodes(nodes, this.#work, { seconds, isKill: this.#options.has('kill') });
+  }
+
+  async #stop(): Promise<FleetAnswer> {
+    if (this.#options.has('remove')) {
+      throw usageError(
+        '--remove is for clusters on this machine alone',
+        'kts cluster exec removes directories elsewhere',
+      );
+    }
+    const outcomes = await this.#stopNodes(this.#nodes);
+    return { exitCode: worstExit(outcomes), text: '', shown: { data: outcomes.map(plainOutcome), sheets: [] } };
+  }
+
+  async #restart(): Promise<FleetAnswer> {
+    const stopped = await this.#stopNodes(this.#nodes);
+    if (worstExit(stopped) === EXIT.ok) return this.#start();
+    throw new KtsError('not all nodes have stopped, so none was started', {
+      hint: 'kts cluster status shows them; --kill ends what does not stop',
+      exitCode: worstExit(stopped),
+    });
+  }
+
+  async #rolling(): Promise<FleetAnswer> {
+    const { runtime } = this.#context;
+    let isAskedToStop = false;
+    const forget = this.#context.onStop(() => {
+      isAskedToStop = true;
+      this.#context.output.err('kts: no other node is restarted after this one; once more ends at once\n');
+    });
+    await rollingRestart(this.#nodes, {
+      isAskedToStop: () => isAskedToStop,
+      look: () => this.#look(quiet(this.#work)),
+      stop: async (node) => (await this.#stopNodes([node]))[0] as NodeOutcome,
+      start: async (node) => (await startFleetNodes([node], this.#work))[0] as NodeOutcome,
+      say: (line) => this.#say(line),
+      nowMs: () => runtime.clock.monotonicMs(),
+      wait: (ms) => pause(runtime, ms),
+      timeoutMs: this.#timeoutMs,
+    }).finally(forget);
+    return { exitCode: EXIT.ok, text: '', shown: { data: null, sheets: [] } };
+  }
+
+  /** A name for each node in front of its lines. */
+  #labels(): Map<FleetNode, string> {
+    const isShared = new Set(this.#nodes.map(({ host }) => host)).size < this.#nodes.length;
+    const names = this.#nodes.map((node) => (isShared ? `${node.host}/${node.id}` : node.host));
+    const width = Math.max(...names.map((name) => name.length));
+    return new Map(this.#nodes.map((node, at) => [node, `${`${names[at]}:`.padEnd(width + 1)} `]));
+  }
+
+  async #stream(
+    nodes: readonly FleetNode[],
+    script: (node: FleetNode) => string,
+    keepsInput: boolean,
+  ): Promise<number> {
+    const { output } = this.#context;
+    const labels = this.#labels();
+    const limit = keepsInput ? nodes.length : this.#work.limit;
+    const codes = await eachOf(nodes, limit, async (node) => {
+      const answer = await runOnHost(this.#context, node, script(node), {
+        keepsInput,
+        onLine: (line, stream) => {
+          if (stream === 'err') output.err(`${labels.get(node)}${line}\n`);
+          else {
+            output.out(`${labels.get(node)}${line}\n`);
+            output.flush();
+          }
+        },
+      });
+      const { unreached } = answer;
+      if (unreached !== undefined)
+        this.#tell({ node, word: 'unreached', pid: undefined, why: unreached, hint: unreachedHint(unreached, node) });
+      return answer.exitCode;
+    });
+    return Math.max(...codes);
+  }
+
+  async #logs(): Promise<FleetAnswer> {
+    const lines = this.#options.integerOrDefault('lines');
+    const follows = this.#options.has('follow');
+    const exitCode = await this.#stream(this.#nodes, (node) => logScript(node, lines, follows), follows);
+    return { exitCode, text: '', shown: { data: null, sheets: [] } };
+  }
+
+  async #exec(): Promise<FleetAnswer> {
+    const { words } = this.#options;
+    if (words.length === 0) throw usageError('which command?', "for example kts cluster exec 'df -h'");
+    // One word is a line for the shell; several are a command and its words, as they were typed.
+    const line = words.length === 1 ? (words[0] as string) : words.map(shellQuoted).join(' ');
+    const hosts = this.#nodes.filter(({ host }, at) => this.#nodes.findIndex((node) => node.host === host) === at);
+    const exitCode = await this.#stream(hosts, () => line, false);
+    return { exitCode, text: '', shown: { data: null, sheets: [] } };
+  }
+
+  async #doctor(): Promise<FleetAnswer> {
+    const { limit } = this.#work;
+    const facts = await eachOf(this.#nodes, limit, (node) => factsOf(this.#context, node));
+    for (const { node, unreached: why } of facts) {
+      if (why !== undefined)
+        this.#tell({ node, word: 'unreached', pid: undefined, why, hint: unreachedHint(why, node) });
+    }
+    const reached = facts.filter(({ unreached }) => unreached === undefined);
+    const targets = reached.flatMap(({ node, pid, properties }) =>
+      pid === undefined || properties === undefined
+        ? []
+        : advertisedAddresses(properties).map((address) => ({ to: node, address: withHost(address, node) })),
+    );
+    const tried = await eachOf(reached, limit, ({ node }) => {
+      return tryAddresses(
+        this.#context,
+        node,
+        targets.filter(({ to }) => to.host !== node.host),
+      );
+    });
+    const findings = diagnose(facts, tried.flat(), this.#fleet.clusterId);
+    const isAllReached = reached.length === facts.length;
+    const hosts = new Set(reached.map(({ node }) => node.host)).size;
+    const none = `nothing is wrong with ${reached.length} nodes on ${hosts} host${hosts === 1 ? '' : 's'}\n`;
+    const exitCode = isAllReached ? (findings.length === 0 ? EXIT.ok : EXIT.failed) : EXIT.unreachable;
+    const text = findingsText(findings) || (isAllReached ? none : '');
+    return { exitCode, text, shown: { data: findings, sheets: [] } };
+  }
+}
+
+function withHost(address: string, { host }: FleetNode): string {
+  return address.startsWith(':') ? `${host}${address}` : address;
+}
+
+/** What several nodes have in common is said once. */
+function findingsText(findings: readonly Finding[]): string {
+  const same = Map.groupBy(findings, ({ problem, remedy }) => `${problem}\n    ${remedy}\n`);
+  return [...same]
+    .map(([text, where]) => {
+      const hosts = [...new Set(where.map(({ host }) => host))].join(', ');
+      const ids = where.flatMap(({ nodeId }) => nodeId ?? []);
+      const nodes = ids.length === 0 ? '' : `node${ids.length === 1 ? '' : 's'} ${ids.join(', ')}: `;
+      return `${hosts}: ${nodes}${text}`;
+    })
+    .join('');
+}
+
+function plainOutcome({ node, word, pid, why }: NodeOutcome) {
+  return { host: node.host, id: node.id, outcome: word, pid: pid ?? null, ...(why === undefined ? {} : { why }) };
+}
+
+function answerOf(status: ClusterStatus, exitCode: number): FleetAnswer {
+  return { exitCode, text: statusText(status), shown: showStatus(status) };
+}
+
+/** What was told already is not told again. */
+function quiet(work: FleetWork): FleetWork {
+  return { ...work, onOutcome: () => undefined };
+}
+
+export function parallelOf(options: ParsedOptions): number {
+  const limit = options.integerOrDefault('parallel');
+  if (limit > 0) return limit;
+  throw usageError('--parallel takes a number from 1 on', 'for example --parallel 4');
+}

@@ -1,0 +1,183 @@
+/**
+ * The work of kafka-cluster.sh: cluster-id, list-endpoints, api-versions and the two unregister commands, with brokers
+ * or controllers.
+ */
+
+import { apisOf, type BrokerApis, brokerApis } from '../../admin/broker-apis.ts';
+import { type ClusterDescription, describeCluster } from '../../client/admin/cluster.ts';
+import { unregisterBroker, unregisterController } from '../../client/admin/nodes.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { addressText } from '../../network/address.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import type { CommandContext } from '../../console/command.ts';
+import { CommandError, usageError } from '../../console/command-error.ts';
+import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connect.ts';
+import { activeController } from '../../console/connect-either.ts';
+import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import type { Shown } from '../../console/show/shown.ts';
+import { apiLines, shownApis } from '../../console/cluster/api-listing.ts';
+
+const BROKERS = 1;
+const CONTROLLERS = 2;
+const UNREACHED_DEPRECATION =
+  'Option --config has been deprecated and will be removed in a future version. Use --command-config instead.';
+
+/** A connection to the cluster, by its brokers or its controllers. */
+interface Asked {
+  readonly cluster: ClusterClient;
+  readonly endpointType: typeof BROKERS | typeof CONTROLLERS;
+}
+
+function configFile(context: CommandContext, options: ParsedOptions): string | undefined {
+  const old = options.value('config');
+  const file = options.value('command-config');
+  if (old !== undefined && file !== undefined) {
+    throw usageError('--config and --command-config cannot be specified together.', 'give --command-config alone');
+  }
+  if (old !== undefined) {
+    if (context.manner === 'strict') context.output.out(`${UNREACHED_DEPRECATION}\n`);
+    else context.output.err('kts: --config is called --command-config now\n');
+  }
+  return file ?? old;
+}
+
+async function open(context: CommandContext, options: ParsedOptions): Promise<Asked> {
+  const file = configFile(context, options);
+  const controllers = options.value('bootstrap-controller');
+  const bootstrap = controllers ?? bootstrapOf(context, options, '--bootstrap-server must be specified');
+  const checked = await checkProperties(context, 'admin', await clientProperties(context, file));
+  const cluster = connect(context, { bootstrap, clientId: 'adminclient-1', checked });
+  return { cluster, endpointType: controllers === undefined ? BROKERS : CONTROLLERS };
+}
+
+function describe({ cluster, endpointType }: Asked, includeFenced = false): Promise<ClusterDescription> {
+  return describeCluster(cluster, { includeFenced, ofControllers: endpointType === CONTROLLERS });
+}
+
+async function within<T>(
+  context: CommandContext,
+  options: ParsedOptions,
+  use: (asked: Asked) => Promise<T>,
+): Promise<T> {
+  const asked = await open(context, options);
+  try {
+    return await use(asked);
+  } finally {
+    asked.cluster.close();
+  }
+}
+
+export interface ClusterAnswer {
+  readonly lines: readonly string[];
+  readonly shown: Shown;
+}
+
+export function clusterId(context: CommandContext, options: ParsedOptions): Promise<ClusterAnswer> {
+  return within(context, options, async (asked) => {
+    const { clusterId } = await describe(asked);
+    return { lines: [`Cluster ID: ${clusterId}`], shown: { data: { clusterId }, sheets: [] } };
+  });
+}
+
+function columnsText(rows: readonly (readonly string[])[], widths: readonly number[]): string[] {
+  return rows.map((row) => `${row.map((cell, at) => cell.padEnd(widths[at] as number)).join(' ')}`);
+}
+
+function widest(words: readonly string[], none: number): number {
+  return words.length === 0 ? none : Math.max(...words.map((word) => word.length));
+}
+
+export function listEndpoints(context: CommandContext, options: ParsedOptions): Promise<ClusterAnswer> {
+  const includeFenced = options.has('include-fenced-brokers');
+  if (includeFenced && options.has('bootstrap-controller')) {
+    const text = 'The option --include-fenced-brokers is only supported with --bootstrap-server option';
+    throw usageError(text, 'leave one of them out');
+  }
+  return within(context, options, async (asked) => {
+    const isBrokers = asked.endpointType === BROKERS;
+    const { nodes: found } = await describe(asked, includeFenced);
+    const nodes = [...found].sort((a, b) => a.id - b.id);
+    const widths = [
+      10,
+      widest(
+        nodes.map(({ host }) => host),
+        100,
+      ),
+      10,
+      widest(
+        nodes.flatMap(({ rack }) => rack ?? []),
+        10,
+      ),
+      ...(isBrokers ? [10] : []),
+      15,
+    ];
+    const type = isBrokers ? 'broker' : 'controller';
+    const state = (isFenced: boolean) => (isBrokers ? [isFenced ? 'fenced' : 'unfenced'] : []);
+    const head = ['ID', 'HOST', 'PORT', 'RACK', ...(isBrokers ? ['STATE'] : []), 'ENDPOINT_TYPE'];
+    const rows = nodes.map(({ id, host, port, rack, isFenced }) => {
+      return [String(id), host, String(port), String(rack), ...state(isFenced), type];
+    });
+    const data = nodes.map(({ id, host, port, rack, isFenced }) => {
+      return { id, host, port, rack, type, ...(isBrokers ? { isFenced } : {}) };
+    });
+    const columns = head.map((word) => ({ head: word.replace('_', ' '), key: word.toLowerCase() }));
+    return { lines: columnsText([head, ...rows], widths), shown: { data, sheets: [{ columns, rows }] } };
+  });
+}
+
+/** Kafka's tool leaves the reason to its client's log. */
+function refusedController(controllerId: number, cause: unknown): unknown {
+  if (!(cause instanceof KafkaError)) return cause;
+  const log = '[AdminClient clientId=adminclient-1] Unregister controller request for controller ID';
+  return new CommandError(cause.message, {
+    stage: 'run',
+    strictText: `ERROR ${log} ${controllerId} failed: ${cause.message}`,
+  });
+}
+
+export async function unregister(
+  context: CommandContext,
+  options: ParsedOptions,
+  kind: 'broker' | 'controller',
+): Promise<ClusterAnswer> {
+  const id = options.integer('id') as number;
+  const shown: Shown = { data: { unregistered: id }, sheets: [] };
+  const asked = await open(context, options);
+  let { cluster } = asked;
+  try {
+    if (options.has('dry-run')) return { lines: [`Would unregister ${kind} ${id}.`], shown };
+    if (asked.endpointType === CONTROLLERS) cluster = await activeController(context, cluster);
+    if (kind === 'broker') await unregisterBroker(cluster, id);
+    else {
+      await unregisterController(cluster, id).catch((error: unknown) => {
+        throw refusedController(id, error);
+      });
+    }
+  } finally {
+    cluster.close();
+  }
+  return { lines: [`${kind === 'broker' ? 'Broker' : 'Controller'} ${id} is no longer registered.`], shown };
+}
+
+export function apiVersions(context: CommandContext, options: ParsedOptions): Promise<ClusterAnswer> {
+  return within(context, options, async (asked) => {
+    const isBrokers = asked.endpointType === BROKERS;
+    const nodes = isBrokers ? await brokerApis(asked.cluster) : await controllerApis(context, asked);
+    return { lines: apiLines(nodes), shown: shownApis(nodes, isBrokers ? 'broker' : 'controller') };
+  });
+}
+
+async function controllerApis(context: CommandContext, asked: Asked): Promise<BrokerApis[]> {
+  const { nodes } = await describe(asked);
+  const { settings } = asked.cluster;
+  return Promise.all(
+    [...nodes]
+      .sort((a, b) => a.id - b.id)
+      .map(async ({ id, host, port, rack }) => {
+        const own = connect(context, { bootstrap: addressText({ host, port }), clientId: settings.clientId, settings });
+        const apis = await apisOf(own).catch((error: Error) => error);
+        own.close();
+        return { broker: { id, host, port, rack }, apis };
+      }),
+  );
+}

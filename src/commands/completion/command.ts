@@ -1,0 +1,27 @@
+/** `kts completion`: the completion scripts for shells, and the candidates that they request. */
+import { Command } from '../../console/command.ts';
+import { usageError } from '../../console/command-error.ts';
+import { SCRIPTS } from './scripts.ts';
+import { completionTable } from './options.ts';
+
+export default class Completion extends Command<string> {
+  static readonly table = completionTable;
+
+  async run(): Promise<string> {
+    const { context, options } = this;
+    if (options.has('candidates')) {
+      const { candidates } = await import('./candidates.ts');
+      const found = await candidates(context, options.words);
+      return found.map(({ word, what }) => (what === '' ? `${word}\n` : `${word}\t${what}\n`)).join('');
+    }
+    const [shell] = options.words;
+    const script = shell === undefined || !Object.hasOwn(SCRIPTS, shell) ? undefined : SCRIPTS[shell];
+    if (script !== undefined) return script;
+    const known = Object.keys(SCRIPTS).join(', ');
+    throw usageError(shell === undefined ? 'for which shell?' : `there is no script for ${shell}`, `one of ${known}`);
+  }
+
+  render(text: string): void {
+    this.context.output.out(text);
+  }
+}

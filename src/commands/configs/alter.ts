@@ -1,0 +1,121 @@
+/** `configs --alter`: the errors of a change, in the words of Kafka's tool and in ours. */
+import type { AdminClient } from '../../admin/admin-client.ts';
+import {
+  type AlterOptions,
+  alterEntityConfigs,
+  type ConfigChanges,
+  type ConfigFault,
+  MIN_ITERATIONS,
+} from '../../admin/config-changes.ts';
+import type { Entities } from '../../admin/config-entities.ts';
+import { IP_QUOTAS, QUOTAS } from '../../admin/known-configs.ts';
+import { inSetOrder } from '../../base/java/order.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import { SCRAM_MECHANISMS } from '../../client/admin/scram.ts';
+import { MAX_ITERATIONS } from '../../security/sasl/scram.ts';
+import { CommandError, usageError } from '../../console/command-error.ts';
+import { noSuchBroker } from './describe.ts';
+
+function wrong(message: string, hint: string | undefined, strictText: string): CommandError {
+  return new CommandError(message, {
+    stage: 'usage',
+    exitCode: EXIT.usage,
+    strictText,
+    ...(hint === undefined ? {} : { hint }),
+  });
+}
+
+function notFound(message: string, hint: string, strictText: string): CommandError {
+  return new CommandError(message, { stage: 'run', exitCode: EXIT.notFound, strictText, hint });
+}
+
+type FaultOf<Kind extends ConfigFault['fault']> = Extract<ConfigFault, { readonly fault: Kind }>;
+
+function unexpectedKeys({ type, operation, keys }: FaultOf<'unexpected keys'>): CommandError {
+  const inSet = inSetOrder(keys, (key) => key);
+  if (type === 'ips') {
+    const text = `Only connection quota configs can be added for 'ips' using --bootstrap-server. Unexpected config names: ${inSet.join(', ')}`;
+    return wrong(`${keys.join(', ')}: ips have connection quotas only`, IP_QUOTAS.join(', '), text);
+  }
+  const kind = type === 'clients' ? 'quota' : 'quota and SCRAM credential';
+  const credentials = type === 'users' ? `; credentials: ${SCRAM_MECHANISMS.join(', ')}` : '';
+  const verb = operation === 'set' ? 'added' : 'deleted';
+  return wrong(
+    `${keys.join(', ')}: ${type} have ${kind} only`,
+    `quotas: ${QUOTAS.join(', ')}${credentials}`,
+    `Only ${kind} configs can be ${verb} for '${type}' using --bootstrap-server. Unexpected config names: ${inSet.join(',')}`,
+  );
+}
+
+function credentialError({ mechanism, problem, iterations }: FaultOf<'credential'>): CommandError {
+  const example = `for example --add-config '${mechanism}=[iterations=8192,password=…]'`;
+  const noNumber = `For input string: "${iterations}"`;
+  switch (problem) {
+    case 'no password': {
+      const strictText = `Invalid credential property ${mechanism.replaceAll('-', '_')}=[hidden]`;
+      return wrong(`${mechanism} takes a password`, example, strictText);
+    }
+    case 'iterations are no number':
+      return wrong(`${mechanism}: the iterations are a number`, example, noNumber);
+    case 'too many iterations':
+      return wrong(`${mechanism} takes ${MAX_ITERATIONS} iterations at most`, example, noNumber);
+    case 'too few iterations': {
+      const strictText = `Iterations ${iterations} is less than the minimum ${MIN_ITERATIONS} required for ${mechanism}`;
+      return wrong(`${mechanism} takes ${MIN_ITERATIONS} iterations at least`, example, strictText);
+    }
+  }
+}
+
+function faultError(fault: ConfigFault): Error {
+  switch (fault.fault) {
+    case 'unknown broker':
+      return noSuchBroker(fault.id, fault.known);
+    case 'unknown loggers': {
+      const { broker, keys } = fault;
+      const hint = `kts configs --describe --broker-logger ${broker} lists them`;
+      return notFound(
+        `broker ${broker} has no logger ${keys.join(', ')}`,
+        hint,
+        `Invalid broker logger(s): ${keys.join(',')}`,
+      );
+    }
+    case 'unexpected keys':
+      return unexpectedKeys(fault);
+    case 'credential of all users': {
+      const text =
+        'The use of --entity-default or --user-defaults is not allowed with User SCRAM Credentials using --bootstrap-server.';
+      return wrong('credentials belong to one user', '--user NAME', text);
+    }
+    case 'quotas beside credentials': {
+      const text =
+        "Cannot alter both quota and SCRAM credential configs simultaneously for 'users' using --bootstrap-server.";
+      return wrong('quotas and credentials are changed apart', 'call it twice', text);
+    }
+    case 'quota is no number': {
+      const { key, value } = fault;
+      const strictText = `Cannot parse quota configuration value for ${key}: ${value}`;
+      return wrong(`${key} takes a number, not '${value}'`, undefined, strictText);
+    }
+    case 'quotas are not set': {
+      const hint = 'kts configs --describe shows what is set';
+      const strictText = `Invalid config(s): ${fault.keys.join(',')}`;
+      return notFound(`${fault.keys.join(', ')}: not set, so it cannot be removed`, hint, strictText);
+    }
+    case 'credential':
+      return credentialError(fault);
+  }
+}
+
+export async function alter(
+  client: AdminClient,
+  entities: Entities,
+  changes: ConfigChanges,
+  options: AlterOptions,
+): Promise<void> {
+  if (entities.types.length !== entities.names.length) {
+    const text = 'An entity name must be specified for every entity type';
+    throw usageError('a name for each type, please', 'one --entity-name or --entity-default each', text);
+  }
+  const fault = await alterEntityConfigs(client, entities, changes, options);
+  if (fault !== null) throw faultError(fault);
+}

@@ -1,0 +1,73 @@
+/**
+ * Parses --add-config, --add-config-file and --delete-config like Kafka's tool: a value with commas is written in
+ * brackets.
+ */
+
+import type { ConfigChanges } from '../../admin/config-changes.ts';
+import { HIDDEN } from '../../config/keys/secret-keys.ts';
+import type { CommandContext } from '../../console/command.ts';
+import { usageError } from '../../console/command-error.ts';
+import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { readPropertiesFile } from '../../console/read-properties.ts';
+import { COMMA, NOT_IN_BRACKETS, shownPairs } from '../../console/configs/secrets.ts';
+
+const EQUALS = new RegExp(`\\s*=\\s*${NOT_IN_BRACKETS}`);
+
+function pairsOf(text: string): string[] {
+  const parts = text.split(COMMA);
+  while (parts.length > 1 && parts.at(-1) === '') parts.pop();
+  return parts;
+}
+
+/** The whole of `SCRAM-SHA-256=[…]`, up to the bracket behind which there is nothing, or the next pair. */
+const SCRAM = /(?:^|,)\s*(SCRAM-SHA-\d+)\s*=\s*\[((?:(?!\]\s*(?:$|,\s*[\w.-]+\s*=)).)*)\]\s*/gis;
+
+/**
+ * A password may have brackets. Kafka's tool takes them out without a word, and its user cannot log in with what was typed.
+ */
+export function addedConfigs(text: string): Map<string, string> {
+  const credentials = new Map<string, string>();
+  const rest = text.replace(SCRAM, (_whole, mechanism: string, value: string) => {
+    credentials.set(mechanism, value.trim());
+    return '';
+  });
+  // Without a comma in between, the second would pass for a part of the first one's password.
+  const areJoined = [...credentials.values()].some((value) => /\]\W*SCRAM-SHA-\d+\s*=\s*\[/i.test(value));
+  if (credentials.size === 0 || areJoined) return parsePairs(text);
+  const others = rest.replace(/^\s*,/, '');
+  return new Map([...(others.trim() === '' ? [] : parsePairs(others, text)), ...credentials]);
+}
+
+/** `whole` is what was typed: a secret may stand beside the text. */
+function parsePairs(text: string, whole = text): Map<string, string> {
+  const pairs = pairsOf(text).map((pair) => pair.split(EQUALS));
+  const wrong = pairs.find((pair) => pair.length !== 2);
+  if (wrong !== undefined) {
+    throw usageError(
+      `--add-config takes key=value, not '${shownPairs(whole) === whole ? wrong.join('=') : HIDDEN}'`,
+      'for example --add-config retention.ms=60000,cleanup.policy=[compact,delete]',
+      'Invalid entity config: all configs to be added must be in the format "key=val" or  "key=[val1,val2]" to group values which contain commas.',
+    );
+  }
+  return new Map(pairs.map(([key = '', value = '']) => [key.trim(), value.replace(/[[\]]/g, '').trim()]));
+}
+
+export async function changesOf(context: CommandContext, options: ParsedOptions): Promise<ConfigChanges> {
+  const file = options.value('add-config-file');
+  const set = file === undefined ? new Map<string, string>() : await readPropertiesFile(context, file);
+  const text = options.value('add-config');
+  if (text !== undefined) for (const [key, value] of addedConfigs(text)) set.set(key, value);
+  for (const key of set.keys()) {
+    if (/^[$\w.-]*$/.test(key)) continue;
+    throw usageError(
+      `'${key}' cannot be the name of a config`,
+      "names have letters, digits, '.', '_', '-' and '$'",
+      `Invalid character found for config key: ${key}`,
+    );
+  }
+  const removed = options.values('delete-config').flatMap((list) => list.split(',').filter((word) => word !== ''));
+  if (context.manner === 'own' && set.size + removed.length === 0) {
+    throw usageError('what shall be changed?', 'no config is named');
+  }
+  return { set, removed: removed.map((word) => word.trim()) };
+}

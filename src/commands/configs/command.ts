@@ -1,0 +1,187 @@
+/** `kts configs`: kafka-configs.sh. */
+import type { ConfigChanges } from '../../admin/config-changes.ts';
+import type { EntityType } from '../../admin/config-entities.ts';
+import { startKeys, unknownKey } from '../../admin/known-configs.ts';
+import { AddressError } from '../../base/address-error.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import { UnreachableError } from '../../client/unreachable-error.ts';
+import { ConfigError } from '../../config/config-error.ts';
+import { openAdmin } from '../../console/admin-client.ts';
+import { Command, type StrictAnswer } from '../../console/command.ts';
+import { CommandError, withException } from '../../console/command-error.ts';
+import { alter } from './alter.ts';
+import { changesOf } from './changes.ts';
+import { type ConfigsTask, checkConfigsOptions } from './check-options.ts';
+import { type DescribeConfigsResult, describe, describeText } from './describe.ts';
+import { singular } from './entities.ts';
+import { shownValue, shownWords } from '../../console/configs/secrets.ts';
+import { javaText } from '../../console/java-text.ts';
+import { configsTable } from './options.ts';
+import { OptionError } from '../../console/parser/option-error.ts';
+import type { Shown } from '../../console/show/shown.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+
+interface ConfigsResult {
+  readonly described?: DescribeConfigsResult;
+  /** The changes that were made, or with --dry-run would be made. */
+  readonly changed?: { readonly task: ConfigsTask; readonly changes: ConfigChanges; readonly dryRun: boolean };
+}
+
+const PACKAGE = 'org.apache.kafka.common.';
+const FAILED = 'java.util.concurrent.ExecutionException: ';
+
+/** The first line of the stack trace that Kafka's tool prints; undefined where it prints only the message. */
+function traceOf(error: CommandError): string | undefined {
+  const { cause } = error;
+  if (cause instanceof KafkaError) return `${FAILED}${javaText(cause)}`;
+  if (cause instanceof UnreachableError) {
+    if (cause.doing === 'findAllBrokers')
+      return `${FAILED}${PACKAGE}KafkaException: Failed to find brokers to send ListGroups`;
+    return `${FAILED}${PACKAGE}errors.TimeoutException: Timed out waiting for a node assignment. Call: ${cause.doing}`;
+  }
+  if (cause instanceof AddressError || cause instanceof ConfigError) {
+    return `${PACKAGE}KafkaException: Failed to create new KafkaAdminClient`;
+  }
+  if (error.stage === 'usage' || cause instanceof OptionError || error.exception === undefined) return undefined;
+  return withException(error);
+}
+
+async function tooLateFor(type: EntityType, keys: Iterable<string>): Promise<string | undefined> {
+  const [startKey] = type === 'brokers' ? await startKeys(keys) : [];
+  return startKey && `${startKey} is read when a node starts: change it in the node's file`;
+}
+
+/** The hint for a refused change. */
+async function refusalHint(
+  error: KafkaError,
+  [type]: ConfigsTask['types'],
+  changes: ConfigChanges | undefined,
+): Promise<string | undefined> {
+  if (type === undefined || changes === undefined) return undefined;
+  if (error.code === ErrorCode.DUPLICATE_RESOURCE) return 'controllers take one credential at a time: call it for each';
+  const keys = [...changes.set.keys(), ...changes.removed];
+  const tooLate = await tooLateFor(type, keys);
+  if (tooLate !== undefined) return tooLate;
+  const unknown = await unknownKey(type, keys);
+  if (unknown === undefined) return undefined;
+  return unknown.near === undefined
+    ? `kts configs --describe --entity-type ${type} --all lists what there is`
+    : `did you mean ${unknown.near}?`;
+}
+
+/** Prints `user alice, all clients`, whereas Kafka's tool names only the first entity. */
+function whoseText(types: ConfigsTask['types'], names: ConfigsTask['names']): string {
+  return types.map((type, at) => (names[at] ? `${singular(type)} ${names[at]}` : `all ${type}`)).join(', ');
+}
+
+export default class Configs extends Command<ConfigsResult> {
+  static readonly table = configsTable;
+
+  static strictAnswer(error: CommandError, argv: readonly string[]): StrictAnswer {
+    const trace = traceOf(error);
+    const head = `Error while executing config command with args '${shownWords(argv).join(' ')}'`;
+    return { err: trace === undefined ? `${error.strictText}\n` : `${head}\n${trace}\n`, exitCode: 1 };
+  }
+
+  async run(): Promise<ConfigsResult> {
+    const { context, options } = this;
+    const task = await checkConfigsOptions(context, options);
+    const client = await openAdmin(context, options, '');
+    let changes: ConfigChanges | undefined;
+    try {
+      if (task.action === 'describe') {
+        const described = await describe(client, task, options.has('all'));
+        return { described: this.#checked(described) };
+      }
+      changes = await changesOf(context, options);
+      const dryRun = !this.strict && options.has('dry-run');
+      await alter(client, task, changes, { validateOnly: dryRun });
+      if (!this.strict) await this.#warnOfUnknown(task, changes);
+      return { changed: { task, changes, dryRun } };
+    } catch (error) {
+      throw this.strict || !(error instanceof KafkaError) ? error : await this.#explained(error, task, changes);
+    } finally {
+      client.cluster.close();
+    }
+  }
+
+  /** In the own manner an entity that does not exist is an error. */
+  #checked(described: DescribeConfigsResult): DescribeConfigsResult {
+    const { missing, failure, quotas } = described;
+    if (this.strict) return described;
+    if (failure !== undefined && quotas.length === 0) throw failure;
+    if (missing === undefined) return described;
+    const { type, name, near } = missing;
+    const what = type === 'topics' ? 'kts topics --list' : `kts configs --describe --entity-type ${type}`;
+    throw new CommandError(`there is no ${singular(type)} '${name}'`, {
+      stage: 'run',
+      exitCode: EXIT.notFound,
+      hint: near === undefined ? `${what} shows what there is` : `did you mean ${near}?`,
+    });
+  }
+
+  /**
+   * Warns of unknown names and of removed configs that were not set, since brokers accept both: an unknown name may
+   * belong to a plugin. They also accept `super.users`, which they read from their files alone.
+   */
+  async #warnOfUnknown({ types }: ConfigsTask, { set, removed }: ConfigChanges): Promise<void> {
+    const type = types[0] as EntityType;
+    const tooLate = await tooLateFor(type, set.keys());
+    if (tooLate !== undefined) this.context.output.err(`kts: ${tooLate}\n`);
+    const told = tooLate === undefined ? [] : await startKeys(set.keys());
+    const unknown = await unknownKey(
+      type,
+      [...set.keys(), ...removed].filter((name) => !told.includes(name)),
+    );
+    if (unknown === undefined) return;
+    const meant = unknown.near === undefined ? '' : `; did you mean ${unknown.near}?`;
+    this.context.output.err(`kts: no ${singular(type)} has a config ${unknown.name}${meant}\n`);
+  }
+
+  /** The error of a broker, with a hint where one is known. */
+  async #explained(error: KafkaError, { types }: ConfigsTask, changes?: ConfigChanges): Promise<Error> {
+    const isMissing = error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    const hint = isMissing ? 'kts topics --list shows all that you may see' : await refusalHint(error, types, changes);
+    return new CommandError(error.message, {
+      stage: 'run',
+      exitCode: isMissing ? EXIT.notFound : EXIT.refused,
+      cause: error,
+      ...(hint === undefined ? {} : { hint }),
+    });
+  }
+
+  render({ described, changed }: ConfigsResult): void {
+    if (described !== undefined) {
+      const { failure } = described;
+      this.context.output.out(describeText(described, this.strict));
+      if (failure !== undefined) throw failure;
+    }
+    if (changed !== undefined) this.#renderChanged(changed);
+  }
+
+  #renderChanged({ task, changes, dryRun }: NonNullable<ConfigsResult['changed']>): void {
+    const { types, names } = this.strict ? { types: task.types.slice(0, 1), names: task.names } : task;
+    const whose = whoseText(types, names);
+    if (!dryRun) {
+      const isDefault = types.length === 1 && names[0] === '';
+      const done = isDefault ? `default config for ${types[0]} in the cluster` : `config for ${whose}`;
+      this.print(`Completed updating ${done}.`);
+      return;
+    }
+    for (const [key, value] of changes.set) this.print(`Would set ${key}=${shownValue(key, value)} for ${whose}.`);
+    for (const key of changes.removed) this.print(`Would remove ${key} from ${whose}.`);
+  }
+
+  override async show({ described, changed }: ConfigsResult): Promise<Shown> {
+    if (described !== undefined) {
+      const { showDescribed } = await import('./show.ts');
+      return showDescribed(described);
+    }
+    if (changed === undefined) return { data: null, sheets: [] };
+    const { task, changes, dryRun } = changed;
+    const entities = task.types.map((type, at) => ({ type: singular(type), name: task.names[at] || null }));
+    const set = Object.fromEntries([...changes.set].map(([key, value]) => [key, shownValue(key, value)]));
+    return { data: { entities, set, removed: changes.removed, dryRun }, sheets: [] };
+  }
+}

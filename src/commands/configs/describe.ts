@@ -1,0 +1,162 @@
+/** `configs --describe`: the requests for each type, and Kafka's output. */
+
+import { type AdminClient, needsBrokers } from '../../admin/admin-client.ts';
+import { type Entities, type EntityType, isQuotaType, type ResourceEntityType } from '../../admin/config-entities.ts';
+import { describeEntityConfigs, describeEntityQuotas, type EntityConfigs, entityNames } from '../../admin/configs.ts';
+import { javaDoubleText } from '../../base/java/double.ts';
+import { inJavaOrder } from '../../base/java/order.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import { type ConfigEntry, ConfigSource } from '../../client/admin/configs.ts';
+import type { ClientQuotas, QuotaEntityType } from '../../client/admin/quotas.ts';
+import type { UserScramCredentials } from '../../client/admin/scram.ts';
+import { UnreachableError } from '../../client/unreachable-error.ts';
+import { nearestWord } from '../../base/nearest.ts';
+import { errorRow } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { TOPIC_NAME_HINT, topicNameProblem } from '../../protocol/topic-name.ts';
+import { CommandError, usageError } from '../../console/command-error.ts';
+import { singular } from './entities.ts';
+
+export interface DescribeConfigsResult {
+  /** Whether configs without a value of their own are included. */
+  readonly all: boolean;
+  readonly entities: readonly EntityConfigs[];
+  /** An entity that does not exist. Kafka's tool reports it and exits with success. */
+  readonly missing?: { readonly type: ResourceEntityType; readonly name: string; readonly near: string | undefined };
+  readonly quotas: readonly ClientQuotas[];
+  readonly credentials: readonly UserScramCredentials[];
+  /** Thrown after everything before it was printed. */
+  readonly failure?: unknown;
+}
+
+/** What Kafka's client finds wrong with a topic's name before it sends a request. */
+function checkTopicName(name: string): void {
+  const problem = topicNameProblem(name);
+  if (problem === null) return;
+  throw usageError(`'${name}' cannot be a topic's name`, TOPIC_NAME_HINT, `Topic name is invalid: ${problem}`);
+}
+
+const NOTHING = { entities: [], quotas: [], credentials: [] } as const;
+
+async function describeResources(
+  client: AdminClient,
+  type: ResourceEntityType,
+  given: string | undefined,
+  all: boolean,
+): Promise<DescribeConfigsResult> {
+  if (type === 'topics' && given !== undefined && !all) checkTopicName(given);
+  const isDefault = given === '';
+  if (given !== undefined && !isDefault && (!all || type === 'brokers' || type === 'broker-loggers')) {
+    const known = await entityNames(client, type);
+    if (!known.includes(given)) {
+      if (all) throw noSuchBroker(given, known);
+      return { ...NOTHING, all, missing: { type, name: given, near: nearestWord(given, known) } };
+    }
+  }
+  const names = given === undefined ? await entityNames(client, type) : [given];
+  if (given === undefined && type === 'brokers') names.push('');
+  try {
+    if (type === 'topics') for (const name of names) checkTopicName(name);
+    return { ...NOTHING, all, entities: await describeEntityConfigs(client, type, names, { all }) };
+  } catch (failure) {
+    // Kafka's tool has printed the first heading by then.
+    return { ...NOTHING, all, entities: names.slice(0, 1).map((name) => ({ type, name, entries: [] })), failure };
+  }
+}
+
+/** Kafka's tool waits a minute for a broker that does not exist. */
+export function noSuchBroker(id: string, known: readonly string[]): Error {
+  const hint = `there are: ${known.join(', ')}`;
+  return new CommandError(`there is no broker ${id}`, {
+    stage: 'run',
+    exitCode: EXIT.notFound,
+    hint,
+    cause: new UnreachableError(`there is no broker ${id}`, hint, 'describeConfigs', undefined),
+  });
+}
+
+async function describeQuotas(client: AdminClient, entities: Entities, all: boolean): Promise<DescribeConfigsResult> {
+  needsBrokers(client);
+  if (entities.names.length > entities.types.length) {
+    const text = 'More entity names specified than entity types';
+    throw usageError('more names than types', 'one --entity-name for each --entity-type', text);
+  }
+  return { ...NOTHING, all, ...(await describeEntityQuotas(client, entities)) };
+}
+
+export function describe(client: AdminClient, entities: Entities, all: boolean): Promise<DescribeConfigsResult> {
+  const type = entities.types[0] as EntityType;
+  if (isQuotaType(type)) return describeQuotas(client, entities, all);
+  return describeResources(client, type, entities.names[0], all);
+}
+
+// ---- Kafka's lines ----
+
+export const SOURCE_NAMES: Readonly<Record<number, string>> = {
+  [ConfigSource.unknown]: 'UNKNOWN',
+  [ConfigSource.topic]: 'DYNAMIC_TOPIC_CONFIG',
+  [ConfigSource.dynamicBroker]: 'DYNAMIC_BROKER_CONFIG',
+  [ConfigSource.dynamicDefaultBroker]: 'DYNAMIC_DEFAULT_BROKER_CONFIG',
+  [ConfigSource.staticBroker]: 'STATIC_BROKER_CONFIG',
+  [ConfigSource.default]: 'DEFAULT_CONFIG',
+  [ConfigSource.dynamicBrokerLogger]: 'DYNAMIC_BROKER_LOGGER_CONFIG',
+  [ConfigSource.clientMetrics]: 'DYNAMIC_CLIENT_METRICS_CONFIG',
+  [ConfigSource.group]: 'DYNAMIC_GROUP_CONFIG',
+};
+
+function entryLine(entry: ConfigEntry): string {
+  const chain = entry.synonyms.map(({ source, name, value }) => `${SOURCE_NAMES[source]}:${name}=${value}`);
+  return `  ${entry.name}=${entry.value} sensitive=${entry.isSensitive} synonyms={${chain.join(', ')}}\n`;
+}
+
+function entityText({ type, name, entries }: EntityConfigs, all: boolean): string {
+  const head =
+    name === ''
+      ? `Default configs for ${type} in the cluster are:`
+      : `${all ? 'All' : 'Dynamic'} configs for ${singular(type)} ${name} are:`;
+  return `${head}\n${entries.map(entryLine).join('')}`;
+}
+
+const QUOTA_WORDS: Readonly<Record<QuotaEntityType, string>> = {
+  user: 'user-principal',
+  'client-id': 'client-id',
+  ip: 'ip',
+};
+const QUOTA_ORDER = Object.keys(QUOTA_WORDS) as readonly QuotaEntityType[];
+
+/** `user-principal 'alice', the default client-id` */
+export function quotaEntityText({ entity }: ClientQuotas): string {
+  const parts = [...entity].sort((a, b) => QUOTA_ORDER.indexOf(a.type) - QUOTA_ORDER.indexOf(b.type));
+  return parts
+    .map(({ type, name }) => (name === null ? `the default ${QUOTA_WORDS[type]}` : `${QUOTA_WORDS[type]} '${name}'`))
+    .join(', ');
+}
+
+function quotaText(quotas: ClientQuotas): string {
+  const values = inJavaOrder([...quotas.values], ([key]) => key);
+  const text = values.map(([key, value]) => `${key}=${javaDoubleText(value)}`).join(', ');
+  return `Quota configs for ${quotaEntityText(quotas)} are ${text}\n`;
+}
+
+function credentialsText({ user, credentials }: UserScramCredentials): string {
+  if (credentials instanceof KafkaError) {
+    const name = errorRow(credentials.code).exception;
+    return `Error retrieving SCRAM credential configs for user-principal '${user}': ${name}: ${credentials.message}\n`;
+  }
+  const text = credentials.map(({ mechanism, iterations }) => `${mechanism}=iterations=${iterations}`).join(', ');
+  return `SCRAM credential configs for user-principal '${user}' are ${text}\n`;
+}
+
+export function describeText(result: DescribeConfigsResult, asJava = false): string {
+  const { missing } = result;
+  const isOfTopics = result.entities[0]?.type === 'topics';
+  const entities = asJava && isOfTopics ? inJavaOrder(result.entities, ({ name }) => name) : result.entities;
+  if (missing !== undefined) {
+    return `The ${singular(missing.type)} '${missing.name}' doesn't exist and doesn't have dynamic config.\n`;
+  }
+  return [
+    ...entities.map((entity) => entityText(entity, result.all)),
+    ...result.quotas.map(quotaText),
+    ...result.credentials.map(credentialsText),
+  ].join('');
+}

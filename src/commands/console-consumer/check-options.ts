@@ -1,0 +1,76 @@
+/** Checks which records console-consumer is to read, with the messages of Kafka's tool. */
+import type { StartOffset } from '../../client/consumer/fetcher.ts';
+import type { CommandContext } from '../../console/command.ts';
+import { usageError } from '../../console/command-error.ts';
+import { defaultTopic } from '../../console/defaults.ts';
+import { oneWord } from '../../console/one-word.ts';
+import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { patternOf } from '../../console/topics/select.ts';
+import type { Range } from '../../console/consumer/range.ts';
+
+export interface ConsumePlan {
+  /** In the own manner both this and a pattern may be missing. The topic is then chosen on the terminal. */
+  readonly topic: string | undefined;
+  readonly include: RegExp | undefined;
+  readonly partition: number | undefined;
+  /** Only used with --partition. */
+  readonly offset: StartOffset['offset'] | 'earliest' | 'latest';
+  /** The range of --from and --to. */
+  readonly range: Range | undefined;
+}
+
+function parseOffset(options: ParsedOptions): number | 'earliest' | 'latest' {
+  if (!options.has('offset')) return options.has('from-beginning') ? 'earliest' : 'latest';
+  const text = options.value('offset') ?? '';
+  const word = text.toLowerCase();
+  if (word === 'earliest' || word === 'latest') return word;
+  if (/^\d+$/.test(text) && Number.isSafeInteger(Number(text))) return Number(text);
+  throw usageError(
+    `--offset takes a number, earliest or latest, not '${text}'`,
+    'offsets begin with 0',
+    `The provided offset value '${text}' is incorrect. Valid values are 'earliest', 'latest', or a non-negative long.`,
+  );
+}
+
+export async function planConsume(context: CommandContext, options: ParsedOptions): Promise<ConsumePlan> {
+  const strict = context.manner === 'strict';
+  const hasPattern = options.has('include');
+  const word = strict
+    ? undefined
+    : (oneWord(options, options.has('topic')) ?? (hasPattern ? undefined : defaultTopic(context)));
+  const hasTopic = options.has('topic') || word !== undefined;
+  if (strict ? hasTopic === hasPattern : hasTopic && hasPattern) {
+    throw usageError(
+      hasTopic ? '--topic and --include do not go together' : 'which topic shall be read?',
+      hasTopic ? 'give one of them' : 'kts console-consumer --topic NAME',
+      'Exactly one of the following arguments is required: [topic], [include]',
+    );
+  }
+  if (options.has('partition') && !hasTopic && (strict || hasPattern)) {
+    throw usageError('--partition needs --topic', undefined, 'The topic is required when partition is specified.');
+  }
+  if (options.has('offset') && !options.has('partition')) {
+    const hint = 'add --partition, or use --from-beginning for all of them';
+    throw usageError('--offset needs --partition', hint, 'The partition is required when offset is specified.');
+  }
+  if (options.has('offset') && options.has('from-beginning')) {
+    const strictText = 'Options from-beginning and offset cannot be specified together.';
+    throw usageError('--from-beginning and --offset do not go together', 'give one of them', strictText);
+  }
+  const offset = parseOffset(options);
+  const topic = options.value('topic') ?? word;
+  const include = options.value('include');
+  return {
+    topic,
+    include: include === undefined ? undefined : patternOf(include),
+    partition: options.integer('partition'),
+    offset,
+    range: await rangeOf(context, options),
+  };
+}
+
+async function rangeOf(context: CommandContext, options: ParsedOptions): Promise<Range | undefined> {
+  if (!options.has('from') && !options.has('to')) return undefined;
+  const { rangeOf: parseRange } = await import('../../console/consumer/range.ts');
+  return parseRange(options, context.runtime.clock.nowMs());
+}

@@ -1,0 +1,156 @@
+/**
+ * Starts a consumer at the requested records: with the partitions of its group, with one partition, or with a range.
+ */
+import { EXIT } from '../../base/kts-error.ts';
+import { listTopics } from '../../client/admin/topics.ts';
+import type { Consumer } from '../../client/consumer/consumer.ts';
+import type { StartOffset } from '../../client/consumer/fetcher.ts';
+import type { RebalanceListener } from '../../client/consumer/record.ts';
+import { toKafkaError } from '../../client/error-text.ts';
+import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../../client/offsets.ts';
+import { isUnreachable } from '../../client/unreachable-error.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { CommandContext } from '../../console/command.ts';
+import { CommandError } from '../../console/command-error.ts';
+import { noSuchTopic } from '../../console/topics/select.ts';
+import type { ConsumePlan } from './check-options.ts';
+import type { Range } from '../../console/consumer/range.ts';
+
+const FOREVER_MS = 2_000_000_000;
+/** The least timeout for requests. --timeout-ms only limits the wait for records. */
+const ASKING_MS = 1_000;
+
+/**
+ * The partitions of the topic. The own manner refuses a topic that does not exist; the strict one waits for it, like
+ * Kafka.
+ */
+async function partitionsOf(
+  context: CommandContext,
+  consumer: Consumer,
+  topic: string,
+  waitMs: number,
+): Promise<number | 'late'> {
+  const { cluster } = consumer;
+  const strict = context.manner === 'strict';
+  const deadline = cluster.deadline(waitMs < 0 ? FOREVER_MS : waitMs);
+  const isBounded = strict && waitMs >= 0;
+  const asking = isBounded ? { deadline: cluster.deadline(Math.max(ASKING_MS, waitMs)) } : {};
+  for (let attempt = 0; ; attempt++) {
+    try {
+      await cluster.refresh([topic], { ...asking, create: strict && consumer.settings.allowAutoCreate });
+    } catch (error) {
+      // Kafka's tool treats a broker that does not answer in time like a topic without new records.
+      if (isBounded && isUnreachable(error)) return 'late';
+      throw error;
+    }
+    const view = cluster.metadata.topic(topic);
+    if (view !== undefined && view.errorCode === 0 && view.partitions.length > 0) return view.partitions.length;
+    const code = view?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    const isInvalid = code === ErrorCode.INVALID_TOPIC_EXCEPTION;
+    if (!strict && (isInvalid || code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)) {
+      throw noSuchTopic(
+        topic,
+        (await listTopics(cluster)).map((t) => t.name),
+      );
+    }
+    if (isInvalid) throw toKafkaError(code, `Invalid topics: [${topic}]`);
+    if (deadline.passed) return 0;
+    await cluster.pause(attempt, deadline);
+  }
+}
+
+/** The end offset of each partition; undefined without an end. */
+type EndOffsets = ReadonlyMap<string, number> | undefined;
+
+/**
+ * `waitMs` limits the wait for the topic in the strict manner; a negative value waits without limit. Returns `late`
+ * when it was exceeded. `listener` is told of partitions that the group revokes.
+ */
+export async function startConsumer(
+  context: CommandContext,
+  consumer: Consumer,
+  plan: ConsumePlan,
+  { waitMs, listener }: { readonly waitMs: number; readonly listener: RebalanceListener },
+): Promise<EndOffsets | 'late'> {
+  if (plan.range !== undefined) return startRange(context, consumer, plan, plan.range);
+  if (plan.include === undefined) return startPlainly(context, consumer, plan, { waitMs, listener });
+  consumer.subscribe(plan.include, listener);
+  return undefined;
+}
+
+/** Reads the range of --from and --to, in the partitions that have records there. */
+async function startRange(
+  context: CommandContext,
+  consumer: Consumer,
+  plan: ConsumePlan,
+  range: Range,
+): Promise<EndOffsets> {
+  const { planRange } = await import('../../console/consumer/range.ts');
+  const partitions =
+    plan.include === undefined
+      ? await rangePartitions(context, consumer, plan)
+      : await matching(consumer, plan.include);
+  const { starts, ends } = await planRange(consumer, partitions, range);
+  consumer.assign(starts);
+  return ends;
+}
+
+async function rangePartitions(context: CommandContext, consumer: Consumer, plan: ConsumePlan) {
+  const topic = plan.topic as string;
+  const count = (await partitionsOf(context, consumer, topic, 0)) as number;
+  if (plan.partition === undefined) return Array.from({ length: count }, (_, partition) => ({ topic, partition }));
+  checkPartition(topic, plan.partition, count);
+  return [{ topic, partition: plan.partition }];
+}
+
+async function matching(consumer: Consumer, pattern: RegExp): Promise<TopicPartition[]> {
+  const { cluster } = consumer;
+  const names = (await listTopics(cluster)).filter((t) => !t.isInternal && pattern.test(t.name)).map((t) => t.name);
+  return names.flatMap((topic) =>
+    (cluster.metadata.topic(topic)?.partitions ?? []).map(({ partition }) => ({ topic, partition })),
+  );
+}
+
+async function startPlainly(
+  context: CommandContext,
+  consumer: Consumer,
+  plan: ConsumePlan,
+  { waitMs, listener }: { readonly waitMs: number; readonly listener: RebalanceListener },
+): Promise<undefined | 'late'> {
+  const topic = plan.topic as string;
+  const count = await partitionsOf(context, consumer, topic, waitMs);
+  if (count === 'late') return count;
+  if (plan.partition === undefined) consumer.subscribe([topic], listener);
+  else {
+    if (context.manner === 'own') checkPartition(topic, plan.partition, count);
+    const start = await startOffset(consumer, topic, plan.partition, plan.offset);
+    consumer.assign([start]);
+    if (start.offset !== undefined) return undefined;
+    // The partition has no leader yet. auto.offset.reset would begin elsewhere.
+    if (plan.offset === 'earliest') consumer.seekToBeginning();
+    else consumer.seekToEnd();
+  }
+  return undefined;
+}
+
+function checkPartition(topic: string, partition: number, count: number): void {
+  if (partition >= 0 && partition < count) return;
+  throw new CommandError(`${topic} has no partition ${partition}`, {
+    stage: 'run',
+    exitCode: EXIT.notFound,
+    hint: count === 1 ? 'its only partition is 0' : `its partitions are 0 to ${count - 1}`,
+  });
+}
+
+async function startOffset(
+  consumer: Consumer,
+  topic: string,
+  partition: number,
+  offset: ConsumePlan['offset'],
+): Promise<StartOffset> {
+  if (typeof offset === 'number') return { topic, partition, offset };
+  const timestamp = offset === 'earliest' ? OffsetSpec.earliest : OffsetSpec.latest;
+  const answers = await listOffsets(consumer.cluster, [{ topic, partition, timestamp }], { failFast: true });
+  const answer = answers.get(partitionKey(topic, partition));
+  return { topic, partition, offset: answer === undefined || answer.errorCode !== 0 ? undefined : answer.offset };
+}

@@ -1,0 +1,273 @@
+/**
+ * Feeds lines to a producer: blocks of input are split at their line breaks and encoded in place. The event loop runs
+ * after every few blocks, so that answers are processed while a large file is read. A thread reads and encodes the
+ * plain lines of a large file.
+ */
+import { isUtf8 } from 'node:buffer';
+import { Newlines } from '../../base/newlines.ts';
+import { AS_IT_IS } from '../../client/producer/line-encoder.ts';
+import type { BulkWriter } from '../../client/producer/producer.ts';
+import type { Piece, Pieces } from '../../runtime/terminal/background-reader.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
+import type { Input } from '../../console/input.ts';
+import type { StartLines } from './background-lines.ts';
+import type { LineParser } from './line-parser.ts';
+
+const SLICE_BYTES = 1 << 20;
+const SLICES_PER_TURN = 4;
+const PIECES_PER_TURN = 16;
+const NEWLINE = 10;
+const CARRIAGE_RETURN = 13;
+
+export interface FeedOptions {
+  readonly input: Input;
+  readonly bulk: BulkWriter;
+  /** The pieces of a thread, if one processes the input from the beginning. */
+  readonly pieces: Pieces | undefined;
+  /** Called while lines are read here, to decide whether a thread should continue. */
+  readonly inBackground: StartLines;
+  readonly runtime: Runtime;
+  /** Undefined when the whole line is the value. */
+  readonly parser: LineParser | undefined;
+  /** As Java reads text: invalid UTF-8 becomes U+FFFD, and a single carriage return ends a line. */
+  readonly asJava: boolean;
+  /** Called once with the beginning of the input. Returns how many bytes of it are not part of the text. */
+  readonly onBeginning?: (bytes: Buffer) => number;
+  /** Printed before each line in a terminal. */
+  readonly prompt: () => void;
+  /** Called after each record, for --sync. */
+  readonly afterRecord: (() => Promise<void>) | undefined;
+  /** Called for a record that cannot be sent at all. The feed continues when it returns. */
+  readonly onRefused: (error: unknown, valueBytes: number) => void;
+}
+
+export class Feed {
+  readonly #options: FeedOptions;
+  /** The number of records given to the producer. */
+  records = 0;
+  /** The number of lines that a thread has read and that were not sent, including a last one without a line break. */
+  #leftBehind = 0;
+  /** The beginning of a line that was not read to its end yet. */
+  #buffer = Buffer.allocUnsafeSlow(SLICE_BYTES);
+  #held = 0;
+  #hasBegun = false;
+  /** The range of the current block that was not given to the producer yet. */
+  #givenTo = 0;
+  #end = 0;
+
+  constructor(options: FeedOptions) {
+    this.#options = options;
+  }
+
+  async run(): Promise<void> {
+    const pieces = this.#options.pieces ?? (await this.#read());
+    if (pieces !== undefined) await this.#takePieces(pieces).finally(() => pieces.abandon());
+    const isCut = pieces === undefined ? this.#options.input.isStopped === true : pieces.isCut;
+    const start = this.#held > 0 && !isCut ? this.#begin(this.#held) : this.#held;
+    if (start === this.#held) return;
+    this.#leftBehind = 1;
+    await this.#line(this.#buffer, start, this.#held);
+    this.#leftBehind = 0;
+  }
+
+  /** The number of lines that were read and not given to the producer. */
+  get left(): number {
+    return this.#leftBehind + countLines(this.#buffer.subarray(this.#givenTo, this.#end));
+  }
+
+  /** The position at which the text begins. */
+  #begin(end: number): number {
+    if (this.#hasBegun) return 0;
+    this.#hasBegun = true;
+    return this.#options.onBeginning?.(this.#buffer.subarray(0, end)) ?? 0;
+  }
+
+  /** Reads until the end, or until a thread takes over. */
+  async #read(): Promise<Pieces | undefined> {
+    const { input, bulk, inBackground } = this.#options;
+    this.#options.prompt();
+    let total = 0;
+    for (let slices = 1; ; slices++) {
+      if (this.#held === this.#buffer.length) this.#grow();
+      const reading = input.read(this.#buffer, this.#held);
+      const bytes = typeof reading === 'number' ? reading : await reading;
+      bulk.tick();
+      if (bytes === 0) return undefined;
+      total += bytes;
+      await this.#took(bytes);
+      if (slices % SLICES_PER_TURN !== 0) continue;
+      await this.#turn();
+      const pieces = inBackground(total, this.#held > 0);
+      if (pieces !== undefined) return pieces;
+    }
+  }
+
+  /** Each line is a value, and nothing happens between two lines. */
+  get #isPlain(): boolean {
+    const { parser, afterRecord, input } = this.#options;
+    return parser === undefined && afterRecord === undefined && !input.isTerminal;
+  }
+
+  async #takePieces(pieces: Pieces): Promise<void> {
+    for (let taken = 1; ; taken++) {
+      const piece = await pieces.next();
+      if (piece === undefined) return;
+      try {
+        await this.#takePiece(piece);
+      } catch (error) {
+        if (piece.mark !== AS_IT_IS) this.#leftBehind += piece.mark;
+        await this.#countRest(pieces);
+        throw error;
+      }
+      // While pieces are ready, only messages of the thread are processed. So the event loop gets a turn now and then.
+      if (taken % PIECES_PER_TURN === 0) await this.#turn();
+    }
+  }
+
+  async #takePiece({ bytes, mark }: Piece): Promise<void> {
+    const { bulk } = this.#options;
+    bulk.tick();
+    if (mark === AS_IT_IS) {
+      while (this.#held + bytes.length > this.#buffer.length) this.#grow();
+      await this.#took(bytes.copy(this.#buffer, this.#held));
+    } else {
+      while (!bulk.batch(bytes, mark)) await bulk.room();
+      this.records += mark;
+    }
+  }
+
+  /** Counts the lines that the thread has read and that will not be sent. */
+  async #countRest(pieces: Pieces): Promise<void> {
+    pieces.stop();
+    for (let piece = await pieces.next(); piece !== undefined; piece = await pieces.next()) {
+      this.#leftBehind += piece.mark === AS_IT_IS ? countLines(piece.bytes) : piece.mark;
+    }
+  }
+
+  #turn(): Promise<void> {
+    return new Promise((resolve) => this.#options.runtime.timers.soon(resolve));
+  }
+
+  #grow(): void {
+    this.#buffer = Buffer.concat([this.#buffer], this.#buffer.length * 2);
+  }
+
+  /** This number of bytes was added to the buffer. */
+  async #took(bytes: number): Promise<void> {
+    const end = this.#held + bytes;
+    this.#givenTo = 0;
+    this.#end = end;
+    const rest = await this.#lines(this.#buffer, end);
+    if (rest > 0) this.#buffer.copyWithin(0, rest, end);
+    this.#held = end - rest;
+    this.#end = 0;
+  }
+
+  /** Sends the whole lines of buffer[0, end). Returns the start of the rest. */
+  async #lines(buffer: Buffer, end: number): Promise<number> {
+    const { bulk, asJava } = this.#options;
+    const last = buffer.lastIndexOf(NEWLINE, end - 1);
+    if (last < 0) return 0;
+    const whole = buffer.subarray(0, last + 1);
+    const start = this.#begin(end);
+    if (!this.#isPlain || (asJava && (whole.includes(CARRIAGE_RETURN) || !isUtf8(whole))))
+      return this.#slowLines(whole, start);
+    const newlines = new Newlines(whole);
+    let at = this.#plainLines(bulk, whole, newlines, start);
+    while (at < whole.length) {
+      this.#givenTo = at;
+      await bulk.room();
+      at = this.#plainLines(bulk, whole, newlines, at);
+    }
+    return at;
+  }
+
+  /**
+   * Sends lines as values until there is no memory. Returns the start of the first line that was not sent. This loop is
+   * performance-critical.
+   */
+  #plainLines(bulk: BulkWriter, whole: Buffer, newlines: Newlines, from: number): number {
+    let start = from;
+    while (start < whole.length) {
+      const newline = newlines.next(start);
+      const to = newline > start && whole[newline - 1] === CARRIAGE_RETURN ? newline - 1 : newline;
+      if (!this.#value(bulk, whole, start, to)) return start;
+      start = newline + 1;
+    }
+    return start;
+  }
+
+  #value(bulk: BulkWriter, source: Buffer, start: number, end: number): boolean {
+    try {
+      const taken = bulk.value(source, start, end);
+      if (taken) this.records++;
+      return taken;
+    } catch (error) {
+      this.#options.onRefused(error, end - start);
+      return true;
+    }
+  }
+
+  async #slowLines(whole: Buffer, from: number): Promise<number> {
+    let start = from;
+    while (start < whole.length) {
+      this.#givenTo = start;
+      const newline = whole.indexOf(NEWLINE, start);
+      const to = newline > start && whole[newline - 1] === CARRIAGE_RETURN ? newline - 1 : newline;
+      await this.#line(whole, start, to);
+      start = newline + 1;
+    }
+    return whole.length;
+  }
+
+  /** Sends one line, which counts as several when it contains carriage returns that end lines. */
+  async #line(source: Buffer, start: number, end: number): Promise<void> {
+    let from = start;
+    if (this.#options.asJava) {
+      // The search ends with the line: behind it there may be a megabyte without a carriage return.
+      const line = source.subarray(start, end);
+      for (let at = line.indexOf(CARRIAGE_RETURN); at >= 0; at = line.indexOf(CARRIAGE_RETURN, from - start)) {
+        await this.#record(source, from, start + at);
+        from = start + at + 1;
+      }
+    }
+    if (from < end || from === start) await this.#record(source, from, end);
+  }
+
+  async #record(source: Buffer, start: number, end: number): Promise<void> {
+    const { asJava, parser, bulk } = this.#options;
+    let bytes = source;
+    let from = start;
+    let to = end;
+    if (asJava && !isUtf8(source.subarray(start, end))) {
+      bytes = Buffer.from(source.toString('utf8', start, end));
+      from = 0;
+      to = bytes.length;
+    }
+    const { key, value, headers } = parser?.parse(bytes, from, to) ?? NO_FIELDS;
+    try {
+      const give = () => (parser === undefined ? bulk.value(bytes, from, to) : bulk.record(key, value, headers));
+      while (!give()) await bulk.room();
+      this.records++;
+      await this.#options.afterRecord?.();
+    } catch (error) {
+      this.#options.onRefused(error, parser === undefined ? to - from : value === null ? 0 : value.end - value.start);
+    }
+    this.#options.prompt();
+  }
+}
+
+function countLines(bytes: Buffer): number {
+  let lines = 0;
+  for (let at = bytes.indexOf(NEWLINE); at >= 0; at = bytes.indexOf(NEWLINE, at + 1)) lines++;
+  return lines;
+}
+
+const NO_FIELDS = { key: null, value: null, headers: [] } as const;
+
+/** Returns the number of records that were given to the producer. */
+export async function feedLines(options: FeedOptions): Promise<number> {
+  const feed = new Feed(options);
+  await feed.run();
+  return feed.records;
+}

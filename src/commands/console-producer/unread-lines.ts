@@ -1,0 +1,33 @@
+/**
+ * Counts the lines that remain in an input after sending has ended. Lines that are not written yet are not waited for.
+ */
+import type { Runtime } from '../../runtime/runtime.ts';
+import type { Input } from '../../console/input.ts';
+
+const QUIET_MS = 50;
+const MOST_BYTES = 1 << 26;
+const SLICE_BYTES = 1 << 16;
+const NEWLINE = 10;
+
+export interface UnreadLines {
+  readonly lines: number;
+  /** There may be more lines. */
+  readonly isCut: boolean;
+}
+
+export async function unreadLines(input: Input, runtime: Runtime): Promise<UnreadLines> {
+  const slice = Buffer.alloc(SLICE_BYTES);
+  const quiet = () => new Promise<undefined>((resolve) => runtime.timers.after(QUIET_MS, () => resolve(undefined)));
+  let lines = 0;
+  let last = NEWLINE;
+  for (let total = 0; total < MOST_BYTES; ) {
+    const size = await Promise.race([input.read(slice, 0), quiet()]);
+    if (size === undefined) break;
+    // The last line may have no line break.
+    if (size === 0) return { lines: last === NEWLINE ? lines : lines + 1, isCut: false };
+    for (let at = slice.indexOf(NEWLINE); at >= 0 && at < size; at = slice.indexOf(NEWLINE, at + 1)) lines++;
+    last = slice[size - 1] as number;
+    total += size;
+  }
+  return { lines, isCut: true };
+}

@@ -1,0 +1,135 @@
+/** `kts console-share-consumer`: kafka-console-share-consumer.sh. */
+import { WakeupError } from '../../client/consumer/consumer.ts';
+import type { AcknowledgeType } from '../../client/share-consumer/acknowledgements.ts';
+import { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
+import { Command, STOP_MS, type StrictAnswer } from '../../console/command.ts';
+import { type CommandError, usageError, withException } from '../../console/command-error.ts';
+import { bootstrapOf, connect } from '../../console/connect.ts';
+import { BulkOutput } from '../../console/consumer/bulk-output.ts';
+import { groupOf } from '../../console/consumer/consumer-settings.ts';
+import { makeFormatter } from '../../console/consumer/formatter.ts';
+import { defaultTopic } from '../../console/defaults.ts';
+import { failureText } from '../../console/java-text.ts';
+import { missingFeature } from '../../console/missing-feature.ts';
+import { oneWord } from '../../console/one-word.ts';
+import { consoleShareConsumerTable } from './options.ts';
+import { isClosedPipe } from '../../console/output.ts';
+import { StopRequest } from '../../console/perf/stop-request.ts';
+import { gatherProperties, preferNew } from '../../console/properties.ts';
+import { beginGroup } from '../../console/share-consumer/begin-group.ts';
+import { type PrintSharedOptions, printShared } from './print-shared.ts';
+import { shareConsumerPlan } from '../../console/share-consumer/share-consumer-plan.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+
+const CLIENT_ID = 'console-share-consumer';
+const DEFAULT_GROUP = 'console-share-consumer';
+
+export default class ConsoleShareConsumer extends Command {
+  static readonly table = consoleShareConsumerTable;
+  static readonly ownOutput = true;
+
+  static strictAnswer(error: CommandError): StrictAnswer {
+    if (error.stage === 'usage') return { err: `${error.strictText}\n`, exitCode: 1 };
+    // Kafka's tool exits with 0 when the brokers refuse, and with 1 when it cannot begin or print.
+    const refused = error.cause instanceof KafkaError;
+    const text = refused ? failureText(error) : withException(error);
+    return { err: `ERROR ${text}\n`, exitCode: refused ? 0 : 1 };
+  }
+
+  async run(): Promise<void> {
+    const { context, options } = this;
+    const bootstrap = bootstrapOf(context, options, 'Missing required argument "[bootstrap-server]"');
+    const word = this.strict ? undefined : (oneWord(options, options.has('topic')) ?? defaultTopic(context));
+    const topic = options.value('topic') ?? word;
+    if (topic === undefined) {
+      const strictText = '--topic is a required argument';
+      throw usageError('which topic shall be read?', 'kts console-share-consumer TOPIC', strictText);
+    }
+    const type = this.#acknowledgement();
+    const names = this.#names();
+    const properties = await gatherProperties(context, options, { ...names, ofClient: true });
+    const groupId = groupOf(options, properties, 'consumer-config') ?? DEFAULT_GROUP;
+    properties.set('group.id', groupId);
+    // What was printed is acknowledged, whatever the properties say.
+    properties.set('share.acknowledgement.mode', 'explicit');
+    const { checked, settings } = await shareConsumerPlan(context, properties);
+    const printing = await this.#printing(names.formatter);
+    const cluster = connect(context, { bootstrap, clientId: CLIENT_ID, checked });
+    using stop = new StopRequest(context);
+    const progress = { count: 0, stopped: false };
+    const consumer = new ShareConsumer(cluster, { ...settings, groupId });
+    stop.asked.then(() => {
+      progress.stopped = true;
+      consumer.wakeup();
+    });
+    const close = () => consumer.close(progress.stopped ? { timeoutMs: STOP_MS } : {});
+    try {
+      const limits = {
+        maxMessages: options.integer('max-messages') ?? -1,
+        timeoutMs: options.integer('timeout-ms') ?? -1,
+        rejectsErrors: options.has('reject-message-on-error'),
+      };
+      if (options.has('from-beginning')) await beginGroup(cluster, groupId, 'earliest');
+      consumer.subscribe([topic]);
+      await printShared({ context, consumer, ...printing, ...limits, type, progress });
+      await close();
+    } catch (error) {
+      if (isClosedPipe(error)) throw error;
+      await close();
+      if (!(error instanceof WakeupError)) throw this.strict ? error : missingFeature('share groups', error);
+    } finally {
+      cluster.close();
+      this.exitCode = stop.exitCode;
+      if (options.has('enable-systest-events')) context.output.out('shutdown_complete\n');
+      context.output.flush();
+      context.output.err(`Processed a total of ${progress.count} messages\n`);
+    }
+  }
+
+  #acknowledgement(): AcknowledgeType {
+    const { options } = this;
+    if (options.has('reject') && options.has('release')) {
+      const strictText = 'At most one of --reject and --release may be specified.';
+      throw usageError('--reject and --release do not go together', 'give one of them', strictText);
+    }
+    return options.has('reject') ? 'reject' : options.has('release') ? 'release' : 'accept';
+  }
+
+  /** The name under which each option was given: its current one or its old one. */
+  #names() {
+    const { context, options } = this;
+    const pick = (now: string, old: string) => {
+      const warning = `Option --${old} is deprecated and will be removed in a future version. Use --${now} instead.`;
+      return preferNew(context, options, { now, old, first: old, warning });
+    };
+    return {
+      formatter: pick('formatter-property', 'property'),
+      pairs: pick('command-property', 'consumer-property'),
+      file: pick('command-config', 'consumer-config'),
+    };
+  }
+
+  async #printing(pairs: string): Promise<Pick<PrintSharedOptions, 'format' | 'gathering' | 'output'>> {
+    const { context, options } = this;
+    const output = new BulkOutput(context.output);
+    if (options.has('output')) {
+      const { makeRecordFormat } = await import('../../console/consumer/own-output.ts');
+      const made = await makeRecordFormat(context, options, output);
+      if (made !== undefined) return { output, format: made.format, gathering: made };
+    }
+    const format = await makeFormatter(
+      {
+        className: options.value('formatter'),
+        properties: await gatherProperties(context, options, { file: 'formatter-config', pairs }),
+        keyDeserializer: options.value('key-deserializer'),
+        valueDeserializer: options.value('value-deserializer'),
+        asJava: this.strict,
+        warn: (message) => context.output.err(this.strict ? `ERROR ${message}\n` : `kts: ${message}\n`),
+      },
+      output,
+    );
+    return { output, format, gathering: undefined };
+  }
+
+  render(): void {}
+}

@@ -1,0 +1,196 @@
+/** `kts consumer-groups`: kafka-consumer-groups.sh. */
+import {
+  type DeletedGroups,
+  type DeletedOffsets,
+  deleteConsumerGroupOffsets,
+  deleteConsumerGroups,
+  type GroupsClient,
+  listConsumerGroups,
+} from '../../admin/groups.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import { Coordinators } from '../../client/cluster/coordinator.ts';
+import { Command, type StrictAnswer } from '../../console/command.ts';
+import { CommandError } from '../../console/command-error.ts';
+import { connectAdmin } from '../../console/connect.ts';
+import { checkGroupsOptions, groupsOf } from '../../console/groups/check-options.ts';
+import { type DescribeGroupsResult, describeGroups, describeGroupsText } from '../../console/groups/describe.ts';
+import { type ListResult, list, listText } from '../../console/groups/list.ts';
+import { deleteOffsetsText, deleteText } from '../../console/groups/remove.ts';
+import { parseTopicWord, type ResetResult, resetOffsets, resetText } from '../../console/groups/reset.ts';
+import { groupsAnswer } from '../../console/groups/strict-answer.ts';
+import { javaText } from '../../console/java-text.ts';
+import { missingRight } from '../../console/missing-right.ts';
+import { consumerGroupsTable } from './options.ts';
+import { counted, startProgress } from '../../console/progress.ts';
+import type { Shown } from '../../console/show/shown.ts';
+
+interface GroupsResult {
+  readonly text?: string;
+  readonly listed?: ListResult;
+  readonly described?: DescribeGroupsResult;
+  readonly reset?: ResetResult;
+  readonly deleted?: DeletedGroups;
+  readonly deletedOffsets?: DeletedOffsets;
+}
+
+export default class ConsumerGroups extends Command<GroupsResult> {
+  static readonly table = consumerGroupsTable;
+
+  static strictAnswer(error: CommandError): StrictAnswer {
+    const listException = 'java.util.concurrent.ExecutionException: org.apache.kafka.common.KafkaException: ';
+    return groupsAnswer({ kind: 'consumer', exitCode: 0, listException }, error);
+  }
+
+  async run(): Promise<GroupsResult> {
+    const { context, options } = this;
+    if (this.strict && !options.has('validate-regex') && !options.has('bootstrap-server')) {
+      throw new CommandError(MISSING, { stage: 'usage' });
+    }
+    const action = checkGroupsOptions(context, options);
+    if (action === 'validate-regex') return { text: await validateRegex(options.value('validate-regex') ?? '') };
+    const timeoutMs = options.integerOrDefault('timeout');
+    const cluster = await connectAdmin(context, options, MISSING, { apiTimeoutMs: timeoutMs });
+    const client: GroupsClient = { cluster, coordinators: new Coordinators(cluster) };
+    try {
+      if (action === 'list') return { listed: await list(client, options) };
+      const groups = await this.#groups(client);
+      if (action === 'describe') return { described: await describeGroups(client, groups, options) };
+      if (action === 'reset-offsets') return { reset: await this.#reset(client, groups) };
+      const how = { validateOnly: this.#dryRun };
+      if (action === 'delete') return { deleted: await deleteConsumerGroups(client, groups, how) };
+      const topics = options.values('topic').map(parseTopicWord);
+      return { deletedOffsets: await deleteConsumerGroupOffsets(client, groups[0] as string, topics, how) };
+    } finally {
+      cluster.close();
+    }
+  }
+
+  async #reset(client: GroupsClient, groups: readonly string[]): Promise<ResetResult> {
+    const spinner = startProgress(this.context, () => `resetting the offsets of ${counted(groups.length, 'group')}`);
+    try {
+      return await resetOffsets(client, this.context, this.options, groups);
+    } finally {
+      spinner.stop();
+    }
+  }
+
+  /** --all-groups, and in the own manner --describe without a group, select every group. */
+  async #groups(client: GroupsClient): Promise<readonly string[]> {
+    const named = groupsOf(this.context, this.options);
+    return named.length > 0 ? named : (await listConsumerGroups(client)).map((group) => group.id);
+  }
+
+  render(result: GroupsResult): void {
+    const { output } = this.context;
+    if (result.text !== undefined) this.print(result.text);
+    if (result.listed !== undefined) output.out(listText(result.listed));
+    if (result.described !== undefined) {
+      for (const { out, err } of describeGroupsText(result.described)) {
+        if (err !== '') output.err(err);
+        output.out(out);
+      }
+    }
+    this.#renderReset(result.reset);
+    this.#renderDeleted(result.deleted);
+    this.#renderDeletedOffsets(result.deletedOffsets);
+  }
+
+  override async show(result: GroupsResult): Promise<Shown | undefined> {
+    const show = await import('../../console/groups/show.ts');
+    const { listed, described, reset, deleted, deletedOffsets } = result;
+    if (listed !== undefined) return show.showList(listed);
+    if (described !== undefined) return show.showDescribed(described);
+    if (reset !== undefined) return show.showReset(reset, this.#resetFailure(reset));
+    if (deleted !== undefined) return this.#words(show.showDeleted(deleted, this.#deleteFailure(deleted)));
+    if (deletedOffsets !== undefined) {
+      return this.#words(show.showDeletedOffsets(deletedOffsets, this.#deleteOffsetsFailure(deletedOffsets)));
+    }
+    return undefined;
+  }
+
+  /** Deletions of a dry run are reported as sentences, not as a table. */
+  #words(shown: Shown): Shown {
+    return this.#dryRun ? { ...shown, data: { dryRun: true, groups: shown.data }, sheets: [] } : shown;
+  }
+
+  get #dryRun(): boolean {
+    return !this.strict && this.options.has('dry-run');
+  }
+
+  #renderReset(reset: ResetResult | undefined): void {
+    if (reset === undefined) return;
+    const { output } = this.context;
+    if (this.strict) output.out(resetText(reset));
+    else {
+      if (reset.offsets.length > 0) output.out(resetText({ ...reset, refused: [] }));
+      this.#throw(this.#resetFailure(reset));
+    }
+  }
+
+  #resetFailure(reset: ResetResult): Error | undefined {
+    return this.#failure(reset.refused, reset.offsets.length > 0);
+  }
+
+  #renderDeleted(deleted: DeletedGroups | undefined): void {
+    if (deleted === undefined) return;
+    const { output } = this.context;
+    if (this.#dryRun) for (const group of deleted.deleted) this.print(`Would delete group ${group}.`);
+    else if (this.strict || deleted.failed.length === 0) output.out(deleteText(deleted));
+    else if (deleted.deleted.length > 0) output.out(deleteText({ ...deleted, failed: [] }));
+    if (!this.strict) this.#throw(this.#deleteFailure(deleted));
+  }
+
+  #deleteFailure(deleted: DeletedGroups): Error | undefined {
+    const lines = deleted.failed.map(({ group, error }) => `group '${group}' was not deleted: ${error.message}`);
+    return this.#failure(lines, deleted.deleted.length > 0, deleted.failed[0]?.error);
+  }
+
+  #renderDeletedOffsets(deleted: DeletedOffsets | undefined): void {
+    if (deleted === undefined) return;
+    const { output } = this.context;
+    const good = deleted.partitions.filter((row) => row.error === null);
+    if (this.#dryRun) {
+      for (const row of good) this.print(`Would delete the offset of ${row.topic}-${row.partition}.`);
+    } else if (this.strict || good.length === deleted.partitions.length) output.out(deleteOffsetsText(deleted));
+    else if (good.length > 0) output.out(deleteOffsetsText({ ...deleted, error: null, partitions: good }));
+    if (!this.strict) this.#throw(this.#deleteOffsetsFailure(deleted));
+  }
+
+  #deleteOffsetsFailure(deleted: DeletedOffsets): Error | undefined {
+    const bad = deleted.partitions.filter((row) => row.error !== null);
+    const lines = bad.map(
+      (row) => `${row.topic}${row.partition === undefined ? '' : `-${row.partition}`}: ${row.error?.message}`,
+    );
+    return this.#failure(lines, bad.length < deleted.partitions.length, bad[0]?.error);
+  }
+
+  /** Failures in the own manner are printed on stderr, and the exit code is not 0. The last line is the error. */
+  #failure(lines: readonly string[], partly: boolean, cause?: unknown): CommandError | undefined {
+    if (lines.length === 0) return undefined;
+    for (const line of lines.slice(0, -1)) this.context.output.err(`kts: ${line}\n`);
+    return new CommandError(lines.at(-1) as string, {
+      stage: 'run',
+      exitCode: partly ? EXIT.partial : EXIT.refused,
+      hint: missingRight(cause) ?? 'kts consumer-groups --describe shows the group',
+      cause,
+    });
+  }
+
+  #throw(failure: Error | undefined): void {
+    if (failure !== undefined) throw failure;
+  }
+}
+
+const MISSING = 'Missing required argument "[bootstrap-server]"';
+
+/** With the library that brokers use for the expressions of members, which have the syntax of RE2. */
+async function validateRegex(pattern: string): Promise<string> {
+  const { RE2JS, RE2JSSyntaxException } = await import('re2js');
+  try {
+    RE2JS.compile(pattern);
+    return `The regular expression \`${pattern}\` is valid.`;
+  } catch (error) {
+    const reason = error instanceof RE2JSSyntaxException ? error.getDescription() : javaText(error);
+    return `The regular expression \`${pattern}\` is invalid: ${reason}.`;
+  }
+}

@@ -1,0 +1,124 @@
+/** `kts consumer-perf-test`: kafka-consumer-perf-test.sh. */
+import { Consumer } from '../../client/consumer/consumer.ts';
+import type { ConsumerSettings } from '../../client/consumer/settings.ts';
+import type { StrictAnswer } from '../../console/command.ts';
+import { type CommandError, usageError, withException } from '../../console/command-error.ts';
+import { bootstrapOf, checkProperties, connect } from '../../console/connect.ts';
+import { defaultTopic } from '../../console/defaults.ts';
+import { failureText } from '../../console/java-text.ts';
+import { oneWord } from '../../console/one-word.ts';
+import { consumerPerfTestTable } from './options.ts';
+import { clientCounters } from '../../console/perf/client-counters.ts';
+import { MeasuringCommand } from '../../console/perf/measuring-command.ts';
+import { perfProperties } from '../../console/perf/perf-properties.ts';
+import { type ReadPlan, readLoad, wantedRecords } from '../../console/perf/read-load.ts';
+import { type ReadSpan, readHeader, readLine } from '../../console/perf/read-stats.ts';
+import { readSheet } from '../../console/perf/sheets.ts';
+import { StopRequest } from '../../console/perf/stop-request.ts';
+import { awaitTopic } from '../../console/producer/await-topic.ts';
+import { counted, startProgress } from '../../console/progress.ts';
+import type { Shown } from '../../console/show/shown.ts';
+import { patternOf } from '../../console/topics/select.ts';
+
+const CLIENT_ID = 'perf-consumer-client';
+const GENERATED_GROUPS = 100_000;
+/** Without --num-records the own manner reads until there was no record for so long. */
+const END_MS = 1_000;
+/** A group may need some seconds for its first assignment. */
+const JOIN_MS = 10_000;
+/** How long a person who has stopped the tool waits for the coordinator. */
+const LEAVE_MS = 1_000;
+
+interface Read {
+  readonly span: ReadSpan;
+  readonly counters: string | undefined;
+}
+
+export default class ConsumerPerfTest extends MeasuringCommand<Read> {
+  static readonly table = consumerPerfTestTable;
+
+  static strictAnswer(error: CommandError): StrictAnswer {
+    return { err: `${error.exception === undefined ? failureText(error) : withException(error)}\n`, exitCode: 1 };
+  }
+
+  async run(): Promise<Read> {
+    const { context, options } = this;
+    const bootstrap = bootstrapOf(context, options, 'Missing required argument "[bootstrap-server]"');
+    const wanted = wantedRecords(context, options);
+    const topics = this.#topics();
+    const properties = await perfProperties(context, options, 'consumer');
+    if (!options.has('hide-header')) this.line(readHeader(options.has('show-detailed-stats')));
+    const reportMs = options.integerOrDefault('reporting-interval');
+    if (reportMs <= 0) throw usageError('Reporting interval must be greater than 0.');
+    const checked = await checkProperties(context, 'consumer', properties);
+    const { consumerSettings } = await import('../../client/config/consumer-config.ts');
+    const given = checked === undefined ? {} : consumerSettings(checked.values);
+    const cluster = connect(context, { bootstrap, clientId: CLIENT_ID, checked });
+    let records = 0;
+    const progress = startProgress(context, () => `${counted(records, 'record')} read`);
+    try {
+      if (!this.strict && Array.isArray(topics)) await awaitTopic(cluster, topics[0] as string);
+      const consumer = new Consumer(cluster, { ...given, ...this.#settings() });
+      const timeoutMs = this.#timeoutMs(wanted);
+      const limits = { records: wanted, timeoutMs, ...(this.strict ? {} : { joinMs: JOIN_MS }) };
+      const report: ReadPlan['report'] = (span, total) => {
+        records = total.records;
+        const pattern = options.valueOrDefault('date-format') as string;
+        if (options.has('show-detailed-stats')) this.line(readLine(span, { pattern, total }));
+      };
+      // Until here a signal ends the process at once.
+      using stop = new StopRequest(context);
+      const span = await readLoad(consumer, { ...limits, topics, reportMs, report }, stop);
+      await consumer.close(stop.isMade ? { timeoutMs: LEAVE_MS } : {});
+      if (span.records < wanted && wanted !== Number.POSITIVE_INFINITY && !stop.isMade) this.warnOfTimeout(timeoutMs);
+      this.exitCode = stop.exitCode;
+      const counters = options.has('print-metrics') ? clientCounters(cluster, 'consumer', CLIENT_ID) : undefined;
+      return { span, counters };
+    } finally {
+      progress.stop();
+      cluster.close();
+    }
+  }
+
+  #topics(): readonly string[] | RegExp {
+    const { context, options } = this;
+    const pattern = options.value('include');
+    const isNamed = options.has('topic');
+    const word = this.strict ? undefined : oneWord(options, isNamed);
+    const usual = this.strict || pattern !== undefined ? undefined : defaultTopic(context);
+    const topic = options.value('topic') ?? word ?? usual;
+    if ((topic === undefined) === (pattern === undefined)) {
+      throw usageError(
+        topic === undefined ? 'which topic shall be read?' : '--topic and --include do not go together',
+        'kts consumer-perf-test TOPIC',
+        'Exactly one of the following arguments is required: [topic], [include]',
+      );
+    }
+    return pattern === undefined ? [topic as string] : patternOf(pattern);
+  }
+
+  #timeoutMs(wanted: number): number {
+    const { options } = this;
+    const isOpen = wanted === Number.POSITIVE_INFINITY && !options.has('timeout');
+    return isOpen ? END_MS : options.integerOrDefault('timeout');
+  }
+
+  #settings(): Partial<ConsumerSettings> {
+    const { context, options } = this;
+    return {
+      groupId: options.value('group') ?? `perf-consumer-${context.runtime.random.int(GENERATED_GROUPS)}`,
+      offsetReset: options.has('from-latest') ? 'latest' : 'earliest',
+      partitionMaxBytes: options.integerOrDefault('fetch-size'),
+    };
+  }
+
+  render({ span, counters }: Read): void {
+    const pattern = this.options.valueOrDefault('date-format') as string;
+    if (!this.options.has('show-detailed-stats')) this.print(readLine(span, { pattern }));
+    if (counters !== undefined) this.print(counters);
+  }
+
+  override async show({ span }: Read): Promise<Shown> {
+    return readSheet(span);
+  }
+}

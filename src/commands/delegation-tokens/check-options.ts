@@ -1,0 +1,49 @@
+/** Which options of `delegation-tokens` go together, in the order in which Kafka's tool finds fault. */
+import type { CommandContext } from '../../console/command.ts';
+import { usageError } from '../../console/command-error.ts';
+import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+
+const ACTIONS = ['create', 'renew', 'expire', 'describe'] as const;
+export type TokenAction = (typeof ACTIONS)[number];
+
+/** Kafka's tool wants the periods as well, for which the own manner has defaults. */
+const NEEDED: Readonly<Record<TokenAction, readonly string[]>> = {
+  create: ['max-life-time-period'],
+  renew: ['hmac', 'renew-time-period'],
+  expire: ['hmac', 'expiry-time-period'],
+  describe: [],
+};
+const NOT_WITH: Readonly<Record<TokenAction, readonly string[]>> = {
+  create: ['renew-time-period', 'expiry-time-period', 'hmac'],
+  renew: ['renewer-principal', 'max-life-time-period', 'expiry-time-period', 'owner-principal'],
+  expire: ['owner-principal', 'max-life-time-period', 'renew-time-period'],
+  describe: ['max-life-time-period', 'renew-time-period', 'expiry-time-period', 'hmac'],
+};
+
+export function checkTokenOptions({ manner }: CommandContext, options: ParsedOptions): TokenAction {
+  const [action, second] = ACTIONS.filter((one) => options.has(one));
+  if (action === undefined || second !== undefined) {
+    const strictText = 'Command must include exactly one action: --create, --renew, --expire or --describe';
+    throw usageError(
+      'delegation-tokens needs one action',
+      'one of --create, --renew, --expire, --describe',
+      strictText,
+    );
+  }
+  const isStrict = manner === 'strict';
+  const needed = isStrict
+    ? ['bootstrap-server', 'command-config', ...NEEDED[action]]
+    : NEEDED[action].filter((name) => name === 'hmac');
+  const missing = needed.find((name) => !options.has(name));
+  if (missing !== undefined) {
+    throw usageError(
+      `--${action} needs --${missing}`,
+      'kts delegation-tokens --describe shows it',
+      `Missing required argument "[${missing}]"`,
+    );
+  }
+  const other = NOT_WITH[action].find((name) => options.has(name));
+  if (other === undefined) return action;
+  const strictText = `Option "[${action}]" can't be used with option "[${other}]"`;
+  throw usageError(`--${action} and --${other} do not go together`, 'leave one of them out', strictText);
+}

@@ -1,0 +1,48 @@
+/** `kts delegation-tokens`: kafka-delegation-tokens.sh. */
+import { Command, type StrictAnswer } from '../../console/command.ts';
+import type { CommandError } from '../../console/command-error.ts';
+import { connectAdmin } from '../../console/connect.ts';
+import { failureText } from '../../console/java-text.ts';
+import { delegationTokensTable } from './options.ts';
+import type { Shown } from '../../console/show/shown.ts';
+import { checkTokenOptions } from './check-options.ts';
+import { showTokens } from './show.ts';
+import { type TokenAnswer, tokenWork } from './work.ts';
+
+interface Answer extends TokenAnswer {
+  readonly failure?: unknown;
+}
+
+export default class DelegationTokens extends Command<Answer> {
+  static readonly table = delegationTokensTable;
+
+  static strictAnswer(error: CommandError): StrictAnswer {
+    return { err: `${failureText(error)}\n`, exitCode: 1 };
+  }
+
+  async run(): Promise<Answer> {
+    const { context, options } = this;
+    const { calling, run } = tokenWork(checkTokenOptions(context, options), options, this.strict);
+    const cluster = await connectAdmin(context, options, '');
+    try {
+      const { text, tokens } = await run(cluster);
+      return { text: `${calling}\n${text}`, ...(tokens === undefined ? {} : { tokens }) };
+    } catch (error) {
+      if (!this.strict) throw error;
+      // Kafka's tool has said what it does by then.
+      return { text: `${calling}\n`, failure: error };
+    } finally {
+      cluster.close();
+    }
+  }
+
+  render({ text, failure }: Answer): void {
+    // Kafka's tool leaves the line open behind a new expiry date.
+    this.context.output.out(this.strict || text.endsWith('\n') ? text : `${text}\n`);
+    if (failure !== undefined) throw failure;
+  }
+
+  override async show({ tokens }: Answer): Promise<Shown | undefined> {
+    return tokens === undefined ? undefined : showTokens(tokens);
+  }
+}

@@ -1,0 +1,51 @@
+/** Delegation tokens in the columns of kafka-delegation-tokens.sh, and as data. */
+import type { DelegationToken, Principal } from '../../client/admin/tokens.ts';
+import type { Shown } from '../../console/show/shown.ts';
+
+const WIDTHS = [15, 30, 15, 15, 25, 15, 15, 15] as const;
+const HEADS = ['TOKENID', 'HMAC', 'OWNER', 'REQUESTER', 'RENEWERS', 'ISSUEDATE', 'EXPIRYDATE', 'MAXDATE'];
+
+export function principalText({ principalType, principalName }: Principal): string {
+  return `${principalType}:${principalName}`;
+}
+
+/** `2026-01-31T12:00` in the time zone of this machine. */
+export function minuteText(ms: number): string {
+  const date = new Date(ms);
+  const two = (number: number) => String(number).padStart(2, '0');
+  const day = [date.getFullYear(), two(date.getMonth() + 1), two(date.getDate())].join('-');
+  return `${day}T${two(date.getHours())}:${two(date.getMinutes())}`;
+}
+
+const hmacText = ({ hmac }: DelegationToken) => Buffer.from(hmac).toString('base64');
+
+function cellsOf(token: DelegationToken): string[] {
+  return [
+    ...[token.tokenId, hmacText(token), principalText(token.owner), principalText(token.requester)],
+    `[${token.renewers.map(principalText).join(', ')}]`,
+    ...[token.issueTimestamp, token.expiryTimestamp, token.maxTimestamp].map(minuteText),
+  ];
+}
+
+/** Kafka's tool leaves a blank line before each row. */
+export function tokensText(tokens: readonly DelegationToken[]): string {
+  const lines = [HEADS, ...tokens.map(cellsOf)].map((cells) =>
+    cells.map((cell, at) => cell.padEnd(WIDTHS[at] as number)).join(' '),
+  );
+  return lines.map((line) => `\n${line}\n`).join('');
+}
+
+export function showTokens(tokens: readonly DelegationToken[]): Shown {
+  const columns = HEADS.map((head) => ({ head, key: head.toLowerCase() }));
+  const data = tokens.map((token) => ({
+    tokenId: token.tokenId,
+    hmac: hmacText(token),
+    owner: principalText(token.owner),
+    requester: principalText(token.requester),
+    renewers: token.renewers.map(principalText),
+    issueTimestamp: token.issueTimestamp,
+    expiryTimestamp: token.expiryTimestamp,
+    maxTimestamp: token.maxTimestamp,
+  }));
+  return { data, sheets: [{ columns, rows: tokens.map(cellsOf) }], empty: 'no tokens' };
+}

@@ -1,0 +1,99 @@
+/** `kts delete-records`: kafka-delete-records.sh. */
+import { type DeletedRecords, deleteRecordsBefore } from '../../admin/delete-records.ts';
+import { partitionText } from '../../admin/partition-list.ts';
+import { partitionsInSetOrder } from '../../base/java/order.ts';
+import type { RecordsToDelete } from '../../client/admin/partitions.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { toKafkaError } from '../../client/error-text.ts';
+import { UnreachableError } from '../../client/unreachable-error.ts';
+import { Command } from '../../console/command.ts';
+import { type CommandError, usageError } from '../../console/command-error.ts';
+import { connectAdmin } from '../../console/connect.ts';
+import { javaText } from '../../console/java-text.ts';
+import { notDone } from '../../console/not-done.ts';
+import { deleteRecordsTable } from './options.ts';
+import { checkOffsets, offsetOfWord, readOffsetsToDelete } from './offsets-to-delete.ts';
+import type { Shown } from '../../console/show/shown.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+
+const MISSING = 'Missing required argument "[bootstrap-server]"';
+const NO_FILE = 'Missing required argument "[offset-json-file]"';
+const TIMEOUT = 'Timed out waiting for a node assignment. Call: deleteRecords(api=METADATA)';
+
+export default class DeleteRecords extends Command<readonly DeletedRecords[]> {
+  static readonly table = deleteRecordsTable;
+
+  async run(): Promise<readonly DeletedRecords[]> {
+    const { context, options } = this;
+    const cluster = await connectAdmin(context, options, MISSING);
+    try {
+      return await this.#delete(cluster, await this.#wanted());
+    } finally {
+      cluster.close();
+    }
+  }
+
+  async #wanted(): Promise<readonly RecordsToDelete[]> {
+    const { context, options } = this;
+    const file = options.value('offset-json-file');
+    const words = this.strict ? [] : options.words.map(offsetOfWord);
+    const filed = file === undefined ? [] : await readOffsetsToDelete(context, file);
+    if (file !== undefined || words.length > 0) return checkOffsets([...words, ...filed]);
+    throw usageError('up to which offsets?', 'for example kts delete-records orders:0:100', NO_FILE);
+  }
+
+  async #delete(cluster: ClusterClient, wanted: readonly RecordsToDelete[]): Promise<readonly DeletedRecords[]> {
+    try {
+      return await deleteRecordsBefore(cluster, wanted, { validateOnly: this.#dryRun });
+    } catch (error) {
+      if (!this.strict || !(error instanceof UnreachableError)) throw error;
+      // Kafka's tool says it of each partition.
+      const timeout = toKafkaError(ErrorCode.REQUEST_TIMED_OUT, TIMEOUT);
+      return wanted.map(({ topic, partition }) => ({ topic, partition, lowWatermark: undefined, error: timeout }));
+    }
+  }
+
+  get #dryRun(): boolean {
+    return !this.strict && this.options.has('dry-run');
+  }
+
+  render(outcomes: readonly DeletedRecords[]): void {
+    if (!this.#dryRun) {
+      this.print('Executing records delete operation');
+      this.print('Records delete operation completed:');
+    }
+    for (const one of this.strict ? partitionsInSetOrder(outcomes) : outcomes) {
+      const name = partitionText(one);
+      if (one.error !== null) {
+        if (this.strict) this.print(`partition: ${name}\terror: ${javaText(one.error)}`);
+      } else if (this.#dryRun) this.print(`Would delete the records of ${name} before offset ${one.lowWatermark}.`);
+      else this.print(`partition: ${name}\tlow_watermark: ${one.lowWatermark}`);
+    }
+    const refused = this.strict ? undefined : this.#refused(outcomes);
+    if (refused !== undefined) throw refused;
+  }
+
+  override async show(outcomes: readonly DeletedRecords[]): Promise<Shown> {
+    const rows = outcomes.map(({ topic, partition, lowWatermark, error }) => {
+      return { topic, partition, lowWatermark: lowWatermark ?? null, error: error?.message ?? null };
+    });
+    const columns = [
+      { head: 'TOPIC', key: 'topic' },
+      { head: 'PARTITION', key: 'partition', right: true },
+      { head: this.#dryRun ? 'WOULD BEGIN AT' : 'BEGINS AT', key: 'low_watermark', right: true },
+    ];
+    const cells = rows.flatMap((row) => (row.error === null ? [[row.topic, row.partition, row.lowWatermark]] : []));
+    const failure = this.#refused(outcomes);
+    const data = this.#dryRun ? { dryRun: true, partitions: rows } : rows;
+    return { data, sheets: [{ columns, rows: cells }], ...(failure === undefined ? {} : { failure }) };
+  }
+
+  #refused(outcomes: readonly DeletedRecords[]): CommandError | undefined {
+    const lines = outcomes.flatMap((one) =>
+      one.error === null ? [] : [`${partitionText(one)}: ${one.error.message.replace(/\.$/, '')}`],
+    );
+    const hint = 'kts get-offsets tells how far partitions reach, and with --time earliest where they begin';
+    const cause = outcomes.find(({ error }) => error !== null)?.error;
+    return notDone(this.context, lines, { of: outcomes.length, hint, cause });
+  }
+}

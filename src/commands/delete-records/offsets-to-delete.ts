@@ -1,0 +1,51 @@
+/** Up to which offsets `delete-records` deletes: Kafka's JSON, and in the own manner what `get-offsets` prints. */
+import { eachOnce, partitionText } from '../../admin/partition-list.ts';
+import { partitionsInSetOrder } from '../../base/java/order.ts';
+import type { RecordsToDelete } from '../../client/admin/partitions.ts';
+import type { CommandContext } from '../../console/command.ts';
+import { usageError } from '../../console/command-error.ts';
+import { asArray, asInteger, asLong, asObject, asString, field, fileError, inFile, parseJson } from '../../console/json-file.ts';
+import { readText } from '../../console/text-file.ts';
+
+const VERSION = 1;
+const LINE = /^(?<topic>[^:\s]+):(?<partition>\d+):(?<offset>-?\d+)$/;
+
+/** Reads `TOPIC:PARTITION:OFFSET`. */
+export function offsetOfWord(word: string): RecordsToDelete {
+  const { topic, partition, offset } = LINE.exec(word)?.groups ?? {};
+  if (topic !== undefined) return { topic, partition: Number(partition), beforeOffset: Number(offset) };
+  throw usageError(`'${word}' is no TOPIC:PARTITION:OFFSET`, 'for example orders:0:100; -1 means all that there is');
+}
+
+function offsetsOfJson(root: Readonly<Record<string, unknown>>): RecordsToDelete[] {
+  const version = Object.hasOwn(root, 'version') ? asInteger(root['version']) : VERSION;
+  if (version !== VERSION) {
+    throw fileError(`"version" is ${version}, and there is 1 only`, `Not supported version field value ${version}`);
+  }
+  if (!Object.hasOwn(root, 'partitions')) throw fileError('"partitions" is missing', 'Missing partitions field');
+  return asArray(root['partitions']).map((item) => {
+    const fields = asObject(item);
+    const topic = field(fields, 'topic', asString);
+    const partition = field(fields, 'partition', asInteger);
+    return { topic, partition, beforeOffset: field(fields, 'offset', asLong) };
+  });
+}
+
+/** Refuses a partition that is named twice, because either offset could be meant. */
+export function checkOffsets(offsets: readonly RecordsToDelete[]): readonly RecordsToDelete[] {
+  const seen = new Set<string>();
+  const double = offsets.filter((one) => seen.size === seen.add(partitionText(one)).size);
+  if (double.length === 0) return offsets;
+  const names = partitionsInSetOrder(eachOnce(double)).map(partitionText);
+  const strict = `Offset json file contains duplicate topic partitions: ${names.join(',')}`;
+  throw fileError(`${names.join(', ')} is named twice`, strict);
+}
+
+export async function readOffsetsToDelete(context: CommandContext, path: string): Promise<RecordsToDelete[]> {
+  const text = await readText(context, path);
+  const lines = text.split('\n').flatMap((line) => (line.trim() === '' ? [] : [line.trim()]));
+  const isListed = context.manner === 'own' && lines.length > 0 && lines.every((line) => LINE.test(line));
+  if (isListed) return lines.map(offsetOfWord);
+  const json = parseJson(context, text, path, 'The input string is not a valid JSON');
+  return inFile(path, () => offsetsOfJson(asObject(json)));
+}

@@ -1,0 +1,86 @@
+/** `kts dump-log` prints the content of log directories, as kafka-dump-log.sh does. It needs no broker. */
+import { EXIT } from '../../base/kts-error.ts';
+import { Command, type StrictAnswer } from '../../console/command.ts';
+import { type CommandError, usageError } from '../../console/command-error.ts';
+import { defaultDataDirectory } from '../../console/data-directory.ts';
+import { decoderOf, namesDecoder } from './decoder.ts';
+import { DumpFiles, type DumpWorld } from './dump-files.ts';
+import { uncaught } from '../../console/dump/java-error.ts';
+import { dumpLogTable } from './options.ts';
+import { formatOf } from '../../console/show/format.ts';
+import { nodeProcesses } from '../../runtime/processes.ts';
+
+const MISSING = 'Missing required argument "[files]"';
+/** Options whose results exist as text only. */
+const TEXT_ONLY = ['index-sanity-check', 'verify-index-only'];
+const OF_RECORDS = ['from', 'to', 'grep'];
+
+export default class DumpLog extends Command<void> {
+  static readonly table = dumpLogTable;
+  static readonly ownOutput = true;
+
+  static strictAnswer(error: CommandError): StrictAnswer {
+    return { err: error.strictText === MISSING ? `${MISSING}\n` : uncaught(error), exitCode: 1 };
+  }
+
+  async run(): Promise<void> {
+    const { context, options } = this;
+    const paths = await this.#paths();
+    const format = this.strict || TEXT_ONLY.some((name) => options.has(name)) ? 'text' : formatOf(context, options);
+    const isFiltered = OF_RECORDS.some((name) => options.has(name));
+    if (format === 'text' && !isFiltered) return this.#print(paths);
+    const { dumpShown } = await import('./dump-shown.ts');
+    const isWhole = await dumpShown(paths, { context, options, format, world: this.#world() });
+    if (!isWhole) this.exitCode = EXIT.failed;
+  }
+
+  /** Prints the files in the format of Kafka's tool. */
+  async #print(paths: readonly string[]): Promise<void> {
+    const { options } = this;
+    const printsRecords = options.has('print-data-log') || namesDecoder(options);
+    const dump = new DumpFiles(this.#world(), {
+      decoder: () => decoderOf(options, this.strict),
+      printsRecords,
+      isDeep: printsRecords || options.has('deep-iteration'),
+      withoutMetadata: options.has('skip-record-metadata'),
+      sanityOnly: options.has('index-sanity-check'),
+      verifyOnly: options.has('verify-index-only'),
+      maxBytes: () => options.integerOrDefault('max-bytes'),
+      maxMessageSize: () => options.integerOrDefault('max-message-size'),
+    });
+    for (const path of paths) await dump.dump(path);
+    const isSound = dump.finish();
+    if (!isSound && !this.strict) this.exitCode = EXIT.failed;
+  }
+
+  #world(): DumpWorld {
+    const { output, runtime } = this.context;
+    return {
+      files: runtime.files,
+      workingDirectory: nodeProcesses.workingDirectory,
+      out: (text) => output.out(text),
+      err: (text) => output.err(text),
+      isStrict: this.strict,
+    };
+  }
+
+  async #paths(): Promise<readonly string[]> {
+    const { options, context } = this;
+    const files = options.value('files')?.split(',') ?? [];
+    // Kafka's tool ignores other arguments, and empty names at the end of the list.
+    while (this.strict && files.at(-1) === '') files.pop();
+    const words = this.strict ? files : [...files, ...options.words].filter((path) => path !== '');
+    if (!options.has('files') && words.length === 0) {
+      throw usageError('which files?', 'kts dump-log FILE|DIR|TOPIC …', MISSING);
+    }
+    const names = words.map((path) => path.replace(/\/+/g, '/').replace(/(?<=.)\/$/, ''));
+    if (this.strict) return names;
+    const { filesOf } = await import('./find-files.ts');
+    const data = options.value('data-dir')?.split(',') ?? [
+      defaultDataDirectory(context.env, nodeProcesses.homeDirectory),
+    ];
+    return names.flatMap((name) => filesOf(context.runtime.files, name, data));
+  }
+
+  render(): void {}
+}

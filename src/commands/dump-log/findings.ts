@@ -1,0 +1,73 @@
+/** Collects the mismatches in files. Kafka's tool prints them behind everything else, in the order of Java's maps. */
+import { ComputedMap } from '../../base/java/order.ts';
+
+type Pair = readonly [number, number];
+
+interface Kind {
+  readonly title: (path: string) => string;
+  readonly line: (pair: Pair) => string;
+  /** Kafka's tool keeps these pairs in a sorted map, which has one pair for each first number. */
+  readonly order?: 'ascending' | 'descending';
+}
+
+const KINDS = {
+  offsetIndex: {
+    title: (path) => `Mismatches in :${path}`,
+    line: ([index, log]) => `  Index offset: ${index}, log offset: ${log}`,
+    order: 'descending',
+  },
+  timestamp: {
+    title: (path) => `Found timestamp mismatch in :${path}`,
+    line: ([index, log]) => `  Index timestamp: ${index}, log timestamp: ${log}`,
+  },
+  timestampOrder: {
+    title: (path) => `Found out of order timestamp in :${path}`,
+    line: ([index, previous]) => `  Index timestamp: ${index}, Previously indexed timestamp: ${previous}`,
+  },
+  offsetNotFound: {
+    title: (path) => `The following indexed offsets are not found in :${path}`,
+    line: ([index, log]) => `Indexed offset: ${index}, found log offset: ${log}`,
+  },
+  gap: {
+    title: (path) => `Non-consecutive offsets in ${path}`,
+    line: ([last, next]) => `  ${last} is followed by ${next}`,
+    order: 'ascending',
+  },
+} as const satisfies Readonly<Record<string, Kind>>;
+
+export type FindingKind = keyof typeof KINDS;
+
+export class Findings {
+  readonly #withGaps: boolean;
+  readonly #pairs = new Map<FindingKind, ComputedMap<Pair[]>>();
+
+  /** Gaps are no damage: compaction leaves them, and Kafka's tool reports one when a log does not begin with offset 0. */
+  constructor({ withGaps }: { readonly withGaps: boolean }) {
+    this.#withGaps = withGaps;
+  }
+
+  add(kind: FindingKind, path: string, pair: Pair): void {
+    const byPath = this.#pairs.get(kind) ?? new ComputedMap<Pair[]>();
+    this.#pairs.set(kind, byPath);
+    byPath.computeIfAbsent(path, () => []).push(pair);
+  }
+
+  /** Reports that the record at `next` follows the one at `last`, although offsets are missing between them. */
+  gap(path: string, last: number, next: number): void {
+    if (this.#withGaps) this.add('gap', path, [last, next]);
+  }
+
+  lines(): string[] {
+    return (Object.keys(KINDS) as FindingKind[]).flatMap((name) => {
+      const kind: Kind = KINDS[name];
+      const byPath = this.#pairs.get(name)?.entries() ?? [];
+      return byPath.flatMap(([path, pairs]) => [kind.title(path), ...inOrder(pairs, kind.order).map(kind.line)]);
+    });
+  }
+}
+
+function inOrder(pairs: readonly Pair[], order: Kind['order']): readonly Pair[] {
+  if (order === undefined) return pairs;
+  const sorted = [...new Map(pairs)].sort(([a], [b]) => a - b);
+  return order === 'ascending' ? sorted : sorted.reverse();
+}

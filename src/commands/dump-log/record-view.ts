@@ -1,0 +1,98 @@
+/**
+ * Shows the records of logs in a table, as JSON, YAML or CSV, or as lines of text. The JSON that decoders return becomes
+ * a part of the data, not a string.
+ */
+import type { RecordHeader } from '../../protocol/batch/record.ts';
+import type { BulkOutput } from '../../console/consumer/bulk-output.ts';
+import { recordData, recordFormat, type TableSettings } from '../../console/consumer/record-formats.ts';
+import type { Format } from '../../console/show/shown.ts';
+import { yamlText } from '../../console/show/yaml.ts';
+import type { RecordText, StoredRecord } from './decoder.ts';
+import type { StoredPartition } from './find-files.ts';
+
+export interface TimedRecord extends StoredRecord {
+  readonly timestamp: number;
+  readonly isLogAppendTime: boolean;
+  readonly headers: readonly RecordHeader[];
+}
+
+export interface RecordView {
+  /** `text` is the result of the decoder; undefined when the topic has none. */
+  show(record: TimedRecord, place: StoredPartition, text: RecordText | undefined): void;
+  flush(): void;
+}
+
+/** Parses JSON. Integers beyond the safe ones become strings, so that they stay exact. Other text is returned as it is. */
+function parsed(text: string | undefined): unknown {
+  if (text === undefined) return null;
+  if (!text.startsWith('{')) return text;
+  const exact = (_: string, value: unknown, context?: { readonly source?: string }) =>
+    typeof value === 'number' && Number.isInteger(value) && !Number.isSafeInteger(value) ? context?.source : value;
+  try {
+    return JSON.parse(text, exact);
+  } catch {
+    // The text of a record may begin like JSON.
+    return text;
+  }
+}
+
+const asBytes = (text: string | undefined) => (text === undefined ? null : Buffer.from(text));
+
+function line({ offset, timestamp, isLogAppendTime, key, value }: TimedRecord, text: RecordText | undefined): string {
+  const shown = text ?? { key: key?.toString(), value: value?.toString() };
+  const fields = [
+    `offset: ${offset} ${isLogAppendTime ? 'LogAppendTime' : 'CreateTime'}: ${timestamp}`,
+    ...(shown.key === undefined ? [] : [`key: ${shown.key}`]),
+    ...(shown.value === undefined ? [] : [`payload: ${shown.value}`]),
+  ];
+  return fields.join(' ');
+}
+
+export interface RecordViewSettings extends TableSettings {
+  /** The records belong to several topics. */
+  readonly hasTitles: boolean;
+}
+
+export function recordView(format: Format, output: BulkOutput, settings: RecordViewSettings): RecordView {
+  const put = (text: string): void => {
+    const bytes = Buffer.from(text);
+    output.bytes(bytes, 0, bytes.length);
+  };
+  const flush = () => output.flush();
+  if (format === 'text') {
+    return {
+      show: (record, { topic, partition }, text) => put(`${topic}-${partition} ${line(record, text)}\n`),
+      flush,
+    };
+  }
+  if (format === 'table' || format === 'csv') {
+    const rows = recordFormat(format, output, settings);
+    let last: string | undefined;
+    return {
+      show: (record, { topic, partition }, text) => {
+        // A table has no column for the topic, so that the name is printed above its rows.
+        if (format === 'table' && topic !== last && settings.hasTitles) {
+          rows.flush();
+          put(`${last === undefined ? '' : '\n'}${settings.paint('head', topic)}\n`);
+        }
+        last = topic;
+        const { offset, timestamp, isLogAppendTime, headers } = record;
+        const shown = text === undefined ? record : { key: asBytes(text.key), value: asBytes(text.value) };
+        const { key, value } = shown;
+        rows.format({ offset, timestamp, isLogAppendTime, headers, key, value }, partition, topic);
+      },
+      flush: () => {
+        rows.flush();
+        flush();
+      },
+    };
+  }
+  return {
+    show: (record, { topic, partition }, text) => {
+      const plain = recordData(record, partition, topic);
+      const data = text === undefined ? plain : { ...plain, key: parsed(text.key), value: parsed(text.value) };
+      put(format === 'json' ? `${JSON.stringify(data)}\n` : `---\n${yamlText(data)}`);
+    },
+    flush,
+  };
+}

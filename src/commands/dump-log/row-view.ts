@@ -1,0 +1,91 @@
+/** Shows batches, index entries and producers as rows. They are parsed from the `name: value` pairs of Kafka's tool. */
+import { csvCell } from '../../console/show/csv.ts';
+import type { Cell, Format } from '../../console/show/shown.ts';
+import { drawTable, type TableOptions } from '../../console/show/table.ts';
+import { yamlText } from '../../console/show/yaml.ts';
+
+/** The number of rows that are drawn together, with columns of the same width. */
+const ROWS_TOGETHER = 500;
+/** The columns of batches in a table. The other formats have all fields. */
+const OF_BATCHES = ['baseOffset', 'lastOffset', 'count', 'time', 'size', 'codec', 'producerId', 'isValid'];
+const NAMES: Readonly<Record<string, string>> = {
+  isvalid: 'isValid',
+  compresscodec: 'codec',
+  CreateTime: 'time',
+  LogAppendTime: 'time',
+};
+
+type Row = Readonly<Record<string, Cell>>;
+
+function cellOf(name: string, text: string): Cell {
+  if (text === 'OptionalLong.empty') return null;
+  const number = /^(?:OptionalLong\[)?(-?\d+)\]?$/.exec(text)?.[1];
+  if (number === undefined) return text === 'true' || text === 'false' ? text === 'true' : text;
+  const value = Number(number);
+  if (/time/i.test(name) && value >= 0 && value <= 8.64e15) return new Date(value).toISOString();
+  return Number.isSafeInteger(value) ? value : number;
+}
+
+/** Returns undefined when the line does not consist of such pairs. */
+export function rowOf(line: string): Row | undefined {
+  const fields = [...line.matchAll(/(\w+): (\S+)/g)].map(([, name = '', text = '']) => {
+    const known = NAMES[name] ?? name;
+    return [known, cellOf(known, text)] as const;
+  });
+  const isWhole = /^(?:\w+: \S+ ?)+$/.test(line);
+  return isWhole ? Object.fromEntries(fields) : undefined;
+}
+
+export interface RowView {
+  show(row: Row): void;
+  flush(): void;
+}
+
+export function rowView(
+  format: Exclude<Format, 'text'>,
+  put: (text: string) => void,
+  options: Pick<TableOptions, 'paint' | 'columns'>,
+): RowView {
+  const flush = () => undefined;
+  if (format === 'json') return { show: (row) => put(`${JSON.stringify(row)}\n`), flush };
+  if (format === 'yaml') return { show: (row) => put(`---\n${yamlText(row)}`), flush };
+  let names: readonly string[] = [];
+  if (format === 'csv') {
+    return {
+      show: (row) => {
+        if (names.length === 0) {
+          names = Object.keys(row);
+          put(`${names.join(',')}\n`);
+        }
+        put(`${names.map((name) => csvCell(row[name] ?? null)).join(',')}\n`);
+      },
+      flush,
+    };
+  }
+  let rows: Row[] = [];
+  let widths: readonly number[] | undefined;
+  const draw = (): void => {
+    const [first] = rows;
+    if (first === undefined) return;
+    names = 'baseOffset' in first ? OF_BATCHES : Object.keys(first);
+    const heads = names.map((name) => name.replace(/(?<=[a-z])(?=[A-Z])/g, ' ').toUpperCase());
+    const columns = names.map((key, i) => ({ head: heads[i] as string, key, right: typeof first[key] === 'number' }));
+    const cells = rows.map((row) => names.map((name) => row[name] ?? null));
+    const known = widths === undefined ? {} : { widths, withoutHead: true };
+    const drawn = drawTable({ columns, rows: cells }, { ...options, ...known });
+    widths = drawn.widths;
+    rows = [];
+    put(drawn.text);
+  };
+  return {
+    show: (row) => {
+      rows.push(row);
+      if (rows.length >= ROWS_TOGETHER) draw();
+    },
+    /** Prints the collected rows and ends the table. Each file has its own. */
+    flush: () => {
+      draw();
+      widths = undefined;
+    },
+  };
+}

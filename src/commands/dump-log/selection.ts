@@ -1,0 +1,132 @@
+/**
+ * Selects records by `--from`, `--to` and `--grep`. The indexes of a segment tell where reading begins, so that the last
+ * records of a large log are found at once.
+ */
+import { lastOffsetAt, MAGIC_V2, magicAt, maxTimestampAt } from '../../protocol/batch/batch.ts';
+import type { Files } from '../../runtime/runtime.ts';
+import { grepPattern } from '../../console/consumer/grep.ts';
+import { type Bound, parseBound } from '../../console/consumer/range.ts';
+import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { firstOffsetOf, lastOffsetOf } from './batch-offsets.ts';
+import type { RecordText } from './decoder.ts';
+import { offsetEntries, timeEntries } from './index-entries.ts';
+import { type LogBatch, LogFile, NoBatchError } from '../../console/dump/log-file.ts';
+
+interface Limits {
+  readonly fromOffset: number;
+  readonly toOffset: number;
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** Empty for a segment without such an index. */
+function indexBytes(files: Files, path: string, suffix: '.index' | '.timeindex'): Buffer {
+  const index = path.replace(/\.log$/, suffix);
+  return index !== path && files.statSync(index) !== null ? files.readFileSync(index) : Buffer.alloc(0);
+}
+
+/** Selects the records of one partition. */
+export class PartitionSelection {
+  readonly #limits: Limits;
+  readonly #pattern: RegExp | undefined;
+
+  constructor(limits: Limits, pattern: RegExp | undefined) {
+    this.#limits = limits;
+    this.#pattern = pattern;
+  }
+
+  /** Returns the position where reading begins, or undefined when the segment has no selected record. */
+  startIn(files: Files, path: string, next: string | undefined): number | undefined {
+    const { fromOffset, toOffset, fromMs } = this.#limits;
+    const baseOffset = firstOffsetOf(path);
+    if (baseOffset >= toOffset || (next !== undefined && firstOffsetOf(next) <= fromOffset)) return undefined;
+    if (fromOffset <= baseOffset && fromMs === Number.NEGATIVE_INFINITY) return 0;
+    const times = timeEntries(indexBytes(files, path, '.timeindex'), baseOffset);
+    const offset = Math.max(fromOffset, times.findLast(({ timestamp }) => timestamp < fromMs)?.offset ?? 0);
+    const offsets = offsetEntries(indexBytes(files, path, '.index'), baseOffset);
+    return offsets.findLast((entry) => entry.offset <= offset)?.position ?? 0;
+  }
+
+  /** Returns false when the batch has no selected record. */
+  hasBatch(batch: LogBatch): boolean {
+    const { bytes, at } = batch;
+    if (magicAt(bytes, at) < MAGIC_V2) return true;
+    return lastOffsetAt(bytes, at) >= this.#limits.fromOffset && maxTimestampAt(bytes, at) >= this.#limits.fromMs;
+  }
+
+  isBehind(offset: number): boolean {
+    return offset >= this.#limits.toOffset;
+  }
+
+  has({ offset, timestamp }: { readonly offset: number; readonly timestamp: number }): boolean {
+    const { fromOffset, toOffset, fromMs, toMs } = this.#limits;
+    return offset >= fromOffset && offset < toOffset && timestamp >= fromMs && timestamp < toMs;
+  }
+
+  matches({ key, value }: RecordText): boolean {
+    const pattern = this.#pattern;
+    return pattern === undefined || [value, key].some((text) => text !== undefined && pattern.test(text));
+  }
+}
+
+export class Selection {
+  readonly #from: Bound | undefined;
+  readonly #to: Bound | undefined;
+  readonly #pattern: RegExp | undefined;
+
+  constructor(options: ParsedOptions, nowMs: number) {
+    const [from, to, grep] = ['from', 'to', 'grep'].map((name) => options.value(name));
+    this.#from = from === undefined ? undefined : parseBound('from', from, nowMs);
+    this.#to = to === undefined ? undefined : parseBound('to', to, nowMs);
+    this.#pattern = grep === undefined ? undefined : grepPattern(grep);
+  }
+
+  /** `paths` are the segments of the partition in the order of their offsets. */
+  of(files: Files, paths: readonly string[]): PartitionSelection {
+    const end = () => endOffsetOf(files, paths.at(-1) as string);
+    const [fromOffset, fromMs] = limit(this.#from, Number.NEGATIVE_INFINITY, end);
+    const [toOffset, toMs] = limit(this.#to, Number.POSITIVE_INFINITY, end);
+    return new PartitionSelection({ fromOffset, fromMs, toOffset, toMs }, this.#pattern);
+  }
+}
+
+/** Returns the bound as an offset and as a time. The one that it does not limit is `open`. */
+function limit(bound: Bound | undefined, open: number, end: () => number): readonly [number, number] {
+  switch (bound?.kind) {
+    case 'offset':
+      return [bound.offset, open];
+    case 'last':
+      return [end() - bound.count, open];
+    case 'time':
+      return [open, bound.ms];
+    case 'latest':
+      return [Number.POSITIVE_INFINITY, open];
+    case 'earliest':
+      return [Number.NEGATIVE_INFINITY, open];
+    case undefined:
+      return [open, open];
+  }
+}
+
+function endOffsetOf(files: Files, path: string): number {
+  const file = files.openSync(path, 'r');
+  try {
+    const [log, baseOffset] = [new LogFile(file), firstOffsetOf(path)];
+    // Only what lies behind the last entry of the index has to be read, unless the index is that of a longer log.
+    const start = offsetEntries(indexBytes(files, path, '.index'), baseOffset).at(-1)?.position ?? 0;
+    return endBehind(log, start) ?? endBehind(log, 0) ?? baseOffset;
+  } finally {
+    file.close();
+  }
+}
+
+/** Undefined when there is no batch from the position on. */
+function endBehind(log: LogFile, start: number): number | undefined {
+  let end: number | undefined;
+  try {
+    for (const batch of log.batches(start)) end = lastOffsetOf(batch) + 1;
+  } catch (error) {
+    if (!(error instanceof NoBatchError)) throw error;
+  }
+  return end;
+}

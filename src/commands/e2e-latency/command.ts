@@ -1,0 +1,171 @@
+/** `kts e2e-latency`: kafka-e2e-latency.sh. */
+
+import { javaDoubleText } from '../../base/java/double.ts';
+import { createTopics, listTopics } from '../../client/admin/topics.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { Consumer } from '../../client/consumer/consumer.ts';
+import { Producer } from '../../client/producer/producer.ts';
+import type { CommandContext } from '../../console/command.ts';
+import { CommandError, usageError } from '../../console/command-error.ts';
+import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connect.ts';
+import { defaultTopic } from '../../console/defaults.ts';
+import { javaText } from '../../console/java-text.ts';
+import { oneWord } from '../../console/one-word.ts';
+import { e2eLatencyTable } from './options.ts';
+import { Latencies } from '../../console/perf/latencies.ts';
+import { MeasuringCommand } from '../../console/perf/measuring-command.ts';
+import { RandomNumbers } from '../../console/perf/random-numbers.ts';
+import { type RecordShape, RoundTrips } from './round-trips.ts';
+import { roundTripSheet } from '../../console/perf/sheets.ts';
+import { StopRequest } from '../../console/perf/stop-request.ts';
+import { awaitTopic } from '../../console/producer/await-topic.ts';
+import { producerPlan } from '../../console/producer/producer-settings.ts';
+import { counted, startProgress } from '../../console/progress.ts';
+import type { Shown } from '../../console/show/shown.ts';
+
+const CLIENT_ID = 'e2e-latency';
+const STRICT_TIMEOUT_MS = 60_000;
+const OWN_TIMEOUT_MS = 10_000;
+const REPORT_EVERY = 1_000;
+const QUANTILES = [0.5, 0.99, 0.999] as const;
+
+/** The options whose values Kafka's tool took by their place, before it had options. */
+const PLACES = ['--bootstrap-server', '--topic', '--num-records', '--producer-acks', '--record-size'] as const;
+const POSITIONAL_WARNING = `WARNING: Positional argument usage is deprecated and will be removed in Apache Kafka 5.0. Please use named arguments instead: ${[...PLACES, '--command-config'].join(', ')}`;
+
+interface Plan {
+  readonly topic: string;
+  readonly records: number;
+  readonly acks: string;
+  readonly shape: RecordShape;
+}
+
+export default class E2eLatency extends MeasuringCommand<Latencies> {
+  static readonly table = e2eLatencyTable;
+
+  /** Puts the names in front of values that are given by their place. */
+  static withNames(argv: readonly string[], { manner, output }: CommandContext): readonly string[] {
+    const isStrict = manner === 'strict';
+    const hasNames = argv.some((word) => (isStrict ? (PLACES as readonly string[]).includes(word) : /^-./.test(word)));
+    if (hasNames || (!isStrict && argv.length < PLACES.length)) return argv;
+    if (argv.length === PLACES.length || argv.length === PLACES.length + 1) {
+      if (isStrict) output.out(`${POSITIONAL_WARNING}\n`);
+      return argv.flatMap((word, at) => [PLACES[at] ?? '--command-config', word]);
+    }
+    const usage = 'bootstrap-server topic num-records producer-acks record-size [optional] command-config';
+    throw usageError(
+      `Invalid number of arguments. Expected 5 or 6 positional arguments, but got ${argv.length}. Usage: ${usage}`,
+    );
+  }
+
+  async run(): Promise<Latencies> {
+    const { context, options } = this;
+    const bootstrap = bootstrapOf(context, options, missing('bootstrap-server'));
+    const { topic, records, acks, shape } = this.#plan();
+    const properties = await clientProperties(context, options.value('command-config'));
+    const { settings } = await producerPlan(context, new Map([...properties, ['acks', acks]]));
+    const checked = await checkProperties(context, 'consumer', properties);
+    const cluster = connect(context, { bootstrap, clientId: CLIENT_ID, checked });
+    const latencies = new Latencies();
+    const progress = startProgress(context, () => `${counted(latencies.count, 'record')} there and back`);
+    try {
+      if (this.strict) await this.#create(cluster, topic);
+      else await awaitTopic(cluster, topic);
+      const producer = new Producer(cluster, { ...settings, lingerMs: 0 });
+      // The broker answers a waiting fetch as soon as there is a record.
+      const consumer = new Consumer(cluster, { offsetReset: 'latest', autoCommit: false });
+      const timeoutMs = this.strict ? STRICT_TIMEOUT_MS : OWN_TIMEOUT_MS;
+      const trips = new RoundTrips(producer, consumer, { topic, shape, random: new RandomNumbers(0), timeoutMs });
+      await trips.start();
+      // Until here a signal ends the process at once.
+      using stop = new StopRequest(context);
+      const measuring = this.#measure(trips, { records, latencies, stop });
+      // A stopped command does not wait for the record that is under way.
+      measuring.catch(() => undefined);
+      await Promise.race([measuring, stop.asked]);
+      this.exitCode = stop.exitCode;
+      consumer.abort();
+      producer.abort(new Error('stopped'));
+      return latencies;
+    } finally {
+      progress.stop();
+      cluster.close();
+    }
+  }
+
+  async #measure(
+    trips: RoundTrips,
+    { records, latencies, stop }: { records: number; latencies: Latencies; stop: StopRequest },
+  ): Promise<void> {
+    for (let i = 0; i < records && !stop.isMade; i++) {
+      const elapsedMs = await trips.once();
+      if (stop.isMade) return;
+      if (i % REPORT_EVERY === 0) this.line(`${i}\t${javaDoubleText(Number(elapsedMs.toFixed(6)))}`);
+      latencies.add(elapsedMs);
+    }
+  }
+
+  #plan(): Plan {
+    const { context, options } = this;
+    const word = this.strict ? undefined : (oneWord(options, options.has('topic')) ?? defaultTopic(context));
+    for (const name of ['topic', 'num-records', 'producer-acks', 'record-size']) {
+      if (this.strict && !options.has(name)) throw usageError(missing(name));
+    }
+    const topic = options.value('topic') ?? word;
+    if (topic === undefined) throw usageError('which topic shall the records go to?', 'kts e2e-latency TOPIC');
+    const acks = options.value('producer-acks') ?? 'all';
+    if (acks !== '1' && acks !== 'all') {
+      throw usageError(
+        `--producer-acks takes 1 or all, not ${acks}`,
+        'without an acknowledgement nothing can be measured',
+        "Invalid value for --producer-acks. Latency testing requires synchronous acknowledgement. Please use '1' or 'all'.",
+      );
+    }
+    const records = options.integer('num-records') ?? 1_000;
+    if (records <= 0) throw usageError('Value for --num-records must be a positive integer.');
+    return { topic, acks, records, shape: this.#shape() };
+  }
+
+  #shape(): RecordShape {
+    const size = (name: string, usual = 0, least = 0): number => {
+      const number = this.options.integer(name) ?? usual;
+      if (number >= least) return number;
+      const orNull = least < 0 ? ' or -1 for null header value' : '';
+      throw usageError(`Value for --${name} must be a non-negative integer${orNull}.`);
+    };
+    return {
+      value: size('record-size', 100),
+      key: size('record-key-size'),
+      headerKey: size('record-header-key-size'),
+      headerValue: size('record-header-size', 0, -1),
+      headers: size('num-headers'),
+    };
+  }
+
+  /** Kafka's tool makes the topic itself, and says so. */
+  async #create(cluster: ClusterClient, topic: string): Promise<void> {
+    if ((await listTopics(cluster)).some(({ name }) => name === topic)) return;
+    this.line(`Topic "${topic}" does not exist. Will create topic with 1 partition(s) and replication factor = 1`);
+    const error = (await createTopics(cluster, [{ name: topic, partitions: 1, replicationFactor: 1 }])).get(topic);
+    if (error === null || error === undefined) return;
+    this.line(`Creation of topic ${topic} failed`);
+    const strictText = `java.util.concurrent.ExecutionException: ${javaText(error)}`;
+    throw new CommandError(error.message, { stage: 'run', strictText, cause: error });
+  }
+
+  render(latencies: Latencies): void {
+    // A stopped tool of Kafka prints nothing more.
+    if (this.exitCode !== 0 && (this.strict || latencies.count === 0)) return;
+    const [p50, p99, p999] = latencies.quantiles(QUANTILES).map(Math.floor);
+    this.print(`Avg latency: ${latencies.averageMs.toFixed(4)} ms`);
+    this.print(`Percentiles: 50th = ${p50}, 99th = ${p99}, 99.9th = ${p999}`);
+  }
+
+  override async show(latencies: Latencies): Promise<Shown> {
+    return roundTripSheet(latencies);
+  }
+}
+
+function missing(name: string): string {
+  return `Missing required argument "[${name}]"`;
+}

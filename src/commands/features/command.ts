@@ -1,0 +1,175 @@
+/** `kts features`: kafka-features.sh. */
+import { changeFeatures, type FeatureLevel, type FeatureLevels, featureLevels } from '../../admin/feature-levels.ts';
+import { EXIT, KtsError } from '../../base/kts-error.ts';
+import type { FeatureUpdate } from '../../client/admin/cluster.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { UnreachableError } from '../../client/unreachable-error.ts';
+import { Command, type StrictAnswer } from '../../console/command.ts';
+import { CommandError, usageError } from '../../console/command-error.ts';
+import { connectEither } from '../../console/connect-either.ts';
+import { javaText } from '../../console/java-text.ts';
+import { featuresTable } from './options.ts';
+import { OptionError } from '../../console/parser/option-error.ts';
+import type { Shown } from '../../console/show/shown.ts';
+import {
+  defaultFeatureLevel,
+  METADATA_VERSION,
+  METADATA_VERSIONS,
+  metadataVersionName,
+  SUPPORTED_FEATURES,
+} from '../../metadata/features.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { metadataVersionOfRelease, parseFeatures } from '../../server/format/format-features.ts';
+
+const MISSING = 'You must specify either --bootstrap-controller or --bootstrap-server.';
+const METADATA_DEPRECATED = ' `metadata` flag is deprecated and may be removed in a future release.';
+const DONE = { upgrade: 'upgraded', downgrade: 'downgraded', disable: 'disabled' } as const;
+
+interface Answer {
+  readonly lines: readonly string[];
+  readonly shown?: Shown;
+  /** Thrown after the lines were printed. */
+  readonly failure?: CommandError;
+}
+
+function levelText({ name }: FeatureLevel, level: number): string {
+  return name === METADATA_VERSION && level > 0 ? metadataVersionName(level) : String(level);
+}
+
+export default class Features extends Command<Answer> {
+  static readonly table = featuresTable;
+
+  static strictAnswer({ cause, strictText }: CommandError): StrictAnswer {
+    if (cause instanceof OptionError || strictText === MISSING) {
+      return { err: `Command line error: ${strictText}. Type --help for help.`, exitCode: 1 };
+    }
+    if (cause instanceof KafkaError) return { err: `${javaText(cause)}\n`, exitCode: 1 };
+    if (!(cause instanceof UnreachableError)) return { err: `${strictText}\n`, exitCode: 1 };
+    const text = `Timed out waiting for a node assignment. Call: ${cause.doing}`;
+    return { err: `org.apache.kafka.common.errors.TimeoutException: ${text}\n`, exitCode: 1 };
+  }
+
+  async run(): Promise<Answer> {
+    const { options, context } = this;
+    const { subcommand } = options;
+    if (subcommand === 'describe') return this.#within((cluster) => this.#describe(cluster));
+    if (subcommand === 'upgrade' || subcommand === 'downgrade' || subcommand === 'disable') {
+      return this.#change(subcommand);
+    }
+    // kafka-storage.sh has these two subcommands as well.
+    const { default: Storage } = await import('../storage/command.ts');
+    return new Storage(context, options).run();
+  }
+
+  async #within<T>(use: (cluster: ClusterClient) => Promise<T>): Promise<T> {
+    const cluster = await connectEither(this.context, this.options, MISSING);
+    try {
+      return await use(cluster);
+    } finally {
+      cluster.close();
+    }
+  }
+
+  async #describe(cluster: ClusterClient): Promise<Answer> {
+    const levels = await featureLevels(cluster, this.options.integer('node-id'));
+    const lines = levels.features.map((feature) => {
+      const { name, minSupported, maxSupported, finalized } = feature;
+      const [min, max, used] = [minSupported, maxSupported, finalized].map((level) =>
+        levelText(feature, level).padEnd(15),
+      );
+      const supported = `SupportedMinVersion: ${min}  SupportedMaxVersion: ${max}`;
+      return `Feature: ${name.padEnd(40)}  ${supported}  FinalizedVersionLevel: ${used}  Epoch: ${levels.epoch}`;
+    });
+    return { lines, shown: shownLevels(levels) };
+  }
+
+  async #change(kind: keyof typeof DONE): Promise<Answer> {
+    const isDryRun = this.options.has('dry-run');
+    const updates = this.#updates(kind);
+    const error = await this.#within((cluster) => changeFeatures(cluster, updates, isDryRun));
+    const lines = updates.map(({ name, level }) => {
+      const to = kind === 'disable' ? '' : ` to ${level}`;
+      if (error === null) return `${name} ${isDryRun ? 'can be' : 'was'} ${DONE[kind]}${to}.`;
+      return `${isDryRun ? 'Can' : 'Could'} not ${kind} ${name}${to}. ${error.message}`;
+    });
+    if (error === null) return { lines };
+    const failure = new CommandError(this.strict ? '' : `nothing was changed: ${error.message}`, {
+      stage: 'run',
+      exitCode: EXIT.refused,
+      strictText: `${updates.length} out of ${updates.length} operation(s) failed.`,
+      hint: 'kts features describe shows what is supported and in use',
+    });
+    return { lines: this.strict ? lines : [], failure };
+  }
+
+  /** Reads the given features by their names. */
+  #updates(kind: keyof typeof DONE): FeatureUpdate[] {
+    const levels =
+      kind === 'disable' ? new Map(this.options.values('feature').map((name) => [name, 0])) : this.#levels();
+    if (levels.size === 0) {
+      const text = `You must specify at least one feature to ${kind}`;
+      throw usageError(text, 'for example --feature transaction.version=2', text);
+    }
+    const down = this.options.has('unsafe') ? 'unsafe downgrade' : 'safe downgrade';
+    return [...levels]
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .map(([name, level]) => ({ name, level, kind: kind === 'upgrade' ? 'upgrade' : down }));
+  }
+
+  #levels(): Map<string, number> {
+    const { options } = this;
+    const [metadata, release] = [options.value('metadata'), options.value('release-version')];
+    if (release !== undefined && (metadata !== undefined || options.has('feature'))) {
+      const text = 'Can not specify `release-version` with other feature flags.';
+      throw usageError('--release-version names all features', 'leave the others out', text);
+    }
+    if (release !== undefined) {
+      const version = levelOfRelease(release);
+      const levelOf = (name: string) => (name === METADATA_VERSION ? version : defaultFeatureLevel(name, version));
+      return new Map(SUPPORTED_FEATURES.map(({ name }) => [name, levelOf(name)]));
+    }
+    const levels = parseFeatures(options.values('feature'));
+    if (metadata === undefined) return levels;
+    if (this.strict) this.print(METADATA_DEPRECATED);
+    else
+      this.context.output.err(
+        'kts: --metadata is the old way to write --release-version, or --feature metadata.version=LEVEL\n',
+      );
+    return levels.set(METADATA_VERSION, levelOfRelease(metadata));
+  }
+
+  render({ lines, failure }: Answer): void {
+    for (const line of lines) this.print(line);
+    if (failure !== undefined) throw failure;
+  }
+
+  override async show({ shown, failure }: Answer): Promise<Shown | undefined> {
+    if (failure !== undefined) throw failure;
+    return shown;
+  }
+}
+
+/** This tool also accepts versions that are not stable yet. */
+function levelOfRelease(text: string): number {
+  try {
+    return metadataVersionOfRelease(text);
+  } catch (cause) {
+    const all = METADATA_VERSIONS.map(({ name }) => name).join(', ');
+    const message = `Unknown metadata.version '${text}'. Supported metadata.version are: ${all}`;
+    throw new KtsError(message, { exitCode: EXIT.usage, cause });
+  }
+}
+
+function shownLevels({ epoch, features }: FeatureLevels): Shown {
+  const columns = [
+    { head: 'FEATURE', key: 'feature' },
+    { head: 'IN USE', key: 'finalized' },
+    { head: 'FROM', key: 'min' },
+    { head: 'TO', key: 'max' },
+  ];
+  const rows = features.map((one) => [
+    one.name,
+    ...[one.finalized, one.minSupported, one.maxSupported].map((level) => levelText(one, level)),
+  ]);
+  return { data: { epoch, features }, sheets: [{ columns, rows }] };
+}

@@ -1,0 +1,126 @@
+/** `kts get-offsets`: kafka-get-offsets.sh. */
+
+import { compareNames, inOrder, partitionText } from '../../admin/partition-list.ts';
+import { type TopicOffset, topicOffsets } from '../../admin/topic-offsets.ts';
+import { withNamesAsTheyAre } from '../../admin/topic-pattern.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import { listTopics } from '../../client/admin/topics.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { errorText, toKafkaError } from '../../client/error-text.ts';
+import { OffsetSpec } from '../../client/offsets.ts';
+import { UnreachableError } from '../../client/unreachable-error.ts';
+import { Command, type StrictAnswer } from '../../console/command.ts';
+import { CommandError, usageError } from '../../console/command-error.ts';
+import { connectAdmin } from '../../console/connect.ts';
+import { javaText } from '../../console/java-text.ts';
+import { partitionFilter } from './partition-filter.ts';
+import { oneWord } from '../../console/one-word.ts';
+import { getOffsetsTable } from './options.ts';
+import type { Shown } from '../../console/show/shown.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+
+const MISSING = 'Missing required argument "[bootstrap-server]"';
+const NOTHING = 'Could not match any topic-partitions with the specified filters';
+const TIMES: ReadonlyMap<string, number> = new Map([
+  ['latest', OffsetSpec.latest],
+  ['earliest', OffsetSpec.earliest],
+  ['max-timestamp', OffsetSpec.maxTimestamp],
+  ['earliest-local', OffsetSpec.earliestLocal],
+  ['latest-tiered', OffsetSpec.latestTiered],
+  ['earliest-pending-upload', OffsetSpec.earliestPendingUpload],
+]);
+
+/** Kafka's tool has partition 10 before partition 2. */
+function inTextOrder(offsets: readonly TopicOffset[]): TopicOffset[] {
+  return offsets.toSorted((a, b) => compareNames(partitionText(a), partitionText(b)));
+}
+
+export default class GetOffsets extends Command<readonly TopicOffset[]> {
+  static readonly table = getOffsetsTable;
+
+  static strictAnswer(error: CommandError): StrictAnswer {
+    const { cause, strictText } = error;
+    if (strictText === MISSING) return { err: `${MISSING}\n`, exitCode: 1 };
+    const isTimeout = cause instanceof UnreachableError;
+    const timeout = isTimeout ? `Timed out waiting for a node assignment. Call: ${cause.doing}` : '';
+    const text = isTimeout ? `org.apache.kafka.common.errors.TimeoutException: ${timeout}` : strictText;
+    return { err: `Error occurred: ${cause instanceof KafkaError ? javaText(cause) : text}\n`, exitCode: 1 };
+  }
+
+  async run(): Promise<readonly TopicOffset[]> {
+    const { context, options } = this;
+    const named = options.value('topic');
+    const topic = named ?? (this.strict ? undefined : oneWord(options, false));
+    const cluster = await connectAdmin(context, options, MISSING);
+    try {
+      const isMeant = partitionFilter(options, await this.#asNamed(cluster, topic));
+      const excludeInternal = options.has('exclude-internal-topics');
+      const offsets = await topicOffsets(cluster, { isMeant, excludeInternal }, this.#timestamp());
+      if (offsets !== undefined) return this.strict ? inTextOrder(offsets) : inOrder(offsets);
+      throw new CommandError(topic === undefined ? 'there is no such partition' : `there is no topic '${topic}'`, {
+        stage: 'run',
+        exitCode: EXIT.notFound,
+        strictText: NOTHING,
+        hint: 'kts topics --describe shows the topics and their partitions',
+      });
+    } finally {
+      cluster.close();
+    }
+  }
+
+  /** People delete records up to what is printed, and not those of topics whose names only look alike. */
+  async #asNamed(cluster: ClusterClient, topic: string | undefined): Promise<string | undefined> {
+    if (this.strict || !topic?.includes('.')) return topic;
+    return withNamesAsTheyAre(topic, await listTopics(cluster));
+  }
+
+  #timestamp(): number {
+    const text = this.options.valueOrDefault('time') ?? '';
+    const known = TIMES.get(this.strict ? text : text.toLowerCase());
+    if (known !== undefined) return known;
+    if (/^[+-]?\d+$/.test(text)) return Number(text);
+    const names = [...TIMES].map(([name, number]) => `${number} or ${name}`).join(' / ');
+    throw usageError(
+      `'${text}' is not a time`,
+      `one of ${[...TIMES.keys()].join(', ')}, or milliseconds since 1970`,
+      `Malformed time argument ${text}. Please use ${names}, or a specified long format timestamp`,
+    );
+  }
+
+  /** Partitions without such an offset are left out. */
+  render(offsets: readonly TopicOffset[]): void {
+    for (const { topic, partition, errorCode, offset } of offsets) {
+      if (errorCode === 0) {
+        if (offset >= 0) this.print(`${topic}:${partition}:${offset}`);
+        continue;
+      }
+      const name = partitionText({ topic, partition });
+      if (this.strict) {
+        const why = javaText(toKafkaError(errorCode));
+        this.context.output.err(`Skip getting offsets for topic-partition ${name} due to error: ${why}\n`);
+      } else {
+        this.context.output.err(`kts: ${name}: ${errorText(errorCode)}\n`);
+        this.exitCode = EXIT.partial;
+      }
+    }
+  }
+
+  override async show(offsets: readonly TopicOffset[]): Promise<Shown> {
+    const rows = offsets.map(({ topic, partition, errorCode, offset }) => {
+      return {
+        topic,
+        partition,
+        offset: offset < 0 ? null : offset,
+        error: errorCode === 0 ? null : errorText(errorCode),
+      };
+    });
+    const columns = [
+      { head: 'TOPIC', key: 'topic' },
+      { head: 'PARTITION', key: 'partition', right: true },
+      { head: 'OFFSET', key: 'offset', right: true },
+      ...(rows.some(({ error }) => error !== null) ? [{ head: 'ERROR', key: 'error' }] : []),
+    ];
+    const cells = rows.map((row) => columns.map(({ key }) => row[key as keyof typeof row]));
+    return { data: rows, sheets: [{ columns, rows: cells }] };
+  }
+}

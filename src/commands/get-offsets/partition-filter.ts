@@ -1,0 +1,49 @@
+/** The partitions that the arguments of kafka-get-offsets.sh select. */
+import type { TopicPartition } from '../../client/offsets.ts';
+import { CommandError, usageError } from '../../console/command-error.ts';
+import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { patternOf } from '../../console/topics/select.ts';
+
+type IsMeant = (one: TopicPartition) => boolean;
+
+/** `topic` is from --topic or an argument. */
+export function partitionFilter(options: ParsedOptions, topic: string | undefined): IsMeant {
+  const rules = options.value('topic-partitions');
+  const partitions = options.value('partitions');
+  if (rules === undefined) return namedPartitions(topic, partitions);
+  if (topic !== undefined || partitions !== undefined) {
+    const text = '--topic-partitions cannot be used with --topic or --partitions';
+    throw usageError(text, 'give one of them', text);
+  }
+  const isMeant = rules.split(',').map(parseRule);
+  return (one) => isMeant.some((rule) => rule(one));
+}
+
+function namedPartitions(topic: string | undefined, partitions: string | undefined): IsMeant {
+  const isTopic = topic === undefined ? null : patternOf(topic);
+  const words = partitions?.split(',').map((word) => word.trim());
+  if (words?.some((word) => !/^\d+$/.test(word))) {
+    const text = `--partitions expects a comma separated list of numeric partition ids, but received: ${partitions}`;
+    throw usageError(`'${partitions}' is no list of partitions`, 'for example --partitions 0,1', text);
+  }
+  const wanted = words === undefined ? null : new Set(words.map(Number));
+  return (one) => (isTopic?.test(one.topic) ?? true) && (wanted?.has(one.partition) ?? true);
+}
+
+/** Accepts `TOPIC`, `TOPIC:N` and `TOPIC:FROM-TO`, where TO is excluded. Each part may be empty. */
+function parseRule(text: string): IsMeant {
+  const found = /^([^:]*)(?::(?:(\d*)|(\d*)-(\d*)))?$/.exec(text.trim());
+  if (found === null) {
+    const exception = 'org.apache.kafka.tools.TerseException';
+    throw new CommandError(`'${text}' means no partitions`, {
+      stage: 'usage',
+      strictText: `${exception}: Invalid rule specification: ${text}`,
+      hint: 'write TOPIC, TOPIC:N or TOPIC:FROM-TO',
+    });
+  }
+  const [, topic = '', one = '', from = '', to = ''] = found;
+  const isTopic = topic === '' ? null : patternOf(topic);
+  const [low, high] =
+    one === '' ? [Number(from), to === '' ? Number.POSITIVE_INFINITY : Number(to)] : [Number(one), Number(one) + 1];
+  return ({ topic: name, partition }) => (isTopic?.test(name) ?? true) && partition >= low && partition < high;
+}

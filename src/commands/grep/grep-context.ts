@@ -1,0 +1,58 @@
+/** The records around a match, as grep prints lines around one: those of the same partition. */
+import { partitionKey } from '../../client/offsets.ts';
+import type { ShownRecord } from '../../console/consumer/record-formats.ts';
+import { copyOf, type HeldRecord } from '../../console/records/held-records.ts';
+
+interface Around {
+  before: HeldRecord[];
+  /** How many of the next records belong to the last match. */
+  open: number;
+}
+
+export interface ContextSizes {
+  readonly before: number;
+  readonly after: number;
+}
+
+export class GrepContext {
+  readonly #sizes: ContextSizes;
+  readonly #print: (record: HeldRecord) => void;
+  readonly #partitions = new Map<string, Around>();
+
+  /** `print` gets the records before a match; the caller prints the others. */
+  constructor(sizes: ContextSizes, print: (record: HeldRecord) => void) {
+    this.#sizes = sizes;
+    this.#print = print;
+  }
+
+  /** Whether records behind a match are still to come. */
+  get isOpen(): boolean {
+    return this.#partitions.values().some(({ open }) => open > 0);
+  }
+
+  /** Whether the record is printed. */
+  isShown(isMatch: boolean, record: ShownRecord, partition: number, topic: string): boolean {
+    const around = this.#around(topic, partition);
+    if (isMatch) {
+      for (const one of around.before.splice(0)) this.#print(one);
+      around.open = this.#sizes.after;
+      return true;
+    }
+    if (around.open > 0) {
+      around.open--;
+      return true;
+    }
+    if (this.#sizes.before > 0) around.before.push(copyOf(record, partition, topic));
+    if (around.before.length > this.#sizes.before) around.before.shift();
+    return false;
+  }
+
+  #around(topic: string, partition: number): Around {
+    const key = partitionKey(topic, partition);
+    const known = this.#partitions.get(key);
+    if (known !== undefined) return known;
+    const around = { before: [], open: 0 };
+    this.#partitions.set(key, around);
+    return around;
+  }
+}

@@ -1,0 +1,85 @@
+/** `kts groups`: kafka-groups.sh. */
+import { type AnyGroupFilter, GROUP_TYPES, type GroupType, listAllGroups } from '../../admin/all-groups.ts';
+import { inSetOrder } from '../../base/java/order.ts';
+import type { ListedGroup } from '../../client/admin/groups.ts';
+import { Command, type StrictAnswer } from '../../console/command.ts';
+import { type CommandError, usageError } from '../../console/command-error.ts';
+import { connectAdmin } from '../../console/connect.ts';
+import { longest } from '../../console/longest.ts';
+import { groupsTable } from './options.ts';
+import { serviceAnswer } from '../../console/service-answer.ts';
+import type { Shown } from '../../console/show/shown.ts';
+
+const MISSING = 'Missing required option(s) [bootstrap-server]';
+const NO_ACTION = 'Command must include exactly one action: --list.';
+const LEAST_WIDTH = 20;
+/** What does not go with what, in the order in which Kafka's tool finds it. */
+const EXCLUSIVE: readonly (readonly [string, readonly string[]])[] = [
+  ['consumer', ['group-type', 'protocol', 'share', 'streams']],
+  ['share', ['consumer', 'group-type', 'protocol', 'streams']],
+  ['streams', ['consumer', 'group-type', 'protocol', 'share']],
+];
+
+export default class Groups extends Command<readonly ListedGroup[]> {
+  static readonly table = groupsTable;
+
+  static strictAnswer(error: CommandError): StrictAnswer {
+    return serviceAnswer('groups', error);
+  }
+
+  async run(): Promise<readonly ListedGroup[]> {
+    const { context, options } = this;
+    if (this.strict && !options.has('bootstrap-server')) throw usageError(MISSING);
+    if (this.strict && !options.has('list')) throw usageError(NO_ACTION);
+    const filter = this.#filter();
+    const cluster = await connectAdmin(context, options, MISSING);
+    try {
+      return await listAllGroups(cluster, filter);
+    } finally {
+      cluster.close();
+    }
+  }
+
+  #filter(): AnyGroupFilter {
+    const { options } = this;
+    const type = this.#type();
+    for (const [one, others] of EXCLUSIVE) {
+      const other = options.has(one) ? others.find((name) => options.has(name)) : undefined;
+      if (other === undefined) continue;
+      const strictText = `Option "[${one}]" can't be used with option "[${other}]"`;
+      throw usageError(`--${one} and --${other} do not go together`, 'give one of them', strictText);
+    }
+    if (options.has('consumer')) return { ofConsumers: true };
+    if (options.has('share')) return { type: 'Share' };
+    return options.has('streams') ? { type: 'Streams' } : { type, protocol: options.value('protocol') };
+  }
+
+  #type(): GroupType | undefined {
+    const word = this.options.value('group-type');
+    const type = GROUP_TYPES.find((one) => one.toLowerCase() === word?.toLowerCase());
+    if (word === undefined || type !== undefined) return type;
+    const hint = `types are ${GROUP_TYPES.join(', ').toLowerCase()}`;
+    throw usageError(`'${word}' is no type of groups`, hint, '--group-type must be a valid group type.');
+  }
+
+  render(groups: readonly ListedGroup[]): void {
+    const rows = inSetOrder(groups, ({ id }) => id).map(({ id, type, protocolType }) => [id, type, protocolType]);
+    const width = Math.max(LEAST_WIDTH, longest(rows.flat()));
+    this.print(['GROUP', 'TYPE', 'PROTOCOL'].map((head) => head.padEnd(width)).join(' '));
+    for (const row of rows) this.print(row.map((cell) => `${cell.padEnd(width)} `).join(''));
+  }
+
+  override async show(groups: readonly ListedGroup[]): Promise<Shown> {
+    const rows = groups.map(({ id, type, protocolType, state }) => {
+      return { group: id, type, protocol: protocolType || null, state: state || null };
+    });
+    const columns = [
+      { head: 'GROUP', key: 'group' },
+      { head: 'TYPE', key: 'type' },
+      { head: 'PROTOCOL', key: 'protocol' },
+      { head: 'STATE', key: 'state' },
+    ];
+    const cells = rows.map(({ group, type, protocol, state }) => [group, type, protocol, state]);
+    return { data: rows, sheets: [{ columns, rows: cells }], empty: 'no groups yet' };
+  }
+}

@@ -1,0 +1,105 @@
+/** Reads the partitions for `leader-election`, and prints the outcome. */
+import type { ElectionKind, Elections } from '../../admin/elections.ts';
+import { eachOnce, partitionText } from '../../admin/partition-list.ts';
+import { partitionsInSetOrder } from '../../base/java/order.ts';
+import type { TopicPartition } from '../../client/offsets.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import type { CommandContext } from '../../console/command.ts';
+import { CommandError } from '../../console/command-error.ts';
+import { asArray, asInteger, asObject, asString, field, fileError, inFile, parseJson } from '../../console/json-file.ts';
+import type { Sheet, Shown } from '../../console/show/shown.ts';
+import { readText } from '../../console/text-file.ts';
+
+export interface ShownElections extends Elections {
+  readonly kind: ElectionKind;
+  readonly dryRun: boolean;
+}
+
+const WRAPPED = 'com.fasterxml.jackson.databind.JsonMappingException: ';
+
+function partitionsIn(root: unknown): TopicPartition[] {
+  const object = asObject(root);
+  if (!Object.hasOwn(object, 'partitions')) {
+    throw fileError('"partitions" is missing', 'Replica election data is missing "partitions" field');
+  }
+  return asArray(object['partitions']).map((item) => {
+    const fields = asObject(item);
+    return { topic: field(fields, 'topic', asString), partition: field(fields, 'partition', asInteger) };
+  });
+}
+
+/** Kafka's tool reports errors of the values behind the name of Jackson's exception. */
+function readPartitions(root: unknown): TopicPartition[] {
+  try {
+    return partitionsIn(root);
+  } catch (error) {
+    if (!(error instanceof CommandError) || error.strictText.startsWith('Replica election')) throw error;
+    throw fileError(error.message, `${WRAPPED}${error.strictText}`, error.hint);
+  }
+}
+
+export async function readElections(context: CommandContext, path: string): Promise<readonly TopicPartition[]> {
+  const text = await readText(context, path).catch((error: unknown) => {
+    if (!(error instanceof CommandError)) throw error;
+    const { message, exitCode, strictText } = error;
+    throw new CommandError(message, { stage: 'run', exitCode, strictText: `java.io.IOException: ${strictText}` });
+  });
+  const json = parseJson(context, text, path, 'Replica election data is empty');
+  const partitions = inFile(path, () => readPartitions(json));
+  const count = Map.groupBy(partitions, partitionText);
+  const double = partitions.filter((one) => (count.get(partitionText(one)) ?? []).length > 1);
+  const names = partitionsInSetOrder(eachOnce(double)).map(partitionText);
+  if (names.length > 0) {
+    const strict = `Replica election data contains duplicate partitions: [${names.join(', ')}]`;
+    throw fileError(`${names.join(', ')} stands there twice`, strict);
+  }
+  return partitions;
+}
+
+/** Sorts partitions like the hash sets in which Kafka's tool keeps them. */
+export function inSets({ elected, notNeeded, failed }: Elections): Elections {
+  return {
+    elected: partitionsInSetOrder(elected),
+    notNeeded: partitionsInSetOrder(notNeeded),
+    failed: partitionsInSetOrder(failed),
+  };
+}
+
+/** Adds the name of a partition that does not exist to its error. */
+export function namingMissing({ failed, ...elections }: Elections): Elections {
+  const named = failed.map((one) => {
+    if (one.error.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return one;
+    return { ...one, error: new KafkaError(one.error.code, `there is no partition ${partitionText(one)}`) };
+  });
+  return { ...elections, failed: named };
+}
+
+/** The successful elections as Kafka's tool prints them. */
+export function electedText({ kind, dryRun, elected, notNeeded }: ShownElections): string {
+  const names = elected.map(partitionText).join(', ');
+  const done = dryRun
+    ? `Would elect leaders (${kind.toUpperCase()}) for partitions ${names}\n`
+    : `Successfully completed leader election (${kind.toUpperCase()}) for partitions ${names}\n`;
+  const fine = `Valid replica already elected for partitions ${notNeeded.map(partitionText).join(', ')}\n`;
+  return `${elected.length > 0 ? done : ''}${notNeeded.length > 0 ? fine : ''}`;
+}
+
+export function showElections({ kind, dryRun, elected, notNeeded, failed }: ShownElections): Shown {
+  const sheet: Sheet = {
+    columns: [
+      { head: 'TOPIC', key: 'topic', mark: () => 'name' },
+      { head: 'PARTITION', key: 'partition', right: true },
+      { head: 'ELECTION', key: 'election', mark: (cell) => (cell === 'failed' ? 'bad' : 'good') },
+      { head: 'WHY', key: 'why' },
+    ],
+    rows: [
+      ...elected.map((one) => [one.topic, one.partition, dryRun ? 'would be held' : 'done', null]),
+      ...notNeeded.map((one) => [one.topic, one.partition, 'not needed', null]),
+      ...failed.map((one) => [one.topic, one.partition, 'failed', one.error.message]),
+    ],
+  };
+  const refusals = failed.map(({ topic, partition, error }) => ({ topic, partition, error: error.message }));
+  const data = { type: kind, ...(dryRun ? { dryRun } : {}), elected, notNeeded, failed: refusals };
+  return { data, sheets: [sheet], empty: 'no partition needs it' };
+}

@@ -1,0 +1,79 @@
+/** `kts log-dirs`: kafka-log-dirs.sh. */
+import { type LogDirectories, logDirectories } from '../../admin/log-directories.ts';
+import { numbersInSetOrder } from '../../base/java/order.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import { listTopics } from '../../client/admin/topics.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { Command, type StrictAnswer } from '../../console/command.ts';
+import { CommandError, usageError } from '../../console/command-error.ts';
+import { connectAdmin } from '../../console/connect.ts';
+import { directoriesJson, showDirectories } from './show.ts';
+import { failureText } from '../../console/java-text.ts';
+import { logDirsTable } from './options.ts';
+import type { Shown } from '../../console/show/shown.ts';
+import { noSuchTopic } from '../../console/topics/select.ts';
+
+/** A topic without a replica in these directories may still exist on other brokers. */
+async function checkTopics(cluster: ClusterClient, wanted: readonly string[], found: LogDirectories): Promise<void> {
+  const seen = new Set(found.directories.flatMap(({ replicas }) => replicas.map(({ topic }) => topic)));
+  if (wanted.every((name) => seen.has(name))) return;
+  const names = (await listTopics(cluster)).map(({ name }) => name);
+  const missing = wanted.find((name) => !seen.has(name) && !names.includes(name));
+  if (missing !== undefined) throw noSuchTopic(missing, names);
+}
+
+const MISSING = 'Missing required argument "[bootstrap-server]"';
+const NO_ACTION = 'Missing required argument "[describe]"';
+
+export default class LogDirs extends Command<LogDirectories> {
+  static readonly table = logDirsTable;
+
+  static strictAnswer(error: CommandError): StrictAnswer {
+    return { err: `${failureText(error)}\n`, exitCode: 1 };
+  }
+
+  async run(): Promise<LogDirectories> {
+    const { context, options } = this;
+    const cluster = await connectAdmin(context, options, MISSING);
+    if (this.strict && !options.has('describe')) throw usageError(NO_ACTION);
+    const topics = [...this.#list('topic-list'), ...(this.strict ? [] : options.words)];
+    try {
+      const found = await logDirectories(cluster, { brokers: this.#brokers(), topics: [...new Set(topics)] });
+      if ('directories' in found) {
+        if (!this.strict) await checkTopics(cluster, options.words, found);
+        return found;
+      }
+      const [missing, existing] = [found.missing, found.existing].map((ids) => numbersInSetOrder(ids).join(','));
+      throw new CommandError(`there is no broker ${missing}`, {
+        stage: 'run',
+        exitCode: EXIT.notFound,
+        strictText: `ERROR: The given brokers do not exist from --broker-list: ${missing}. Current existent brokers: ${existing}`,
+        hint: `there are ${existing}`,
+      });
+    } finally {
+      cluster.close();
+    }
+  }
+
+  #list(option: string): string[] {
+    return (this.options.valueOrDefault(option) ?? '').split(',').filter((word) => word !== '');
+  }
+
+  #brokers(): number[] {
+    const ids = this.#list('broker-list').map((word) => {
+      if (/^[+-]?\d+$/.test(word)) return Number(word);
+      throw usageError(`'${word}' is no broker's id`, 'for example --broker-list 1,2', `For input string: "${word}"`);
+    });
+    return [...new Set(ids)];
+  }
+
+  render(found: LogDirectories): void {
+    this.print('Querying brokers for log directories information');
+    this.print(`Received log directory information from brokers ${found.asked.join(',')}`);
+    this.print(directoriesJson(found));
+  }
+
+  override async show(found: LogDirectories): Promise<Shown> {
+    return showDirectories(found);
+  }
+}

@@ -1,0 +1,79 @@
+/** Log directories: the JSON of kafka-log-dirs.sh, and tables with the largest partitions first. */
+import type { LogDirectories } from '../../admin/log-directories.ts';
+import { compareNames, partitionText } from '../../admin/partition-list.ts';
+import { partitionsInSetOrder } from '../../base/java/order.ts';
+import type { LogDirectory } from '../../client/admin/cluster.ts';
+import { errorText } from '../../client/error-text.ts';
+import { errorRow } from '../../protocol/error-codes.ts';
+import type { Cell, Column, Sheet, Shown } from '../../console/show/shown.ts';
+import { sizeText } from '../../console/show/size.ts';
+
+/** In one line, with the fields in the order in which Kafka's tool has them. */
+export function directoriesJson({ asked, directories }: LogDirectories): string {
+  const brokers = asked.map((broker) => ({
+    broker,
+    logDirs: directories
+      .filter(({ brokerId }) => brokerId === broker)
+      .map(({ path, errorCode, replicas }) => ({
+        partitions: partitionsInSetOrder(replicas).map((replica) => ({
+          partition: partitionText(replica),
+          size: replica.sizeBytes,
+          offsetLag: replica.offsetLag,
+          isFuture: replica.isFuture,
+        })),
+        error: errorCode === 0 ? null : `org.apache.kafka.common.errors.${errorRow(errorCode).exception}`,
+        logDir: path,
+      })),
+  }));
+  return JSON.stringify({ brokers, version: 1 });
+}
+
+const COLUMNS: readonly Column[] = [
+  { head: 'TOPIC', key: 'topic' },
+  { head: 'PARTITION', key: 'partition', right: true },
+  { head: 'SIZE', key: 'size', right: true },
+  { head: 'BEHIND', key: 'offset_lag', right: true, mark: (cell) => (cell === 0 ? 'dim' : 'warn') },
+  { head: 'MOVES IN', key: 'is_future' },
+];
+
+function bySize({ replicas }: LogDirectory) {
+  return replicas.toSorted(
+    (a, b) => b.sizeBytes - a.sizeBytes || compareNames(a.topic, b.topic) || a.partition - b.partition,
+  );
+}
+
+function cellsOf(directory: LogDirectory, size: (bytes: number) => Cell): Cell[][] {
+  return bySize(directory).map((one) => [one.topic, one.partition, size(one.sizeBytes), one.offsetLag, one.isFuture]);
+}
+
+function sheetOf(directory: LogDirectory): Sheet {
+  const { brokerId, path, errorCode, totalBytes, usableBytes, isCordoned, replicas } = directory;
+  const held = replicas.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  const disk = totalBytes < 0 ? '' : `; ${sizeText(usableBytes)} of ${sizeText(totalBytes)} are free`;
+  const cordon = isCordoned ? '; cordoned: new replicas go elsewhere' : '';
+  const rows = cellsOf(directory, sizeText);
+  // A column that says the same of each partition says nothing.
+  const isMoving = replicas.some(({ isFuture }) => isFuture);
+  return {
+    title: `broker ${brokerId}: ${path}`,
+    detail: `${sizeText(held)} in ${replicas.length} partition${replicas.length === 1 ? '' : 's'}${disk}${cordon}`,
+    columns: isMoving ? COLUMNS : COLUMNS.slice(0, -1),
+    rows: isMoving ? rows : rows.map((row) => row.slice(0, -1)),
+    ...(errorCode === 0 ? {} : { note: errorText(errorCode) }),
+  };
+}
+
+export function showDirectories({ directories }: LogDirectories): Shown {
+  const first: Column[] = [
+    { head: 'BROKER', key: 'broker' },
+    { head: 'DIRECTORY', key: 'log_dir' },
+  ];
+  const rows = directories.flatMap((directory) =>
+    cellsOf(directory, (bytes) => bytes).map((cells) => [directory.brokerId, directory.path, ...cells]),
+  );
+  const data = directories.map(({ errorCode, ...directory }) => ({
+    ...directory,
+    error: errorCode === 0 ? null : errorText(errorCode),
+  }));
+  return { data, sheets: directories.map(sheetOf), csv: { columns: [...first, ...COLUMNS], rows } };
+}

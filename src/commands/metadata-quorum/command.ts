@@ -1,0 +1,151 @@
+/** `kts metadata-quorum`: kafka-metadata-quorum.sh. */
+import { quorumStatus } from '../../admin/quorum.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import { isUuid } from '../../base/uuid.ts';
+import { addVoter, removeVoter, unregisterController } from '../../client/admin/nodes.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { UnreachableError } from '../../client/unreachable-error.ts';
+import { Command, type StrictAnswer } from '../../console/command.ts';
+import { CommandError, usageError } from '../../console/command-error.ts';
+import { connectEither } from '../../console/connect-either.ts';
+import { javaText } from '../../console/java-text.ts';
+import { metadataQuorumTable } from './options.ts';
+import { OptionError } from '../../console/parser/option-error.ts';
+import { controllerOfFile, endpointsText } from './controller-file.ts';
+import { type QuorumAnswer, quorumAnswer } from './show.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+
+const MISSING = 'one of the arguments --bootstrap-server --bootstrap-controller is required';
+const NO_FILE = 'You must supply the configuration file of the controller you are adding when using add-controller.';
+
+const otherWay = (id: number) =>
+  `To unregister the controller from the cluster, run \`kafka-cluster.sh unregister-controller --id ${id}\`.`;
+
+/** A controller that is not a voter, or whose quorum is static, can still be unregistered. */
+function notRemoved(id: number, error: unknown): unknown {
+  if (!(error instanceof KafkaError)) return error;
+  if (error.code !== ErrorCode.VOTER_NOT_FOUND && error.code !== ErrorCode.UNSUPPORTED_VERSION) return error;
+  return new CommandError(`controller ${id} was not removed: ${error.message}`, {
+    stage: 'run',
+    exitCode: EXIT.refused,
+    strictText: `Failed to remove KRaft voter ${id}: ${error.message}. ${otherWay(id)}`,
+    hint: `kts cluster unregister-controller --id ${id} unregisters it alone`,
+  });
+}
+
+function notUnregistered(id: number, error: Error): CommandError {
+  return new CommandError(`controller ${id} votes no more, but is still registered: ${error.message}`, {
+    stage: 'run',
+    exitCode: EXIT.partial,
+    strictText: `Failed to unregister controller ${id}: ${error.message}. ${otherWay(id)}`,
+    hint: `kts cluster unregister-controller --id ${id} tries it again`,
+  });
+}
+
+export default class MetadataQuorum extends Command<QuorumAnswer> {
+  static readonly table = metadataQuorumTable;
+
+  static strictAnswer(error: CommandError): StrictAnswer {
+    const { cause, strictText } = error;
+    if (cause instanceof OptionError) return { err: `kafka-metadata-quorum: error: ${strictText}\n`, exitCode: 1 };
+    if (cause instanceof KafkaError) return { err: `${javaText(cause)}\n`, exitCode: 1 };
+    if (!(cause instanceof UnreachableError)) return { err: `${strictText}\n`, exitCode: 1 };
+    const text = `Timed out waiting for a node assignment. Call: ${cause.doing}`;
+    return { err: `org.apache.kafka.common.errors.TimeoutException: ${text}\n`, exitCode: 1 };
+  }
+
+  async run(): Promise<QuorumAnswer> {
+    switch (this.options.subcommand) {
+      case 'add-controller':
+        return this.#add();
+      case 'remove-controller':
+        return this.#remove();
+      default:
+        return this.#describe();
+    }
+  }
+
+  async #within<T>(use: (cluster: ClusterClient) => Promise<T>): Promise<T> {
+    const { context, options } = this;
+    const cluster = await connectEither(context, options, MISSING);
+    try {
+      return await use(cluster);
+    } finally {
+      cluster.close();
+    }
+  }
+
+  async #describe(): Promise<QuorumAnswer> {
+    const { options } = this;
+    const [isStatus, isReplication, isHuman] = ['status', 'replication', 'human-readable'].map((name) =>
+      options.has(name),
+    );
+    const wrong = (text: string) => usageError(text, 'see kts metadata-quorum describe --help', text);
+    if (isStatus && isReplication) {
+      throw wrong('Only one of --status or --replication should be specified with describe sub-command');
+    }
+    if (isHuman && !isReplication)
+      throw wrong('The option --human-readable is only supported along with --replication');
+    if (this.strict && !isStatus && !isReplication) {
+      throw wrong('One of --status or --replication must be specified with describe sub-command');
+    }
+    const status = await this.#within((cluster) => quorumStatus(cluster, options.has('bootstrap-controller')));
+    const nowMs = isHuman ? this.context.runtime.clock.nowMs() : undefined;
+    return quorumAnswer(status, isReplication ? 'replication' : 'status', nowMs);
+  }
+
+  async #add(): Promise<QuorumAnswer> {
+    const { options, context } = this;
+    const file = options.value('command-config');
+    if (file === undefined) throw usageError(NO_FILE, '--command-config FILE, its server.properties', NO_FILE);
+    const { voter, endpoints } = await controllerOfFile(context, file);
+    const what = `controller ${voter.id} with directory id ${voter.directoryId} and endpoints: ${endpointsText(endpoints)}`;
+    if (options.has('dry-run')) return { lines: [`DRY RUN of adding ${what}`] };
+    await this.#within((cluster) => addVoter(cluster, voter, endpoints));
+    return { lines: [`Added ${what}`] };
+  }
+
+  async #remove(): Promise<QuorumAnswer> {
+    const { options } = this;
+    const directoryId = options.value('controller-directory-id') as string;
+    const voter = { id: options.integer('controller-id') as number, directoryId };
+    if (!isUuid(directoryId)) {
+      const bytes = Buffer.from(directoryId, 'base64url').length;
+      const why = `Input string \`${directoryId}\` decoded as ${bytes} bytes, which is not equal to the expected 16 bytes of a base64-encoded UUID`;
+      throw usageError(
+        `'${directoryId}' is no id of a directory`,
+        'kts metadata-quorum describe --replication shows them',
+        `Failed to parse --controller-directory-id: ${why}`,
+      );
+    }
+    const isUnregistered = options.has('unregister');
+    const what = `KRaft controller ${voter.id} with directory id ${directoryId}`;
+    if (options.has('dry-run')) {
+      const more = isUnregistered ? [`DRY RUN of unregistering KRaft controller ${voter.id}`] : [];
+      return { lines: [`DRY RUN of removing ${what}`, ...more] };
+    }
+    return this.#within(async (cluster) => {
+      await removeVoter(cluster, voter).catch((error: unknown) => {
+        throw isUnregistered ? notRemoved(voter.id, error) : error;
+      });
+      const lines = [`Removed ${what}`];
+      if (!isUnregistered) return { lines };
+      try {
+        await unregisterController(cluster, voter.id);
+        return { lines: [...lines, `Unregistered KRaft controller ${voter.id}`] };
+      } catch (error) {
+        return { lines, failure: notUnregistered(voter.id, error as Error) };
+      }
+    });
+  }
+
+  render({ lines, failure }: QuorumAnswer): void {
+    for (const line of lines) this.print(line);
+    if (failure !== undefined) throw failure;
+  }
+
+  override async show({ shown }: QuorumAnswer) {
+    return shown;
+  }
+}

@@ -1,0 +1,65 @@
+/** The quorum as kafka-metadata-quorum.sh prints it, and as tables and data. */
+import type { QuorumReplica, QuorumStatus } from '../../admin/quorum.ts';
+import { addressText } from '../../base/address-text.ts';
+import { ZERO_UUID } from '../../base/uuid.ts';
+import type { CommandError } from '../../console/command-error.ts';
+import type { Shown } from '../../console/show/shown.ts';
+import { tabbedTable } from '../../console/tabbed-table.ts';
+
+export interface QuorumAnswer {
+  readonly lines: readonly string[];
+  readonly shown?: Shown;
+  /** Thrown after the lines were printed, which report what was done before the failure. */
+  readonly failure?: CommandError;
+}
+
+const HEADS = ['NodeId', 'DirectoryId', 'LogEndOffset', 'Lag', 'LastFetchTimestamp', 'LastCaughtUpTimestamp', 'Status'];
+
+/** `nowMs` is the current time, from which ages are computed. */
+export function quorumAnswer(status: QuorumStatus, what: 'status' | 'replication', nowMs?: number): QuorumAnswer {
+  const time = (ms: number) => (ms < 0 || nowMs === undefined ? ms : `${nowMs - ms} ms ago`);
+  const cells = status.replicas.map((one) => [
+    one.nodeId,
+    one.directoryId,
+    one.logEndOffset,
+    one.lag,
+    time(one.lastFetchTimestamp),
+    time(one.lastCaughtUpTimestamp),
+    one.status[0]?.toUpperCase() + one.status.slice(1),
+  ]);
+  const columns = HEADS.map((head) => ({ head: head.replace(/(?<=[a-z])(?=[A-Z])/g, ' ').toUpperCase(), key: head }));
+  const shown = {
+    data: status,
+    sheets: [{ title: `leader ${status.leaderId}, epoch ${status.leaderEpoch}`, columns, rows: cells }],
+  };
+  return {
+    lines: what === 'status' ? statusLines(status) : tabbedTable([HEADS, ...cells.map((row) => row.map(String))]),
+    shown,
+  };
+}
+
+function statusLines(status: QuorumStatus): string[] {
+  const list = (replicas: readonly QuorumReplica[]) => `[${replicas.map(replicaText).join(', ')}]`;
+  const voters = status.replicas.filter((one) => one.status !== 'observer');
+  const rows = {
+    ClusterId: status.clusterId,
+    LeaderId: status.leaderId,
+    LeaderEpoch: status.leaderEpoch,
+    HighWatermark: status.highWatermark,
+    MaxFollowerLag: status.maxFollowerLag,
+    MaxFollowerLagTimeMs: status.maxFollowerLagTimeMs,
+    CurrentVoters: list(voters.toSorted((a, b) => a.nodeId - b.nodeId)),
+    CurrentObservers: list(status.replicas.filter((one) => one.status === 'observer')),
+  };
+  return Object.entries(rows).map(([name, value]) => `${`${name}:`.padEnd(24)}${value}`);
+}
+
+/** JSON with a blank after each comma and colon, and without unknown values. */
+function replicaText({ nodeId, directoryId, endpoints }: QuorumReplica): string {
+  const addresses = endpoints.map((one) => `"${one.name}://${addressText(one)}"`).join(', ');
+  return `{${[
+    `"id": ${nodeId}`,
+    ...(directoryId === ZERO_UUID ? [] : [`"directoryId": "${directoryId}"`]),
+    ...(endpoints.length === 0 ? [] : [`"endpoints": [${addresses}]`]),
+  ].join(', ')}}`;
+}

@@ -1,0 +1,93 @@
+/** `kts metadata-shell`: kafka-metadata-shell.sh. It reads files, or asks a running quorum. */
+import { EXIT } from '../../base/kts-error.ts';
+import { Command, type StrictAnswer } from '../../console/command.ts';
+import { type CommandError, usageError } from '../../console/command-error.ts';
+import { defaultDataDirectory } from '../../console/data-directory.ts';
+import { inputLines } from '../../console/input-lines.ts';
+import { MetadataShell } from './metadata-shell.ts';
+import { readImage } from './read-image.ts';
+import { metadataTree } from './tree.ts';
+import { metadataShellTable } from './options.ts';
+import { formatOf } from '../../console/show/format.ts';
+import type { Format } from '../../console/show/shown.ts';
+import type { MetadataImage } from '../../metadata/image.ts';
+import { nodeProcesses } from '../../runtime/processes.ts';
+
+const FORMATS: readonly Format[] = ['text', 'json', 'yaml'];
+
+export default class MetadataShellCommand extends Command<void> {
+  static readonly table = metadataShellTable;
+  static readonly ownOutput = true;
+
+  static strictAnswer({ stage, exception, strictText }: CommandError): StrictAnswer {
+    if (stage === 'usage') return { err: `kafka-metadata-shell: error: ${strictText}\n`, exitCode: 1 };
+    const text = exception === undefined ? strictText : `${exception}: ${strictText}`;
+    return { err: `Unexpected error: ${text}\n`, exitCode: 1 };
+  }
+
+  async run(): Promise<void> {
+    const { context, options } = this;
+    const isInteractive = options.words.length === 0;
+    if (options.has('output') && formatOf(context, options, FORMATS) !== 'text') return this.#answerAsData();
+    const shell = new MetadataShell(metadataTree(await this.#image()), {
+      isInteractive,
+      screenWidth: isInteractive ? context.terminal?.columns : undefined,
+      print: (line) => this.print(line),
+      // Kafka's tool prints errors like any other line.
+      complain: (line) => (this.strict ? this.print(line) : context.output.err(`${line}\n`)),
+    });
+    if (isInteractive) return this.#converse(shell);
+    shell.run(options.words);
+    if (shell.hasFailed && !this.strict) this.exitCode = EXIT.failed;
+  }
+
+  async #answerAsData(): Promise<void> {
+    const { context, options } = this;
+    if (options.words.length === 0) {
+      throw usageError('--output needs a command', 'for example kts metadata-shell --output json tree /image/topics');
+    }
+    const { lineData } = await import('./node-data.ts');
+    const data = lineData(metadataTree(await this.#image()), options.words);
+    if (formatOf(context, options, FORMATS) === 'json') this.print(JSON.stringify(data, null, 2));
+    else context.output.out((await import('../../console/show/yaml.ts')).yamlText(data));
+  }
+
+  async #image(): Promise<MetadataImage> {
+    const { context, options } = this;
+    const isAsked = options.has('bootstrap-controller') || options.has('bootstrap-server');
+    if (!isAsked) {
+      const path = options.value('snapshot') ?? defaultDataDirectory(context.env, nodeProcesses.homeDirectory);
+      return readImage(context.runtime.files, path);
+    }
+    if (options.has('snapshot'))
+      throw usageError('files or a running cluster?', 'leave out --snapshot, or the address');
+    const { fetchImage } = await import('./fetch-image.ts');
+    const { connectController } = await import('../../console/connect-either.ts');
+    const leader = await connectController(context, options);
+    try {
+      return await fetchImage(leader);
+    } finally {
+      leader.close();
+    }
+  }
+
+  async #converse(shell: MetadataShell): Promise<void> {
+    const { context } = this;
+    const use = (line: string): 'go on' | 'end' => {
+      const next = shell.type(line);
+      context.output.flush();
+      return next;
+    };
+    const editor = context.output.outIsTerminal ? await import('../../runtime/terminal/line-editor.ts') : undefined;
+    if (!editor?.isAtTerminal()) {
+      for await (const line of inputLines(context.input())) if (use(line) === 'end') return;
+      return;
+    }
+    context.output.out('[ Kafka Metadata Shell ]\n');
+    context.output.flush();
+    const complete = async (line: string) => shell.complete(line);
+    await editor.editLines({ prompt: () => '>> ', complete, clearsOnInterrupt: true }, async (line) => use(line));
+  }
+
+  render(): void {}
+}

@@ -1,0 +1,181 @@
+/**
+ * The metadata shell: it walks through a tree, and prints what each line asks for. A line that fails is answered by a
+ * message, and the next one follows.
+ */
+import { OptionError } from '../../console/parser/option-error.ts';
+import { inColumns } from './columns.ts';
+import { linesOf, type MetadataNode } from './node.ts';
+import { absolutePath, completePath, type FoundNode, findNodes } from './paths.ts';
+import {
+  helpLines,
+  manualLines,
+  parseShellLine,
+  SHELL_COMMANDS,
+  type ShellCommand,
+  type TypedCommand,
+  wordsOf,
+} from './shell-commands.ts';
+
+export interface ShellSettings {
+  /** Whether lines are typed, so that the shell has a directory and a history. */
+  readonly isInteractive: boolean;
+  /** The width of the terminal; undefined where output goes to a file or a pipe. */
+  readonly screenWidth: number | undefined;
+  readonly print: (line: string) => void;
+  /** Prints what is wrong with a line. */
+  readonly complain: (line: string) => void;
+}
+
+export class MetadataShell {
+  readonly #root: MetadataNode;
+  readonly #settings: ShellSettings;
+  readonly #commands: readonly ShellCommand[];
+  readonly #history: string[] = [];
+  #workingDirectory = '/';
+  #hasFailed = false;
+
+  constructor(root: MetadataNode, settings: ShellSettings) {
+    this.#root = root;
+    this.#settings = settings;
+    this.#commands = SHELL_COMMANDS.filter((command) => settings.isInteractive || command.needsShell !== true);
+  }
+
+  /** Whether anything that was asked for was wrong or absent. */
+  get hasFailed(): boolean {
+    return this.#hasFailed;
+  }
+
+  /** Runs a line as it was typed. */
+  type(line: string): 'go on' | 'end' {
+    if (line.trim() !== '') this.#history.push(line);
+    return this.run(wordsOf(line));
+  }
+
+  run(line: readonly string[]): 'go on' | 'end' {
+    const words = line.slice(0, line.findLastIndex((word) => word !== '') + 1);
+    if (words.length === 0) return 'go on';
+    try {
+      const typed = parseShellLine(words, this.#commands);
+      if (typed.wantsHelp) this.#print(manualLines(typed.command));
+      else if (typed.command.name === 'exit') return 'end';
+      else this.#answer(typed);
+    } catch (error) {
+      if (!(error instanceof OptionError)) throw error;
+      this.#fail(error.message);
+    }
+    return 'go on';
+  }
+
+  /** Completions for the last word of a line. */
+  complete(line: string): string[] {
+    const words = line.trimStart().split(/\s+/);
+    const typed = words.at(-1) as string;
+    const names = this.#commands.map(({ name }) => `${name} `).filter((name) => name.startsWith(typed));
+    if (words.length === 1 || (words.length === 2 && words[0] === 'man')) return names;
+    const { argument } = SHELL_COMMANDS.find(({ name }) => name === words[0]) ?? {};
+    const takesPath = argument !== undefined && argument.isNumber !== true && words.length - 1 <= argument.most;
+    return takesPath ? completePath(this.#root, typed, this.#workingDirectory) : [];
+  }
+
+  #print(lines: Iterable<string>): void {
+    for (const line of lines) this.#settings.print(line);
+  }
+
+  #fail(message: string): void {
+    this.#hasFailed = true;
+    this.#settings.complain(message);
+  }
+
+  #answer({ command, words }: TypedCommand): void {
+    const paths = words.filter((word) => word !== '');
+    const pathsOrHere = paths.length === 0 ? ['.'] : paths;
+    const answers: Readonly<Record<string, () => void>> = {
+      cat: () => this.#forEach(words, this.#cat),
+      cd: () => this.#changeDirectory(words[0] ?? '/'),
+      find: () => this.#forEach(pathsOrHere, this.#find),
+      help: () => this.#print(helpLines()),
+      history: () => this.#printHistory(Number(words[0] ?? this.#history.length)),
+      ls: () => this.#list(pathsOrHere),
+      man: () => this.#explain(words[0] as string),
+      pwd: () => this.#settings.print(this.#workingDirectory),
+      tree: () => this.#forEach(words, this.#tree),
+    };
+    answers[command.name]?.();
+  }
+
+  #forEach(paths: readonly string[], answer: (path: string) => void): void {
+    for (const path of paths) answer.call(this, path);
+  }
+
+  /** Says so when there are none. */
+  #nodes(path: string, missing: string): FoundNode[] {
+    const found = findNodes(this.#root, absolutePath(path, this.#workingDirectory));
+    if (found.length === 0) this.#fail(missing);
+    return found;
+  }
+
+  #cat(path: string): void {
+    for (const { node } of this.#nodes(path, `cat: ${path}: No such file or directory.`)) {
+      if (node.text === undefined) this.#fail(`cat: ${path}: Is a directory`);
+      else this.#settings.print(node.text);
+    }
+  }
+
+  #tree(path: string): void {
+    for (const { node } of this.#nodes(path, `tree: ${path}: No such file or directory.`)) this.#print(linesOf(node));
+  }
+
+  #changeDirectory(target: string): void {
+    for (const { node, path } of this.#nodes(target, `cd: ${target}: no such directory.`)) {
+      if (node.text === undefined) this.#workingDirectory = `/${path.join('/')}`;
+      else this.#fail(`cd: ${target}: not a directory.`);
+    }
+  }
+
+  /** Paths begin as they were typed, also those with patterns, as in Kafka's tool. */
+  #find(path: string): void {
+    for (const { node } of this.#nodes(path, `find: ${path}: no such file or directory.`)) {
+      this.#print(pathsBelow(node, path));
+    }
+  }
+
+  #list(targets: readonly string[]): void {
+    const { screenWidth, print } = this.#settings;
+    const found = targets.flatMap((target) => this.#nodes(target, `ls: ${target}: no such file or directory.`));
+    const files = found.filter(({ node }) => node.text !== undefined).map(nameOf);
+    const directories = found.filter(({ node }) => node.text === undefined);
+    this.#print(inColumns(files, screenWidth));
+    const hasTitles = files.length > 0 || directories.length > 1;
+    for (const [index, directory] of directories.entries()) {
+      const names = directory.node.names();
+      // An empty directory has no title either.
+      if (names.length === 0) continue;
+      if (hasTitles && index + files.length > 0) print('');
+      if (hasTitles) print(`${nameOf(directory)}:`);
+      this.#print(inColumns(names, screenWidth));
+    }
+  }
+
+  #explain(name: string): void {
+    const command = SHELL_COMMANDS.find((one) => one.name === name);
+    if (command !== undefined) this.#print(manualLines(command));
+    else this.#fail(`man: unknown command ${name}. Type help to get a list of commands.`);
+  }
+
+  #printHistory(count: number): void {
+    const first = Math.max(0, this.#history.length - Math.max(0, count));
+    this.#print(this.#history.slice(first).map((line, at) => `${String(first + at).padStart(5)}  ${line}`));
+  }
+}
+
+function nameOf({ path }: FoundNode): string {
+  return path.at(-1) ?? '/';
+}
+
+function* pathsBelow(node: MetadataNode, path: string): Generator<string> {
+  yield path;
+  for (const name of node.names()) {
+    const child = node.child(name);
+    if (child !== undefined) yield* pathsBelow(child, path === '/' ? `/${name}` : `${path}/${name}`);
+  }
+}

@@ -1,0 +1,96 @@
+/** `kts ready`: waits until a broker answers and knows its cluster; for scripts and health checks. Prints nothing. */
+import { EXIT } from '../../base/kts-error.ts';
+import { Command } from '../../console/command.ts';
+import { CommandError, usageError } from '../../console/command-error.ts';
+import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connect.ts';
+import { readyTable } from '../../console/options/server.ts';
+import { startProgress } from '../../console/progress.ts';
+import { parsePeriod } from '../../console/time.ts';
+import { parseAddresses } from '../../network/address.ts';
+import { askController, EndpointType } from '../../network/client/ask-controller.ts';
+import type { ChannelSecurity } from '../../network/client/channel-security.ts';
+import { Deadline, pause } from '../../runtime/deadline.ts';
+
+const POLL_MS = 100;
+/** A bare number below this was most likely meant as seconds. */
+const SHORT_MS = 100;
+
+export default class Ready extends Command<void> {
+  static readonly table = readyTable;
+
+  async run(): Promise<void> {
+    const text = this.options.valueOrDefault('timeout') ?? '';
+    const timeoutMs = parsePeriod(text);
+    if (timeoutMs === undefined) throw usageError(`'${text}' is not a time`, 'for example --timeout 5s');
+    const { context, options } = this;
+    if (/^\d+$/.test(text) && timeoutMs > 0 && timeoutMs < SHORT_MS) {
+      context.output.err(`kts: --timeout ${text} is ${text} ms; ${text}s are seconds\n`);
+    }
+    const { ownNode } = context;
+    const properties = await clientProperties(context, options.value('command-config'));
+    const checked = await checkProperties(context, 'admin', properties);
+    if (ownNode?.isController && !options.has('bootstrap-server')) {
+      const security = await checked?.settings.security?.(context.runtime);
+      return this.#untilQuorum(ownNode.address, timeoutMs, security);
+    }
+    const bootstrap = bootstrapOf(context, options, '--bootstrap-server must be specified');
+    const cluster = connect(context, {
+      bootstrap,
+      clientId: 'adminclient-1',
+      checked,
+      settings: {
+        apiTimeoutMs: timeoutMs,
+        bootstrapPatienceMs: timeoutMs,
+        requestTimeoutMs: Math.max(1, timeoutMs),
+        connectTimeoutMs: Math.max(1, timeoutMs),
+      },
+      isQuiet: true,
+    });
+    const wanted = options.integerOrDefault('brokers');
+    const spinner = startProgress(context, () => `waiting for a broker, ${text} at most`);
+    try {
+      const deadline = cluster.deadline(timeoutMs);
+      for (let attempt = 0; ; attempt++) {
+        // Once brokers have answered, their number is what matters, not that the last question came too late.
+        await cluster.refresh([], { deadline }).catch((error) => {
+          if (cluster.metadata.brokers.length === 0) throw error;
+        });
+        if (cluster.metadata.brokers.length >= wanted) return;
+        if (deadline.passed) break;
+        await cluster.pause(attempt, deadline);
+      }
+      const { length: count } = cluster.metadata.brokers;
+      const ready = count === 0 ? 'no broker was ready' : `only ${count} of ${wanted} brokers were ready`;
+      throw new CommandError(`${ready} within ${text}`, {
+        stage: 'run',
+        exitCode: EXIT.unreachable,
+        hint: 'the log of the node says why',
+      });
+    } finally {
+      spinner.stop();
+      cluster.close();
+    }
+  }
+
+  /** For a container with only a controller: waits until it knows the leader of the quorum. */
+  async #untilQuorum(address: string, timeoutMs: number, security?: ChannelSecurity): Promise<void> {
+    const { runtime } = this.context;
+    const deadline = new Deadline(runtime, timeoutMs);
+    for (;;) {
+      for (const one of parseAddresses(address)) {
+        const asked = askController(one, [EndpointType.controllers], runtime, security);
+        const [cluster] = (await asked.catch(() => null)) ?? [];
+        if (cluster?.errorCode === 0 && cluster.controllerId >= 0) return;
+      }
+      if (deadline.passed) break;
+      await pause(runtime, POLL_MS);
+    }
+    throw new CommandError(`the controller at ${address} was not ready within the time`, {
+      stage: 'run',
+      exitCode: EXIT.unreachable,
+      hint: 'the log of the node says why',
+    });
+  }
+
+  render(): void {}
+}

@@ -1,0 +1,147 @@
+/** `reassign-partitions --execute`: executes a plan, with throttles if they are requested. */
+
+import { inOrder, partitionText } from '../../admin/partition-list.ts';
+import type { ReassignmentPlan } from '../../admin/reassignment/plan.ts';
+import { type PlanFile, planFile } from '../../admin/reassignment/plan-file.ts';
+import { type Reassigned, type RefusedPartition, reassignPartitions } from '../../admin/reassignment/reassign.ts';
+import { partitionsInSetOrder } from '../../base/java/order.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import type { TopicPartition } from '../../client/offsets.ts';
+import { CommandError } from '../../console/command-error.ts';
+import { planError, readPlan } from './plan.ts';
+import {
+  brokersHint,
+  checkMoves,
+  isDryRun,
+  plural,
+  refusalLines,
+  type Session,
+  stepOptions,
+  TERSE,
+  unknownTopic,
+} from './session.ts';
+
+export interface Execution extends ReassignmentPlan {
+  readonly dryRun: boolean;
+  /** The plan that restores the current placement. */
+  readonly rollback: PlanFile;
+}
+
+function refuseSecond(): CommandError {
+  return new CommandError('partitions are being reassigned already', {
+    stage: 'run',
+    exitCode: EXIT.refused,
+    strictText:
+      'Cannot execute because there is an existing partition assignment.  Use --additional to override this and create a new partition assignment in addition to the existing one. The --additional flag can also be used to change the throttle by resubmitting the current reassignment.',
+    exception: TERSE,
+    hint: '--additional starts this beside it; kts reassign-partitions --list shows what is under way',
+  });
+}
+
+function unknownPartitions(partitions: readonly TopicPartition[]): CommandError {
+  const names = partitionsInSetOrder(partitions).map(partitionText).join(', ');
+  return new CommandError(`there is no partition ${names}`, {
+    stage: 'run',
+    exitCode: EXIT.notFound,
+    strictText: `org.apache.kafka.common.errors.UnknownTopicOrPartitionException: Unable to find partition: ${names}`,
+    hint: 'kts topics --describe shows the partitions of topics',
+  });
+}
+
+function refused(session: Session, plan: ReassignmentPlan, partitions: readonly RefusedPartition[]): CommandError {
+  const lines = refusalLines(partitions);
+  return new CommandError(`not reassigned: ${lines.join('; ')}`, {
+    stage: 'run',
+    exitCode: lines.length < plan.partitions.length ? EXIT.partial : EXIT.refused,
+    strictText: `Error reassigning partition(s):\n${lines.join('\n')}`,
+    exception: TERSE,
+    hint: THROTTLES.some(([name]) => rateOf(session, name) !== undefined)
+      ? 'the throttles are set: --verify takes them away once nothing moves'
+      : 'kts reassign-partitions --list shows what is under way',
+  });
+}
+
+/** The throttles by option, with their names in Kafka's tool. */
+const THROTTLES = [
+  ['throttle', 'inter-broker'],
+  ['replica-alter-log-dirs-throttle', 'replica-alter-dir'],
+] as const;
+
+/** Bytes per second; a negative number means no throttle. */
+function rateOf({ options }: Session, name: (typeof THROTTLES)[number][0]): number | undefined {
+  const rate = options.integerOrDefault(name);
+  return rate >= 0 ? rate : undefined;
+}
+
+function namesOf({ partitions }: ReassignmentPlan): string {
+  return inOrder(partitions).map(partitionText).join(',');
+}
+
+async function finish(session: Session, plan: ReassignmentPlan, result: Reassigned): Promise<void> {
+  switch (result.outcome) {
+    case 'invalid plan':
+      throw planError(result.fault);
+    case 'already under way':
+      throw refuseSecond();
+    case 'unknown brokers':
+      throw new CommandError(`there is no broker ${result.brokers[0]}`, {
+        stage: 'run',
+        exitCode: EXIT.notFound,
+        strictText: `Unknown broker id ${result.brokers[0]}`,
+        hint: brokersHint(result.live),
+      });
+    case 'unknown topics':
+      throw await unknownTopic(session, result.topics[0] as string);
+    case 'unknown partitions':
+      throw unknownPartitions(result.partitions);
+    case 'refused':
+      throw refused(session, plan, result.partitions);
+    case 'possible':
+      return rehearse(session, plan);
+    default:
+      checkMoves(result);
+  }
+}
+
+/** `told` gets the steps that were done, also when the work fails. */
+export async function execute(session: Session, told: (execution: Execution) => void): Promise<void> {
+  const { client, context, options, say } = session;
+  const plan = await readPlan(context, options.value('reassignment-json-file') as string);
+  const dryRun = isDryRun(session);
+  const steps = stepOptions(session, (step) => {
+    if (step.step === 'checked') {
+      const rollback = planFile(step.rollback);
+      say(`Current partition replica assignment\n\n${JSON.stringify(rollback)}\n\n`);
+      say('Save this to use as the --reassignment-json-file option during rollback\n');
+      told({ dryRun, rollback, ...plan });
+    } else if (step.step === 'throttling') {
+      say(
+        'Warning: You must run --verify periodically, until the reassignment completes, to ensure the throttle is removed.\n',
+      );
+    } else if (step.step === 'partitions started') {
+      say(`Successfully started partition reassignment${plural(plan.partitions.length)} for ${namesOf(plan)}\n`);
+    }
+  });
+  const result = await reassignPartitions(client, plan, {
+    ...steps,
+    additional: options.has('additional'),
+    keepReplicationFactor: options.has('disallow-replication-factor-change'),
+    throttle: rateOf(session, 'throttle'),
+    directoryThrottle: rateOf(session, 'replica-alter-log-dirs-throttle'),
+    timeoutMs: options.integerOrDefault('timeout'),
+    validateOnly: dryRun,
+  });
+  await finish(session, plan, result);
+}
+
+function rehearse(session: Session, plan: ReassignmentPlan): void {
+  const { say } = session;
+  for (const [option, what] of THROTTLES) {
+    const rate = rateOf(session, option);
+    if (rate !== undefined) say(`Would set the ${what} throttle limit to ${rate} B/s\n`);
+  }
+  say(`Would start partition reassignment${plural(plan.partitions.length)} for ${namesOf(plan)}\n`);
+  for (const { topic, partition, brokerId, directory } of plan.moves) {
+    say(`Would move the replica of ${topic}-${partition} with broker ${brokerId} to ${directory}\n`);
+  }
+}

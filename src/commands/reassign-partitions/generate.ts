@@ -1,0 +1,67 @@
+/** `reassign-partitions --generate`: proposes a new placement for the partitions of topics. Nothing is moved. */
+import { type PlanFile, planFile } from '../../admin/reassignment/plan-file.ts';
+import { type Proposal, proposeReassignment } from '../../admin/reassignment/propose.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import { placementRefusal } from '../../base/placement.ts';
+import { CommandError } from '../../console/command-error.ts';
+import { checkTopics, parseBrokers, readTopics } from './plan.ts';
+import { brokersHint, plural, type Session, unknownTopic } from './session.ts';
+
+export interface FiledProposal {
+  readonly current: PlanFile;
+  readonly proposed: PlanFile;
+}
+
+/** Kafka's tool silently leaves out brokers that do not exist. */
+function tellOfUnknown({ context }: Session, proposal: Proposal): void {
+  if (proposal.outcome === 'unknown topics' || context.manner === 'strict') return;
+  const { unknownBrokers, live } = proposal;
+  if (unknownBrokers.length === 0) return;
+  const brokers = `broker${plural(unknownBrokers.length)} ${unknownBrokers.join(', ')}`;
+  const verb = unknownBrokers.length === 1 ? 'is' : 'are';
+  context.output.err(`kts: there ${verb} no ${brokers}, and none is proposed; ${brokersHint(live)}\n`);
+}
+
+async function refusal(
+  session: Session,
+  proposal: Exclude<Proposal, { readonly outcome: 'proposed' }>,
+): Promise<Error> {
+  switch (proposal.outcome) {
+    case 'unknown topics':
+      return unknownTopic(session, proposal.topics[0] as string);
+    case 'racks in part':
+      return new CommandError('some of these brokers have a rack, and some have none', {
+        stage: 'run',
+        exitCode: EXIT.refused,
+        strictText:
+          'Not all brokers have rack information. Add --disable-rack-aware in command line to make replica assignment without rack information.',
+        hint: '--disable-rack-aware pays no heed to racks',
+      });
+    case 'too few brokers': {
+      const { topic, replicationFactor, brokers } = proposal;
+      return new CommandError(`${topic} has ${replicationFactor} replicas, and there are ${brokers.length} brokers`, {
+        stage: 'run',
+        exitCode: EXIT.refused,
+        strictText: placementRefusal(brokers, replicationFactor) ?? '',
+        hint: 'name more brokers',
+      });
+    }
+  }
+}
+
+export async function generate(session: Session): Promise<FiledProposal> {
+  const { context, options, say, client } = session;
+  const list = options.value('broker-list');
+  const brokers = list === undefined ? undefined : parseBrokers(list);
+  const file = options.value('topics-to-move-json-file');
+  const topics = file === undefined ? checkTopics(options.words) : await readTopics(context, file);
+  const heedsRacks = !options.has('disable-rack-aware');
+  const proposal = await proposeReassignment(client, { topics, brokers, heedsRacks });
+  tellOfUnknown(session, proposal);
+  if (proposal.outcome !== 'proposed') throw await refusal(session, proposal);
+  const current = planFile(proposal.current);
+  const proposed = planFile(proposal.proposed);
+  say(`Current partition replica assignment\n${JSON.stringify(current)}\n\n`);
+  say(`Proposed partition reassignment configuration\n${JSON.stringify(proposed)}\n`);
+  return { current, proposed };
+}

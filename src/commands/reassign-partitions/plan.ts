@@ -1,0 +1,119 @@
+/**
+ * Reads plans of `reassign-partitions` in Kafka's JSON, and explains their errors, which are found before any request.
+ */
+import { partitionText } from '../../admin/partition-list.ts';
+import {
+  type PlacedPartition,
+  type PlanFault,
+  type ReassignmentPlan,
+  repeated,
+  replicaText,
+} from '../../admin/reassignment/plan.ts';
+import { ANY_DIRECTORY, PLAN_VERSION } from '../../admin/reassignment/plan-file.ts';
+import { inSetOrder, numbersInSetOrder, partitionsInSetOrder } from '../../base/java/order.ts';
+import type { ReplicaMove } from '../../client/admin/partitions.ts';
+import type { CommandContext } from '../../console/command.ts';
+import type { CommandError } from '../../console/command-error.ts';
+import { asArray, asInteger, asList, asObject, asString, field, fileError, inFile, parseJson } from '../../console/json-file.ts';
+import { readText } from '../../console/text-file.ts';
+
+function checkVersion(object: Readonly<Record<string, unknown>>): void {
+  if (!Object.hasOwn(object, 'version')) return;
+  const version = asInteger(object['version']);
+  if (version === PLAN_VERSION) return;
+  throw fileError(`"version" is ${version}, and there is 1 only`, `Not supported version field value ${version}`);
+}
+
+// ---- what to move ----
+
+/** Broker ids in the order in which they were typed. */
+export function parseBrokers(text: string): number[] {
+  // Java's split leaves out empty strings at the end.
+  const words = /^,+$/.test(text) ? [] : text.replace(/,+$/, '').split(',');
+  const ids = words.map((word) => {
+    if (!/^[+-]?\d+$/.test(word) || (Number(word) | 0) !== Number(word)) {
+      throw fileError(`'${word}' is not a broker id`, `For input string: "${word}"`, 'for example --broker-list 1,2,3');
+    }
+    return Number(word);
+  });
+  const double = numbersInSetOrder(repeated(ids));
+  if (double.length > 0) {
+    const strict = `Broker list contains duplicate entries: [${double.join(', ')}]`;
+    throw fileError(`broker ${double.join(', ')} is named twice`, strict);
+  }
+  return ids;
+}
+
+export function checkTopics(topics: readonly string[]): readonly string[] {
+  const double = inSetOrder(repeated(topics), (topic) => topic);
+  if (double.length === 0) return topics;
+  const strict = `List of topics to reassign contains duplicate entries: [${double.join(', ')}]`;
+  throw fileError(`topic ${double.join(', ')} is named twice`, strict);
+}
+
+export async function readTopics(context: CommandContext, path: string): Promise<readonly string[]> {
+  const text = await readText(context, path);
+  const json = parseJson(context, text, path, 'The input string is not a valid JSON');
+  return inFile(path, () => {
+    const root = asObject(json);
+    checkVersion(root);
+    const list = Object.hasOwn(root, 'topics') ? asArray(root['topics']) : [];
+    return checkTopics(list.map((item) => field(asObject(item), 'topic', asString)));
+  });
+}
+
+// ---- plans ----
+
+export async function readPlan(context: CommandContext, path: string): Promise<ReassignmentPlan> {
+  const json = parseJson(context, await readText(context, path), path);
+  return inFile(path, () => planOf(asObject(json)));
+}
+
+function planOf(root: Readonly<Record<string, unknown>>): ReassignmentPlan {
+  checkVersion(root);
+  const partitions: PlacedPartition[] = [];
+  const moves = new Map<string, ReplicaMove>();
+  for (const item of Object.hasOwn(root, 'partitions') ? asArray(root['partitions']) : []) {
+    const fields = asObject(item);
+    const topic = field(fields, 'topic', asString);
+    const partition = field(fields, 'partition', asInteger);
+    const replicas = field(fields, 'replicas', (list) => asList(list, asInteger));
+    const dirs = Object.hasOwn(fields, 'log_dirs')
+      ? asList(fields['log_dirs'], asString)
+      : replicas.map(() => ANY_DIRECTORY);
+    if (replicas.length !== dirs.length) {
+      throw fileError(
+        `${topic}-${partition} has ${replicas.length} replicas and ${dirs.length} log_dirs`,
+        `Size of replicas list [${replicas.join(', ')}] is different from size of log dirs list [${dirs.join(', ')}] for partition ${topic}-${partition}`,
+      );
+    }
+    partitions.push({ topic, partition, replicas });
+    for (const [i, directory] of dirs.entries()) {
+      if (directory === ANY_DIRECTORY) continue;
+      const move = { topic, partition, brokerId: replicas[i] as number, directory };
+      moves.set(replicaText(move), move);
+    }
+  }
+  return { partitions, moves: [...moves.values()] };
+}
+
+export function planError(fault: PlanFault): CommandError {
+  switch (fault.fault) {
+    case 'no partitions':
+      return fileError('the plan has no partitions', 'Partition reassignment list cannot be empty');
+    case 'no replicas':
+      return fileError(`${partitionText(fault.partition)} has no replicas`, 'Partition replica list cannot be empty');
+    case 'repeated partitions': {
+      const names = partitionsInSetOrder(fault.partitions).map(partitionText);
+      const strict = `Partition reassignment contains duplicate topic partitions: ${names.join(',')}`;
+      return fileError(`the plan names ${names.join(', ')} twice`, strict);
+    }
+    case 'repeated replicas': {
+      const wrong = fault.partitions.map(
+        (one) => `${partitionText(one)} contains multiple entries for ${numbersInSetOrder(one.replicas).join(',')}`,
+      );
+      const strict = `Partition replica lists may not contain duplicate entries: ${wrong.join('. ')}`;
+      return fileError(`a broker holds a partition once: ${wrong.join(', ')}`, strict);
+    }
+  }
+}

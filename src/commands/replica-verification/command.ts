@@ -1,0 +1,115 @@
+/** `kts replica-verification`: kafka-replica-verification.sh. */
+import { partitionText } from '../../admin/partition-list.ts';
+import { ReplicaVerification, type Round } from '../../admin/replica-verification.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import { OffsetSpec } from '../../client/offsets.ts';
+import { Command, type StrictAnswer } from '../../console/command.ts';
+import { CommandError } from '../../console/command-error.ts';
+import { bootstrapOf, connect } from '../../console/connect.ts';
+import { failureText } from '../../console/java-text.ts';
+import { replicaVerificationTable } from './options.ts';
+import { counted } from '../../console/progress.ts';
+import { patternOf } from '../../console/topics/select.ts';
+
+const MISSING = 'Missing required argument "[broker-list]"';
+const DEPRECATED = 'WARN This tool is deprecated and may be removed in a future major release.';
+const NO_TOPICS =
+  'ERROR No topics found. [topics-include] if specified, is either filtering out all topics or there is no topic.';
+const STOPPED = { SIGINT: 130, SIGTERM: 143 } as const;
+
+/** `2026-01-31 12:00:00,123` in the time zone of this machine. */
+function timeText(ms: number): string {
+  const date = new Date(ms);
+  const part = (number: number, width = 2) => String(number).padStart(width, '0');
+  const day = [date.getFullYear(), part(date.getMonth() + 1), part(date.getDate())].join('-');
+  const time = [date.getHours(), date.getMinutes(), date.getSeconds()].map((number) => part(number)).join(':');
+  return `${day} ${time},${part(date.getMilliseconds(), 3)}`;
+}
+
+export default class ReplicaVerificationCommand extends Command {
+  static readonly table = replicaVerificationTable;
+
+  static strictAnswer(error: CommandError): StrictAnswer {
+    return { err: `${failureText(error)}\n`, exitCode: 1 };
+  }
+
+  async run(): Promise<void> {
+    const { context, options } = this;
+    const bootstrap = options.value('broker-list') ?? bootstrapOf(context, options, MISSING);
+    if (this.strict) context.output.err(`${DEPRECATED}\n`);
+    const isOnce = options.has('once');
+    const time = isOnce && !options.has('time') ? OffsetSpec.earliest : options.integerOrDefault('time');
+    const pattern = patternOf(options.valueOrDefault('topics-include') ?? '');
+    const cluster = connect(context, { bootstrap, clientId: 'ReplicaVerification' });
+    let isStopped = false;
+    const release = context.onStop((why) => {
+      isStopped = true;
+      this.exitCode = why === 'SIGINT' || why === 'SIGTERM' ? STOPPED[why] : 0;
+      // What it waits for ends with the connections.
+      cluster.close();
+    });
+    try {
+      const verification = await ReplicaVerification.start(cluster, (topic) => pattern.test(topic), time);
+      if (verification === undefined) {
+        throw new CommandError('there is no such topic', {
+          stage: 'run',
+          exitCode: EXIT.notFound,
+          strictText: NO_TOPICS,
+        });
+      }
+      this.#say('verification process is started');
+      await this.#verify(verification, isOnce);
+    } catch (error) {
+      if (!isStopped) throw error;
+    } finally {
+      release();
+      cluster.close();
+    }
+  }
+
+  async #verify(verification: ReplicaVerification, isOnce: boolean): Promise<void> {
+    const { context, options } = this;
+    const limits = {
+      maxBytes: options.integerOrDefault('fetch-size'),
+      maxWaitMs: options.integerOrDefault('max-wait-ms'),
+    };
+    const intervalMs = options.integerOrDefault('report-interval-ms');
+    let reportedMs = context.runtime.clock.nowMs();
+    for (;;) {
+      const isThrough = isOnce && verification.isThrough;
+      if (isThrough) return this.#say(`compared ${counted(verification.size, 'partition')}`);
+      const round = await verification.round(limits);
+      if (this.#tellMismatches(round)) return;
+      const nowMs = context.runtime.clock.nowMs();
+      if (nowMs - reportedMs <= intervalMs) continue;
+      const { lag, offset, ...partition } = round.behind;
+      const where = `for partition ${partitionText(partition)} at offset ${offset} among ${verification.size} partitions`;
+      this.#say(`max lag is ${lag} ${where}`);
+      reportedMs = nowMs;
+    }
+  }
+
+  /** Returns whether there is no use in going on: replicas with different offsets do not meet again. */
+  #tellMismatches({ mismatches }: Round): boolean {
+    for (const { kind, first, other, ...partition } of mismatches) {
+      const name = partitionText(partition);
+      this.exitCode = 1;
+      if (kind === 'offset') {
+        const offsets = `replica ${first.brokerId}'s offset ${first.lastOffset} doesn't match replica ${other.brokerId}'s offset ${other.lastOffset}`;
+        this.#say(`partition ${name}: ${offsets}`);
+      } else {
+        const sums = [first, other].map(({ brokerId, checksum }) => `replica ${brokerId}'s checksum ${checksum}`);
+        this.#say(`partition ${name} has unmatched checksum at offset ${other.lastOffset}; ${sums.join('; ')}`);
+      }
+    }
+    return mismatches.some(({ kind }) => kind === 'offset');
+  }
+
+  /** At once, since it runs on. */
+  #say(text: string): void {
+    this.print(`${timeText(this.context.runtime.clock.nowMs())}: ${text}`);
+    this.context.output.flush();
+  }
+
+  render(): void {}
+}

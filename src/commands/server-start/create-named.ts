@@ -1,0 +1,31 @@
+/** Creates the topics that a node should have from its start on. */
+import { Admin } from '../../client/admin/admin.ts';
+import type { TopicToCreate } from '../../config/sources/container-environment.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import type { CommandContext } from '../../console/command.ts';
+import { connect } from '../../console/connect.ts';
+
+/** Returns a line with the outcome for each topic. Existing topics are left unchanged. */
+export async function createNamedTopics(
+  context: CommandContext,
+  bootstrap: string,
+  topics: readonly TopicToCreate[],
+): Promise<string[]> {
+  const admin = new Admin(connect(context, { bootstrap, clientId: 'kts' }));
+  try {
+    const asked = topics.map(({ cleanupPolicy, ...topic }) => ({
+      ...topic,
+      ...(cleanupPolicy === undefined ? {} : { configs: { 'cleanup.policy': cleanupPolicy } }),
+    }));
+    const outcomes = await admin.createTopics(asked);
+    return [...outcomes].map(([name, error]) => {
+      if (!(error instanceof KafkaError)) return `created topic ${name}`;
+      const isThere = error.code === ErrorCode.TOPIC_ALREADY_EXISTS;
+      return isThere ? `topic ${name} is there already` : `topic ${name} was not created: ${error.message}`;
+    });
+  } finally {
+    await admin.close();
+    admin.cluster.close();
+  }
+}

@@ -1,0 +1,81 @@
+/**
+ * `kts server-stop`: a controlled shutdown of the nodes of this user. As in Kafka, arguments without dashes are
+ * ignored.
+ */
+
+import { resolve } from 'node:path';
+import { EXIT } from '../../base/kts-error.ts';
+import { parseProperties } from '../../config/sources/properties.ts';
+import { Command, type StrictAnswer } from '../../console/command.ts';
+import { CommandError } from '../../console/command-error.ts';
+import { type KtsProcess, ktsNodes } from '../../console/nodes/kts-processes.ts';
+import { serverStopTable } from '../../console/options/server.ts';
+import { parsePairs } from '../../console/read-properties.ts';
+import { ownProcesses, terminate, workingDirectoryOf } from '../../runtime/node/node-children.ts';
+
+/** The older name of the id, since the newer one counts for more. */
+const DEFAULTS = [
+  ['process.roles', 'broker,controller'],
+  ['broker.id', '1'],
+] as const;
+
+export default class ServerStop extends Command<readonly number[]> {
+  static readonly table = serverStopTable;
+
+  static strictAnswer(error: CommandError): StrictAnswer {
+    return { out: `${error.strictText}\n`, exitCode: 1 };
+  }
+
+  async run(): Promise<readonly number[]> {
+    const role = this.options.value('process-role');
+    const nodeId = this.options.integer('node-id');
+    const nodes = ktsNodes(ownProcesses()).filter((node) => this.#isMeant(node, role, nodeId));
+    if (nodes.length === 0) {
+      const kind = [
+        nodeId === undefined ? '' : ` with node.id=${nodeId}`,
+        role === undefined ? '' : ` as ${role}`,
+      ].join('');
+      throw new CommandError(`no node of this user runs here${kind}`, {
+        stage: 'run',
+        exitCode: EXIT.notFound,
+        strictText: 'No kafka server to stop',
+        hint: kind === '' ? 'kts server-start runs one' : 'kts jps lists those that run',
+      });
+    }
+    const isMeant = this.#dryRun ? nodes : nodes.filter(({ pid }) => terminate(pid));
+    return isMeant.map(({ pid }) => pid);
+  }
+
+  get #dryRun(): boolean {
+    return this.options.has('dry-run');
+  }
+
+  #isMeant(node: KtsProcess, role: string | undefined, nodeId: number | undefined): boolean {
+    if (role === undefined && nodeId === undefined) return true;
+    const properties = this.#propertiesOf(node);
+    const roles = properties
+      .get('process.roles')
+      ?.split(',')
+      .map((word) => word.trim());
+    if (role !== undefined && !roles?.includes(role)) return false;
+    return nodeId === undefined || Number(properties.get('node.id') ?? properties.get('broker.id')) === nodeId;
+  }
+
+  /** The properties of a running node: those of its file and of its command line; none where that cannot be read here. */
+  #propertiesOf({ pid, words }: KtsProcess): Map<string, string> {
+    const overrides = words.filter((_, at) => words[at - 1] === '--override');
+    const file = words.find((word, at) => !word.startsWith('-') && !words[at - 1]?.startsWith('--'));
+    try {
+      const path = file === undefined ? undefined : resolve(workingDirectoryOf(pid) ?? '.', file);
+      const given = path === undefined ? [] : parseProperties(this.context.runtime.files.readFileSync(path));
+      return new Map([...DEFAULTS, ...given, ...parsePairs(overrides)]);
+    } catch {
+      return new Map();
+    }
+  }
+
+  render(pids: readonly number[]): void {
+    if (this.#dryRun) for (const pid of pids) this.print(`Would stop node ${pid}.`);
+    else if (!this.strict) this.context.output.err(`kts: asked ${pids.join(', ')} to stop\n`);
+  }
+}

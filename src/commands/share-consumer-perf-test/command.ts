@@ -1,0 +1,128 @@
+/** `kts share-consumer-perf-test`: kafka-share-consumer-perf-test.sh. */
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { WakeupError } from '../../client/consumer/consumer.ts';
+import { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
+import type { StrictAnswer } from '../../console/command.ts';
+import { type CommandError, usageError, withException } from '../../console/command-error.ts';
+import { bootstrapOf, connect } from '../../console/connect.ts';
+import { defaultTopic } from '../../console/defaults.ts';
+import { failureText } from '../../console/java-text.ts';
+import { missingFeature } from '../../console/missing-feature.ts';
+import { oneWord } from '../../console/one-word.ts';
+import { shareConsumerPerfTestTable } from './options.ts';
+import { clientCounters } from '../../console/perf/client-counters.ts';
+import { MeasuringCommand } from '../../console/perf/measuring-command.ts';
+import { perfProperties } from '../../console/perf/perf-properties.ts';
+import { wantedRecords } from '../../console/perf/read-load.ts';
+import {
+  readShared,
+  SHARED_HEADER,
+  type SharedPlan,
+  type SharedRead,
+  sharedLine,
+} from './read-shared.ts';
+import { sharedSheet } from '../../console/perf/sheets.ts';
+import { StopRequest } from '../../console/perf/stop-request.ts';
+import { beginGroup } from '../../console/share-consumer/begin-group.ts';
+import { shareConsumerPlan } from '../../console/share-consumer/share-consumer-plan.ts';
+import type { Shown } from '../../console/show/shown.ts';
+
+const CLIENT_ID = 'perf-share-consumer-client';
+
+interface Measured extends SharedRead {
+  readonly counters: string | undefined;
+}
+
+export default class ShareConsumerPerfTest extends MeasuringCommand<Measured> {
+  static readonly table = shareConsumerPerfTestTable;
+
+  static strictAnswer(error: CommandError): StrictAnswer {
+    const isPlain = error.exception === undefined || error.stage === 'usage';
+    return { err: `${isPlain ? failureText(error) : withException(error)}\n`, exitCode: 1 };
+  }
+
+  async run(): Promise<Measured> {
+    const { context, options } = this;
+    const bootstrap = bootstrapOf(context, options, 'Missing required argument "[bootstrap-server]"');
+    const plan = this.#plan();
+    const properties = await perfProperties(context, options, 'consumer');
+    const groupId = options.valueOrDefault('group') as string;
+    properties.set('group.id', groupId);
+    const { checked, settings } = await shareConsumerPlan(context, properties);
+    const members = this.#members();
+    if (!options.has('hide-header')) this.line(SHARED_HEADER);
+    const clusters = members.map((clientId) => connect(context, { bootstrap, clientId, checked }));
+    using stop = new StopRequest(context);
+    const consumers = clusters.map((cluster) => new ShareConsumer(cluster, { ...settings, groupId }));
+    stop.asked.then(() => {
+      for (const consumer of consumers) consumer.wakeup();
+    });
+    try {
+      if (options.has('from-beginning')) await beginGroup(clusters[0] as ClusterClient, groupId, 'earliest');
+      const read = await readShared(consumers, plan, stop);
+      if (read.total.records < plan.records && Number.isFinite(plan.records) && !stop.isMade)
+        this.warnOfTimeout(plan.timeoutMs);
+      this.exitCode = stop.exitCode;
+      const first = clusters[0] as ClusterClient;
+      const counters = options.has('print-metrics')
+        ? clientCounters(first, 'consumer', members[0] as string)
+        : undefined;
+      return { ...read, counters };
+    } catch (error) {
+      if (!(error instanceof WakeupError)) throw this.strict ? error : missingFeature('share groups', error);
+      this.exitCode = stop.exitCode;
+      return { ...NOTHING, counters: undefined };
+    } finally {
+      await Promise.all(consumers.map((consumer) => consumer.close({ timeoutMs: 5_000 })));
+      for (const cluster of clusters) cluster.close();
+    }
+  }
+
+  #members(): string[] {
+    const threads = this.options.integerOrDefault('threads');
+    if (threads <= 0) throw usageError('--threads takes a number above 0');
+    return threads === 1 ? [CLIENT_ID] : Array.from({ length: threads }, (_, i) => `${CLIENT_ID}-${i + 1}`);
+  }
+
+  #plan(): SharedPlan {
+    const { context, options } = this;
+    const word = this.strict ? undefined : (oneWord(options, options.has('topic')) ?? defaultTopic(context));
+    const topic = options.value('topic') ?? word;
+    if (topic === undefined) {
+      throw usageError(
+        'which topic shall be read?',
+        'kts share-consumer-perf-test TOPIC',
+        'Missing required argument "[topic]"',
+      );
+    }
+    const records = wantedRecords(context, options);
+    const reportMs = options.integerOrDefault('reporting-interval');
+    if (reportMs <= 0) throw usageError('Reporting interval must be greater than 0.');
+    const pattern = options.valueOrDefault('date-format') as string;
+    const report: SharedPlan['report'] = (member, span, total) => {
+      if (!options.has('show-detailed-stats')) return;
+      this.line(`${sharedLine(span, pattern, total)} for share consumer ${member}`);
+    };
+    return { topic, records, timeoutMs: options.integerOrDefault('timeout'), reportMs, report };
+  }
+
+  render({ total, members, counters }: Measured): void {
+    if (this.exitCode !== 0 && total.records === 0) return;
+    const pattern = this.options.valueOrDefault('date-format') as string;
+    if (this.options.has('show-consumer-stats')) {
+      const ids = this.#members();
+      members.forEach((span, i) => {
+        const who = `Share consumer ${i + 1} having client id ${ids[i]}`;
+        this.print(`${who} consumption metrics- ${sharedLine(span, pattern)}`);
+      });
+    }
+    this.print(sharedLine(total, pattern));
+    if (counters !== undefined) this.print(counters);
+  }
+
+  override async show({ total, members }: Measured): Promise<Shown> {
+    return sharedSheet(total, members);
+  }
+}
+
+const NOTHING: SharedRead = { total: { startMs: 0, endMs: 0, bytes: 0, records: 0, rebalanceMs: 0 }, members: [] };

@@ -1,0 +1,80 @@
+/** What `share-groups` changes: offsets are reset or forgotten, groups deleted. */
+import type { GroupsClient } from '../../admin/groups.ts';
+import { deleteShareGroups, resetShareGroup, SHARE_GROUPS } from '../../admin/share-groups.ts';
+import { deleteShareGroupOffsets } from '../../client/admin/share-groups.ts';
+import type { CommandContext } from '../../console/command.ts';
+import { CommandError } from '../../console/command-error.ts';
+import type { GroupsAnswer } from '../../console/groups/answer.ts';
+import { groupsOf } from '../../console/groups/check-options.ts';
+import { columns } from '../../console/groups/columns.ts';
+import { deleteText } from '../../console/groups/remove.ts';
+import { resetOffsets, resetText } from '../../console/groups/reset.ts';
+import { showReset } from '../../console/groups/show.ts';
+import { notDone } from '../../console/not-done.ts';
+import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+
+const HINT = 'kts share-groups --describe shows the group';
+
+/** Returns the group that is named. Words with more than one are refused before. */
+function oneGroup(context: CommandContext, options: ParsedOptions): string {
+  return options.value('group') ?? groupsOf(context, options)[0] ?? '';
+}
+
+export async function resetShareGroups(
+  client: GroupsClient,
+  context: CommandContext,
+  options: ParsedOptions,
+): Promise<GroupsAnswer> {
+  const group = oneGroup(context, options);
+  const kind = { keeper: SHARE_GROUPS, commit: resetShareGroup };
+  const result = await resetOffsets(client, context, options, [group], kind);
+  if (context.manner === 'strict' && result.refused.length > 0) {
+    // Kafka's tool ends at once, as it does when the words are wrong.
+    throw new CommandError(`Share group '${group}' is not empty.`, { stage: 'usage' });
+  }
+  const failure = notDone(context, result.refused, { of: result.groups, hint: HINT });
+  const isNothing = result.offsets.length === 0 && !result.export;
+  return {
+    texts: [{ out: isNothing ? '\n' : resetText({ ...result, refused: [] }) }],
+    shown: showReset(result, failure),
+    failure,
+  };
+}
+
+export async function removeShareGroups(
+  client: GroupsClient,
+  context: CommandContext,
+  options: ParsedOptions,
+): Promise<GroupsAnswer> {
+  const isAll = options.has('all-groups');
+  const result = await deleteShareGroups(client, isAll ? undefined : groupsOf(context, options));
+  const { deleted, failed } = result;
+  if (context.manner === 'strict' || failed.length === 0) return { texts: [{ out: deleteText(result, 'share') }] };
+  const lines = failed.map(({ group, error }) => `group '${group}' was not deleted: ${error.message}`);
+  const failure = notDone(context, lines, {
+    of: deleted.length + failed.length,
+    hint: HINT,
+    cause: failed[0]?.error,
+  });
+  return { texts: deleted.length === 0 ? [] : [{ out: deleteText({ deleted, failed: [] }, 'share') }], failure };
+}
+
+export async function removeShareOffsets(
+  { coordinators }: GroupsClient,
+  context: CommandContext,
+  options: ParsedOptions,
+): Promise<GroupsAnswer> {
+  const group = oneGroup(context, options);
+  const { error, topics } = await deleteShareGroupOffsets(coordinators, group, options.values('topic'));
+  const head = error === null ? '' : `\nError: ${error.message}\n`;
+  const rows = topics
+    .toSorted((a, b) => (a.topic < b.topic ? -1 : 1))
+    .map((one) => [one.topic, one.error === null ? 'Successful' : `Error: ${one.error.message}`]);
+  const cause = topics.find((one) => one.error !== null)?.error;
+  const lines = topics.flatMap((one) => (one.error === null ? [] : [`${one.topic}: ${one.error.message}`]));
+  return {
+    texts: [{ out: `${head}\n${columns([['TOPIC', 'STATUS'], ...rows], [15, 0])}` }],
+    failure:
+      context.manner === 'strict' ? undefined : notDone(context, lines, { of: topics.length, hint: HINT, cause }),
+  };
+}

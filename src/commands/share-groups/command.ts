@@ -1,0 +1,80 @@
+/** `kts share-groups`: kafka-share-groups.sh. */
+import { listAllGroups } from '../../admin/all-groups.ts';
+import type { GroupsClient } from '../../admin/groups.ts';
+import { compareNames } from '../../admin/partition-list.ts';
+import { shareGroup } from '../../admin/share-groups.ts';
+import { inSetOrder } from '../../base/java/order.ts';
+import { Coordinators } from '../../client/cluster/coordinator.ts';
+import { Command, type StrictAnswer } from '../../console/command.ts';
+import type { CommandError } from '../../console/command-error.ts';
+import { connectAdmin } from '../../console/connect.ts';
+import { type GroupsAnswer, printAnswer } from '../../console/groups/answer.ts';
+import { groupsOf } from '../../console/groups/check-options.ts';
+import { coordinatorText } from '../../console/groups/describe.ts';
+import { listKind } from '../../console/groups/list-kind.ts';
+import { missingGroup } from '../../console/groups/missing-group.ts';
+import { groupsAnswer } from '../../console/groups/strict-answer.ts';
+import { missingFeature } from '../../console/missing-feature.ts';
+import { shareGroupsTable } from './options.ts';
+import { removeShareGroups, removeShareOffsets, resetShareGroups } from './change.ts';
+import { checkShareGroupsOptions, type ShareGroupsAction } from './check-options.ts';
+import { shareGroupTexts, showShareGroups } from './show.ts';
+import type { Shown } from '../../console/show/shown.ts';
+
+const STATES = ['Dead', 'Stable', 'Empty'];
+
+export default class ShareGroups extends Command<GroupsAnswer> {
+  static readonly table = shareGroupsTable;
+
+  static strictAnswer(error: CommandError): StrictAnswer {
+    return groupsAnswer({ kind: 'share', exitCode: 0 }, error);
+  }
+
+  async run(): Promise<GroupsAnswer> {
+    const { context, options } = this;
+    const action = checkShareGroupsOptions(context, options);
+    const apiTimeoutMs = options.integerOrDefault('timeout');
+    const cluster = await connectAdmin(context, options, '', { apiTimeoutMs });
+    try {
+      return await this.#act(action, { cluster, coordinators: new Coordinators(cluster) });
+    } catch (error) {
+      throw missingFeature('share groups', error);
+    } finally {
+      cluster.close();
+    }
+  }
+
+  #act(action: ShareGroupsAction, client: GroupsClient): Promise<GroupsAnswer> {
+    const { context, options } = this;
+    if (action === 'list') return listKind(client.cluster, options, { type: 'Share', states: STATES });
+    if (action === 'describe') return this.#describe(client);
+    if (action === 'delete') return removeShareGroups(client, context, options);
+    const change = action === 'reset-offsets' ? resetShareGroups : removeShareOffsets;
+    return change(client, context, options);
+  }
+
+  async #describe(client: GroupsClient): Promise<GroupsAnswer> {
+    const { context, options } = this;
+    const part = options.has('members') ? 'members' : options.has('state') ? 'state' : 'offsets';
+    const named = groupsOf(context, options);
+    const ids = named.length > 0 ? named : (await listAllGroups(client.cluster, { type: 'Share' })).map(({ id }) => id);
+    const groups = [];
+    for (const id of inSetOrder(ids, (one) => one)) {
+      const group = await shareGroup(client, id, part === 'offsets').catch((error) => {
+        throw missingGroup('share', id, error);
+      });
+      groups.push({ ...group, address: coordinatorText(client, group.coordinator) });
+    }
+    groups.sort((a, b) => compareNames(a.id, b.id));
+    const described = { part, isVerbose: options.has('verbose'), groups } as const;
+    return { texts: shareGroupTexts(described), shown: showShareGroups(described) };
+  }
+
+  render(answer: GroupsAnswer): void {
+    printAnswer(this.context, answer);
+  }
+
+  override async show({ shown }: GroupsAnswer): Promise<Shown | undefined> {
+    return shown;
+  }
+}

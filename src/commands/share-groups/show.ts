@@ -1,0 +1,87 @@
+/** Share groups in the columns of kafka-share-groups.sh, and as data. */
+import type { ShareGroup } from '../../admin/share-groups.ts';
+import type { ShareGroupMember } from '../../client/admin/share-groups.ts';
+import { columns } from '../../console/groups/columns.ts';
+import { assignmentText } from '../../console/groups/describe.ts';
+import type { Cell, Sheet, Shown } from '../../console/show/shown.ts';
+
+export type ShareGroupPart = 'offsets' | 'members' | 'state';
+
+export interface DescribedShareGroups {
+  readonly part: ShareGroupPart;
+  readonly isVerbose: boolean;
+  /** With the address of the coordinator. */
+  readonly groups: readonly (ShareGroup & { readonly address: string })[];
+}
+
+type Described = DescribedShareGroups['groups'][number];
+
+interface PartTable {
+  readonly heads: readonly string[];
+  readonly least: readonly number[];
+  readonly rows: readonly (readonly Cell[])[];
+}
+
+function offsetsTable({ id, offsets = [] }: Described, isVerbose: boolean): PartTable {
+  const epoch = isVerbose ? ['LEADER-EPOCH'] : [];
+  return {
+    heads: ['GROUP', 'TOPIC', 'PARTITION', ...epoch, 'START-OFFSET', 'LAG'],
+    least: [15, 15, 10, ...epoch.map(() => 13), 13, 0],
+    rows: offsets.map(({ topic, partition, leaderEpoch, offset, lag }) => {
+      return [id, topic, partition, ...(isVerbose ? [leaderEpoch ?? null] : []), offset ?? null, lag ?? null];
+    }),
+  };
+}
+
+function memberCells(id: string, member: ShareGroupMember, isVerbose: boolean): Cell[] {
+  const { memberId, host, clientId, assignment, epoch } = member;
+  const epochs = isVerbose ? [epoch] : [];
+  return [id, memberId, host, clientId, assignment.length, ...epochs, assignmentText(assignment)];
+}
+
+function membersTable({ id, members }: Described, isVerbose: boolean): PartTable {
+  const epoch = isVerbose ? ['MEMBER-EPOCH'] : [];
+  const sorted = members.toSorted((a, b) => (a.memberId < b.memberId ? -1 : 1));
+  return {
+    heads: ['GROUP', 'CONSUMER-ID', 'HOST', 'CLIENT-ID', '#PARTITIONS', ...epoch, 'ASSIGNMENT'],
+    least: [15, 15, 15, 15, 12, ...epoch.map(() => 13), 0],
+    rows: sorted.map((member) => memberCells(id, member, isVerbose)),
+  };
+}
+
+function stateTable(
+  { id, address, state, groupEpoch, assignmentEpoch, members }: Described,
+  isVerbose: boolean,
+): PartTable {
+  const epochs = isVerbose ? ['GROUP-EPOCH', 'ASSIGNMENT-EPOCH'] : [];
+  return {
+    heads: ['GROUP', 'COORDINATOR (ID)', 'STATE', ...epochs, '#MEMBERS'],
+    least: [15, 25, 15, ...(isVerbose ? [12, 17] : []), 0],
+    rows: [[id, address, state, ...(isVerbose ? [groupEpoch, assignmentEpoch] : []), members.length]],
+  };
+}
+
+const TABLES = { offsets: offsetsTable, members: membersTable, state: stateTable };
+
+/** What is printed for each group, and the notes for people. */
+export function shareGroupTexts({ part, isVerbose, groups }: DescribedShareGroups) {
+  return groups.map((group) => {
+    const { heads, least, rows } = TABLES[part](group, isVerbose);
+    const texts = rows.map((row) => row.map((cell) => (cell === null ? '-' : String(cell))));
+    const isIdle = part !== 'offsets' && group.state === 'Empty';
+    return {
+      err: isIdle ? `\nShare group '${group.id}' has no active members.\n` : '',
+      out: part === 'members' && rows.length === 0 ? '' : `\n${columns([heads, ...texts], least)}`,
+    };
+  });
+}
+
+export function showShareGroups({ part, isVerbose, groups }: DescribedShareGroups): Shown {
+  const tables = groups.map((group) => TABLES[part](group, isVerbose));
+  const heads = (tables[0] ?? { heads: [] }).heads;
+  const sheet: Sheet = {
+    columns: heads.map((head) => ({ head, key: head.toLowerCase().replace(/\W+/g, '_').replace(/^_|_$/g, '') })),
+    rows: tables.flatMap(({ rows }) => rows),
+  };
+  return { data: groups, sheets: [sheet], empty: 'nothing to show' };
+}

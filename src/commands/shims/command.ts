@@ -1,0 +1,76 @@
+/** `kts shims`: writes scripts with the names of Kafka's, for this kts and the Node that runs it. */
+import { join, resolve } from 'node:path';
+import { EXIT } from '../../base/kts-error.ts';
+import { Command } from '../../console/command.ts';
+import { CommandError, usageError } from '../../console/command-error.ts';
+import { COMMANDS } from '../table.ts';
+import { classOfTool } from '../../console/java-classes.ts';
+import { shimsTable } from '../../console/options/shims.ts';
+import { SHIM_MARK, type ShimFile, shimFiles } from '../../console/shims/shim-files.ts';
+import { linkProgram, programPaths } from '../../runtime/node/node-children.ts';
+import { nodeProcesses } from '../../runtime/processes.ts';
+import { zookeeperScripts } from '../../zookeeper/tools/scripts.ts';
+
+const EXECUTABLE = 0o755;
+/** Scripts of Kafka that do not run a Java class of their own. */
+const WITHOUT_CLASS = ['server-stop'];
+
+export default class Shims extends Command<readonly string[]> {
+  static readonly table = shimsTable;
+
+  async run(): Promise<readonly string[]> {
+    const [word, extra] = this.options.words;
+    if (word === undefined) throw usageError('which directory?', 'for example: kts shims /opt/kafka/bin');
+    if (extra !== undefined) throw usageError(`unexpected argument '${extra}'`, 'name one directory');
+    const directory = resolve(nodeProcesses.workingDirectory, word);
+    const { node, script } = programPaths();
+    const java = join(directory, '.kts', 'java');
+    // A script runs the kts that has written it, which may be the sources of a clone.
+    const fromSource = this.context.env['KTS_SOURCE'];
+    const env: Record<string, string> = fromSource ? { KTS_SOURCE: fromSource } : {};
+    const paths = { node, script, java, env };
+    const others = zookeeperScripts(paths);
+    const tools = Object.keys(COMMANDS).filter(
+      (name) => !others.scripts.has(name) && (classOfTool(name) !== undefined || WITHOUT_CLASS.includes(name)),
+    );
+    const files = shimFiles(tools, paths, others);
+    if (!this.options.has('force')) this.#refuseForeign(directory, files);
+    const { runtime } = this.context;
+    runtime.files.makeDirectorySync(directory);
+    linkProgram(java, node);
+    return files.map((file) => this.#write(join(directory, file.name), file.text));
+  }
+
+  /** Refuses to overwrite other scripts, which may be those of a real Kafka. */
+  #refuseForeign(directory: string, files: readonly ShimFile[]): void {
+    for (const { name } of files) {
+      const there = this.#textOf(join(directory, name));
+      if (there === undefined || there.includes(SHIM_MARK)) continue;
+      throw new CommandError(`${join(directory, name)} is there already, and kts did not write it`, {
+        stage: 'run',
+        exitCode: EXIT.refused,
+        hint: 'choose another directory, or replace what is there with --force',
+      });
+    }
+  }
+
+  #textOf(path: string): string | undefined {
+    const { files } = this.context.runtime;
+    return files.statSync(path) === null ? undefined : files.readFileSync(path).toString('latin1');
+  }
+
+  #write(path: string, text: string): string {
+    const { files } = this.context.runtime;
+    if (this.#textOf(path) !== text) {
+      // A link is removed first, because writing through it would change another program.
+      files.removeSync(path);
+      files.writeFileSync(path, text);
+    }
+    files.chmodSync(path, EXECUTABLE);
+    return path;
+  }
+
+  render(paths: readonly string[]): void {
+    for (const path of paths) this.print(path);
+  }
+}

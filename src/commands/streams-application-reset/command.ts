@@ -1,0 +1,74 @@
+/** `kts streams-application-reset`: kafka-streams-application-reset.sh. */
+import { EXIT } from '../../base/kts-error.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { Coordinators } from '../../client/cluster/coordinator.ts';
+import { Command, type StrictAnswer } from '../../console/command.ts';
+import type { CommandError } from '../../console/command-error.ts';
+import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connect.ts';
+import { failureText } from '../../console/java-text.ts';
+import { streamsApplicationResetTable } from './options.ts';
+import { checkResetOptions } from './check-options.ts';
+import { checkMembers, deleteInternalTopics, resetTopics, topicNames } from './reset.ts';
+
+const OLD_CONFIG =
+  'Option --config-file has been deprecated and will be removed in a future version. Use --command-config instead.';
+const OLD_TOPICS = 'WARN: `--intermediate-topics` is deprecated and will be removed in a future release';
+
+interface Answer {
+  readonly lines: readonly string[];
+  /** It ended the work in the middle. */
+  readonly failure?: unknown;
+}
+
+export default class StreamsApplicationReset extends Command<Answer> {
+  static readonly table = streamsApplicationResetTable;
+
+  static strictAnswer(error: CommandError): StrictAnswer {
+    if (error.stage === 'usage') return { err: `${error.strictText}\n`, exitCode: 1 };
+    const isOfDuration = error.strictText.endsWith('to a Duration');
+    const text = `${isOfDuration ? 'java.time.format.DateTimeParseException: ' : ''}${failureText(error)}`;
+    // Words and files that cannot be read are named twice.
+    const isOfOffsets = /^java\.(?:text|io)\./.test(text);
+    return { err: `${isOfOffsets ? 'ERROR: Resetting offsets failed.\n' : ''}ERROR: ${text}\n`, exitCode: 1 };
+  }
+
+  async run(): Promise<Answer> {
+    const { context, options } = this;
+    const id = checkResetOptions(context, options);
+    const lines: string[] = [];
+    if (this.strict && options.has('config-file')) lines.push(OLD_CONFIG);
+    if (this.strict && options.has('intermediate-topics')) lines.push(OLD_TOPICS);
+    const cluster = await this.#connect();
+    const client = { cluster, coordinators: new Coordinators(cluster) };
+    const work = { client, context, options, id, say: (line: string) => void lines.push(line) };
+    try {
+      await checkMembers(work);
+      const topics = await topicNames(work);
+      if (options.has('dry-run')) {
+        work.say('----Dry run displays the actions which will be performed when running Streams Reset Tool----');
+      }
+      if (!(await resetTopics(work, topics))) this.exitCode = this.strict ? 1 : EXIT.partial;
+      await deleteInternalTopics(work, topics);
+      return { lines };
+    } catch (failure) {
+      return { lines, failure };
+    } finally {
+      cluster.close();
+    }
+  }
+
+  async #connect(): Promise<ClusterClient> {
+    const { context, options } = this;
+    const bootstrap = this.strict
+      ? (options.valueOrDefault('bootstrap-server') as string)
+      : bootstrapOf(context, options, '');
+    const file = options.value('command-config') ?? options.value('config-file');
+    const checked = await checkProperties(context, 'admin', await clientProperties(context, file));
+    return connect(context, { bootstrap, clientId: 'adminclient-1', checked });
+  }
+
+  render({ lines, failure }: Answer): void {
+    for (const line of lines) this.print(line);
+    if (failure !== undefined) throw failure;
+  }
+}

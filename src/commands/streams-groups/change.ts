@@ -1,0 +1,226 @@
+/** What `streams-groups` changes: offsets are reset or deleted, groups deleted, internal topics with them. */
+import { deleteConsumerGroupOffsets, type GroupsClient, type TopicSelection } from '../../admin/groups.ts';
+import type { PlannedOffset, ResetPlan, ResetTarget } from '../../admin/offset-reset.ts';
+import { partitionText } from '../../admin/partition-list.ts';
+import { inputTopics, planStreamsGroupReset } from '../../admin/streams-group-reset.ts';
+import {
+  type DeletedStreamsGroups,
+  deleteInternalTopics,
+  deleteStreamsGroups,
+  internalTopics,
+  type KeptTopic,
+} from '../../admin/streams-groups.ts';
+import { partitionsInSetOrder } from '../../base/java/order.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import { commitOffsets } from '../../client/admin/groups.ts';
+import type { CommandContext } from '../../console/command.ts';
+import { CommandError, usageError } from '../../console/command-error.ts';
+import type { GroupsAnswer } from '../../console/groups/answer.ts';
+import { columns } from '../../console/groups/columns.ts';
+import { type NewOffset, readOffsetsFile } from '../../console/groups/offsets-file.ts';
+import { deleteOffsetsText, deleteText } from '../../console/groups/remove.ts';
+import { parseTopicWord, targetOf } from '../../console/groups/reset.ts';
+import { showReset } from '../../console/groups/show.ts';
+import { javaText } from '../../console/java-text.ts';
+import { notDone } from '../../console/not-done.ts';
+import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+
+const HINT = 'kts streams-groups --describe shows the group';
+const NO_SCOPE = 'One of the reset scopes should be defined: --all-input-topics, --input-topic.';
+const SCENARIOS =
+  '[[from-file], [to-datetime], [by-duration], [to-latest], [to-current], [to-earliest], [to-offset], [shift-by]]';
+
+export interface StreamsChange {
+  readonly client: GroupsClient;
+  readonly context: CommandContext;
+  readonly options: ParsedOptions;
+  readonly groups: readonly string[];
+}
+
+function selectionsOf(options: ParsedOptions): readonly TopicSelection[] | undefined {
+  if (options.has('all-input-topics')) return undefined;
+  const topics = options.values('input-topic').map(parseTopicWord);
+  if (topics.length > 0) return topics;
+  throw usageError('which topics shall be reset?', 'add --input-topic NAME or --all-input-topics', NO_SCOPE);
+}
+
+function scenarioOf({ context, options }: StreamsChange): ResetTarget {
+  const target = targetOf(options, context.manner);
+  if (target !== 'current' || options.has('to-current')) return target;
+  const strictText = `Option '[reset-offsets]' requires one of the following scenarios: ${SCENARIOS}`;
+  throw usageError('where shall the offsets go?', 'for example --to-earliest', strictText);
+}
+
+async function planOf(
+  change: StreamsChange,
+  group: string,
+  filed: readonly NewOffset[] | undefined,
+): Promise<ResetPlan | 'foreign topics'> {
+  const { client, options } = change;
+  if (filed !== undefined) return planStreamsGroupReset(client, group, { offsets: filed });
+  // Kafka's tool looks at the group before it finds fault with the words.
+  const empty = await planStreamsGroupReset(client, group, { offsets: [] });
+  if (empty !== 'foreign topics' && empty.outcome !== 'planned') return empty;
+  const topics = selectionsOf(options);
+  return planStreamsGroupReset(client, group, { to: scenarioOf(change), topics });
+}
+
+/** Returns why a group is left alone. */
+function refusalOf(plan: Exclude<ResetPlan, { outcome: 'planned' }> | 'foreign topics', group: string): string {
+  if (plan === 'foreign topics') return `One or more topics are not part of the group '${group}'.`;
+  if (plan.outcome === 'group is active') {
+    return `Assignments can only be reset if the group '${group}' is inactive, but the current state is ${plan.state}.`;
+  }
+  const strictText = 'This server does not host this topic-partition.';
+  throw new CommandError(`${plan.outcome}: nothing was reset`, { stage: 'run', exitCode: EXIT.notFound, strictText });
+}
+
+/** The internal topics that go with each group, and the names that are none, whereas Kafka's tool deletes any topic. */
+async function topicsToDelete({ client, options }: StreamsChange, groups: readonly string[]) {
+  const named = options.values('delete-internal-topic');
+  const byGroup = new Map<string, readonly string[]>();
+  const isAsked = named.length > 0 || options.has('delete-all-internal-topics');
+  if (!options.has('execute') || !isAsked || groups.length === 0) return { byGroup, known: [], unknown: [] };
+  for (const group of groups) byGroup.set(group, await internalTopics(client, group));
+  const known = [...byGroup.values()].flat();
+  if (named.length === 0) return { byGroup, known, unknown: [] };
+  const isNamed = (topic: string) => named.includes(topic);
+  for (const [group, topics] of byGroup) byGroup.set(group, topics.filter(isNamed));
+  return { byGroup, known, unknown: named.filter((topic) => !known.includes(topic)) };
+}
+
+/** Returns why offsets were not committed. Kafka's tool ends there, without a word of the groups that it has reset. */
+async function commit(
+  { client, context }: StreamsChange,
+  group: string,
+  planned: readonly PlannedOffset[],
+): Promise<string | undefined> {
+  const outcomes = await commitOffsets(client.coordinators, group, planned);
+  const refused = [...outcomes.values()].find(({ error }) => error !== null);
+  if (refused === undefined || refused.error === null) return undefined;
+  if (context.manner === 'strict') throw refused.error;
+  return `group '${group}': ${partitionText(refused.partition)} was not reset: ${refused.error.message}`;
+}
+
+function keptText({ context }: StreamsChange, group: string, { topic, error }: KeptTopic): string {
+  if (context.manner !== 'strict')
+    return `internal topic '${topic}' of group '${group}' was not deleted: ${error.message}`;
+  return `Deleting internal topics for group '${group}' failed due to ${javaText(error)}`;
+}
+
+export async function resetStreamsGroups(change: StreamsChange): Promise<GroupsAnswer> {
+  const { client, context, options, groups } = change;
+  const offsets: NewOffset[] = [];
+  const refused: string[] = [];
+  const plans: { group: string; planned: readonly PlannedOffset[] }[] = [];
+  const file = options.value('from-file');
+  const rows = file === undefined ? undefined : await readOffsetsFile(context, file, groups);
+  // All groups are planned before one is reset, as consumer-groups does.
+  for (const group of groups) {
+    const filed = rows?.filter((row) => row.group === group);
+    const plan = await planOf(change, group, filed);
+    if (plan === 'foreign topics' || plan.outcome !== 'planned') refused.push(refusalOf(plan, group));
+    else if (filed?.length === 0) refused.push(`No reset plan for group ${group} found.`);
+    else plans.push({ group, planned: plan.offsets });
+  }
+  const reset = plans.map(({ group }) => group);
+  const { byGroup, known, unknown } = await topicsToDelete(change, reset);
+  if (unknown.length > 0 && context.manner !== 'strict') {
+    const lines = unknown.map((topic) => `'${topic}' is no internal topic of ${reset.join(', ')}: nothing was reset`);
+    const hint = known.length === 0 ? HINT : `there are ${known.join(', ')}`;
+    throw notDone(context, [...refused, ...lines], { of: 0, hint });
+  }
+  for (const { group, planned } of plans) {
+    if (options.has('execute')) {
+      const obstacle = await commit(change, group, planned);
+      if (obstacle !== undefined) {
+        refused.push(obstacle);
+        continue;
+      }
+      const [kept] = await deleteInternalTopics(client, byGroup.get(group) ?? []);
+      if (kept !== undefined) refused.push(keptText(change, group, kept));
+      if (unknown.length > 0)
+        refused.push(`Deleting internal topics for group '${group}' failed because the topics do not exist.`);
+    }
+    for (const { topic, partition, offset } of partitionsInSetOrder(planned)) {
+      offsets.push({ group, topic, partition, offset });
+    }
+  }
+  const errors = context.manner === 'strict' ? refused.map((why) => `\nError: ${why}\n`).join('') : '';
+  const failure =
+    context.manner === 'strict'
+      ? undefined
+      : notDone(context, refused, { of: refused.length + offsets.length, hint: HINT });
+  const text = options.has('export') ? exportText(offsets, groups.length > 1) : resetTable(offsets);
+  return {
+    texts: [{ out: `${errors}${text}` }],
+    shown: showReset({ offsets, export: false, groups: 0, refused }, failure),
+    failure,
+  };
+}
+
+function exportText(offsets: readonly NewOffset[], withGroup: boolean): string {
+  const line = (one: NewOffset) => [...(withGroup ? [one.group] : []), one.topic, one.partition, one.offset].join(',');
+  return `${offsets.map((one) => `${line(one)}\n`).join('')}\n`;
+}
+
+function resetTable(offsets: readonly NewOffset[]): string {
+  const rows = offsets.map((one) => [one.group, one.topic, String(one.partition), String(one.offset)]);
+  return `\n${columns([['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET'], ...rows], [30, 30, 10, 15])}`;
+}
+
+export async function removeStreamsGroups(change: StreamsChange): Promise<GroupsAnswer> {
+  const { client, context, options, groups } = change;
+  const withTopics = options.has('delete-all-internal-topics');
+  const result = await deleteStreamsGroups(client, groups, { withTopics });
+  const { deleted, failed, kept } = result;
+  if (context.manner === 'strict' || failed.length + kept.length === 0)
+    return { texts: [{ out: deletedText(result) }] };
+  const lines = [
+    ...failed.map(({ group, error }) => `group '${group}' was not deleted: ${error.message}`),
+    ...kept.map((one) => keptText(change, one.group, one)),
+  ];
+  const failure = notDone(context, lines, {
+    of: lines.length + deleted.length,
+    hint: HINT,
+    cause: failed[0]?.error,
+  });
+  return { texts: deleted.length === 0 ? [] : [{ out: deleteText({ deleted, failed: [] }, 'streams') }], failure };
+}
+
+/** Kafka's tool has quotation marks where no group is named, and Java's own exception for one that is none. */
+function deletedText(result: DeletedStreamsGroups): string {
+  const text = deleteText(result, 'streams')
+    .replace('groups () was', "groups ('') was")
+    .replaceAll(
+      /org\.apache\.kafka\.common\.errors\.GroupIdNotFoundException(?=: Group '.*' does not exist or)/g,
+      'java.lang.IllegalArgumentException',
+    );
+  return `${text}${deletedTopicsText(result)}`;
+}
+
+function deletedTopicsText({ cleaned, kept }: DeletedStreamsGroups): string {
+  if (kept.length > 0) {
+    const reasons = new Map(kept.toReversed().map(({ group, error }) => [group, javaText(error)]));
+    const lines = [...reasons].map(
+      ([group, why]) => `* Internal topics of the streams group '${group}' could not be deleted due to: ${why}\n`,
+    );
+    return `Deletion of some associated internal topics failed:\n${lines.join('')}`;
+  }
+  if (cleaned.length === 0) return '';
+  return `Deletion of associated internal topics of the streams groups ('${cleaned.join("', '")}') was successful.\n`;
+}
+
+export async function removeStreamsOffsets({ client, context, options, groups }: StreamsChange): Promise<GroupsAnswer> {
+  const [group = ''] = groups;
+  const all = options.has('all-input-topics');
+  const topics = all ? await inputTopics(client, group) : options.values('input-topic').map(parseTopicWord);
+  const result = await deleteConsumerGroupOffsets(client, group, topics);
+  const lines = result.partitions.flatMap(({ topic, error }) => (error === null ? [] : [`${topic}: ${error.message}`]));
+  const cause = result.partitions.find(({ error }) => error !== null)?.error;
+  const failure =
+    context.manner === 'strict'
+      ? undefined
+      : notDone(context, lines, { of: result.partitions.length, hint: HINT, cause });
+  return { texts: [{ out: deleteOffsetsText(result) }], failure };
+}

@@ -1,0 +1,109 @@
+/** `kts streams-groups`: kafka-streams-groups.sh. */
+import { listAllGroups } from '../../admin/all-groups.ts';
+import type { GroupsClient } from '../../admin/groups.ts';
+import { streamsLag } from '../../admin/streams-groups.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import { describeStreamsGroup } from '../../client/admin/streams-groups.ts';
+import { Coordinators } from '../../client/cluster/coordinator.ts';
+import { Command, type StrictAnswer } from '../../console/command.ts';
+import { CommandError } from '../../console/command-error.ts';
+import { connectAdmin } from '../../console/connect.ts';
+import { type GroupsAnswer, printAnswer } from '../../console/groups/answer.ts';
+import { groupsOf } from '../../console/groups/check-options.ts';
+import { coordinatorText } from '../../console/groups/describe.ts';
+import { listKind } from '../../console/groups/list-kind.ts';
+import { missingGroup } from '../../console/groups/missing-group.ts';
+import { groupsAnswer } from '../../console/groups/strict-answer.ts';
+import { missingFeature } from '../../console/missing-feature.ts';
+import { streamsGroupsTable } from './options.ts';
+import { OptionError } from '../../console/parser/option-error.ts';
+import type { Shown } from '../../console/show/shown.ts';
+import { removeStreamsGroups, removeStreamsOffsets, resetStreamsGroups } from './change.ts';
+import { checkStreamsGroupsOptions, type StreamsGroupsAction } from './check-options.ts';
+import { type DescribedStreamsGroup, showStreamsGroups, streamsGroupText } from './show.ts';
+import { topologyText } from './topology.ts';
+
+const STATES = ['Stable', 'Assigning', 'Empty', 'NotReady', 'Reconciling', 'Dead'];
+const LIST_EXCEPTION = 'java.util.concurrent.ExecutionException: org.apache.kafka.common.KafkaException: ';
+
+export default class StreamsGroups extends Command<GroupsAnswer> {
+  static readonly table = streamsGroupsTable;
+
+  static strictAnswer(error: CommandError): StrictAnswer {
+    if (error.cause instanceof OptionError) return { err: `${error.strictText}\n`, exitCode: 1 };
+    return groupsAnswer({ kind: 'streams', exitCode: 1, listException: LIST_EXCEPTION }, error);
+  }
+
+  async run(): Promise<GroupsAnswer> {
+    const { context, options } = this;
+    const action = checkStreamsGroupsOptions(context, options);
+    const cluster = await connectAdmin(context, options, '', { apiTimeoutMs: options.integerOrDefault('timeout') });
+    try {
+      return await this.#act(action, { cluster, coordinators: new Coordinators(cluster) });
+    } catch (error) {
+      throw missingFeature('groups of Kafka Streams', error);
+    } finally {
+      cluster.close();
+    }
+  }
+
+  async #act(action: StreamsGroupsAction, client: GroupsClient): Promise<GroupsAnswer> {
+    const { context, options } = this;
+    if (action === 'list') return listKind(client.cluster, options, { type: 'Streams', states: STATES });
+    const named = groupsOf(context, options);
+    const all = async () => (await listAllGroups(client.cluster, { type: 'Streams' })).map(({ id }) => id);
+    const groups = named.length > 0 ? named : await all();
+    if (action === 'describe')
+      return options.has('topology') ? this.#topology(client, groups) : this.#describe(client, groups);
+    const change = { client, context, options, groups };
+    if (action === 'delete') return removeStreamsGroups(change);
+    return action === 'reset-offsets' ? resetStreamsGroups(change) : removeStreamsOffsets(change);
+  }
+
+  async #describe(client: GroupsClient, ids: readonly string[]): Promise<GroupsAnswer> {
+    const { options } = this;
+    const part = options.has('members') ? 'members' : options.has('state') ? 'state' : 'offsets';
+    const isVerbose = options.has('verbose');
+    const groups: DescribedStreamsGroup[] = [];
+    for (const id of ids) {
+      const group = await this.#group(client, id);
+      const offsets = part === 'offsets' ? await streamsLag(client, group) : [];
+      groups.push({ ...group, offsets, address: coordinatorText(client, group.coordinator).replace('  ', ' ') });
+    }
+    const texts = groups.map((group) => ({ out: streamsGroupText(group, part, isVerbose) }));
+    return { texts, shown: showStreamsGroups(groups, part, isVerbose) };
+  }
+
+  async #topology(client: GroupsClient, ids: readonly string[]): Promise<GroupsAnswer> {
+    const texts = [];
+    for (const id of ids) {
+      const { topologyDescription } = await this.#group(client, id, true);
+      if (topologyDescription === null) {
+        const text = `No topology description is stored for streams group '${id}'.`;
+        if (!this.strict)
+          throw new CommandError(`'${id}' has told nothing of its topology`, {
+            stage: 'run',
+            exitCode: EXIT.notFound,
+            hint: 'brokers of kts ask running applications for it with kts.streams.topology.descriptions=true; Apache Kafka needs a plugin',
+          });
+        this.exitCode = 1;
+        texts.push({ out: `\nError: ${text}\n` });
+      } else texts.push({ out: topologyText(topologyDescription) });
+    }
+    return { texts };
+  }
+
+  #group(client: GroupsClient, id: string, withTopology = false) {
+    return describeStreamsGroup(client.cluster, client.coordinators, id, { withTopology }).catch((error) => {
+      throw missingGroup('streams', id, error);
+    });
+  }
+
+  render(answer: GroupsAnswer): void {
+    printAnswer(this.context, answer);
+  }
+
+  override async show({ shown }: GroupsAnswer): Promise<Shown | undefined> {
+    return shown;
+  }
+}

@@ -1,0 +1,53 @@
+/** `streams-groups`: the options of kafka-streams-groups.sh. */
+import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, maybe, OUTPUT, tool, VERSION, value, WATCH } from '../../console/options/table.ts';
+
+export const streamsGroupsTable = tool({
+  name: 'streams-groups',
+  parser: 'joptsimple',
+  summary: 'list, describe, reset and delete the groups of Kafka Streams',
+  word: { name: 'GROUP', help: 'the same as --group' },
+  options: [
+    flag('--list', 'print the groups'),
+    flag('--describe', 'print offsets and lag, or --members, --state, --topology'),
+    flag('--reset-offsets', 'let a group read elsewhere, with --dry-run or --execute'),
+    flag('--delete', 'delete groups'),
+    flag('--delete-offsets', 'delete the offsets of input topics'),
+    value('--group', 'ID', 'the group; may be repeated', { many: true }),
+    flag('--all-groups', 'all groups of Kafka Streams'),
+    value('--input-topic', 'TOPIC[:P,…]', 'the input topic, or partitions of it; may be repeated', { many: true }),
+    flag('--all-input-topics', 'all input topics of the group'),
+    flag('--delete-all-internal-topics', 'with --delete or a reset: also what the application keeps in the cluster'),
+    value('--delete-internal-topic', 'TOPIC', 'with a reset: also this internal topic; may be repeated', {
+      many: true,
+    }),
+    flag('--members', 'describe the members and their tasks', { onlyWith: ['describe'] }),
+    flag('--offsets', 'describe the offsets (the default)', { onlyWith: ['describe'] }),
+    flag('--topology', 'describe what the application has told of its topology', { onlyWith: ['describe'] }),
+    maybe('--state', 'STATES', 'describe the state; with --list: only groups in these states', {
+      onlyWith: ['describe', 'list'],
+    }),
+    flag('--verbose', 'describe more', { onlyWith: ['describe'] }),
+    flag('--to-earliest', 'reset to the oldest record'),
+    flag('--to-latest', 'reset to the end'),
+    flag('--to-current', 'reset to the current offset'),
+    value('--to-offset', 'OFFSET', 'reset to this offset', { type: 'int64' }),
+    value('--shift-by', 'N', 'reset by so many records, back when negative', { type: 'int64' }),
+    value('--to-datetime', 'TIME', 'reset to a time: 2026-01-31T12:00:00.000'),
+    value('--by-duration', 'PERIOD', 'reset to so long ago: 2h, 3d or PT1H30M'),
+    value('--from-file', 'CSV', 'reset as the file says', { type: 'file' }),
+    flag('--dry-run', 'only show what a reset would do'),
+    flag('--execute', 'do the reset'),
+    flag('--export', 'print the result as CSV'),
+    value('--timeout', 'MS', 'how long to wait for an answer', { type: 'int64', default: '30000' }),
+    OUTPUT,
+    WATCH,
+    BOOTSTRAP,
+    COMMAND_CONFIG,
+    HELP,
+    VERSION,
+  ],
+  examples: [
+    { what: 'how far an application is', line: 'kts streams-groups --describe billing' },
+    { what: 'who does what', line: 'kts streams-groups --describe billing --members' },
+  ],
+});

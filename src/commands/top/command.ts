@@ -1,0 +1,76 @@
+/** `kts top`: topics by their rate, groups by their lag, and brokers; live in a terminal, else one look as a table. */
+import { ActivityWatch, type ClusterActivity } from '../../admin/cluster-activity.ts';
+import { isCopyGroup } from '../../admin/copy-progress.ts';
+import { Command } from '../../console/command.ts';
+import { usageError } from '../../console/command-error.ts';
+import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connect.ts';
+import { topTable } from './options.ts';
+import type { Shown } from '../../console/show/shown.ts';
+import { activityData, brokerSheet, groupSheet, topicSheet } from './sheets.ts';
+import { pause } from '../../runtime/deadline.ts';
+
+const LIVE_SECONDS = 2;
+const TABLE_SECONDS = 1;
+/** How long a broker may take for an answer. */
+const PATIENCE_MS = 5_000;
+
+/** Undefined after a live view, which has shown everything. */
+export default class Top extends Command<ClusterActivity | undefined> {
+  static readonly table = topTable;
+  static readonly onlyLooks = true;
+
+  async run(): Promise<ClusterActivity | undefined> {
+    const { context, options } = this;
+    const { terminal, output, runtime } = context;
+    const seconds = this.#seconds();
+    const [extra] = options.words;
+    if (extra !== undefined) throw usageError(`unexpected argument '${extra}'`, 'kts top shows all topics and groups');
+    const isLive = output.outIsTerminal && terminal !== undefined && !options.has('output');
+    const checked = await checkProperties(
+      context,
+      'admin',
+      await clientProperties(context, options.value('command-config')),
+    );
+    const cluster = connect(context, {
+      bootstrap: bootstrapOf(context, options, ''),
+      clientId: 'kts-top',
+      checked,
+      settings: { apiTimeoutMs: PATIENCE_MS, requestTimeoutMs: PATIENCE_MS },
+      // Messages would stand in the middle of the picture, which tells of them itself.
+      isQuiet: isLive,
+    });
+    const watch = new ActivityWatch(cluster);
+    try {
+      if (isLive) {
+        const { LiveTop } = await import('./live.ts');
+        const live = new LiveTop({ context, terminal, watch, everyMs: (seconds ?? LIVE_SECONDS) * 1000 });
+        const why = await live.run();
+        if (why !== undefined) this.exitCode = why === 'SIGTERM' ? 143 : 130;
+        return undefined;
+      }
+      const isMeant = (group: string) => !isCopyGroup(group);
+      await watch.look(isMeant);
+      await pause(runtime, (seconds ?? TABLE_SECONDS) * 1000);
+      return await watch.look(isMeant);
+    } finally {
+      cluster.close();
+    }
+  }
+
+  #seconds(): number | undefined {
+    const text = this.options.value('interval');
+    if (text === undefined) return undefined;
+    const seconds = /^\d+(?:\.\d+)?s?$/.test(text) ? Number.parseFloat(text) : 0;
+    if (seconds >= 0.1 && seconds <= 3600) return seconds;
+    throw usageError(`--interval takes seconds, not '${text}'`, 'for example --interval 5');
+  }
+
+  render(): void {}
+
+  override async show(activity: ClusterActivity | undefined): Promise<Shown | undefined> {
+    if (activity === undefined) return undefined;
+    const topics = topicSheet(activity.topics, 'messages');
+    const sheets = [topics, groupSheet(activity.groups), brokerSheet(activity.brokers)];
+    return { data: activityData(activity), sheets: sheets.filter(({ rows }) => rows.length > 0), csv: topics };
+  }
+}

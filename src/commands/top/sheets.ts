@@ -1,0 +1,97 @@
+/** The tables of `kts top`, and the orders in which topics can be shown. */
+import type { BrokerActivity, ClusterActivity, Rates, TopicActivity } from '../../admin/cluster-activity.ts';
+import type { GroupDelay } from '../../admin/group-delays.ts';
+import { countText, growthText, spanText } from '../../console/show/quantity.ts';
+import type { Cell, Column, Mark, Sheet } from '../../console/show/shown.ts';
+import { sizeText } from '../../console/show/size.ts';
+
+export const ORDERS = ['messages', 'bytes', 'size', 'name'] as const;
+export type Order = (typeof ORDERS)[number];
+
+const RATES: readonly Column[] = [
+  { head: 'MSG/S', key: 'messages_per_second', right: true },
+  { head: 'BYTES/S', key: 'bytes_per_second', right: true },
+  { head: 'SIZE', key: 'size', right: true },
+];
+const SILENT = 'does not answer';
+const troubled = (cell: Cell): Mark | undefined => (cell === 0 ? 'dim' : 'bad');
+const growing = (cell: Cell): Mark | undefined => (String(cell).startsWith('+') ? 'bad' : 'dim');
+
+function orNull<Value>(value: Value | undefined, text: (value: Value) => string): string | null {
+  return value === undefined ? null : text(value);
+}
+
+function rateCells({ messagesPerSecond, bytesPerSecond, sizeBytes }: Rates): Cell[] {
+  return [orNull(messagesPerSecond, countText), orNull(bytesPerSecond, sizeText), orNull(sizeBytes, sizeText)];
+}
+
+function amountOf(topic: TopicActivity, order: Order): number {
+  if (order === 'messages') return topic.messagesPerSecond ?? 0;
+  if (order === 'bytes') return topic.bytesPerSecond ?? 0;
+  return order === 'size' ? (topic.sizeBytes ?? 0) : 0;
+}
+
+export function topicSheet(topics: readonly TopicActivity[], order: Order): Sheet {
+  const sorted = topics.toSorted(
+    (a, b) => amountOf(b, order) - amountOf(a, order) || (a.topic < b.topic ? -1 : a.topic > b.topic ? 1 : 0),
+  );
+  return {
+    columns: [
+      { head: 'TOPIC', key: 'topic', mark: () => 'name' },
+      ...RATES,
+      { head: 'PARTITIONS', key: 'partitions', right: true },
+      { head: 'TROUBLE', key: 'in_trouble', right: true, mark: troubled },
+    ],
+    rows: sorted.map((one) => [one.topic, ...rateCells(one), one.partitions, one.inTrouble]),
+  };
+}
+
+export function groupSheet(groups: readonly GroupDelay[]): Sheet {
+  return {
+    columns: [
+      { head: 'GROUP', key: 'group', mark: () => 'name' },
+      { head: 'LAG', key: 'lag', right: true },
+      { head: 'BEHIND', key: 'behind', right: true },
+      { head: 'GROWS', key: 'growth', right: true, mark: growing },
+      { head: 'STATE', key: 'state' },
+    ],
+    rows: groups.map(({ group, lag, behindMs, growth, state }) => {
+      return [group, countText(lag), orNull(behindMs, spanText), orNull(growth, growthText), state || null];
+    }),
+  };
+}
+
+export function brokerSheet(brokers: readonly BrokerActivity[]): Sheet {
+  return {
+    columns: [
+      { head: 'BROKER', key: 'broker', mark: () => 'name' },
+      ...RATES,
+      { head: 'LEADS', key: 'leads', right: true },
+      { head: '', key: 'role', mark: (cell) => (cell === SILENT ? 'bad' : undefined) },
+    ],
+    rows: brokers.map((one) => {
+      return [`${one.id} ${one.address}`, ...rateCells(one), one.leads, roleOf(one)];
+    }),
+  };
+}
+
+function roleOf({ isSilent, isController }: BrokerActivity): string {
+  if (isSilent) return SILENT;
+  return isController ? 'controller' : '';
+}
+
+/** For programs, with plain numbers. */
+export function activityData({ brokers, topics, groups }: ClusterActivity) {
+  const plain = (rates: Rates) => ({
+    messagesPerSecond: rates.messagesPerSecond ?? null,
+    bytesPerSecond: rates.bytesPerSecond ?? null,
+    sizeBytes: rates.sizeBytes ?? null,
+  });
+  return {
+    brokers: brokers.map((one) => ({ ...one, ...plain(one) })),
+    topics: topics.map((one) => ({ ...one, ...plain(one) })),
+    groups: groups.map(({ group, state, lag, behindMs, growth }) => {
+      return { group, state, lag, behindMs: behindMs ?? null, growthPerSecond: growth ?? null };
+    }),
+  };
+}

@@ -1,0 +1,159 @@
+/** `topics --create`, `--alter` and `--delete`. Errors that Kafka's tool finds itself have its message. */
+
+import { addPartitions } from '../../admin/topics.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import { createTopics, deleteTopics, type NewTopic, type Outcomes } from '../../client/admin/topics.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { KafkaError } from '../../protocol/kafka-error.ts';
+import { TOPIC_NAME_HINT } from '../../protocol/topic-name.ts';
+import type { CommandContext } from '../../console/command.ts';
+import { CommandError } from '../../console/command-error.ts';
+import { notDone } from '../../console/not-done.ts';
+import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+
+export const COLLISION_WARNING =
+  "WARNING: Due to limitations in metric names, topics with a period ('.') or underscore ('_') could collide. To avoid issues it is best to use either, but not both.";
+
+function wrong(message: string, strictText: string, hint: string): CommandError {
+  return new CommandError(message, { stage: 'run', exitCode: EXIT.usage, strictText, hint });
+}
+
+/** The error of a broker, with a hint for common ones. */
+function refused(error: KafkaError, hints: Hints): CommandError {
+  const hint = hints[error.code];
+  return new CommandError(error.message, {
+    stage: 'run',
+    exitCode: error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION ? EXIT.notFound : EXIT.refused,
+    cause: error,
+    ...(hint === undefined ? {} : { hint }),
+  });
+}
+
+type Hints = Readonly<Record<number, string>>;
+
+interface Changed {
+  readonly context: CommandContext;
+  /** Such as `deleted`. */
+  readonly what: string;
+  readonly hints: Hints;
+}
+
+/** Of several topics each that was refused is named, because the others were changed. Kafka's tool tells the first reason. */
+function checkOutcomes(outcomes: Outcomes, { context, what, hints }: Changed): void {
+  const failed = [...outcomes].flatMap(([name, error]) => (error === null ? [] : [{ name, error }]));
+  const [first] = failed;
+  if (first === undefined) return;
+  if (context.manner === 'strict' || outcomes.size === 1) throw refused(first.error, hints);
+  const lines = failed.map(({ name, error }) => `topic ${name} was not ${what}: ${error.message}`);
+  const hint = hints[first.error.code] ?? 'kts topics --describe shows what there is now';
+  throw notDone(context, lines, { of: outcomes.size, hint, cause: first.error });
+}
+
+/** Parses the broker ids of each partition: `1:2,2:3`. */
+function parseAssignment(text: string): number[][] {
+  const hint = '1:2,2:3 puts partition 0 on brokers 1 and 2, partition 1 on 2 and 3';
+  return text.split(',').map((part, partition, all) => {
+    const brokers = part.split(':').map((word) => {
+      const trimmed = word.trim();
+      if (!/^[+-]?\d+$/.test(trimmed))
+        throw wrong(`'${trimmed}' is not a broker id`, `For input string: "${trimmed}"`, hint);
+      return Number(trimmed);
+    });
+    const twice = brokers.filter((broker, i) => brokers.indexOf(broker) !== i);
+    if (twice.length > 0) {
+      const list = [...new Set(twice)].join(',');
+      const strict = `Partition replica lists may not contain duplicate entries: ${list}`;
+      throw wrong(`partition ${partition} names broker ${list} twice`, strict, hint);
+    }
+    if (brokers.length !== (all[0] as string).split(':').length) {
+      const strict = `Partition ${partition} has different replication factor: [${brokers.join(', ')}]`;
+      throw wrong('every partition needs the same number of brokers', strict, hint);
+    }
+    return brokers;
+  });
+}
+
+function parseConfigs(pairs: readonly string[]): Record<string, string> {
+  const configs: Record<string, string> = {};
+  for (const pair of pairs) {
+    const [key = '', value = '', ...more] = pair.split('=').map((part) => part.trim());
+    if (value === '' || more.length > 0) {
+      throw wrong(
+        `--config takes one key=value, not '${pair}'`,
+        'requirement failed: Invalid topic config: all configs to be added must be in the format "key=val".',
+        'for several: --config retention.ms=60000 --config cleanup.policy=compact',
+      );
+    }
+    configs[key] = value;
+  }
+  return configs;
+}
+
+function newTopic(name: string, options: ParsedOptions): NewTopic {
+  const partitions = options.integer('partitions');
+  const replicationFactor = options.integer('replication-factor');
+  if (partitions !== undefined && partitions < 1) {
+    throw wrong(
+      '--partitions must be at least 1',
+      'The partitions must be greater than 0',
+      'for example --partitions 3',
+    );
+  }
+  if (replicationFactor !== undefined && (replicationFactor < 1 || replicationFactor > 32767)) {
+    const strict = 'The replication factor must be between 1 and 32767 inclusive';
+    throw wrong('--replication-factor must be between 1 and 32767', strict, 'at most the number of brokers');
+  }
+  const configs = parseConfigs(options.values('config'));
+  const assignment = options.value('replica-assignment');
+  if (name === '') {
+    const strict = "The given topic name '' cannot be represented in a request.";
+    throw wrong('a topic name cannot be empty', strict, 'kts topics --create NAME');
+  }
+  return {
+    name,
+    configs,
+    ...(partitions === undefined ? {} : { partitions }),
+    ...(replicationFactor === undefined ? {} : { replicationFactor }),
+    ...(assignment === undefined ? {} : { assignment: parseAssignment(assignment) }),
+  };
+}
+
+/** Returns the name, or undefined when the topic already existed and --if-not-exists allows that. */
+export async function create(
+  cluster: ClusterClient,
+  name: string,
+  options: ParsedOptions,
+): Promise<string | undefined> {
+  const topic = newTopic(name, options);
+  const outcomes = await createTopics(cluster, [topic], { validateOnly: options.has('dry-run') });
+  const error = outcomes.get(name) ?? null;
+  if (error === null) return name;
+  if (error.code === ErrorCode.TOPIC_ALREADY_EXISTS && options.has('if-not-exists')) return undefined;
+  throw refused(error, {
+    [ErrorCode.TOPIC_ALREADY_EXISTS]: '--if-not-exists makes this no error',
+    [ErrorCode.INVALID_REPLICATION_FACTOR]:
+      '--replication-factor can be at most the number of brokers that take new replicas',
+    [ErrorCode.INVALID_CONFIG]: 'the configs of topics are listed in the reference',
+    [ErrorCode.INVALID_TOPIC_EXCEPTION]: TOPIC_NAME_HINT,
+  });
+}
+
+export async function alter(
+  context: CommandContext,
+  cluster: ClusterClient,
+  names: readonly string[],
+  options: ParsedOptions,
+): Promise<void> {
+  const count = options.integer('partitions') as number;
+  const text = options.value('replica-assignment');
+  const assignment = text === undefined ? undefined : parseAssignment(text);
+  const how = { count, assignment, validateOnly: options.has('dry-run') };
+  const hints = { [ErrorCode.INVALID_PARTITIONS]: 'partitions can only be added' };
+  checkOutcomes(await addPartitions({ cluster }, names, how), { context, what: 'altered', hints });
+}
+
+export async function remove(context: CommandContext, cluster: ClusterClient, names: readonly string[]): Promise<void> {
+  const hints = { [ErrorCode.TOPIC_DELETION_DISABLED]: 'see delete.topic.enable' };
+  checkOutcomes(await deleteTopics(cluster, names), { context, what: 'deleted', hints });
+}

@@ -1,0 +1,129 @@
+/** `topics --describe`: the request, and Kafka's output. */
+import { isPlainName } from '../../admin/topic-pattern.ts';
+import {
+  hasOverrides,
+  inTrouble,
+  type PartitionStatus,
+  type PartitionTrouble,
+  replicationFactor,
+  type TopicStatus,
+  withConfigs,
+} from '../../admin/topics.ts';
+import { inJavaOrder } from '../../base/java/order.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import { ZERO_UUID } from '../../base/uuid.ts';
+import { type ConfigEntry, ConfigSource } from '../../client/admin/configs.ts';
+import { describeTopicById, describeTopics, listTopics, type TopicDescription } from '../../client/admin/topics.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { CommandError } from '../../console/command-error.ts';
+import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { FILTERS } from './check-options.ts';
+import { noSuchTopic, selectTopics } from '../../console/topics/select.ts';
+
+export interface DescribeResult {
+  readonly topics: readonly TopicStatus[];
+  /** Whether the lines of topics and those of partitions are printed. */
+  readonly show: { readonly topics: boolean; readonly partitions: boolean };
+}
+
+const TROUBLES: Readonly<Record<(typeof FILTERS)[number], PartitionTrouble>> = {
+  'under-replicated-partitions': 'under-replicated',
+  'under-min-isr-partitions': 'under-min-isr',
+  'at-min-isr-partitions': 'at-min-isr',
+  'unavailable-partitions': 'unavailable',
+};
+
+/** The configs that are not defaults, in the order of Kafka's tool. */
+export function overridesOf({ configs }: TopicStatus): ConfigEntry[] {
+  return inJavaOrder(configs, ({ name }) => name).filter(({ source }) => source !== ConfigSource.default);
+}
+
+async function byId(cluster: ClusterClient, id: string, ifExists: boolean): Promise<TopicDescription[]> {
+  const decoded = Buffer.from(id, 'base64url').length;
+  if (decoded !== 16) {
+    throw new CommandError(`'${id}' is not a topic id`, {
+      stage: 'run',
+      exitCode: EXIT.usage,
+      strictText: `Input string \`${id}\` decoded as ${decoded} bytes, which is not equal to the expected 16 bytes of a base64-encoded UUID`,
+      hint: 'topics --describe shows the ids',
+    });
+  }
+  const topic = await describeTopicById(cluster, id);
+  if (!(topic instanceof KafkaError)) return [topic];
+  if (topic.code !== ErrorCode.UNKNOWN_TOPIC_ID) throw topic;
+  if (ifExists) return [];
+  throw new CommandError(`there is no topic with the id ${id}`, {
+    stage: 'run',
+    exitCode: EXIT.notFound,
+    strictText: `TopicId '${id}' does not exist as expected`,
+    hint: 'topics --describe shows the ids',
+  });
+}
+
+async function byPattern(cluster: ClusterClient, pattern: string | undefined, options: ParsedOptions) {
+  const ifExists = options.has('if-exists');
+  const excludeInternal = options.has('exclude-internal');
+  const limit = options.integer('partition-size-limit-per-response');
+  const paging = limit === undefined ? {} : { partitionLimit: limit };
+  const plain = pattern !== undefined && isPlainName(pattern) && !excludeInternal;
+  const names = plain ? [pattern] : await selectTopics(cluster, pattern, { ifExists, excludeInternal });
+  const described = await describeTopics(cluster, names, paging);
+  const topics: TopicDescription[] = [];
+  for (const [name, topic] of described) {
+    if (!(topic instanceof KafkaError)) topics.push(topic);
+    else if (topic.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) throw topic;
+    else if (plain && !ifExists)
+      throw noSuchTopic(
+        name,
+        (await listTopics(cluster)).map((t) => t.name),
+      );
+  }
+  return topics.sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+export async function describe(
+  cluster: ClusterClient,
+  pattern: string | undefined,
+  options: ParsedOptions,
+  { asJava = false }: { readonly asJava?: boolean } = {},
+): Promise<DescribeResult> {
+  const id = options.value('topic-id');
+  const isById = id !== undefined && id !== ZERO_UUID;
+  const sorted = await withConfigs(
+    { cluster },
+    isById ? await byId(cluster, id, options.has('if-exists')) : await byPattern(cluster, pattern, options),
+  );
+  const found = asJava ? inJavaOrder(sorted, ({ name }) => name) : sorted;
+  const overrides = options.has('topics-with-overrides');
+  const topics = overrides ? found.filter(hasOverrides) : found;
+  const troubles = FILTERS.filter((filter) => options.has(filter)).map((filter) => TROUBLES[filter]);
+  const show = { topics: troubles.length === 0, partitions: !overrides };
+  return { topics: troubles.length === 0 ? topics : await inTrouble({ cluster }, topics, troubles), show };
+}
+
+function partitionLine(topic: TopicStatus, p: PartitionStatus): string {
+  const elr = p.elr === null ? 'N/A' : p.elr.join(',');
+  const lastKnownElr = p.lastKnownElr === null ? 'N/A' : p.lastKnownElr.join(',');
+  const leader = p.leader < 0 ? 'none' : String(p.leader);
+  const { adding, removing } = p.reassignment ?? {};
+  const moving = adding && `\tAdding Replicas: ${adding.join(',')}\tRemoving Replicas: ${removing?.join(',')}`;
+  return `\tTopic: ${topic.name}\tPartition: ${p.partition}\tLeader: ${leader}\tReplicas: ${p.replicas.join(',')}\tIsr: ${p.isr.join(',')}${moving ?? ''}\tElr: ${elr}\tLastKnownElr: ${lastKnownElr}\n`;
+}
+
+export function describeText(result: DescribeResult): string {
+  let text = '';
+  for (const topic of result.topics) {
+    if (result.show.topics) {
+      const configs = overridesOf(topic)
+        .map((config) => `${config.name}=${config.value}`)
+        .join(',');
+      const [first] = topic.partitions;
+      const factor = first === undefined ? 0 : replicationFactor(first);
+      text += `Topic: ${topic.name}\tTopicId: ${topic.id}\tPartitionCount: ${topic.partitions.length}\tReplicationFactor: ${factor}\tConfigs: ${configs}\n`;
+    }
+    if (result.show.partitions) for (const partition of topic.partitions) text += partitionLine(topic, partition);
+  }
+  return text;
+}

@@ -1,0 +1,49 @@
+/** `kts transactions`: kafka-transactions.sh. */
+import { Coordinators } from '../../client/cluster/coordinator.ts';
+import { Command, type StrictAnswer } from '../../console/command.ts';
+import type { CommandError } from '../../console/command-error.ts';
+import { connectAdmin } from '../../console/connect.ts';
+import { transactionsTable } from './options.ts';
+import { OptionError } from '../../console/parser/option-error.ts';
+import type { Shown } from '../../console/show/shown.ts';
+import { end } from './end.ts';
+import { look } from './look.ts';
+import { showTable, type TransactionTable, tableLines } from './show.ts';
+
+interface Answer {
+  readonly table?: TransactionTable;
+  readonly lines: readonly string[];
+}
+
+export default class Transactions extends Command<Answer> {
+  static readonly table = transactionsTable;
+
+  static strictAnswer({ cause, strictText, exception }: CommandError): StrictAnswer {
+    if (cause instanceof OptionError) return { err: `kafka-transactions.sh: error: ${strictText}\n`, exitCode: 1 };
+    const isFile = exception === 'java.nio.file.NoSuchFileException';
+    const text = `Failed to load admin client properties: ${strictText}. Enable debug logging for additional detail.`;
+    return { err: `${isFile ? text : strictText}\n`, exitCode: 1 };
+  }
+
+  async run(): Promise<Answer> {
+    const { context, options } = this;
+    const cluster = await connectAdmin(context, options, 'argument --bootstrap-server is required');
+    const client = { cluster, coordinators: new Coordinators(cluster, 'transaction') };
+    try {
+      const table = await look(client, options);
+      if (table !== undefined) return { table, lines: tableLines(table) };
+      const manner = { isStrict: this.strict, isRehearsal: !this.strict && options.has('dry-run') };
+      return { lines: await end(client, options, manner) };
+    } finally {
+      cluster.close();
+    }
+  }
+
+  render({ lines }: Answer): void {
+    for (const line of lines) this.print(line);
+  }
+
+  override async show({ table }: Answer): Promise<Shown | undefined> {
+    return table === undefined ? undefined : showTable(table);
+  }
+}

@@ -1,0 +1,134 @@
+/** What `transactions` shows: transactional ids, producers of a partition, and transactions that hang. */
+import { partitionText } from '../../admin/partition-list.ts';
+import { findHangingTransactions, type TransactionsClient } from '../../admin/transactions.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import {
+  describeProducers,
+  describeTransaction,
+  listTransactions,
+  type ProducerState,
+  type TransactionDescription,
+} from '../../client/admin/transactions.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { CommandError, usageError } from '../../console/command-error.ts';
+import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { explained } from './explained.ts';
+import { describedTable, hangingTable, listedTable, producersTable, type TransactionTable } from './show.ts';
+
+const MINUTE_MS = 60_000;
+
+async function list({ cluster }: TransactionsClient, options: ParsedOptions): Promise<TransactionTable> {
+  const filter = { durationMs: options.integer('duration-filter'), pattern: options.value('transactional-id-pattern') };
+  const reason = ({ broker }: KafkaError) =>
+    `ListTransactions request sent to broker ${broker} failed with an unexpected exception`;
+  return listedTable(await explained('Failed to list transactions', listTransactions(cluster, filter), reason));
+}
+
+/** Also what a rehearsal of a forced end looks at. */
+export async function transactionOf(
+  { cluster, coordinators }: TransactionsClient,
+  id: string,
+): Promise<TransactionDescription> {
+  const request = describeTransaction(cluster, coordinators, id);
+  const isMissing = ({ code }: KafkaError) => code === ErrorCode.TRANSACTIONAL_ID_NOT_FOUND;
+  const reason = (error: KafkaError) =>
+    `DescribeTransactions request for transactionalId \`${id}\` failed ${isMissing(error) ? 'because the ID could not be found' : 'due to unexpected error'}`;
+  try {
+    return await explained(`Failed to describe transaction state of transactional-id \`${id}\``, request, reason);
+  } catch (error) {
+    const { cause, strictText } = error as CommandError;
+    if (!(cause instanceof KafkaError && isMissing(cause))) throw error;
+    throw new CommandError(`there is no transactional id '${id}'`, {
+      stage: 'run',
+      exitCode: EXIT.notFound,
+      strictText,
+      hint: 'kts transactions list shows what there is',
+      cause,
+    });
+  }
+}
+
+async function producersOf(
+  cluster: ClusterClient,
+  { topic, partition }: TopicPartition,
+  brokerId: number | undefined,
+): Promise<readonly ProducerState[]> {
+  const found = await describeProducers(cluster, [{ topic, partition }], brokerId);
+  const producers = found.get(partitionKey(topic, partition)) ?? [];
+  if (producers instanceof KafkaError) throw producers;
+  return producers;
+}
+
+async function describeOne({ cluster }: TransactionsClient, options: ParsedOptions): Promise<TransactionTable> {
+  const partition = partitionOf(options);
+  const brokerId = options.integer('broker-id');
+  const where = brokerId === undefined ? 'leader' : `broker ${brokerId}`;
+  const what = `Failed to describe producers for partition ${partitionText(partition)} on ${where}`;
+  return producersTable(await explained(what, producersOf(cluster, partition, brokerId)));
+}
+
+async function findHanging(client: TransactionsClient, options: ParsedOptions): Promise<TransactionTable> {
+  const [topic, partition, brokerId] = [
+    options.value('topic'),
+    options.integer('partition'),
+    options.integer('broker-id'),
+  ];
+  if (topic === undefined && brokerId === undefined) {
+    const text = 'The `find-hanging` command requires either --topic or --broker-id to limit the scope of the search';
+    throw usageError('where shall be searched?', 'add --topic or --broker-id', text);
+  }
+  if (topic === undefined && partition !== undefined) {
+    const text = 'The --partition argument requires --topic to be provided';
+    throw usageError('of which topic is that partition?', 'add --topic', text);
+  }
+  const olderThanMs = options.integerOrDefault('max-transaction-timeout') * MINUTE_MS;
+  const request = findHangingTransactions(client, { topic, partition, brokerId, olderThanMs });
+  const isOfTopic = topic !== undefined && partition === undefined;
+  const hanging = isOfTopic
+    ? await withTopic(topic, request)
+    : await explained('Failed to find hanging transactions', request);
+  return hangingTable(hanging, client.cluster.runtime.clock.nowMs());
+}
+
+/** The partitions of the topic are looked up first: a mistyped name must not pass for a topic without such transactions. */
+async function withTopic<T>(topic: string, request: Promise<T>): Promise<T> {
+  try {
+    return await explained('Failed to describe 1 topics', request);
+  } catch (error) {
+    const { cause, strictText } = error as CommandError;
+    if (!(cause instanceof KafkaError && cause.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)) throw error;
+    throw new CommandError(`there is no topic '${topic}'`, {
+      stage: 'run',
+      exitCode: EXIT.notFound,
+      strictText,
+      hint: 'kts topics --list shows what there is',
+      cause,
+    });
+  }
+}
+
+/** --topic and --partition, which the parser has found to be there. */
+export function partitionOf(options: ParsedOptions): TopicPartition {
+  return { topic: options.value('topic') ?? '', partition: options.integerOrDefault('partition') };
+}
+
+/** Returns undefined for a subcommand that changes something. */
+export async function look(client: TransactionsClient, options: ParsedOptions): Promise<TransactionTable | undefined> {
+  switch (options.subcommand) {
+    case 'list':
+      return list(client, options);
+    case 'describe': {
+      const described = await transactionOf(client, options.value('transactional-id') ?? '');
+      return describedTable(described, client.cluster.runtime.clock.nowMs());
+    }
+    case 'describe-producers':
+      return describeOne(client, options);
+    case 'find-hanging':
+      return findHanging(client, options);
+    default:
+      return undefined;
+  }
+}

@@ -1,0 +1,82 @@
+/** Transactions and producers in the columns of kafka-transactions.sh, and as data. */
+import { partitionText } from '../../admin/partition-list.ts';
+import type { OpenTransaction } from '../../admin/transactions.ts';
+import type { ListedTransaction, ProducerState, TransactionDescription } from '../../client/admin/transactions.ts';
+import type { Cell, Shown } from '../../console/show/shown.ts';
+import { tabbedTable } from '../../console/tabbed-table.ts';
+
+const MINUTE_MS = 60_000;
+
+export interface TransactionTable {
+  readonly heads: readonly string[];
+  readonly rows: readonly (readonly Cell[])[];
+  readonly data: unknown;
+  /** A terminal shows it in the place of no rows. */
+  readonly empty: string;
+}
+
+export function listedTable(transactions: readonly ListedTransaction[]): TransactionTable {
+  return {
+    heads: ['TransactionalId', 'Coordinator', 'ProducerId', 'TransactionState'],
+    rows: transactions.map((one) => [one.transactionalId, one.coordinator, one.producerId, one.state]),
+    data: transactions,
+    empty: 'no transactional ids',
+  };
+}
+
+export function describedTable(one: TransactionDescription, nowMs: number): TransactionTable {
+  const isOpen = one.startTimeMs >= 0;
+  const cells = {
+    CoordinatorId: one.coordinator,
+    TransactionalId: one.transactionalId,
+    ProducerId: one.producerId,
+    ProducerEpoch: one.producerEpoch,
+    TransactionState: one.state,
+    TransactionTimeoutMs: one.timeoutMs,
+    CurrentTransactionStartTimeMs: isOpen ? one.startTimeMs : null,
+    TransactionDurationMs: isOpen ? nowMs - one.startTimeMs : null,
+    TopicPartitions: one.partitions.map(partitionText).join(','),
+  };
+  return { heads: Object.keys(cells), rows: [Object.values(cells)], data: one, empty: '' };
+}
+
+export function producersTable(producers: readonly ProducerState[]): TransactionTable {
+  return {
+    heads: [
+      ...['ProducerId', 'ProducerEpoch', 'LatestCoordinatorEpoch', 'LastSequence', 'LastTimestamp'],
+      'CurrentTransactionStartOffset',
+    ],
+    rows: producers.map((one) => [
+      ...[one.producerId, one.producerEpoch, one.coordinatorEpoch, one.lastSequence, one.lastTimestamp],
+      one.transactionStartOffset < 0 ? null : one.transactionStartOffset,
+    ]),
+    data: producers,
+    empty: 'the partition remembers no producer',
+  };
+}
+
+export function hangingTable(transactions: readonly OpenTransaction[], nowMs: number): TransactionTable {
+  return {
+    heads: [
+      ...['Topic', 'Partition', 'ProducerId', 'ProducerEpoch', 'CoordinatorEpoch', 'StartOffset', 'LastTimestamp'],
+      'Duration(min)',
+    ],
+    rows: transactions.map((one) => [
+      ...[one.topic, one.partition, one.producerId, one.producerEpoch, one.coordinatorEpoch],
+      ...[one.transactionStartOffset, one.lastTimestamp, Math.trunc((nowMs - one.lastTimestamp) / MINUTE_MS)],
+    ]),
+    data: transactions,
+    empty: 'no transaction hangs',
+  };
+}
+
+export function tableLines({ heads, rows }: TransactionTable): string[] {
+  return tabbedTable([heads, ...rows.map((row) => row.map((cell) => (cell === null ? 'None' : String(cell))))]);
+}
+
+/** `ProducerId` becomes `PRODUCER ID`, and `producer_id` in CSV. */
+export function showTable({ heads, rows, data, empty }: TransactionTable): Shown {
+  const words = heads.map((head) => head.replace(/\(min\)/, 'Minutes').replace(/(?<=[a-z])(?=[A-Z])/g, ' '));
+  const columns = words.map((head) => ({ head: head.toUpperCase(), key: head.toLowerCase().replaceAll(' ', '_') }));
+  return { data, sheets: [{ columns, rows }], empty };
+}

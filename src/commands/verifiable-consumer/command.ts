@@ -1,0 +1,103 @@
+/** `kts verifiable-consumer`: kafka-verifiable-consumer.sh. Programs read its lines. */
+import { Consumer } from '../../client/consumer/consumer.ts';
+import { Command, type StrictAnswer } from '../../console/command.ts';
+import { CommandError, usageError } from '../../console/command-error.ts';
+import { bootstrapOf, checkProperties, connect } from '../../console/connect.ts';
+import { defaultTopic } from '../../console/defaults.ts';
+import { oneWord } from '../../console/one-word.ts';
+import { verifiableConsumerTable } from './options.ts';
+import { StopRequest } from '../../console/perf/stop-request.ts';
+import { type ReadEventsPlan, readEvents } from '../../console/verifiable/consume-events.ts';
+import { Events, verifiableAnswer, verifiableProperties } from '../../console/verifiable/events.ts';
+import { liveAsMember, tellMemberFailure } from '../../console/verifiable/member-life.ts';
+
+const remoteAssignor = (name: string): [string, string] => ['group.remote.assignor', name];
+
+export default class VerifiableConsumer extends Command {
+  static readonly table = verifiableConsumerTable;
+  static readonly ownOutput = true;
+
+  static strictAnswer(error: CommandError): StrictAnswer {
+    return verifiableAnswer('verifiable-consumer', error);
+  }
+
+  async run(): Promise<void> {
+    const { context, options } = this;
+    const bootstrap = bootstrapOf(context, options, 'argument --bootstrap-server is required');
+    const plan = this.#plan();
+    const file = await verifiableProperties(context, options, 'consumer.config');
+    const properties = new Map([...file, ...this.#properties(file)]);
+    const checked = await checkProperties(context, 'consumer', properties);
+    const { consumerSettings } = await import('../../client/config/consumer-config.ts');
+    const settings = checked === undefined ? {} : consumerSettings(checked.values);
+    const clientId = `consumer-${properties.get('group.id')}-1`;
+    const cluster = connect(context, { bootstrap, clientId, checked });
+    using stop = new StopRequest(context);
+    const events = new Events(context);
+    const consumer = new Consumer(cluster, settings);
+    let failure: Error | undefined;
+    try {
+      failure = await liveAsMember({
+        events,
+        stop,
+        read: () => readEvents(consumer, plan, { events, stop }),
+        close: () => consumer.close({ timeoutMs: options.integerOrDefault('close-timeout') }),
+      });
+      this.exitCode = stop.exitCode;
+    } finally {
+      cluster.close();
+    }
+    const feature = 'groups of the consumer protocol';
+    if (failure !== undefined) tellMemberFailure(this, failure, { feature, role: 'consumer' });
+  }
+
+  /** The options as properties, which win over those of the file. */
+  #properties(file: ReadonlyMap<string, string>): [string, string][] {
+    const { context, options } = this;
+    const protocol = options.valueOrDefault('group-protocol') as string;
+    if (!/^(?:classic|consumer)$/i.test(protocol)) {
+      throw new CommandError(`--group-protocol takes classic or consumer, not ${protocol}`, {
+        stage: 'start',
+        strictText: `No enum constant org.apache.kafka.clients.consumer.GroupProtocol.${protocol.toUpperCase()}`,
+        exception: 'java.lang.IllegalArgumentException',
+      });
+    }
+    const instance = options.value('group-instance-id');
+    const sessionMs = options.integer('session-timeout');
+    return [
+      ...this.#assignment(file, protocol),
+      ['group.id', options.value('group-id') ?? `verifiable-consumer-${context.runtime.random.int(100_000)}`],
+      ...(instance === undefined ? [] : ([['group.instance.id', instance]] as [string, string][])),
+      ['enable.auto.commit', String(options.has('enable-autocommit'))],
+      ['auto.offset.reset', options.valueOrDefault('reset-policy') as string],
+      ...(sessionMs === undefined ? [] : ([['session.timeout.ms', String(sessionMs)]] as [string, string][])),
+    ];
+  }
+
+  /** Each protocol has properties of its own. Kafka's tool takes the protocol from its option alone. */
+  #assignment(file: ReadonlyMap<string, string>, protocol: string): [string, string][] {
+    const { options } = this;
+    const fromFile = this.strict || options.has('group-protocol') ? undefined : file.get('group.protocol');
+    if (!/^consumer$/i.test(fromFile ?? protocol)) {
+      return [['partition.assignment.strategy', options.valueOrDefault('assignment-strategy') as string]];
+    }
+    const assignor = options.value('group-remote-assignor');
+    return [['group.protocol', 'consumer'], ...(assignor === undefined ? [] : [remoteAssignor(assignor)])];
+  }
+
+  #plan(): ReadEventsPlan {
+    const { context, options } = this;
+    const word = this.strict ? undefined : (oneWord(options, options.has('topic')) ?? defaultTopic(context));
+    const topic = options.value('topic') ?? word;
+    if (topic === undefined) throw usageError('which topic shall be read?', 'kts verifiable-consumer TOPIC');
+    const count = options.integerOrDefault('max-messages');
+    return {
+      topic,
+      count: count < 0 ? Number.POSITIVE_INFINITY : count,
+      isVerbose: options.has('verbose'),
+      commits: !options.has('enable-autocommit'),
+    };
+  }
+
+  render(): void {}
+}

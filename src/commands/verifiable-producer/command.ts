@@ -1,0 +1,82 @@
+/** `kts verifiable-producer`: kafka-verifiable-producer.sh. Programs read its lines. */
+
+import { javaDoubleText } from '../../base/java/double.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import { Producer } from '../../client/producer/producer.ts';
+import { Command, type StrictAnswer } from '../../console/command.ts';
+import { type CommandError, usageError } from '../../console/command-error.ts';
+import { bootstrapOf, connect } from '../../console/connect.ts';
+import { defaultTopic } from '../../console/defaults.ts';
+import { oneWord } from '../../console/one-word.ts';
+import { verifiableProducerTable } from './options.ts';
+import { StopRequest } from '../../console/perf/stop-request.ts';
+import { producerPlan } from '../../console/producer/producer-settings.ts';
+import { Events, verifiableAnswer, verifiableProperties } from '../../console/verifiable/events.ts';
+import { type NumbersPlan, SentNumbers } from './send-numbers.ts';
+
+const ACKS = ['0', '1', '-1'];
+/** How long numbers that were sent are waited for after a signal. */
+const LAST_ANSWERS_MS = 5_000;
+
+export default class VerifiableProducer extends Command {
+  static readonly table = verifiableProducerTable;
+  static readonly ownOutput = true;
+
+  static strictAnswer(error: CommandError): StrictAnswer {
+    return verifiableAnswer('verifiable-producer', error);
+  }
+
+  async run(): Promise<void> {
+    const { context, options } = this;
+    const { clock } = context.runtime;
+    const acks = options.valueOrDefault('acks') as string;
+    if (!ACKS.includes(acks)) {
+      throw usageError(`argument --acks: invalid choice: '${acks}' (choose from {${ACKS.join(',')}})`);
+    }
+    const bootstrap = bootstrapOf(context, options, 'one of the arguments --bootstrap-server is required');
+    const plan = this.#plan();
+    const given = await verifiableProperties(context, options, 'producer.config');
+    // What was not delivered is to be seen, so nothing is sent again unless the file says so.
+    const { checked, settings } = await producerPlan(context, new Map([['acks', acks], ['retries', '0'], ...given]));
+    const cluster = connect(context, { bootstrap, clientId: 'producer-1', checked });
+    using stop = new StopRequest(context);
+    const events = new Events(context);
+    const startMs = clock.monotonicMs();
+    const producer = new Producer(cluster, settings);
+    const numbers = new SentNumbers(producer, plan, events);
+    try {
+      events.print('startup_complete');
+      await numbers.run(stop);
+      // An answer may take until the delivery timeout, which a person who has stopped the tool does not wait for.
+      await producer.close(stop.isMade && !this.strict ? { timeoutMs: LAST_ANSWERS_MS } : {});
+      events.print('shutdown_complete');
+      const { sent, acked } = numbers;
+      const throughput = (1000 * acked) / Math.max(1, clock.monotonicMs() - startMs);
+      const fields = { sent, acked, target_throughput: plan.rate ?? -1 };
+      events.print('tool_data', fields, { avg_throughput: javaDoubleText(throughput) });
+      this.exitCode = stop.exitCode || (this.strict || acked === sent ? EXIT.ok : EXIT.partial);
+    } finally {
+      cluster.close();
+    }
+  }
+
+  #plan(): NumbersPlan {
+    const { context, options } = this;
+    const word = this.strict ? undefined : (oneWord(options, options.has('topic')) ?? defaultTopic(context));
+    const topic = options.value('topic') ?? word;
+    if (topic === undefined) throw usageError('which topic shall the numbers go to?', 'kts verifiable-producer TOPIC');
+    const count = options.integerOrDefault('max-messages');
+    const rate = options.integerOrDefault('throughput');
+    const createTimeMs = options.integerOrDefault('message-create-time');
+    return {
+      topic,
+      count: count < 0 ? Number.POSITIVE_INFINITY : count,
+      rate: rate < 0 ? undefined : rate,
+      valuePrefix: options.integer('value-prefix'),
+      repeatingKeys: options.integer('repeating-keys'),
+      createTimeMs: createTimeMs === -1 ? undefined : createTimeMs,
+    };
+  }
+
+  render(): void {}
+}

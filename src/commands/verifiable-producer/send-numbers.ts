@@ -1,0 +1,95 @@
+/** Sends increasing numbers and prints what became of each. */
+import type { Producer } from '../../client/producer/producer.ts';
+import { javaClass } from '../../console/java-text.ts';
+import type { StopRequest } from '../../console/perf/stop-request.ts';
+import type { Events } from '../../console/verifiable/events.ts';
+
+/** So many numbers may be on their way, which bounds the memory. */
+const MAX_PENDING = 10_000;
+/** Requests and answers need the event loop, which the sending leaves free this often. */
+const TURN_MS = 2;
+const LONGEST_TIMER_MS = 2 ** 31 - 1;
+
+export interface NumbersPlan {
+  readonly topic: string;
+  readonly count: number;
+  /** Numbers a second; undefined for as many as possible. */
+  readonly rate: number | undefined;
+  readonly valuePrefix: number | undefined;
+  readonly repeatingKeys: number | undefined;
+  /** The timestamp of the first record; the following ones advance with the clock. */
+  readonly createTimeMs: number | undefined;
+}
+
+export class SentNumbers {
+  readonly #producer: Producer;
+  readonly #plan: NumbersPlan;
+  readonly #events: Events;
+  #pending = 0;
+  #turnMs = Number.NEGATIVE_INFINITY;
+  /** Resolves the wait for room. */
+  #roomy: (() => void) | undefined;
+  sent = 0;
+  acked = 0;
+
+  constructor(producer: Producer, plan: NumbersPlan, events: Events) {
+    this.#producer = producer;
+    this.#plan = plan;
+    this.#events = events;
+  }
+
+  async run(stop: StopRequest): Promise<void> {
+    const { clock } = this.#producer.cluster.runtime;
+    const { count, rate } = this.#plan;
+    const startMs = clock.monotonicMs();
+    for (let index = 0; index < count && !stop.isMade; index++) {
+      const dueMs = rate === undefined || index === 0 ? startMs : startMs + (index * 1000) / rate;
+      await this.#until(dueMs, stop);
+      if (this.#pending >= MAX_PENDING) await stop.until(this.#room());
+      if (!stop.isMade) this.#send(index, clock.monotonicMs() - startMs);
+    }
+  }
+
+  /** With a rate of 0 the second number is never due. */
+  async #until(dueMs: number, stop: StopRequest): Promise<void> {
+    const { clock, timers } = this.#producer.cluster.runtime;
+    const nowMs = clock.monotonicMs();
+    if (dueMs > nowMs) await stop.pause(Math.min(dueMs - nowMs, LONGEST_TIMER_MS));
+    else if (nowMs - this.#turnMs < TURN_MS) return;
+    else await new Promise<void>((resolve) => timers.soon(resolve));
+    this.#turnMs = clock.monotonicMs();
+  }
+
+  #room(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#roomy = resolve;
+    });
+  }
+
+  #send(index: number, elapsedMs: number): void {
+    const { topic, valuePrefix, repeatingKeys, createTimeMs } = this.#plan;
+    const value = valuePrefix === undefined ? String(index) : `${valuePrefix}.${index}`;
+    const key = repeatingKeys === undefined ? null : String(repeatingKeys > 0 ? index % repeatingKeys : index);
+    const timestamp = createTimeMs === undefined ? undefined : createTimeMs + Math.round(elapsedMs);
+    this.sent++;
+    this.#pending++;
+    this.#producer.send({ topic, key, value, timestamp }).then(
+      ({ offset, partition }) => {
+        this.acked++;
+        this.#events.print('producer_send_success', { key, value, offset, partition, topic });
+        this.#ended();
+      },
+      (error: Error) => {
+        const failure = { exception: `class ${javaClass(error)}`, message: error.message };
+        this.#events.print('producer_send_error', { topic, key, value, ...failure });
+        this.#ended();
+      },
+    );
+  }
+
+  #ended(): void {
+    if (--this.#pending >= MAX_PENDING) return;
+    this.#roomy?.();
+    this.#roomy = undefined;
+  }
+}

@@ -1,0 +1,133 @@
+/** `kts verifiable-share-consumer`: kafka-verifiable-share-consumer.sh. Programs read its lines. */
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import type { AcknowledgeType } from '../../client/share-consumer/acknowledgements.ts';
+import { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
+import { Command, type StrictAnswer } from '../../console/command.ts';
+import { CommandError, usageError } from '../../console/command-error.ts';
+import { bootstrapOf, clientProperties, connect } from '../../console/connect.ts';
+import { defaultTopic } from '../../console/defaults.ts';
+import { oneWord } from '../../console/one-word.ts';
+import { verifiableShareConsumerTable } from './options.ts';
+import { StopRequest } from '../../console/perf/stop-request.ts';
+import { beginGroup } from '../../console/share-consumer/begin-group.ts';
+import { shareConsumerPlan } from '../../console/share-consumer/share-consumer-plan.ts';
+import { Events, verifiableAnswer } from '../../console/verifiable/events.ts';
+import { liveAsMember, tellMemberFailure } from '../../console/verifiable/member-life.ts';
+import { ShareEvents, type ShareEventsPlan } from './share-events.ts';
+
+const TYPES: readonly string[] = ['accept', 'release', 'reject', 'renew'] satisfies AcknowledgeType[];
+
+export default class VerifiableShareConsumer extends Command {
+  static readonly table = verifiableShareConsumerTable;
+  static readonly ownOutput = true;
+
+  static strictAnswer(error: CommandError): StrictAnswer {
+    return verifiableAnswer('verifiable-share-consumer', error);
+  }
+
+  async run(): Promise<void> {
+    const { context, options } = this;
+    const bootstrap = bootstrapOf(context, options, 'argument --bootstrap-server is required');
+    const plan = this.#plan();
+    const properties = await clientProperties(context, options.value('command-config'));
+    const word = `verifiable-share-consumer-${context.runtime.random.int(100_000)}`;
+    const groupId = options.value('group-id') ?? word;
+    properties.set('group.id', groupId);
+    if (plan.pattern.length > 0) properties.set('share.acknowledgement.mode', 'explicit');
+    const { checked, settings } = await shareConsumerPlan(context, properties);
+    const cluster = connect(context, { bootstrap, clientId: `consumer-${groupId}-1`, checked });
+    using stop = new StopRequest(context);
+    const events = new Events(context);
+    const shareEvents = new ShareEvents(plan, events);
+    const consumer = new ShareConsumer(cluster, { ...settings, groupId, onAcknowledged: shareEvents.acknowledged });
+    let failure: Error | undefined;
+    try {
+      failure = await liveAsMember({
+        events,
+        stop,
+        read: async () => {
+          await this.#begin(cluster, groupId, events);
+          await shareEvents.read(consumer, stop);
+        },
+        close: () => consumer.close(),
+      });
+      this.exitCode = stop.exitCode;
+    } finally {
+      cluster.close();
+    }
+    if (failure !== undefined) {
+      tellMemberFailure(this, failure, { feature: 'share groups', role: 'share consumer' });
+    }
+  }
+
+  /** Where a group begins is a setting of the group. */
+  async #begin(cluster: ClusterClient, groupId: string, events: Events): Promise<void> {
+    const value = (this.options.valueOrDefault('offset-reset-strategy') as string).toLowerCase();
+    if (value === '') return;
+    if (value !== 'earliest' && value !== 'latest') {
+      throw new CommandError(`--offset-reset-strategy takes earliest or latest, not ${value}`, {
+        stage: 'usage',
+        strictText: `Unknown auto offset reset strategy: ${value}`,
+      });
+    }
+    await beginGroup(cluster, groupId, value);
+    events.print('offset_reset_strategy_set', { offsetResetStrategy: value });
+  }
+
+  #plan(): ShareEventsPlan {
+    const { context, options } = this;
+    const word = this.strict ? undefined : (oneWord(options, options.has('topic')) ?? defaultTopic(context));
+    const topic = options.value('topic') ?? word;
+    if (topic === undefined) throw usageError('which topic shall be read?', 'kts verifiable-share-consumer TOPIC');
+    const mode = (options.valueOrDefault('acknowledgement-mode') as string).toLowerCase();
+    if (mode !== 'auto' && mode !== 'sync' && mode !== 'async') {
+      throw noSuchConstant('--acknowledgement-mode takes auto, sync or async', {
+        ofClass: 'org.apache.kafka.tools.VerifiableShareConsumer.AcknowledgementMode',
+        word: mode,
+      });
+    }
+    const count = options.integerOrDefault('max-messages');
+    const pattern = this.#pattern(mode);
+    return {
+      topic,
+      mode,
+      pattern,
+      count: count < 0 ? Number.POSITIVE_INFINITY : count,
+      isVerbose: options.has('verbose'),
+    };
+  }
+
+  #pattern(mode: ShareEventsPlan['mode']): readonly AcknowledgeType[] {
+    const text = this.options.valueOrDefault('ack-pattern') as string;
+    if (text === '') return [];
+    const words = text.split(',').map((word) => word.trim().toLowerCase());
+    const wrong = words.find((word) => !TYPES.includes(word));
+    if (wrong !== undefined) {
+      throw noSuchConstant('--ack-pattern takes accept, release, reject and renew, with commas between them', {
+        ofClass: 'org.apache.kafka.clients.consumer.AcknowledgeType',
+        word: wrong,
+      });
+    }
+    if (mode === 'auto') {
+      throw usageError("--ack-pattern requires --acknowledgement-mode to be 'sync' or 'async', not 'auto'");
+    }
+    if (words.every((word) => word === 'renew')) {
+      throw usageError(
+        'a pattern of renew alone would keep the same records for ever',
+        'add accept',
+        "--ack-pattern must contain at least one non-RENEW type; a pattern of only 'renew' would re-deliver every record indefinitely without ever resolving it",
+      );
+    }
+    return words as AcknowledgeType[];
+  }
+
+  render(): void {}
+}
+
+function noSuchConstant(message: string, { ofClass, word }: { ofClass: string; word: string }): CommandError {
+  return new CommandError(`${message}, not ${word}`, {
+    stage: 'start',
+    strictText: `No enum constant ${ofClass}.${word.toUpperCase()}`,
+    exception: 'java.lang.IllegalArgumentException',
+  });
+}

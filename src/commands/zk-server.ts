@@ -1,4 +1,0 @@
-/** `kts zk-server`: zkServer.sh. */
-import { ZkServer } from '../zookeeper/tools/zk-server.ts';
-
-export default ZkServer;

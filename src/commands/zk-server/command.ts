@@ -1,0 +1,4 @@
+/** `kts zk-server`: zkServer.sh. */
+import { ZkServer } from '../../zookeeper/tools/zk-server.ts';
+
+export default ZkServer;

@@ -1,0 +1,102 @@
+/**
+ * The rules of the coordinators over several keys together, in Kafka's order and with its messages. Those that kts has not always
+ * had are not demanded, since nodes run that break them: the log tells of these when a node starts.
+ */
+import { assignorNames, unknownAssignors } from '../assignors.ts';
+import type { BrokerNumberKey, BrokerValues } from '../broker-config.ts';
+import { ConfigError, ILLEGAL_ARGUMENT } from '../config-error.ts';
+
+type Kind = 'consumer' | 'share' | 'streams';
+type Values = Pick<BrokerValues, BrokerNumberKey | `group.${Kind}.assignors`>;
+type Rule = readonly [one: BrokerNumberKey, relation: '>=' | '<=' | '<', other: BrokerNumberKey];
+
+const WORDS = {
+  '>=': 'must be greater than or equal to',
+  '<=': 'must be less than or equal to',
+  '<': 'must be less than',
+} as const;
+
+const HOLDS = {
+  '>=': (one: number, other: number) => one >= other,
+  '<=': (one: number, other: number) => one <= other,
+  '<': (one: number, other: number) => one < other,
+} as const;
+
+const KINDS: readonly Kind[] = ['consumer', 'share', 'streams'];
+
+function bounded(kind: Kind, what: 'heartbeat.interval.ms' | 'session.timeout.ms' | 'assignment.interval.ms'): Rule[] {
+  const [own, min, max] = [`group.${kind}.${what}`, `group.${kind}.min.${what}`, `group.${kind}.max.${what}`] as const;
+  return [
+    [max, '>=', min],
+    [own, '>=', min],
+    [own, '<=', max],
+  ];
+}
+
+function limitsOf(what: 'delivery.count.limit' | 'record.lock.duration.ms' | 'partition.max.record.locks'): Rule[] {
+  return [
+    [`group.share.${what}`, '>=', `group.share.min.${what}`],
+    [`group.share.max.${what}`, '>=', `group.share.${what}`],
+  ];
+}
+
+const DEMANDED: readonly Rule[] = KINDS.flatMap((kind) => [
+  ...bounded(kind, 'heartbeat.interval.ms'),
+  ...bounded(kind, 'session.timeout.ms'),
+]);
+const EXPECTED: readonly Rule[] = [
+  ...KINDS.flatMap((kind): Rule[] => [
+    [`group.${kind}.heartbeat.interval.ms`, '<', `group.${kind}.session.timeout.ms`],
+    ...bounded(kind, 'assignment.interval.ms'),
+  ]),
+  ['group.streams.num.standby.replicas', '<=', 'group.streams.max.standby.replicas'],
+  ['group.streams.task.offset.interval.ms', '>=', 'group.streams.min.task.offset.interval.ms'],
+  ['group.streams.num.warmup.replicas', '<=', 'group.streams.max.warmup.replicas'],
+  ...(['delivery.count.limit', 'record.lock.duration.ms', 'partition.max.record.locks'] as const).flatMap(limitsOf),
+  ['group.share.max.share.sessions', '>=', 'group.share.max.size'],
+];
+
+const CODECS = 4;
+
+function refuse(message: string, hint?: string): never {
+  throw new ConfigError(message, { exception: ILLEGAL_ARGUMENT, ...(hint === undefined ? {} : { hint }) });
+}
+
+/** What is wrong with the values, one message for each rule. */
+function broken(rules: readonly Rule[], values: Values): string[] {
+  return rules
+    .filter(([one, relation, other]) => !HOLDS[relation](values[one], values[other]))
+    .map(([one, relation, other]) => `${one} ${WORDS[relation]} ${other}`);
+}
+
+function checkCodec(
+  values: BrokerValues,
+  name: 'offsets.topic.compression.codec' | 'share.coordinator.state.topic.compression.codec',
+): void {
+  const codec = values[name];
+  if (codec >= 0 && codec <= CODECS) return;
+  refuse(`Unknown compression type id: ${codec}`, `${name}: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd`);
+}
+
+export function checkCoordinatorConfig(values: BrokerValues): void {
+  checkCodec(values, 'offsets.topic.compression.codec');
+  for (const message of broken(DEMANDED, values)) refuse(message);
+  checkCodec(values, 'share.coordinator.state.topic.compression.codec');
+  if (!values['group.coordinator.rebalance.protocols'].includes('classic')) {
+    throw new ConfigError("Disabling the 'classic' protocol is not supported.");
+  }
+}
+
+/** What a node starts with, though Kafka refuses it. */
+export function coordinatorWarnings(values: Values): string[] {
+  return [
+    ...broken(EXPECTED, values).map((message) => `${message}: Apache Kafka does not start with these values`),
+    ...KINDS.flatMap((kind) => {
+      const name = `group.${kind}.assignors` as const;
+      const unknown = unknownAssignors(kind, values[name]);
+      if (unknown.length === 0) return [];
+      const used = assignorNames(kind, values[name]).join(',');
+      return [`${name} has assignors that are unknown here, where no Java runs: ${unknown.join(',')}. In use: ${used}`];
+    }),
+  ];
+}

@@ -1,0 +1,49 @@
+/**
+ * In Kafka a thread pool can be resized to between half and twice its size. kts has no such pools, but refuses the same
+ * changes, because the next node that reads these configs may be Kafka's.
+ */
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import type { BrokerConfig } from '../broker-config.ts';
+
+const INVALID_REQUEST = 42;
+
+const POOLS = [
+  'num.io.threads',
+  'num.replica.fetchers',
+  'num.recovery.threads.per.data.dir',
+  'background.threads',
+  'num.network.threads',
+] as const;
+const CLEANERS = 'log.cleaner.threads';
+
+export function checkThreadCounts(before: BrokerConfig, after: BrokerConfig): void {
+  const current = before[CLEANERS];
+  const cleaners = after[CLEANERS];
+  if (cleaners < Math.trunc(current / 2)) {
+    refuseReconfiguration(`Log cleaner threads cannot be reduced to less than half the current value ${current}`);
+  }
+  if (cleaners > current * 2) {
+    refuseReconfiguration(`Log cleaner threads cannot be increased to more than double the current value ${current}`);
+  }
+  for (const name of POOLS) checkPool(name, before[name], after[name]);
+}
+
+function checkPool(name: string, current: number, count: number): void {
+  const failed = `Dynamic thread count update validation failed for ${name}=${count}`;
+  if (count < Math.trunc(current / 2))
+    refuseReconfiguration(`${failed}, value should be at least half the current value ${current}`);
+  if (count > current * 2) {
+    refuseReconfiguration(`${failed}, value should not be greater than double the current value ${current}`);
+  }
+}
+
+/**
+ * Refuses a change that a running node cannot make. Like Kafka, the message contains the exception in the place of the
+ * value.
+ */
+export function refuseReconfiguration(message: string): never {
+  throw new KafkaError(
+    INVALID_REQUEST,
+    `Invalid value org.apache.kafka.common.config.ConfigException: ${message} for configuration Invalid dynamic configuration`,
+  );
+}

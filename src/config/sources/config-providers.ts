@@ -1,0 +1,137 @@
+/**
+ * `config.providers`: values that are kept elsewhere, written as `${provider:[path:]key}` (KIP-297). kts has Kafka's
+ * own providers: environment variables, properties files, and directories with a file for each value. A variable of a
+ * provider of another class, or without one, is refused; a provider that no value asks does no harm.
+ *
+ * Kafka leaves a variable in place when its provider has no value for it, and then uses `${env:DATA}` as the name of a
+ * directory or as a password. Here that is an error which names the variable.
+ */
+import { isAbsolute, join, normalize, sep } from 'node:path';
+import type { Files } from '../../runtime/runtime.ts';
+import { ConfigError, invalidValue } from '../config-error.ts';
+import type { Properties } from '../config-values.ts';
+import { parseProperties } from './properties.ts';
+
+export interface ProviderWorld {
+  readonly files: Pick<Files, 'readFileSync' | 'statSync'>;
+  readonly env: Readonly<Record<string, string | undefined>>;
+}
+
+const PROVIDERS = 'config.providers';
+const VARIABLE = /\$\{([^}]*?):(?:([^}]*?):)?([^}]*?)\}/g;
+
+/** Returns the value of a key; undefined when there is none. */
+type Provider = (path: string, key: string) => string | undefined;
+type Params = (name: string) => string | undefined;
+
+const CLASSES: Readonly<Record<string, (params: Params, world: ProviderWorld) => Provider>> = {
+  'org.apache.kafka.common.config.provider.EnvVarConfigProvider': environmentProvider,
+  'org.apache.kafka.common.config.provider.FileConfigProvider': fileProvider,
+  'org.apache.kafka.common.config.provider.DirectoryConfigProvider': directoryProvider,
+};
+
+/**
+ * Returns the properties with all variables of known providers replaced. Without a provider it returns the same map.
+ */
+export function resolveProviders(given: Properties, world: ProviderWorld): Properties {
+  const names = given.get(PROVIDERS)?.trim() ?? '';
+  if (names === '') return given;
+  const providers = new Map(names.split(/\s*,\s*/).map((name) => [name, providerOf(name, given, world)]));
+  const resolved = new Map(given);
+  for (const [name, text] of given) {
+    if (name.startsWith(PROVIDERS)) continue;
+    resolved.set(
+      name,
+      text.replace(VARIABLE, (variable: string, provider: string, path: string | undefined, key: string) => {
+        const find = providers.get(provider);
+        // The braces may have another meaning than a variable.
+        if (find === undefined) return variable;
+        const value = find(path ?? '', key);
+        if (value !== undefined) return value;
+        throw new ConfigError(`${name} asks for ${variable}, and the provider ${provider} has no such value`, {
+          hint: 'give it the value, or write it into the file',
+        });
+      }),
+    );
+  }
+  return resolved;
+}
+
+function providerOf(name: string, given: Properties, world: ProviderWorld): Provider {
+  const prefix = `${PROVIDERS}.${name}`;
+  const className = given.get(`${prefix}.class`)?.trim();
+  if (className === undefined) return refusing(`${PROVIDERS} names ${name}, and ${prefix}.class is missing`);
+  const make = Object.hasOwn(CLASSES, className) ? CLASSES[className] : undefined;
+  if (make !== undefined) return make((param) => given.get(`${prefix}.param.${param}`), world);
+  return refusing(invalidValue(`${prefix}.class`, className, 'kts cannot load classes of Java').message);
+}
+
+function refusing(message: string): Provider {
+  return () => {
+    throw new ConfigError(message, { hint: known() });
+  };
+}
+
+function known(): string {
+  return `one of ${Object.keys(CLASSES).join(', ')}`;
+}
+
+function environmentProvider(params: Params, { env }: ProviderWorld): Provider {
+  const pattern = params('allowlist.pattern') ?? '.*';
+  let allowed: RegExp;
+  try {
+    allowed = new RegExp(`^(?:${pattern})$`);
+  } catch (error) {
+    throw new ConfigError(`allowlist.pattern is no regular expression: ${pattern}`, { hint: (error as Error).message });
+  }
+  return (path, key) => {
+    if (path !== '') throw new ConfigError(`Path is not supported for EnvVarConfigProvider, invalid value '${path}'`);
+    return allowed.test(key) ? env[key] : undefined;
+  };
+}
+
+function fileProvider(params: Params, { files }: ProviderWorld): Provider {
+  const isAllowed = allowedPaths(params, files);
+  return (path, key) => {
+    if (path === '' || !isAllowed(path)) return undefined;
+    // Kafka reads these as UTF-8, where its own files are ISO-8859-1.
+    return parseProperties(read(files, path, `Could not read properties from file ${path}`)).get(key);
+  };
+}
+
+function directoryProvider(params: Params, { files }: ProviderWorld): Provider {
+  const isAllowed = allowedPaths(params, files);
+  return (path, key) => {
+    const file = join(path, key);
+    // The key is the name of a file in that directory, and must not lead out of it.
+    if (path === '' || key !== file.slice(file.lastIndexOf(sep) + 1) || !isAllowed(path)) return undefined;
+    const stat = files.statSync(file);
+    if (stat === null || stat.isDirectory) return undefined;
+    return read(files, file, `Could not read file ${file} for property ${key}`);
+  };
+}
+
+function read(files: ProviderWorld['files'], path: string, failure: string): string {
+  try {
+    return files.readFileSync(path).toString('utf8');
+  } catch (error) {
+    throw new ConfigError(failure, { hint: (error as Error).message });
+  }
+}
+
+/** The provider's `allowed.paths`; without it every path is allowed. */
+function allowedPaths(params: Params, files: ProviderWorld['files']): (path: string) => boolean {
+  const given = params('allowed.paths') ?? '';
+  if (given === '') return () => true;
+  const roots = given.split(',').map((text) => {
+    const root = normalize(text);
+    if (!isAbsolute(root)) throw new ConfigError(`Path ${root} is not absolute`, { hint: 'see allowed.paths' });
+    if (files.statSync(root) === null)
+      throw new ConfigError(`Path ${root} does not exist`, { hint: 'see allowed.paths' });
+    return root.endsWith(sep) ? root.slice(0, -1) : root;
+  });
+  return (path) => {
+    const plain = normalize(path);
+    return roots.some((root) => plain === root || plain.startsWith(`${root}${sep}`));
+  };
+}

@@ -1,0 +1,451 @@
+/**
+ * A classic group: its members, its generation, and their state (KIP-62, KIP-345, KIP-394). This class has only the
+ * data and the rules within one group; rebalance.ts and the operations beside it decide when something happens and what
+ * is written.
+ *
+ * As in Kafka, members and state change before their record is written: the record of a generation is written when its
+ * leader has sent the assignment, and the group is Stable only once that is committed.
+ */
+
+import { assert } from '../../../base/assert.ts';
+import { inSetOrder } from '../../../base/java/order.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { Deadline } from '../../deadlines.ts';
+import {
+  type ClassicMember,
+  type JoinedMember,
+  type JoinResult,
+  joinError,
+  type MemberProtocol,
+  type Respond,
+  type SyncResult,
+  UNKNOWN_MEMBER_ID,
+} from './classic-member.ts';
+import type { CommittedOffset } from '../offsets/committed-offset.ts';
+import { CONSUMER_PROTOCOL_TYPE, subscribedTopics } from './consumer-protocol.ts';
+import type { Committer, Group } from '../group.ts';
+import type { GroupMetadataValue, GroupRecord } from '../group-records.ts';
+
+export type ClassicGroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead';
+
+const PREVIOUS_STATES: Readonly<Record<ClassicGroupState, readonly ClassicGroupState[]>> = {
+  Empty: ['PreparingRebalance'],
+  PreparingRebalance: ['Stable', 'CompletingRebalance', 'Empty'],
+  CompletingRebalance: ['PreparingRebalance'],
+  Stable: ['CompletingRebalance'],
+  Dead: ['Stable', 'PreparingRebalance', 'CompletingRebalance', 'Empty', 'Dead'],
+};
+
+export interface LoadedGroup {
+  readonly state: 'Empty' | 'Stable';
+  readonly generationId: number;
+  readonly protocolType: string | null;
+  readonly protocolName: string | null;
+  readonly leaderId: string | null;
+  /** -1 when the record's version has no such field. */
+  readonly stateTimestampMs: number;
+}
+
+export class ClassicGroup implements Group {
+  readonly groupId: string;
+  readonly type = 'classic';
+  #state: ClassicGroupState;
+  #previousState: ClassicGroupState = 'Dead';
+  /** On the wall clock; -1 when unknown. */
+  stateTimestampMs: number;
+  generationId = 0;
+  protocolType: string | null = null;
+  protocolName: string | null = null;
+  leaderId: string | null = null;
+  /** Null when the group's protocol does not name topics, or could not be read. */
+  subscribedTopics: ReadonlySet<string> | null = null;
+  /** A member has joined while the first rebalance was being delayed. */
+  newMemberAdded = false;
+  readonly #members = new Map<string, ClassicMember>();
+  /** The member ids of static members, by their group.instance.id. */
+  readonly #staticMembers = new Map<string, string>();
+  /**
+   * Ids that were given to members which have not joined with them yet, with the session until when they are reserved.
+   */
+  readonly #pendingJoin = new Map<string, Deadline>();
+  /** Members that have not sent SyncGroup in this generation. */
+  readonly pendingSync = new Set<string>();
+  #awaitingJoinCount = 0;
+  /** The number of members that support each protocol, by the protocol's name. */
+  readonly #protocolSupport = new Map<string, number>();
+  joinTimer: Deadline | null = null;
+  syncTimer: Deadline | null = null;
+
+  constructor(groupId: string, nowMs: number, loaded?: LoadedGroup) {
+    this.groupId = groupId;
+    this.#state = loaded?.state ?? 'Empty';
+    this.stateTimestampMs = loaded?.stateTimestampMs ?? nowMs;
+    if (loaded === undefined) return;
+    this.generationId = loaded.generationId;
+    this.protocolType = loaded.protocolType;
+    this.protocolName = loaded.protocolName;
+    this.leaderId = loaded.leaderId;
+  }
+
+  get state(): ClassicGroupState {
+    return this.#state;
+  }
+
+  get previousState(): ClassicGroupState {
+    return this.#previousState;
+  }
+
+  get memberCount(): number {
+    return this.#members.size;
+  }
+
+  get staticMemberCount(): number {
+    return this.#staticMembers.size;
+  }
+
+  get awaitingJoinCount(): number {
+    return this.#awaitingJoinCount;
+  }
+
+  get pendingJoinCount(): number {
+    return this.#pendingJoin.size;
+  }
+
+  get canRebalance(): boolean {
+    return PREVIOUS_STATES.PreparingRebalance.includes(this.#state);
+  }
+
+  get hasAllMembersJoined(): boolean {
+    return this.#members.size === this.#awaitingJoinCount && this.#pendingJoin.size === 0;
+  }
+
+  /** Whether the members are consumers, which name the topics that they subscribe to. */
+  get isConsumerGroup(): boolean {
+    return this.protocolType === CONSUMER_PROTOCOL_TYPE;
+  }
+
+  get endsWithItsOffsets(): boolean {
+    return this.#state === 'Empty';
+  }
+
+  isInState(...states: ClassicGroupState[]): boolean {
+    return states.includes(this.#state);
+  }
+
+  transitionTo(state: ClassicGroupState, nowMs: number): void {
+    assert(
+      PREVIOUS_STATES[state].includes(this.#state),
+      `group ${this.groupId} cannot go from ${this.#state} to ${state}`,
+    );
+    this.#previousState = this.#state;
+    this.#state = state;
+    this.stateTimestampMs = nowMs;
+  }
+
+  // Members
+
+  members(): Iterable<ClassicMember> {
+    return this.#members.values();
+  }
+
+  hasMember(memberId: string): boolean {
+    return this.#members.has(memberId);
+  }
+
+  member(memberId: string): ClassicMember | undefined {
+    return this.#members.get(memberId);
+  }
+
+  isLeader(memberId: string): boolean {
+    return this.leaderId === memberId;
+  }
+
+  /** The longest that a member of this group may take to rejoin. */
+  get rebalanceTimeoutMs(): number {
+    let longest = 0;
+    for (const member of this.#members.values()) longest = Math.max(longest, member.rebalanceTimeoutMs);
+    return longest;
+  }
+
+  add(member: ClassicMember, respond: Respond<JoinResult> | null): void {
+    if (member.groupInstanceId !== null) {
+      assert(!this.#staticMembers.has(member.groupInstanceId), `${member.groupInstanceId} is a member already`);
+      this.#staticMembers.set(member.groupInstanceId, member.memberId);
+    }
+    if (this.#members.size === 0) this.protocolType = member.protocolType;
+    assert(this.protocolType === member.protocolType, 'a member has the protocol type of its group');
+    this.leaderId ??= member.memberId;
+    this.#members.set(member.memberId, member);
+    this.#countProtocols(member, 1);
+    member.awaitingJoin = respond;
+    if (respond !== null) this.#awaitingJoinCount++;
+    this.#pendingJoin.delete(member.memberId);
+  }
+
+  /** Removes a member, or a reserved member id. The caller answers waiting requests and stops the timers. */
+  remove(memberId: string): void {
+    const member = this.#members.get(memberId);
+    if (member !== undefined) {
+      this.#members.delete(memberId);
+      this.#countProtocols(member, -1);
+      if (member.awaitingJoin !== null) this.#awaitingJoinCount--;
+      if (member.groupInstanceId !== null) this.#staticMembers.delete(member.groupInstanceId);
+    }
+    if (this.isLeader(memberId)) this.leaderId = this.#successors()[0]?.memberId ?? null;
+    this.#pendingJoin.delete(memberId);
+    this.pendingSync.delete(memberId);
+  }
+
+  /** Updates a member that joins again. `respond` waits for the next generation; null when no request waits. */
+  updateMember(
+    member: ClassicMember,
+    update: Pick<ClassicMember, 'protocols' | 'rebalanceTimeoutMs' | 'sessionTimeoutMs'>,
+    respond: Respond<JoinResult> | null,
+  ): void {
+    this.#countProtocols(member, -1);
+    member.protocols = update.protocols;
+    this.#countProtocols(member, 1);
+    member.rebalanceTimeoutMs = update.rebalanceTimeoutMs;
+    member.sessionTimeoutMs = update.sessionTimeoutMs;
+    if (respond !== null && member.awaitingJoin === null) this.#awaitingJoinCount++;
+    else if (respond === null && member.awaitingJoin !== null) this.#awaitingJoinCount--;
+    member.awaitingJoin = respond;
+  }
+
+  staticMemberId(groupInstanceId: string): string | undefined {
+    return this.#staticMembers.get(groupInstanceId);
+  }
+
+  /** Replaces the member that has the same group.instance.id. The caller fences the old one. */
+  replaceStatic(old: ClassicMember, replacement: ClassicMember): void {
+    assert(old.groupInstanceId !== null && old.awaitingJoin === null, 'an answered static member is replaced');
+    this.#members.delete(old.memberId);
+    this.#members.set(replacement.memberId, replacement);
+    if (this.isLeader(old.memberId)) this.leaderId = replacement.memberId;
+    if (this.pendingSync.delete(old.memberId)) this.pendingSync.add(replacement.memberId);
+    this.#staticMembers.set(old.groupInstanceId, replacement.memberId);
+  }
+
+  addPendingJoin(memberId: string, session: Deadline): void {
+    assert(!this.hasMember(memberId), `${memberId} is a member already`);
+    this.#pendingJoin.set(memberId, session);
+  }
+
+  /** The session of a reserved member id, with which its member has not joined yet. */
+  pendingJoinSession(memberId: string): Deadline | undefined {
+    return this.#pendingJoin.get(memberId);
+  }
+
+  pendingJoinSessions(): Iterable<Deadline> {
+    return this.#pendingJoin.values();
+  }
+
+  /** The members that are not part of the next generation, because they have not rejoined. */
+  notYetRejoined(): ClassicMember[] {
+    return [...this.#members.values()].filter((member) => member.awaitingJoin === null);
+  }
+
+  /** NONE, or the error code that refuses a request with this member id. */
+  memberError(memberId: string, groupInstanceId: string | null): number {
+    if (groupInstanceId !== null) {
+      const existing = this.#staticMembers.get(groupInstanceId);
+      if (existing === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
+      if (existing !== memberId) return ErrorCode.FENCED_INSTANCE_ID;
+    }
+    return this.hasMember(memberId) ? ErrorCode.NONE : ErrorCode.UNKNOWN_MEMBER_ID;
+  }
+
+  // What every kind of group answers
+
+  commitError(committer: Committer): number {
+    const { generationId, memberId, groupInstanceId, isTransactional = false } = committer;
+    if (this.#state === 'Dead') return ErrorCode.COORDINATOR_NOT_AVAILABLE;
+    // A client outside of the group may commit only while the group has no members.
+    if (generationId < 0 && this.#state === 'Empty') return ErrorCode.NONE;
+    // Transactional producers before Kafka 2.5 do not tell their member, and committed while the group had members.
+    if (generationId < 0 && memberId === UNKNOWN_MEMBER_ID && groupInstanceId === null)
+      return isTransactional ? ErrorCode.NONE : ErrorCode.UNKNOWN_MEMBER_ID;
+    const errorCode = this.memberError(memberId, groupInstanceId);
+    if (errorCode !== ErrorCode.NONE) return errorCode;
+    if (!isCurrent(this, { memberId, generationId })) return ErrorCode.ILLEGAL_GENERATION;
+    // The member knows this generation from JoinGroup but has not synced, so that it does not own its partitions yet.
+    const isRefused = this.#state === 'CompletingRebalance' && !isTransactional;
+    return isRefused ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
+  }
+
+  offsetDeleteError(): number {
+    if (this.#state === 'Dead') return ErrorCode.GROUP_ID_NOT_FOUND;
+    return this.#state === 'Empty' || this.isConsumerGroup ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP;
+  }
+
+  deleteError(): number {
+    if (this.#state === 'Dead') return ErrorCode.GROUP_ID_NOT_FOUND;
+    return this.#state === 'Empty' ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP;
+  }
+
+  tombstones(): GroupRecord[] {
+    return [{ kind: 'group-metadata', group: this.groupId, value: null }];
+  }
+
+  retentionStart(): ((offset: CommittedOffset) => number) | null {
+    const { stateTimestampMs } = this;
+    if (this.protocolType === null) return (offset) => offset.commitTimestampMs;
+    if (this.#state === 'Empty') {
+      return (offset) => (stateTimestampMs === -1 ? offset.commitTimestampMs : stateTimestampMs);
+    }
+    if (this.isConsumerGroup && this.subscribedTopics !== null && this.#state === 'Stable') {
+      return (offset) => offset.commitTimestampMs;
+    }
+    return null;
+  }
+
+  // Waiting requests
+
+  /** Returns false when no JoinGroup of the member was waiting. */
+  answerJoin(member: ClassicMember, result: JoinResult): boolean {
+    const respond = member.awaitingJoin;
+    if (respond === null) return false;
+    member.awaitingJoin = null;
+    this.#awaitingJoinCount--;
+    respond(result);
+    return true;
+  }
+
+  /** Returns false when no SyncGroup of the member was waiting. */
+  answerSync(member: ClassicMember, result: SyncResult): boolean {
+    const respond = member.awaitingSync;
+    if (respond === null) return false;
+    member.awaitingSync = null;
+    respond(result);
+    return true;
+  }
+
+  // Protocols
+
+  /** A member that names a protocol twice supports it once. */
+  #countProtocols(member: ClassicMember, by: 1 | -1): void {
+    for (const name of new Set(member.protocols.map((protocol) => protocol.name))) {
+      const count = (this.#protocolSupport.get(name) ?? 0) + by;
+      if (count > 0) this.#protocolSupport.set(name, count);
+      else this.#protocolSupport.delete(name);
+    }
+  }
+
+  /** Whether a member with these protocols may join: every other member must support one of them. */
+  supportsProtocols(protocolType: string, protocols: readonly MemberProtocol[]): boolean {
+    if (this.#state === 'Empty') return protocolType !== '' && protocols.length > 0;
+    return (
+      this.protocolType === protocolType &&
+      protocols.some(({ name }) => (this.#protocolSupport.get(name) ?? 0) === this.#members.size)
+    );
+  }
+
+  /** The protocol with the most votes among those that all members support. */
+  selectProtocol(): string {
+    const candidates = new Set<string>();
+    for (const [name, count] of this.#protocolSupport) if (count === this.#members.size) candidates.add(name);
+    const votes = new Map<string, number>();
+    for (const member of this.#members.values()) {
+      const vote = member.vote(candidates);
+      assert(vote !== undefined, `member ${member.memberId} supports none of the group's protocols`);
+      votes.set(vote, (votes.get(vote) ?? 0) + 1);
+    }
+    let selected: string | undefined;
+    // Of protocols with as many votes Kafka takes the first in the order of its hash table.
+    for (const [name, count] of inSetOrder([...votes], ([each]) => each)) {
+      if (selected === undefined || count > (votes.get(selected) as number)) selected = name;
+    }
+    assert(selected !== undefined, 'a protocol is selected among members');
+    return selected;
+  }
+
+  // Generations
+
+  /** Returns false when the group has members but none of them has rejoined. */
+  electJoinedLeader(): boolean {
+    if (this.leaderId === null) return false;
+    if (this.#members.get(this.leaderId)?.awaitingJoin != null) return true;
+    const successor = this.#successors().find(({ awaitingJoin }) => awaitingJoin !== null);
+    if (successor === undefined) return false;
+    this.leaderId = successor.memberId;
+    return true;
+  }
+
+  /** The members in the order in which Kafka looks for a new leader, which is that of its hash table. */
+  #successors(): ClassicMember[] {
+    return inSetOrder([...this.#members.values()], ({ memberId }) => memberId);
+  }
+
+  startNextGeneration(nowMs: number): void {
+    this.generationId++;
+    for (const member of this.#members.values()) member.formerGeneration = null;
+    const isEmpty = this.#members.size === 0;
+    this.protocolName = isEmpty ? null : this.selectProtocol();
+    this.updateSubscribedTopics();
+    this.transitionTo(isEmpty ? 'Empty' : 'CompletingRebalance', nowMs);
+    this.pendingSync.clear();
+  }
+
+  updateSubscribedTopics(): void {
+    this.subscribedTopics = subscribedTopics(this.protocolType, this.protocolName, [...this.#members.values()]);
+  }
+
+  /** When the subscriptions are unknown, every topic of a consumer group counts as subscribed. */
+  isSubscribedTo(topic: string): boolean {
+    return this.subscribedTopics === null ? this.isConsumerGroup : this.subscribedTopics.has(topic);
+  }
+
+  joinedMembers(): JoinedMember[] {
+    const protocolName = this.protocolName ?? '';
+    return Array.from(this.#members.values(), (member) => ({
+      memberId: member.memberId,
+      groupInstanceId: member.groupInstanceId,
+      metadata: member.metadata(protocolName) ?? joinMetadataMissing(member),
+    }));
+  }
+
+  /** The answer to a member's JoinGroup in the current generation. The leader gets the metadata of all members. */
+  joinResult(memberId: string, members: readonly JoinedMember[] = []): JoinResult {
+    return {
+      ...joinError(ErrorCode.NONE, memberId),
+      generationId: this.generationId,
+      protocolType: this.protocolType,
+      protocolName: this.protocolName,
+      leader: this.leaderId ?? '',
+      members,
+    };
+  }
+
+  /** The value of this generation's record, with the assignment given by member id. */
+  metadataValue(assignmentOf: (member: ClassicMember) => Uint8Array): GroupMetadataValue {
+    return {
+      protocolType: this.protocolType ?? '',
+      generation: this.generationId,
+      protocol: this.protocolName,
+      leader: this.leaderId,
+      currentStateTimestamp: this.stateTimestampMs,
+      members: Array.from(this.#members.values(), (member) => ({
+        memberId: member.memberId,
+        groupInstanceId: member.groupInstanceId,
+        clientId: member.clientId,
+        clientHost: member.clientHost,
+        rebalanceTimeout: member.rebalanceTimeoutMs,
+        sessionTimeout: member.sessionTimeoutMs,
+        subscription: member.metadata(this.protocolName ?? '') ?? joinMetadataMissing(member),
+        assignment: assignmentOf(member),
+      })),
+    };
+  }
+}
+
+function joinMetadataMissing(member: ClassicMember): never {
+  assert(false, `member ${member.memberId} has no metadata for the group's protocol`);
+}
+
+/** Whether the member has its partitions by this generation. */
+export function isCurrent(
+  group: ClassicGroup,
+  { memberId, generationId }: Pick<Committer, 'memberId' | 'generationId'>,
+): boolean {
+  return generationId === group.generationId || generationId === group.member(memberId)?.formerGeneration;
+}

@@ -1,0 +1,97 @@
+/** Replays the records of classic groups, and handles these groups when their partition is loaded or unloaded. */
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { ClassicGroup } from './classic-group.ts';
+import { ClassicMember, joinError, syncError } from './classic-member.ts';
+import type { GroupContext } from '../group-context.ts';
+import type { GroupMetadataRecord, GroupMetadataValue } from '../group-records.ts';
+import type { Rebalance } from './rebalance.ts';
+
+export class ClassicGroups {
+  readonly #context: GroupContext;
+  readonly #rebalance: Rebalance;
+
+  constructor(context: GroupContext, rebalance: Rebalance) {
+    this.#context = context;
+    this.#rebalance = rebalance;
+  }
+
+  replay(offset: number, { group: groupId, value }: GroupMetadataRecord): void {
+    const { groups } = this.#context;
+    if (value !== null) {
+      groups.put(groupId, loadGroup(groupId, value), offset);
+      return;
+    }
+    const group = groups.classic(groupId);
+    if (group === undefined) return;
+    this.#rebalance.forget(group);
+    groups.put(groupId, null, offset);
+  }
+
+  /** Starts a session for every member that was loaded from the log. */
+  onLoaded(): void {
+    const { config } = this.#context;
+    for (const group of this.#context.groups.committed()) {
+      if (!(group instanceof ClassicGroup)) continue;
+      for (const member of group.members()) this.#rebalance.keepAlive(group, member);
+      if (group.memberCount > config.maxSize) {
+        const reason =
+          `Freshly-loaded group ${group.groupId} (size ${group.memberCount}) is over capacity ${config.maxSize}. ` +
+          'Rebalancing in order to give a chance for consumers to commit offsets';
+        this.#context.submit('classic-group-rebalance', () => this.#rebalance.prepare(group, reason));
+      }
+    }
+  }
+
+  /** A consumer group has become classic. Where its members must join, they do with all protocols that they support. */
+  onDowngraded(groupId: string, mustRebalance: boolean): void {
+    const group = this.#context.groups.classic(groupId);
+    if (group === undefined) return;
+    for (const member of group.members()) this.#rebalance.keepAlive(group, member);
+    if (!mustRebalance) return;
+    const reason = `Downgrade group ${groupId} from consumer to classic for member leaving.`;
+    this.#context.submit('classic-group-rebalance', () => this.#rebalance.prepare(group, reason));
+  }
+
+  /** Answers waiting requests so that their members look for another coordinator. */
+  onUnloaded(): void {
+    for (const group of this.#context.groups.all()) {
+      if (!(group instanceof ClassicGroup)) continue;
+      this.#rebalance.forget(group);
+      for (const member of group.members()) {
+        group.answerJoin(member, joinError(ErrorCode.NOT_COORDINATOR, member.memberId));
+        group.answerSync(member, syncError(ErrorCode.NOT_COORDINATOR));
+      }
+      group.transitionTo('Dead', this.#context.clock.nowMs());
+    }
+  }
+}
+
+/** A group as its record describes it: with the members of its last generation, or without members. */
+function loadGroup(groupId: string, value: GroupMetadataValue): ClassicGroup {
+  const group = new ClassicGroup(groupId, 0, {
+    state: value.members.length === 0 ? 'Empty' : 'Stable',
+    generationId: value.generation,
+    protocolType: value.protocolType === '' ? null : value.protocolType,
+    protocolName: value.protocol,
+    leaderId: value.leader,
+    stateTimestampMs: value.currentStateTimestamp,
+  });
+  for (const member of value.members) {
+    group.add(
+      new ClassicMember({
+        memberId: member.memberId,
+        groupInstanceId: member.groupInstanceId,
+        clientId: member.clientId,
+        clientHost: member.clientHost,
+        protocolType: value.protocolType,
+        rebalanceTimeoutMs: member.rebalanceTimeout === -1 ? member.sessionTimeout : member.rebalanceTimeout,
+        sessionTimeoutMs: member.sessionTimeout,
+        protocols: [{ name: value.protocol ?? '', metadata: Uint8Array.from(member.subscription) }],
+        assignment: Uint8Array.from(member.assignment),
+      }),
+      null,
+    );
+  }
+  group.updateSubscribedTopics();
+  return group;
+}

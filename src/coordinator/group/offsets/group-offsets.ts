@@ -1,0 +1,288 @@
+/**
+ * OffsetCommit, OffsetFetch and OffsetDelete: the committed offsets of groups, and the rules for changing them. A group
+ * that only commits and never joins (a simple consumer, an administrator's reset) is an empty classic group.
+ */
+import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { KafkaError } from '../../../protocol/kafka-error.ts';
+import type { View } from '../../timeline.ts';
+import type { CommittedOffset, OffsetAndMetadata, OffsetKey } from './committed-offset.ts';
+import { type Committer, commitErrorWithoutMembers, type FetchingMember, type Group } from '../group.ts';
+import { answer, type GroupContext, type GroupResult } from '../group-context.ts';
+import type { GroupRecord } from '../group-records.ts';
+import type { Rebalance } from '../classic/rebalance.ts';
+
+export interface CommitRequest extends Committer {
+  readonly groupId: string;
+  /** -1 uses the broker's retention. */
+  readonly retentionTimeMs: number;
+  readonly topics: readonly CommitTopic[];
+}
+
+export interface CommitTopic {
+  readonly name: string;
+  readonly topicId: Uuid;
+  readonly partitions: readonly {
+    readonly partitionIndex: number;
+    readonly committedOffset: number;
+    readonly committedLeaderEpoch: number;
+    readonly committedMetadata: string | null;
+  }[];
+}
+
+export interface PartitionsResult {
+  readonly name: string;
+  readonly topicId: Uuid;
+  readonly partitions: readonly { readonly partitionIndex: number; readonly errorCode: number }[];
+}
+
+export interface FetchTopic {
+  readonly name: string;
+  readonly topicId: Uuid;
+  readonly partitionIndexes: readonly number[];
+}
+
+export interface FetchedTopic {
+  readonly name: string;
+  readonly topicId: Uuid;
+  readonly partitions: readonly FetchedOffset[];
+}
+
+export interface FetchedOffset {
+  readonly partitionIndex: number;
+  readonly committedOffset: number;
+  readonly committedLeaderEpoch: number;
+  readonly metadata: string | null;
+  readonly errorCode: number;
+}
+
+/** The first version that knows this error. Earlier clients get ILLEGAL_GENERATION for an unknown group. */
+const GROUP_ID_NOT_FOUND_FROM = 9;
+
+/** The errors of a commit within a transaction that its clients know: a member that they cannot name is a zombie. */
+const TRANSACTIONAL_ERRORS: ReadonlyMap<number, number> = new Map([
+  [ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.ILLEGAL_GENERATION],
+  [ErrorCode.STALE_MEMBER_EPOCH, ErrorCode.ILLEGAL_GENERATION],
+]);
+
+export class GroupOffsets {
+  readonly #context: GroupContext;
+  readonly #rebalance: Rebalance;
+
+  constructor(context: GroupContext, rebalance: Rebalance) {
+    this.#context = context;
+    this.#rebalance = rebalance;
+  }
+
+  commit(apiVersion: number, request: CommitRequest): GroupResult<readonly PartitionsResult[]> {
+    this.#admit(apiVersion, request);
+    this.#keepAlive(request);
+    const { retentionTimeMs } = request;
+    if (retentionTimeMs === -1) return this.#records(request, -1);
+    // Some clients ask for the largest time that there is, so that the offsets never expire.
+    const expireTimestampMs = Math.min(this.#context.clock.nowMs() + retentionTimeMs, Number.MAX_SAFE_INTEGER);
+    return this.#records(request, expireTimestampMs);
+  }
+
+  /** TxnOffsetCommit. The records belong to the transaction, and take effect with its end marker. */
+  commitInTransaction(request: CommitRequest): GroupResult<readonly PartitionsResult[]> {
+    const errorCode = this.#commitError({ ...request, isTransactional: true });
+    if (errorCode !== ErrorCode.NONE) {
+      const code = TRANSACTIONAL_ERRORS.get(errorCode) ?? errorCode;
+      throw new KafkaError(code, `transactional commit to group ${request.groupId} refused`);
+    }
+    return this.#records(request, -1);
+  }
+
+  #records(request: CommitRequest, expireTimestampMs: number): GroupResult<readonly PartitionsResult[]> {
+    const { clock, config } = this.#context;
+    const nowMs = clock.nowMs();
+    const records: GroupRecord[] = [];
+    const response = request.topics.map(({ name, topicId, partitions }) => ({
+      name,
+      topicId,
+      partitions: partitions.map((commit) => {
+        const { partitionIndex } = commit;
+        const metadata = commit.committedMetadata ?? '';
+        if (metadata.length > config.offsetMetadataMaxBytes) {
+          return { partitionIndex, errorCode: ErrorCode.OFFSET_METADATA_TOO_LARGE };
+        }
+        const value: OffsetAndMetadata = {
+          offset: commit.committedOffset,
+          leaderEpoch: commit.committedLeaderEpoch,
+          metadata,
+          commitTimestampMs: nowMs,
+          expireTimestampMs,
+          topicId,
+        };
+        records.push({ kind: 'offset-commit', group: request.groupId, topic: name, partition: partitionIndex, value });
+        return { partitionIndex, errorCode: ErrorCode.NONE };
+      }),
+    }));
+    return answer(response, records);
+  }
+
+  /** Throws unless the group accepts the commit. */
+  #admit(apiVersion: number, request: CommitRequest): void {
+    const { groupId } = request;
+    const errorCode = this.#commitError({ ...request, apiVersion });
+    if (apiVersion < GROUP_ID_NOT_FOUND_FROM && errorCode !== ErrorCode.NONE && !this.#context.groups.get(groupId)) {
+      throw new KafkaError(ErrorCode.ILLEGAL_GENERATION, `Group ${groupId} not found.`);
+    }
+    if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode, `commit to group ${groupId} refused`);
+  }
+
+  /** An unknown group is created by the record of its first offset. */
+  #commitError(request: CommitRequest): number {
+    return this.#context.groups.get(request.groupId)?.commitError(request) ?? commitErrorWithoutMembers(request);
+  }
+
+  /** A commit extends the member's session. */
+  #keepAlive({ groupId, memberId }: CommitRequest): void {
+    const group = this.#context.groups.classic(groupId);
+    const member = group?.member(memberId);
+    if (group !== undefined && member !== undefined && group.isInState('Stable', 'PreparingRebalance'))
+      this.#rebalance.keepAlive(group, member);
+  }
+
+  /** Throws when the group does not know the member, or knows it in another epoch. */
+  checkFetch(groupId: string, member: FetchingMember, requireStable: boolean): void {
+    const view: View = requireStable ? 'latest' : 'committed';
+    const errorCode = this.#context.groups.get(groupId, view)?.fetchError?.(member, view) ?? ErrorCode.NONE;
+    if (errorCode === ErrorCode.NONE) return;
+    throw new KafkaError(errorCode, `member ${member.memberId} of group ${groupId} may not fetch offsets`);
+  }
+
+  fetch(groupId: string, topics: readonly FetchTopic[], requireStable: boolean): readonly FetchedTopic[] {
+    const view: View = requireStable ? 'latest' : 'committed';
+    const exists = this.#context.groups.get(groupId, view) !== undefined;
+    return topics.map(({ name, topicId, partitionIndexes }) => ({
+      name,
+      topicId,
+      partitions: partitionIndexes.map((partition) => {
+        const key = { group: groupId, topic: name, partition };
+        const offset = exists ? this.#context.offsets.get(key, view) : undefined;
+        const isOutdated = offset !== undefined && this.#isOutdated(offset, name, topicId);
+        return this.#fetched(key, isOutdated ? undefined : offset, requireStable);
+      }),
+    }));
+  }
+
+  /**
+   * The topic was deleted and created again since that commit. A coordinator that was away or had no space then could not delete the
+   * offset. Where the client gives no id, the topic is the one that has the name now.
+   */
+  #isOutdated({ topicId }: CommittedOffset, name: string, asked: Uuid): boolean {
+    const current = asked === ZERO_UUID ? this.#context.image().topics.byName(name)?.id : asked;
+    return current !== undefined && isOtherTopic(topicId, current);
+  }
+
+  /** All committed offsets of the group, with topics in the order of their first commit. */
+  fetchAll(groupId: string, requireStable: boolean): readonly FetchedTopic[] {
+    const view: View = requireStable ? 'latest' : 'committed';
+    if (this.#context.groups.get(groupId, view) === undefined) return [];
+    return Array.from(this.#context.offsets.ofGroup(groupId, view), ([topic, partitions]) => ({
+      name: topic,
+      topicId: ZERO_UUID,
+      partitions: [...partitions]
+        .filter(([, offset]) => !this.#isOutdated(offset, topic, ZERO_UUID))
+        .map(([partition, offset]) => this.#fetched({ group: groupId, topic, partition }, offset, requireStable)),
+    })).filter(({ partitions }) => partitions.length > 0);
+  }
+
+  #fetched(key: OffsetKey, offset: CommittedOffset | undefined, requireStable: boolean): FetchedOffset {
+    const isUnstable = requireStable && this.#context.offsets.transactional.isOpen(key);
+    if (isUnstable || offset === undefined) {
+      return {
+        partitionIndex: key.partition,
+        committedOffset: -1,
+        committedLeaderEpoch: -1,
+        metadata: '',
+        errorCode: isUnstable ? ErrorCode.UNSTABLE_OFFSET_COMMIT : ErrorCode.NONE,
+      };
+    }
+    return {
+      partitionIndex: key.partition,
+      committedOffset: offset.offset,
+      committedLeaderEpoch: offset.leaderEpoch,
+      metadata: offset.metadata,
+      errorCode: ErrorCode.NONE,
+    };
+  }
+
+  delete(
+    groupId: string,
+    topics: readonly { readonly name: string; readonly partitions: readonly number[] }[],
+  ): GroupResult<readonly PartitionsResult[]> {
+    const group = this.#deletable(groupId);
+    const records: GroupRecord[] = [];
+    const response = topics.map(({ name, partitions }) => {
+      const isSubscribed = group.isSubscribedTo(name);
+      const errorCode = isSubscribed ? ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC : ErrorCode.NONE;
+      for (const partition of isSubscribed ? [] : partitions) {
+        const key = { group: groupId, topic: name, partition };
+        if (this.#holds(key)) records.push({ kind: 'offset-commit', ...key, value: null });
+      }
+      return {
+        name,
+        topicId: ZERO_UUID,
+        partitions: partitions.map((partitionIndex) => ({ partitionIndex, errorCode })),
+      };
+    });
+    return answer(response, records);
+  }
+
+  #deletable(groupId: string): Group {
+    const group = this.#context.groups.get(groupId);
+    const errorCode = group?.offsetDeleteError() ?? ErrorCode.GROUP_ID_NOT_FOUND;
+    if (group !== undefined && errorCode === ErrorCode.NONE) return group;
+    const reason = errorCode === ErrorCode.NON_EMPTY_GROUP ? 'is not empty' : 'not found';
+    throw new KafkaError(errorCode, `Group ${groupId} ${reason}.`);
+  }
+
+  #holds(key: OffsetKey): boolean {
+    const { offsets } = this.#context;
+    return offsets.get(key, 'latest') !== undefined || offsets.transactional.isOpen(key);
+  }
+
+  /** Tombstones for all committed offsets of the group. */
+  tombstones(groupId: string): GroupRecord[] {
+    const { offsets } = this.#context;
+    const records: GroupRecord[] = [];
+    for (const [topic, partitions] of offsets.ofGroup(groupId, 'latest')) {
+      for (const partition of partitions.keys()) records.push(tombstone(groupId, topic, partition));
+    }
+    for (const key of offsets.transactional.openKeys(groupId)) {
+      if (offsets.get(key, 'latest') === undefined) records.push(tombstone(groupId, key.topic, key.partition));
+    }
+    return records;
+  }
+
+  /** Deletes the offsets of deleted topics, but not those of a newer topic with the same name. */
+  onTopicsDeleted(topics: readonly { readonly id: Uuid; readonly name: string }[]): GroupResult {
+    const records: GroupRecord[] = [];
+    const { offsets } = this.#context;
+    for (const groupId of offsets.groups()) {
+      const ofGroup = offsets.ofGroup(groupId, 'latest');
+      for (const { id, name } of topics) {
+        for (const [partition, { topicId }] of ofGroup.get(name) ?? []) {
+          if (topicId === ZERO_UUID || topicId === id) records.push(tombstone(groupId, name, partition));
+        }
+      }
+    }
+    for (const [key, { topicId }] of offsets.transactional.all()) {
+      if (offsets.get(key, 'latest') !== undefined) continue;
+      const isDeleted = topics.some(({ id, name }) => name === key.topic && (topicId === ZERO_UUID || topicId === id));
+      if (isDeleted) records.push(tombstone(key.group, key.topic, key.partition));
+    }
+    return { records, response: undefined, replay: true, isAtomic: false };
+  }
+}
+
+function tombstone(group: string, topic: string, partition: number): GroupRecord {
+  return { kind: 'offset-commit', group, topic, partition, value: null };
+}
+
+function isOtherTopic(actual: Uuid, expected: Uuid): boolean {
+  return actual !== ZERO_UUID && expected !== ZERO_UUID && actual !== expected;
+}

@@ -1,0 +1,55 @@
+/**
+ * Finds the offsets that are older than offsets.retention.minutes (KIP-211), and the groups that are deleted with them:
+ * - in a group without members the time counts from when it became empty (from each commit, if that is unknown);
+ * - in a stable consumer group only topics without a subscription expire, and the time counts from their commit;
+ * - in a group that never had members the time counts from each commit.
+ * An offset that was committed with a retention of its own expires at that time instead.
+ */
+import type { Group } from '../group.ts';
+import type { GroupContext, GroupResult } from '../group-context.ts';
+import type { GroupRecord } from '../group-records.ts';
+
+export function expireOffsets(context: GroupContext): GroupResult {
+  const records: GroupRecord[] = [];
+  const startMs = context.clock.monotonicMs();
+  for (const group of context.groups.all()) {
+    if (context.groups.get(group.groupId) !== group) continue;
+    if (expireOffsetsOf(context, group, records) && group.endsWithItsOffsets) records.push(...group.tombstones());
+  }
+  if (records.length > 0) {
+    const tookMs = Math.round(context.clock.monotonicMs() - startMs);
+    context.logger.info(
+      `Generated ${records.length} tombstone records while cleaning up group metadata in ${tookMs} milliseconds.`,
+    );
+  }
+  return { records, response: undefined, replay: true, isAtomic: false };
+}
+
+/** Adds the tombstones of expired offsets. Returns true when the group has no offsets left. */
+function expireOffsetsOf(context: GroupContext, group: Group, records: GroupRecord[]): boolean {
+  const { offsets, config, clock } = context;
+  const { groupId } = group;
+  const topics = offsets.ofGroup(groupId, 'latest');
+  const hasOpenTransaction = offsets.transactional.isGroupOpen(groupId);
+  if (topics.size === 0) return !hasOpenTransaction;
+  const startOf = group.retentionStart();
+  if (startOf === null) return false;
+  const nowMs = clock.nowMs();
+  let allExpired = true;
+  for (const [topic, partitions] of topics) {
+    if (group.isSubscribedTo(topic)) {
+      allExpired = false;
+      continue;
+    }
+    for (const [partition, offset] of partitions) {
+      const key = { group: groupId, topic, partition };
+      const isExpired =
+        offset.expireTimestampMs === -1
+          ? nowMs - startOf(offset) >= config.offsetsRetentionMs
+          : nowMs >= offset.expireTimestampMs;
+      if (isExpired && !offsets.transactional.isOpen(key)) records.push({ kind: 'offset-commit', ...key, value: null });
+      else allExpired = false;
+    }
+  }
+  return allExpired && !hasOpenTransaction;
+}

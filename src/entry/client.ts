@@ -1,0 +1,435 @@
+/**
+ * The client for programs: producers, consumers and administration over one view of the cluster.
+ *
+ * ```ts
+ * await using client = connect({ bootstrapServers: 'localhost:9092' });
+ * await client.createTopics([{ name: 'orders', partitions: 3 }]);
+ * await client.producer().send({ topic: 'orders', key: 'k', value: 'v' });
+ * const consumer = client.consumer({ groupId: 'readers', offsetReset: 'earliest' });
+ * consumer.subscribe(['orders']);
+ * for await (const record of consumer) console.log(record.value?.toString());
+ * ```
+ *
+ * Closing the client closes what it gave out: producers deliver what they hold, consumers commit and leave their group.
+ * Java's configuration is taken by `createProducer`, `createConsumer`, `createShareConsumer` and `createAdmin`. The guide is docs/guides/client.md.
+ */
+import '../runtime/needed-node.ts';
+import { Admin } from '../client/admin/admin.ts';
+import { ResourceType } from '../client/admin/configs.ts';
+import type { ListedTopic, NewTopic, TopicDescription } from '../client/admin/topics.ts';
+import { ClusterClient } from '../client/cluster/cluster-client.ts';
+import { type ClientKind, clientReport, clientSettings, clientValues } from '../client/config/client-config.ts';
+import { consumerSettings } from '../client/config/consumer-config.ts';
+import { producerSettings } from '../client/config/producer-config.ts';
+import { shareConsumerSettings } from '../client/config/share-consumer-config.ts';
+import { Consumer } from '../client/consumer/consumer.ts';
+import type { Logger } from '../client/events/logger.ts';
+import type { ClientMetrics } from '../client/events/metrics.ts';
+import { untilKnown } from '../client/cluster/new-topics.ts';
+import { checkOptions, refuseOtherAddresses } from '../client/options/check-options.ts';
+import { type Connecting, type ConnectOptions, connecting } from '../client/options/connect-options.ts';
+import {
+  type AnyConsumerOptions,
+  type ConsumerOptions,
+  checkConsumer,
+  consumerSettingsOf,
+} from '../client/options/consumer-options.ts';
+import { isObject } from '../client/options/option.ts';
+import {
+  type AnyProducerOptions,
+  checkProducer,
+  type ProducerOptions,
+  producerSettingsOf,
+} from '../client/options/producer-options.ts';
+import {
+  type AnyShareConsumerOptions,
+  checkShareConsumer,
+  type ShareConsumerOptions,
+  shareConsumerSettingsOf,
+} from '../client/options/share-consumer-options.ts';
+import { Producer } from '../client/producer/producer.ts';
+import type { Data } from '../client/producer/record.ts';
+import { ShareConsumer } from '../client/share-consumer/share-consumer.ts';
+import { shownValue } from '../client/shown-value.ts';
+import { ConfigError } from '../config/config-error.ts';
+import { resolveProviders } from '../config/sources/config-providers.ts';
+import { withLibrdkafkaKeys } from '../config/keys/librdkafka-keys.ts';
+import { parseProperties } from '../config/sources/properties.ts';
+import { KafkaError } from '../protocol/kafka-error.ts';
+import { nodeRuntime } from '../runtime/node/node-runtime.ts';
+import { nodeProcesses } from '../runtime/processes.ts';
+import { emitWarning } from '../runtime/warnings.ts';
+
+export {
+  type AclAdditions,
+  type AclRemovals,
+  addAcls,
+  findAcls,
+  type ResourceAcls,
+  removeAcls,
+} from '../admin/acls.ts';
+export { alterEntityConfigs, type ConfigChanges, type ConfigFault } from '../admin/config-changes.ts';
+export type { Entities as ConfigEntities } from '../admin/config-entities.ts';
+export { describeEntityConfigs, type EntityConfigs } from '../admin/configs.ts';
+export { type ElectionOptions, type Elections, holdElections } from '../admin/elections.ts';
+export { type GroupLag, groupLag, type PartitionLag } from '../admin/groups.ts';
+export {
+  type PlannedOffset,
+  planOffsetReset,
+  type ResetOptions,
+  type ResetPlan,
+  type ResetTarget,
+} from '../admin/offset-reset.ts';
+export {
+  abortTransaction,
+  addRaftVoter,
+  alterShareGroupOffsets,
+  createDelegationToken,
+  deleteShareGroupOffsets,
+  describeDelegationTokens,
+  describeProducers,
+  describeShareGroup,
+  describeStreamsGroup,
+  describeTransaction,
+  expireDelegationToken,
+  fenceProducer,
+  listTransactions,
+  removeRaftVoter,
+  renewDelegationToken,
+  shareGroupOffsets,
+  unregisterBroker,
+  unregisterController,
+} from '../admin/rare-calls.ts';
+export { type Cancelled, cancelReassignment } from '../admin/reassignment/cancel.ts';
+export type { ReassignmentPlan } from '../admin/reassignment/plan.ts';
+export { type ReassignmentProgress, reassignmentProgress } from '../admin/reassignment/progress.ts';
+export { type Proposal, type ProposalOptions, proposeReassignment } from '../admin/reassignment/propose.ts';
+export { type Reassigned, type ReassignOptions, reassignPartitions } from '../admin/reassignment/reassign.ts';
+export type { ReassignmentStep } from '../admin/reassignment/steps.ts';
+export { clearThrottles } from '../admin/reassignment/throttles.ts';
+export { addPartitions, type PartitionTrouble, type TopicStatus, topicsInTrouble } from '../admin/topics.ts';
+export { KtsError } from '../base/kts-error.ts';
+export type { Admin } from '../client/admin/admin.ts';
+export type { Acl, AclEntry, AclFilter, AclResource } from '../client/admin/acls.ts';
+export type {
+  ClusterDescription,
+  ClusterNode,
+  Feature,
+  FeatureUpdate,
+  LogDirectory,
+  LogDirectoryReplica,
+  QuorumDescription,
+} from '../client/admin/cluster.ts';
+export type { ConfigChange, ConfigEntry, Resource, ResourceConfigs } from '../client/admin/configs.ts';
+export { ConfigSource, ResourceType } from '../client/admin/configs.ts';
+export type { CommittedOffset, GroupDescription, GroupMember, ListedGroup } from '../client/admin/groups.ts';
+export type { ControllerEndpoint, Voter } from '../client/admin/nodes.ts';
+export type { OngoingReassignment, Reassignment, RecordsToDelete, ReplicaMove } from '../client/admin/partitions.ts';
+export type { ClientQuotas, QuotaEntityPart, QuotaFilterPart } from '../client/admin/quotas.ts';
+export type { ScramChanges, ScramCredential, ScramUpsertion, UserScramCredentials } from '../client/admin/scram.ts';
+export type {
+  DeletedShareOffsets,
+  ShareGroupDescription,
+  ShareGroupMember,
+  ShareGroupOffset,
+} from '../client/admin/share-groups.ts';
+export type { StreamsGroupDescription } from '../client/admin/streams-groups.ts';
+export type { DelegationToken, NewToken, Principal } from '../client/admin/tokens.ts';
+export type {
+  ListedTopic,
+  NewTopic,
+  PartitionDescription,
+  PartitionsChange,
+  TopicDescription,
+} from '../client/admin/topics.ts';
+export type {
+  ListedTransaction,
+  ProducerState,
+  TransactionDescription,
+  TransactionFilter,
+  TransactionToAbort,
+} from '../client/admin/transactions.ts';
+export type { Assignment, AssignmentMember, Assignor, GroupAssignor } from '../client/consumer/assignors.ts';
+export { type Consumer, WakeupError } from '../client/consumer/consumer.ts';
+export { DamagedBatchError } from '../client/consumer/damaged-batch-error.ts';
+export { RecordDeserializationError } from '../client/consumer/deserialization-error.ts';
+export { type GroupMetadata, groupMetadata } from '../client/consumer/in-transaction.ts';
+export type {
+  ConsumerInterceptor,
+  ConsumerRecord,
+  OffsetToCommit,
+  RebalanceListener,
+} from '../client/consumer/record.ts';
+export type { ConsumerSettings, OffsetReset } from '../client/consumer/settings.ts';
+export type { ClientEvents } from '../client/events/channels.ts';
+export type { Logger } from '../client/events/logger.ts';
+export type { ClientMetrics } from '../client/events/metrics.ts';
+export type { OffsetAnswer, OffsetQuery, TopicPartition } from '../client/offsets.ts';
+export { OffsetSpec, partitionKey } from '../client/offsets.ts';
+export type { ConnectOptions } from '../client/options/connect-options.ts';
+export type { ConsumerOptions } from '../client/options/consumer-options.ts';
+export type { ProducerOptions } from '../client/options/producer-options.ts';
+export type { PasswordLogin, SaslSettings, TlsSettings, TokenLogin } from '../client/options/security-options.ts';
+export type { ShareConsumerOptions } from '../client/options/share-consumer-options.ts';
+export { type Partitioner, roundRobin, type TopicPartitions } from '../client/producer/partitioner.ts';
+export type { Producer } from '../client/producer/producer.ts';
+export type {
+  Data,
+  Header,
+  ProducerInterceptor,
+  ProducerRecord,
+  RecordMetadata,
+  StoredRange,
+  TopicRecord,
+} from '../client/producer/record.ts';
+export type { ProducerSettings } from '../client/producer/settings.ts';
+export type { Transaction } from '../client/producer/transaction.ts';
+export { TransactionError, type TransactionOutcome } from '../client/producer/transaction-error.ts';
+export { type Deserializer, type Serde, type Serializer, serdes } from '../client/serdes.ts';
+export type { ClientSettings } from '../client/settings.ts';
+export type { AcknowledgedOffsets, AcknowledgeType } from '../client/share-consumer/acknowledgements.ts';
+export type { ShareRecord } from '../client/share-consumer/record.ts';
+export type { ShareConsumerSettings } from '../client/share-consumer/settings.ts';
+export type { AcknowledgeOutcomes, ShareConsumer } from '../client/share-consumer/share-consumer.ts';
+export { clientInstanceId } from '../client/telemetry/client-instance-id.ts';
+export { UnreachableError } from '../client/unreachable-error.ts';
+export { ConfigError } from '../config/config-error.ts';
+export { AuthenticationError } from '../protocol/authentication-error.ts';
+export { ErrorCode } from '../protocol/error-codes.ts';
+export { KafkaError } from '../protocol/kafka-error.ts';
+
+/** Operations of IncrementalAlterConfigs. */
+const SET = 0 as const;
+const DELETE = 1 as const;
+
+/** Rejects with the first error. Other topics of the same call may have been changed. */
+function throwFirst(outcomes: ReadonlyMap<string, KafkaError | null>): void {
+  for (const error of outcomes.values()) if (error !== null) throw error;
+}
+
+function newCluster({ settings, logger }: Connecting, isShared = false): ClusterClient {
+  const heard = logger === undefined ? { warn: emitWarning } : logger === null ? {} : { logger };
+  return new ClusterClient({ runtime: nodeRuntime, settings, isShared, ...heard });
+}
+
+interface Closing {
+  readonly timeoutMs?: number;
+}
+
+export class Client implements AsyncDisposable {
+  readonly #cluster: ClusterClient;
+  readonly #open = new Set<{ close(options?: Closing): Promise<void> }>();
+  readonly #admin: Admin;
+
+  constructor(options: ConnectOptions = {}) {
+    this.#cluster = newCluster(connecting(options), true);
+    this.#admin = new Admin(this.#cluster);
+  }
+
+  /** All administrative calls. */
+  get admin(): Admin {
+    return this.#admin;
+  }
+
+  /** The counters of this client with its producers and consumers, and how far behind its consumers are. */
+  get metrics(): ClientMetrics {
+    return this.#cluster.reporter.metrics;
+  }
+
+  /** Resolves when the topics can be used, and rejects with the first refusal. */
+  async createTopics(topics: readonly NewTopic[]): Promise<void> {
+    throwFirst(await this.#admin.createTopics(topics));
+    await untilKnown(
+      this.#cluster,
+      topics.map(({ name }) => name),
+    );
+  }
+
+  async deleteTopics(names: readonly string[]): Promise<void> {
+    throwFirst(await this.#admin.deleteTopics(names));
+  }
+
+  listTopics(): Promise<ListedTopic[]> {
+    return this.#admin.listTopics();
+  }
+
+  /** Returns the descriptions in the order of the names. Rejects when a topic does not exist. */
+  async describeTopics(names: readonly string[]): Promise<TopicDescription[]> {
+    const found = await this.#admin.describeTopics(names);
+    return [...found.values()].map((topic) => {
+      if (topic instanceof KafkaError) throw topic;
+      return topic;
+    });
+  }
+
+  /** Sets configs of a topic; null resets one to its default. Other configs stay the same. */
+  async alterTopicConfigs(topic: string, configs: Readonly<Record<string, string | null>>): Promise<void> {
+    const resource = { type: ResourceType.topic, name: topic };
+    const changes = Object.entries(configs).map(([name, value]) => ({
+      resource,
+      name,
+      operation: value === null ? DELETE : SET,
+      value,
+    }));
+    await this.#admin.alterConfigs(changes);
+  }
+
+  /**
+   * Creates a producer. By default it is idempotent and waits for all in-sync replicas. Keys and values other than text
+   * and bytes need a serializer.
+   */
+  producer<K extends Data = Data, V extends Data = Data>(): Producer<K, V>;
+  producer<K = Data, V = Data>(options: ProducerOptions<K, V>): Producer<K, V>;
+  producer<K, V>(options: AnyProducerOptions<K, V> = {}): Producer<K, V> {
+    const settings = checkProducer(producerSettingsOf(options));
+    const producer: Producer<K, V> = new Producer<K, V>(this.#cluster, settings, () => {
+      this.#open.delete(producer);
+    });
+    this.#open.add(producer);
+    return producer;
+  }
+
+  /**
+   * Creates a consumer. With a `groupId` it may `subscribe`, otherwise its partitions have to be given with `assign`.
+   * Keys and values are bytes unless there are deserializers.
+   */
+  consumer<K extends Uint8Array = Buffer, V extends Uint8Array = Buffer>(): Consumer<K, V>;
+  consumer<K = Buffer, V = Buffer>(options: ConsumerOptions<K, V>): Consumer<K, V>;
+  consumer<K, V>(options: AnyConsumerOptions<K, V> = {}): Consumer<K, V> {
+    const settings = checkConsumer(consumerSettingsOf(options));
+    const consumer: Consumer<K, V> = new Consumer<K, V>(this.#cluster, settings, () => {
+      this.#open.delete(consumer);
+    });
+    this.#open.add(consumer);
+    return consumer;
+  }
+
+  /**
+   * Creates a consumer of a share group, whose members share the records of a partition. Apache Kafka has such groups
+   * from 4.1 on.
+   */
+  shareConsumer<K = Buffer, V = Buffer>(options: ShareConsumerOptions<K, V>): ShareConsumer<K, V> {
+    const settings = checkShareConsumer(shareConsumerSettingsOf(options));
+    const consumer: ShareConsumer<K, V> = new ShareConsumer<K, V>(this.#cluster, settings, () => {
+      this.#open.delete(consumer);
+    });
+    this.#open.add(consumer);
+    return consumer;
+  }
+
+  /**
+   * Closes its consumers, then its producers. Each may take `timeoutMs` for the record in hand and for records that are
+   * under way; without it a slow record is not waited for, and the group reads it again.
+   */
+  async close(options: Closing = {}): Promise<void> {
+    const all = [...this.#open];
+    try {
+      // The body of a loop may still produce for its current record.
+      await Promise.allSettled(all.filter((one) => !(one instanceof Producer)).map((one) => one.close(options)));
+      // The connections are needed until the last producer has delivered its records, even when a consumer has failed.
+      const outcomes = await Promise.allSettled(all.map((one) => one.close(options)));
+      for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
+    } finally {
+      this.#cluster.close();
+    }
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+}
+
+/** Creates a client. It connects on first use. */
+export function connect(options: ConnectOptions = {}): Client {
+  return new Client(options);
+}
+
+// ---- Java's configuration ----
+
+/** The default of batch.size. */
+const JAVA_BATCH_BYTES = 16_384;
+
+/**
+ * `{ 'bootstrap.servers': 'localhost:9092', acks: 'all', 'linger.ms': 5 }`, a Map, or the text of a .properties file.
+ */
+export type ClientProperties =
+  | string
+  | ReadonlyMap<string, string>
+  | Readonly<Record<string, string | number | boolean>>;
+
+export interface FromPropertiesOptions {
+  /**
+   * Called with a message for each unknown key, and for keys without effect. By default it is a warning of the process.
+   */
+  readonly warn?: (line: string) => void;
+  /** The same as in `connect`. */
+  readonly logger?: Logger | null;
+}
+
+function mapOf(properties: ClientProperties): ReadonlyMap<string, string> {
+  if (typeof properties === 'string') return new Map(parseProperties(properties));
+  if (!isObject(properties)) {
+    const takes = "Java's configuration is an object, a Map or the text of a .properties file";
+    throw new ConfigError(`${takes}, not ${shownValue(properties)}`);
+  }
+  const entries: Iterable<[string, unknown]> = properties instanceof Map ? properties : Object.entries(properties);
+  // A variable of the environment that is not set must not become a group of that name.
+  const given = [...entries].filter(([, value]) => value !== undefined && value !== null);
+  return new Map(given.map(([key, value]) => [key, String(value)]));
+}
+
+function fromProperties(kind: ClientKind, properties: ClientProperties, options: FromPropertiesOptions) {
+  const { warn = emitWarning, logger } = checkOptions('createAdmin()', options);
+  const world = { env: nodeProcesses.env, files: nodeRuntime.files };
+  const read = (path: string) => world.files.readFileSync(path).toString('utf8');
+  const resolved = withLibrdkafkaKeys(resolveProviders(mapOf(properties), world), read);
+  refuseOtherAddresses(resolved);
+  const values = clientValues(kind, resolved);
+  const cluster = newCluster({ settings: clientSettings(values, world.env['KAFKA_OPTS']), logger });
+  for (const line of clientReport(values)) warn(line);
+  return { values, cluster };
+}
+
+/** Creates a producer that behaves like Java's with the same properties. Closing it closes its connections. */
+export function createProducer<K = Data, V = Data>(
+  properties: ClientProperties,
+  options: AnyProducerOptions<K, V> & FromPropertiesOptions = {},
+): Producer<K, V> {
+  const { warn, logger, ...rest } = { ...options };
+  const own = producerSettingsOf(rest);
+  const { values, cluster } = fromProperties('producer', properties, { warn, logger });
+  const settings = checkProducer({ batchBytes: JAVA_BATCH_BYTES, ...producerSettings(values), ...own });
+  return new Producer<K, V>(cluster, settings, () => cluster.close());
+}
+
+/** Creates a consumer that behaves like Java's with the same properties. Closing it closes its connections. */
+export function createConsumer<K = Buffer, V = Buffer>(
+  properties: ClientProperties,
+  options: AnyConsumerOptions<K, V> & FromPropertiesOptions = {},
+): Consumer<K, V> {
+  const { warn, logger, ...rest } = { ...options };
+  const own = consumerSettingsOf(rest);
+  const { values, cluster } = fromProperties('consumer', properties, { warn, logger });
+  const settings = checkConsumer({ ...consumerSettings(values), ...own });
+  return new Consumer<K, V>(cluster, settings, () => cluster.close());
+}
+
+/** Creates a share consumer that behaves like Java's with the same properties. Closing it closes its connections. */
+export function createShareConsumer<K = Buffer, V = Buffer>(
+  properties: ClientProperties,
+  options: AnyShareConsumerOptions<K, V> & FromPropertiesOptions = {},
+): ShareConsumer<K, V> {
+  const { warn, logger, ...rest } = { ...options };
+  const own = shareConsumerSettingsOf(rest);
+  const { values, cluster } = fromProperties('share consumer', properties, { warn, logger });
+  const settings = checkShareConsumer({ ...shareConsumerSettings(values), ...own });
+  return new ShareConsumer<K, V>(cluster, settings, () => cluster.close());
+}
+
+/** Creates an admin client that behaves like Java's with the same properties. Closing it closes its connections. */
+export function createAdmin(properties: ClientProperties, options: FromPropertiesOptions = {}): Admin {
+  const { cluster } = fromProperties('admin', properties, options);
+  // As in Java, only where enable.metrics.push says so.
+  cluster.telemetry.opened({ kind: 'admin.client', labels: {} });
+  return new Admin(cluster, () => cluster.close());
+}

@@ -1,0 +1,160 @@
+/**
+ * The command path: from the words of the command line to an exit code. Start-up is a feature, so this file imports only
+ * what every command needs; the command's own file is loaded by name. The process itself belongs to bin/kts.js.
+ */
+import type { ReadStream, WriteStream } from 'node:tty';
+import { EXIT, KtsError } from '../base/kts-error.ts';
+import type { CommandContext, StopReason, Terminal } from '../console/command.ts';
+import { COMMANDS } from '../commands/table.ts';
+import { type Input, openInput } from '../console/input.ts';
+import { DescriptorOutput, isClosedPipe } from '../console/output.ts';
+import { runCommand } from '../console/run-command.ts';
+import { versionText } from '../console/version-text.ts';
+import { readKeys, takeScreen } from '../runtime/terminal/full-screen.ts';
+import { nodeRuntime } from '../runtime/node/node-runtime.ts';
+
+export interface StartIo {
+  readonly stdin: ReadStream;
+  readonly stdout: WriteStream;
+  readonly env: NodeJS.ProcessEnv;
+  readonly onStop: (stop: (why: StopReason) => void) => () => void;
+}
+
+const HELP_WORDS = new Set(['--help', '-h', 'help', '-?']);
+const VERSION_WORDS = new Set(['--version', '-v', 'version']);
+/** Words with which secrets come. */
+const MAY_BE_SECRET = /=|hmac/;
+/** What a web page makes of two hyphens. */
+const LONG_DASHES = /^[\u2010-\u2015\u2212]+/;
+
+async function unknownCommand(words: readonly string[]): Promise<KtsError> {
+  const { javaProgram } = await import('../console/java-programs.ts');
+  const program = javaProgram(words[0] as string);
+  if (program !== undefined) return new KtsError(program.why, { hint: program.instead, exitCode: EXIT.usage });
+  const { meantCommand } = await import('../console/meant-command.ts');
+  const meant = meantCommand(words);
+  return new KtsError(`there is no command '${words[0]}'`, {
+    hint: meant === undefined ? 'kts --help lists the commands' : `did you mean: ${meant}`,
+    exitCode: EXIT.usage,
+  });
+}
+
+/** The words behind `help`: a command, and perhaps one of its subcommands. */
+async function checkHelpWords([command, subcommand]: readonly string[]): Promise<void> {
+  if (command === undefined) return;
+  const load = Object.hasOwn(COMMANDS, command) ? COMMANDS[command] : undefined;
+  if (load === undefined) throw await unknownCommand([command]);
+  if (subcommand === undefined || subcommand.startsWith('-')) return;
+  const names = (await load()).default.table.subcommands.map(({ name }) => name);
+  if (names.includes(subcommand)) return;
+  const { nearestWord } = await import('../base/nearest.ts');
+  const near = nearestWord(subcommand, names);
+  throw new KtsError(`${command} has no '${subcommand}'`, {
+    hint: near === undefined ? `kts help ${command} has all about it` : `did you mean: kts help ${command} ${near}`,
+    exitCode: EXIT.usage,
+  });
+}
+
+async function withoutCommand(
+  typed: string | undefined,
+  rest: readonly string[],
+  context: CommandContext,
+): Promise<number> {
+  const word = typed?.replace(LONG_DASHES, '--');
+  if (word !== undefined && VERSION_WORDS.has(word)) {
+    context.output.out(versionText());
+    context.output.flush();
+    return EXIT.ok;
+  }
+  if (word !== undefined && !HELP_WORDS.has(word)) throw await unknownCommand([word, ...rest]);
+  await checkHelpWords(rest);
+  const { showHelp } = await import('../console/oclif/show-help.ts');
+  await showHelp(context, rest.slice(0, 2));
+  return EXIT.ok;
+}
+
+/** Serial consoles, and `docker exec -t` at first, tell that they are 0 columns wide. */
+export function terminalOf(io: StartIo): Terminal {
+  return {
+    get columns() {
+      return io.stdout.columns || 80;
+    },
+    get rows() {
+      return io.stdout.rows || 24;
+    },
+    onResize: (resized) => {
+      const { stdout } = io;
+      stdout.on('resize', resized);
+      return () => stdout.off('resize', resized);
+    },
+    takeScreen,
+    onKey: (press) => readKeys(io.stdin, press),
+  };
+}
+
+/** `kafka.Kafka` and the like: what runs Kafka's classes names them. */
+async function wordsOfClass(javaClass: string, behind: readonly string[]): Promise<readonly [string, ...string[]]> {
+  const { wordsOfOldClass, toolOfClass } = await import('../console/java-classes.ts');
+  const tool = toolOfClass(javaClass);
+  if (tool !== undefined && Object.hasOwn(COMMANDS, tool)) return [tool];
+  const old = wordsOfOldClass(javaClass, behind);
+  if (old !== undefined) return old;
+  const { javaProgram } = await import('../console/java-programs.ts');
+  // A script or a file, not a class, or a program that has another answer.
+  const isOther = /\.(?:sh|bat|properties)$/.test(javaClass) || javaProgram(javaClass) !== undefined;
+  if (isOther) throw await unknownCommand([javaClass, ...behind]);
+  throw new KtsError(`Could not find or load main class ${javaClass}: kts has no such tool`, {
+    hint: 'kts --help lists the commands',
+  });
+}
+
+/** In the container image, a command of another image: a shell, a script of Kafka's, a test library's loop. */
+async function foreignCommand(typed: string | undefined, behind: readonly string[], env: NodeJS.ProcessEnv) {
+  if (!env['KTS_CONTAINER'] || typed === undefined || Object.hasOwn(COMMANDS, typed)) return undefined;
+  if (HELP_WORDS.has(typed) || VERSION_WORDS.has(typed)) return undefined;
+  const { runForeign } = await import('../console/image/foreign-command.ts');
+  return runForeign(typed, behind, env);
+}
+
+/** Only where the words name no brokers: looking for the node takes a while. */
+async function ownNodeOf(argv: readonly string[], env: NodeJS.ProcessEnv): Promise<Pick<CommandContext, 'ownNode'>> {
+  const isAsked = env['KTS_CONTAINER'] && !env['KTS_STRICT'] && argv[0] !== 'server-start';
+  if (!isAsked || argv.some((word) => word.startsWith('--bootstrap-'))) return {};
+  const { nodeAddress } = await import('../console/image/node-address.ts');
+  return { ownNode: nodeAddress(env, nodeRuntime.files) };
+}
+
+/** The exit code; rejects with what the executable prints as one line of cause and one of way out. */
+export async function start(argv: readonly string[], io: StartIo): Promise<number> {
+  let input: Input | undefined;
+  const context: CommandContext = {
+    manner: io.env['KTS_STRICT'] ? 'strict' : 'own',
+    env: io.env,
+    output: new DescriptorOutput(io.env),
+    runtime: nodeRuntime,
+    input: () => {
+      input ??= openInput(nodeRuntime, () => io.stdin);
+      return input;
+    },
+    onStop: io.onStop,
+    terminal: terminalOf(io),
+    ...(await ownNodeOf(argv, io.env)),
+  };
+  if (argv.some((word) => MAY_BE_SECRET.test(word))) {
+    const { hideOwnSecrets } = await import('../console/own-words.ts');
+    hideOwnSecrets(argv);
+  }
+  const [typed, ...behind] = argv;
+  const ended = await foreignCommand(typed, behind, io.env);
+  if (ended !== undefined) return ended;
+  const [word, ...more] = typed?.includes('.') ? await wordsOfClass(typed, behind) : [typed];
+  const rest = [...more, ...behind];
+  const load = word === undefined || !Object.hasOwn(COMMANDS, word) ? undefined : COMMANDS[word];
+  try {
+    if (load === undefined) return await withoutCommand(word, rest, context);
+    return await runCommand((await load()).default, rest, context);
+  } catch (error) {
+    if (isClosedPipe(error)) return EXIT.ok;
+    throw error;
+  }
+}

@@ -1,0 +1,98 @@
+/**
+ * The requests about ACLs, as brokers and controllers both take them. As in Kafka, a request with an unknown resource type,
+ * operation or permission ends its connection before anything else is checked. A node without an authorizer tells of no ACLs.
+ */
+import { ErrorCode } from '../protocol/error-codes.ts';
+import { type CreateAclsRequest, createAclsRequest, createAclsResponse } from '../protocol/messages/create-acls.ts';
+import { type DeleteAclsRequest, deleteAclsRequest, deleteAclsResponse } from '../protocol/messages/delete-acls.ts';
+import {
+  type DescribeAclsRequest,
+  describeAclsRequest,
+  describeAclsResponse,
+} from '../protocol/messages/describe-acls.ts';
+import type { Encodable } from '../protocol/schema.ts';
+import { type Acl, Operation } from '../security/authorizer/acl.ts';
+import { matchesAcl } from '../security/authorizer/acl-filter.ts';
+import type { Authorization } from '../security/authorizer/authorization.ts';
+import { type ApiRow, apiRow, CLOSE_CONNECTION, type Handle } from '../network/server/handler.ts';
+
+const UNKNOWN = 0;
+const NO_AUTHORIZER = 'No Authorizer is configured on the broker';
+
+type Filter = Pick<DescribeAclsRequest, 'resourceTypeFilter' | 'patternTypeFilter' | 'operation' | 'permissionType'>;
+
+function isUnknownFilter({ resourceTypeFilter, patternTypeFilter, operation, permissionType }: Filter): boolean {
+  return [resourceTypeFilter, patternTypeFilter, operation, permissionType].includes(UNKNOWN);
+}
+
+function isUnknownAcl(acl: CreateAclsRequest['creations'][number]): boolean {
+  return [acl.resourceType, acl.resourcePatternType, acl.operation, acl.permissionType].includes(UNKNOWN);
+}
+
+/** The ACLs as the answer has them: those of one resource pattern together. */
+function byResource(acls: Iterable<Acl>) {
+  const resources = new Map<string, Omit<Acl, 'principal'> & { readonly acls: Acl[] }>();
+  for (const acl of acls) {
+    const key = `${acl.resourceType} ${acl.patternType} ${acl.resourceName}`;
+    const resource = resources.get(key);
+    if (resource === undefined) resources.set(key, { ...acl, acls: [acl] });
+    else resource.acls.push(acl);
+  }
+  return [...resources.values()];
+}
+
+function* matching(request: DescribeAclsRequest, acls: Iterable<Acl>): Generator<Acl> {
+  for (const acl of acls) if (matchesAcl(request, acl)) yield acl;
+}
+
+export interface KnownAcls {
+  readonly authorization: Authorization;
+  readonly acls: () => Iterable<Acl>;
+}
+
+export function describeAclsRow({ authorization, acls }: KnownAcls): ApiRow {
+  const answer = (errorCode: number, errorMessage: string | null) => ({
+    throttleTimeMs: 0,
+    errorCode,
+    errorMessage,
+    resources: [],
+  });
+  return apiRow({
+    request: describeAclsRequest,
+    response: describeAclsResponse,
+    handle: (request, context) => {
+      if (isUnknownFilter(request)) return CLOSE_CONNECTION;
+      authorization.authorizeCluster(context, Operation.DESCRIBE);
+      if (!authorization.isEnforced) return answer(ErrorCode.SECURITY_DISABLED, NO_AUTHORIZER);
+      return { ...answer(ErrorCode.NONE, ''), resources: byResource(matching(request, acls())) };
+    },
+    errorResponse: (_request, code, message) => answer(code, message),
+  });
+}
+
+type HandleCreate = Handle<CreateAclsRequest, Encodable<typeof createAclsResponse>>;
+type HandleDelete = Handle<DeleteAclsRequest, Encodable<typeof deleteAclsResponse>>;
+
+export function createAclsRow(handle: HandleCreate): ApiRow {
+  return apiRow({
+    request: createAclsRequest,
+    response: createAclsResponse,
+    handle: (request, context) => (request.creations.some(isUnknownAcl) ? CLOSE_CONNECTION : handle(request, context)),
+    errorResponse: ({ creations }, errorCode, errorMessage) => ({
+      throttleTimeMs: 0,
+      results: creations.map(() => ({ errorCode, errorMessage })),
+    }),
+  });
+}
+
+export function deleteAclsRow(handle: HandleDelete): ApiRow {
+  return apiRow({
+    request: deleteAclsRequest,
+    response: deleteAclsResponse,
+    handle: (request, context) => (request.filters.some(isUnknownFilter) ? CLOSE_CONNECTION : handle(request, context)),
+    errorResponse: ({ filters }, errorCode, errorMessage) => ({
+      throttleTimeMs: 0,
+      filterResults: filters.map(() => ({ errorCode, errorMessage, matchingAcls: [] })),
+    }),
+  });
+}

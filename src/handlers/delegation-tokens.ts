@@ -1,0 +1,116 @@
+/**
+ * The requests that change delegation tokens, as brokers and controllers both take them. A broker checks them and passes
+ * them on; the controller checks them again, since clients may ask it directly.
+ */
+import { ErrorCode } from '../protocol/error-codes.ts';
+import {
+  type CreateDelegationTokenRequest,
+  createDelegationTokenRequest,
+  createDelegationTokenResponse,
+} from '../protocol/messages/create-delegation-token.ts';
+import {
+  type ExpireDelegationTokenRequest,
+  expireDelegationTokenRequest,
+  expireDelegationTokenResponse,
+} from '../protocol/messages/expire-delegation-token.ts';
+import {
+  type RenewDelegationTokenRequest,
+  renewDelegationTokenRequest,
+  renewDelegationTokenResponse,
+} from '../protocol/messages/renew-delegation-token.ts';
+import type { Encodable } from '../protocol/schema.ts';
+import { Operation, ResourceType } from '../security/authorizer/acl.ts';
+import type { Authorization } from '../security/authorizer/authorization.ts';
+import { isSamePrincipal, type Principal, principalText } from '../security/principal.ts';
+import { mayAskForTokens, refuseTokenRequest } from '../security/tokens/delegation-token.ts';
+import { type ApiRow, apiRow, type Handle, type RequestContext } from '../network/server/handler.ts';
+
+const NO_BYTES = Buffer.alloc(0);
+const NEVER = -1;
+/** These refuse a request before the controller has looked at tokens. Kafka then answers -1 for every time, else 0. */
+const REFUSED_AT_ONCE: readonly number[] = [
+  ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
+  ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED,
+  ErrorCode.INVALID_PRINCIPAL_TYPE,
+];
+
+/** Answers name who has asked for a token from version 3 on. */
+export function requesterFields({ type, name }: Principal, apiVersion: number) {
+  return apiVersion < 3 ? {} : { tokenRequesterPrincipalType: type, tokenRequesterPrincipalName: name };
+}
+
+const timeOfRefusal = (errorCode: number) => (REFUSED_AT_ONCE.includes(errorCode) ? NEVER : 0);
+
+/** Whose token is to be made: that of the client, unless the request names another owner. */
+export function tokenOwner(request: CreateDelegationTokenRequest, requester: Principal): Principal {
+  const { ownerPrincipalType, ownerPrincipalName: name } = request;
+  return name ? { type: ownerPrincipalType ?? '', name } : requester;
+}
+
+export function requireOwnCredentials({ principal }: RequestContext): void {
+  if (!mayAskForTokens(principal)) refuseTokenRequest(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
+}
+
+/** For themselves all may create tokens. */
+export function authorizeOwner(
+  authorization: Authorization,
+  request: CreateDelegationTokenRequest,
+  context: RequestContext,
+): void {
+  const owner = tokenOwner(request, context.principal);
+  if (isSamePrincipal(owner, context.principal)) return;
+  if (authorization.authorize(context, Operation.CREATE_TOKENS, ResourceType.USER, principalText(owner))) return;
+  refuseTokenRequest(ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED);
+}
+
+function refusedCreation(request: CreateDelegationTokenRequest, errorCode: number, context: RequestContext) {
+  const { principal, apiVersion } = context;
+  const owner = tokenOwner(request, principal);
+  const time = timeOfRefusal(errorCode);
+  return {
+    errorCode,
+    principalType: owner.type,
+    principalName: owner.name,
+    ...requesterFields(principal, apiVersion),
+    issueTimestampMs: time,
+    expiryTimestampMs: time,
+    maxTimestampMs: time,
+    tokenId: '',
+    hmac: NO_BYTES,
+    throttleTimeMs: 0,
+  };
+}
+
+export interface TokenHandlers {
+  readonly create: Handle<CreateDelegationTokenRequest, Encodable<typeof createDelegationTokenResponse>>;
+  readonly renew: Handle<RenewDelegationTokenRequest, Encodable<typeof renewDelegationTokenResponse>>;
+  readonly expire: Handle<ExpireDelegationTokenRequest, Encodable<typeof expireDelegationTokenResponse>>;
+}
+
+export function tokenRows({ create, renew, expire }: TokenHandlers): ApiRow[] {
+  const refused = (_request: unknown, errorCode: number) => ({
+    errorCode,
+    expiryTimestampMs: timeOfRefusal(errorCode),
+    throttleTimeMs: 0,
+  });
+  return [
+    apiRow({
+      request: createDelegationTokenRequest,
+      response: createDelegationTokenResponse,
+      handle: create,
+      errorResponse: (request, code, _message, context) => refusedCreation(request, code, context),
+    }),
+    apiRow({
+      request: renewDelegationTokenRequest,
+      response: renewDelegationTokenResponse,
+      handle: renew,
+      errorResponse: refused,
+    }),
+    apiRow({
+      request: expireDelegationTokenRequest,
+      response: expireDelegationTokenResponse,
+      handle: expire,
+      errorResponse: refused,
+    }),
+  ];
+}

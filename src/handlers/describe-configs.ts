@@ -1,0 +1,40 @@
+/** DescribeConfigs, as brokers and controllers both answer it. What a client may not see is not looked at. */
+import { notDescribed } from '../config/describe-configs.ts';
+import { ErrorCode } from '../protocol/error-codes.ts';
+import {
+  type DescribeConfigsRequest,
+  describeConfigsRequest,
+  describeConfigsResponse,
+} from '../protocol/messages/describe-configs.ts';
+import type { Encodable } from '../protocol/schema.ts';
+import type { Authorization } from '../security/authorizer/authorization.ts';
+import { resourceRefusal } from '../security/authorizer/config-rights.ts';
+import { refusalMessage } from '../security/authorizer/refusals.ts';
+import { type ApiRow, apiRow } from '../network/server/handler.ts';
+
+type Results = NonNullable<Encodable<typeof describeConfigsResponse>['results']>;
+
+/** `describe` gets the request with only the resources that the client may see. */
+export function describeConfigsRow(
+  authorization: Authorization,
+  describe: (request: DescribeConfigsRequest) => Results,
+): ApiRow {
+  return apiRow({
+    request: describeConfigsRequest,
+    response: describeConfigsResponse,
+    handle: (request, context) => {
+      const refused: Results[number][] = [];
+      const resources = request.resources.filter((resource) => {
+        const code = resourceRefusal(authorization, context, 'DESCRIBE_CONFIGS', resource);
+        if (code !== ErrorCode.NONE) refused.push(notDescribed(resource, code, refusalMessage(code)));
+        return code === ErrorCode.NONE;
+      });
+      // The refused ones come last, as in Kafka.
+      return { throttleTimeMs: 0, results: [...describe({ ...request, resources }), ...refused] };
+    },
+    errorResponse: (request, code, message) => ({
+      throttleTimeMs: 0,
+      results: request.resources.map((resource) => notDescribed(resource, code, message)),
+    }),
+  });
+}

@@ -1,0 +1,32 @@
+/**
+ * The SASL requests of a client that need not log in, or has done so. They are advertised on every listener, because clients
+ * look there before they log in. The log-in itself takes its requests before any handler sees them: see sasl-login.ts.
+ */
+import { ErrorCode } from '../protocol/error-codes.ts';
+import { saslAuthenticateRequest, saslAuthenticateResponse } from '../protocol/messages/sasl-authenticate.ts';
+import { saslHandshakeRequest, saslHandshakeResponse } from '../protocol/messages/sasl-handshake.ts';
+import { type ApiRow, apiRow } from '../network/server/handler.ts';
+
+const NOT_NOW = 'SaslAuthenticate request received after successful authentication';
+
+export function saslRows(): ApiRow[] {
+  const refused = (errorCode: number, errorMessage: string | null) => ({
+    errorCode,
+    errorMessage,
+    authBytes: Buffer.alloc(0),
+  });
+  return [
+    apiRow({
+      request: saslHandshakeRequest,
+      response: saslHandshakeResponse,
+      handle: () => ({ errorCode: ErrorCode.ILLEGAL_SASL_STATE, mechanisms: [] }),
+      errorResponse: (_request, errorCode) => ({ errorCode, mechanisms: [] }),
+    }),
+    apiRow({
+      request: saslAuthenticateRequest,
+      response: saslAuthenticateResponse,
+      handle: () => refused(ErrorCode.ILLEGAL_SASL_STATE, NOT_NOW),
+      errorResponse: (_request, errorCode, errorMessage) => refused(errorCode, errorMessage),
+    }),
+  ];
+}

@@ -1,0 +1,92 @@
+/**
+ * The answer to ApiVersions: it derives from the rows of the listener's handler table, so that nothing is advertised
+ * that is not handled.
+ */
+
+import { ApiKey, apiOf } from '../../protocol/apis.ts';
+import { type ApiVersionsRequest, apiVersionsResponse } from '../../protocol/messages/api-versions.ts';
+import type { Encodable } from '../../protocol/schema.ts';
+import type { ApiTable } from './api-table.ts';
+import type { VersionRange } from '../client/link.ts';
+
+export type ApiVersionsAnswer = Encodable<typeof apiVersionsResponse>;
+
+export const API_VERSIONS_MAX = apiVersionsResponse.validVersions?.max ?? 0;
+
+export interface FeatureVersions {
+  readonly supported: readonly { readonly name: string; readonly minVersion: number; readonly maxVersion: number }[];
+  /** -1 while the finalized features are not known. */
+  readonly finalizedEpoch: number;
+  readonly finalized: readonly { readonly name: string; readonly level: number }[];
+  /**
+   * The versions of an API that the active controller supports: undefined when it lacks the API, null while they are
+   * unknown.
+   */
+  readonly ofController?: (apiKey: number) => VersionRange | undefined | null;
+  /** Set for a broker. A client that expects another node at this address has to bootstrap again. */
+  readonly identity?: { readonly clusterId: string; readonly nodeId: number };
+}
+
+const UNSUPPORTED_VERSION = 35;
+const INVALID_REQUEST = 42;
+const REBOOTSTRAP_REQUIRED = 129;
+
+const OWN_RANGE = { apiKey: ApiKey.ApiVersions, minVersion: 0, maxVersion: API_VERSIONS_MAX };
+
+/** The valid names and versions of client software (KIP-511). */
+const SOFTWARE = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
+
+function isSoftwareName(text: string): boolean {
+  return SOFTWARE.test(text);
+}
+
+/**
+ * The answer to an unsupported version of ApiVersions: it has version 0, and names the one range that the client needs
+ * to try again.
+ */
+export const UNSUPPORTED_API_VERSIONS: ApiVersionsAnswer = { errorCode: UNSUPPORTED_VERSION, apiKeys: [OWN_RANGE] };
+
+/** The answer to an invalid request, or to one that is meant for another node; null when the request is valid. */
+export function apiVersionsRefusal(
+  request: ApiVersionsRequest,
+  version: number,
+  identity: FeatureVersions['identity'],
+): ApiVersionsAnswer | null {
+  if (version < 3) return null;
+  const { clusterId, nodeId } = request;
+  const isNamed = isSoftwareName(request.clientSoftwareName) && isSoftwareName(request.clientSoftwareVersion);
+  if (!isNamed || (clusterId === null) !== (nodeId === -1)) return { errorCode: INVALID_REQUEST, apiKeys: [] };
+  const isOther = clusterId !== null && (clusterId !== identity?.clusterId || nodeId !== identity.nodeId);
+  return identity !== undefined && isOther ? { errorCode: REBOOTSTRAP_REQUIRED, apiKeys: [] } : null;
+}
+
+export function apiVersionsAnswer(table: ApiTable, version: number, features: FeatureVersions): ApiVersionsAnswer {
+  const apiKeys = table.ranges.flatMap(({ apiKey, minVersion, maxVersion }) => {
+    // A broker can take of a forwarded request only the versions that the controller takes.
+    const limit = apiOf(apiKey)?.forwardable && features.ofController ? features.ofController(apiKey) : null;
+    if (limit === undefined) return [];
+    if (limit === null) return [{ apiKey, minVersion, maxVersion }];
+    const both = { apiKey, minVersion: Math.max(minVersion, limit.min), maxVersion: Math.min(maxVersion, limit.max) };
+    return both.minVersion <= both.maxVersion ? [both] : [];
+  });
+  if (!table.has(ApiKey.ApiVersions)) apiKeys.push(OWN_RANGE);
+  apiKeys.sort((one, other) => one.apiKey - other.apiKey);
+  if (version < 3) return { errorCode: 0, apiKeys };
+  return {
+    errorCode: 0,
+    apiKeys,
+    supportedFeatures: supportedFeatures(features, version),
+    finalizedFeaturesEpoch: features.finalizedEpoch,
+    finalizedFeatures: features.finalized
+      .filter(({ level }) => level > 0)
+      .map(({ name, level }) => ({ name, maxVersionLevel: level, minVersionLevel: level })),
+  };
+}
+
+/**
+ * Leaves out features whose minimum is 0 for clients before version 4, which cannot read them (KAFKA-17011), as Kafka
+ * does.
+ */
+function supportedFeatures(features: FeatureVersions, version: number): FeatureVersions['supported'] {
+  return version >= 4 ? features.supported : features.supported.filter(({ minVersion }) => minVersion > 0);
+}

@@ -1,0 +1,240 @@
+/**
+ * From a frame to an outcome: which row answers it, with which errors. Knows handler tables and codecs, no sockets and
+ * no order. An API or version that the listener does not have ends the connection, as Kafka's does; ApiVersions is
+ * answered here, from the table, and always.
+ */
+import { AssertionFailure } from '../../base/assert.ts';
+import { causeText, type Logger } from '../../base/logger.ts';
+import { ApiKey } from '../../protocol/apis.ts';
+import { int16At } from '../../protocol/batch/batch.ts';
+import { decodeMessage } from '../../protocol/codec.ts';
+import { decodeRequestHeader, encodeResponseFrame } from '../../protocol/frames.ts';
+import { KafkaError, ProtocolError } from '../../protocol/kafka-error.ts';
+import { apiVersionsRequest, apiVersionsResponse } from '../../protocol/messages/api-versions.ts';
+import type { ApiTable } from './api-table.ts';
+import {
+  API_VERSIONS_MAX,
+  apiVersionsAnswer,
+  apiVersionsRefusal,
+  type FeatureVersions,
+  UNSUPPORTED_API_VERSIONS,
+} from './api-versions.ts';
+import type { FramePool } from './frame-pool.ts';
+import { apiRow, CLOSE_CONNECTION, type HandlerResult, LaterAnswer, NO_RESPONSE } from './handler.ts';
+import type { NetworkMetrics } from './network-metrics.ts';
+import type { MutableOrigin, RequestThrottle } from '../quotas/request-throttle.ts';
+import { type RequestMetrics, RequestTimes } from './request-metrics.ts';
+import { type Outcome, type RequestOrigin, ServerRequest } from './server-request.ts';
+
+const UNKNOWN_SERVER_ERROR = -1;
+const API_KEY_BYTES = 2;
+
+export interface DispatcherOptions {
+  readonly table: ApiTable;
+  readonly features: () => FeatureVersions;
+  readonly pool: FramePool;
+  readonly logger: Logger;
+  readonly metrics: NetworkMetrics;
+  /** Null where no metrics are collected. */
+  readonly requestMetrics: RequestMetrics | null;
+  /** Null where clients have no quotas. */
+  readonly throttle: RequestThrottle | null;
+  /** A failed assert in a handler: the node has to stop. */
+  readonly onBug: (failure: AssertionFailure) => void;
+}
+
+/** The connection of a request, as the dispatcher sees it. */
+export interface DispatchOrigin extends RequestOrigin, MutableOrigin {
+  /** The monotonic time at which bytes last arrived. */
+  readonly lastActiveMs: number;
+  setClientSoftware(name: string, version: string): void;
+}
+
+export class Dispatcher {
+  readonly #options: DispatcherOptions;
+  readonly #allocate: (size: number) => Buffer;
+  readonly #apiVersions = apiRow({
+    request: apiVersionsRequest,
+    response: apiVersionsResponse,
+    handle: (_request, context) => apiVersionsAnswer(this.#options.table, context.apiVersion, this.#options.features()),
+    errorResponse: (_request, errorCode) => ({ errorCode, apiKeys: [] }),
+  });
+
+  constructor(options: DispatcherOptions) {
+    this.#options = options;
+    this.#allocate = (size) => options.pool.take(size);
+  }
+
+  /** Null where the request can be accepted. Else see `ApiTable.whenAdded`. */
+  whenLoaded(frame: Buffer): Promise<boolean> | null {
+    const { table } = this.#options;
+    return table.isComplete || frame.length < API_KEY_BYTES ? null : table.whenAdded(int16At(frame, 0));
+  }
+
+  /** See `RequestThrottle.beginTurn`. Null where no client has a quota. */
+  beginTurn(request?: ServerRequest): (() => void) | null {
+    const { throttle } = this.#options;
+    return throttle?.isSet ? throttle.beginTurn(request) : null;
+  }
+
+  /** Throws a ProtocolError where the connection has to end. */
+  accept(origin: DispatchOrigin, frame: Buffer): ServerRequest {
+    const header = decodeRequestHeader(frame);
+    const { apiKey, apiVersion } = header;
+    const row = apiKey === ApiKey.ApiVersions ? this.#apiVersions : this.#options.table.get(apiKey);
+    if (row === undefined)
+      throw new ProtocolError(`API key ${apiKey} is not enabled on listener ${origin.listenerName}`);
+    const known = apiVersion >= row.minVersion && apiVersion <= row.maxVersion;
+    if (!known && apiKey !== ApiKey.ApiVersions) {
+      throw new ProtocolError(`${row.name} has no version ${apiVersion} here`);
+    }
+    const { metrics, requestMetrics } = this.#options;
+    metrics.requests++;
+    const request = new ServerRequest(origin, row, header, frame);
+    if (requestMetrics !== null) request.times = new RequestTimes(requestMetrics, origin.lastActiveMs);
+    return request;
+  }
+
+  /**
+   * Starts a request. Returns null when it will be answered later, through `done`, and its outcome otherwise. Throws a
+   * ProtocolError when the body is malformed.
+   */
+  start(
+    request: ServerRequest,
+    origin: DispatchOrigin,
+    done: (request: ServerRequest, outcome: Outcome) => void,
+  ): Outcome | null {
+    const { times } = request;
+    const { throttle } = this.#options;
+    times?.started();
+    if (throttle?.isSet) throttle.begin(request, origin);
+    if (request.apiKey === ApiKey.ApiVersions) {
+      const refusal = this.#checkApiVersions(request, origin);
+      if (refusal !== null) return refusal;
+    } else {
+      request.body = decodeMessage(request.row.request, request.apiVersion, request.frame, request.bodyStart);
+    }
+    let result: ReturnType<typeof request.row.handle>;
+    try {
+      result = request.row.handle(request.body, request);
+    } catch (error) {
+      times?.handled();
+      return this.#failure(request, error);
+    }
+    times?.handled();
+    if (throttle?.isSet) throttle.pause(request);
+    if (result instanceof LaterAnswer) {
+      const { compute } = result;
+      result.whenDue((busyMs) => {
+        times?.settled();
+        if (throttle?.isSet) throttle.add(request, busyMs);
+        const outcome = this.#compute(request, compute, done);
+        if (outcome !== null) done(request, outcome);
+      });
+      return null;
+    }
+    return this.#await(request, result, done);
+  }
+
+  #compute(
+    request: ServerRequest,
+    compute: () => HandlerResult<unknown> | Promise<HandlerResult<unknown>>,
+    done: (request: ServerRequest, outcome: Outcome) => void,
+  ): Outcome | null {
+    try {
+      return this.#await(request, compute(), done);
+    } catch (error) {
+      return this.#failure(request, error);
+    }
+  }
+
+  /** Null where the result is a promise: its outcome goes to `done`. */
+  #await(
+    request: ServerRequest,
+    result: HandlerResult<unknown> | Promise<HandlerResult<unknown>>,
+    done: (request: ServerRequest, outcome: Outcome) => void,
+  ): Outcome | null {
+    if (!(result instanceof Promise)) return this.#outcome(request, result);
+    const { times } = request;
+    result.then(
+      (value) => {
+        times?.settled();
+        done(request, this.#outcome(request, value));
+      },
+      (error: unknown) => {
+        times?.settled();
+        done(request, this.#failure(request, error));
+      },
+    );
+    return null;
+  }
+
+  /** Answers a request that its client may not send now. Throws a ProtocolError when it is malformed. */
+  refuse(origin: DispatchOrigin, frame: Buffer, error: KafkaError): Outcome {
+    const request = this.accept(origin, frame);
+    request.body = decodeMessage(request.row.request, request.apiVersion, frame, request.bodyStart);
+    return this.#failure(request, error);
+  }
+
+  #checkApiVersions(request: ServerRequest, origin: DispatchOrigin): Buffer | null {
+    const { apiVersion, correlationId } = request;
+    if (apiVersion < 0 || apiVersion > API_VERSIONS_MAX) {
+      return encodeResponseFrame(apiVersionsResponse, 0, correlationId, UNSUPPORTED_API_VERSIONS);
+    }
+    const body = decodeMessage(apiVersionsRequest, apiVersion, request.frame, request.bodyStart);
+    request.body = body;
+    const refusal = apiVersionsRefusal(body, apiVersion, this.#options.features().identity);
+    if (refusal !== null) return encodeResponseFrame(apiVersionsResponse, apiVersion, correlationId, refusal);
+    if (apiVersion < 3) return null;
+    origin.setClientSoftware(body.clientSoftwareName, body.clientSoftwareVersion);
+    return null;
+  }
+
+  #outcome(request: ServerRequest, handled: HandlerResult<unknown>): Outcome {
+    const { throttle } = this.#options;
+    if (!throttle?.isSet) return this.#encode(request, handled);
+    const result = throttle.answer(request, handled);
+    const outcome = this.#encode(request, result);
+    throttle.sent(request);
+    return outcome;
+  }
+
+  #encode(request: ServerRequest, result: HandlerResult<unknown>): Outcome {
+    if (result === NO_RESPONSE) return 'drop';
+    if (result === CLOSE_CONNECTION) return 'close';
+    const { row, apiVersion, correlationId, times } = request;
+    try {
+      const frame = encodeResponseFrame(row.response, apiVersion, correlationId, result, this.#allocate);
+      times?.encoded(request, result);
+      return frame;
+    } catch (error) {
+      // The answer does not match its own schema, or its records could not be read. No error answer is possible then.
+      this.#report(request, error);
+      return 'close';
+    }
+  }
+
+  #failure(request: ServerRequest, error: unknown): Outcome {
+    const expected = error instanceof KafkaError;
+    if (!expected) this.#report(request, error);
+    const code = expected ? error.code : UNKNOWN_SERVER_ERROR;
+    const message = expected ? error.message : null;
+    try {
+      return this.#outcome(request, request.row.errorResponse(request.body, code, message, request));
+    } catch (second) {
+      this.#report(request, second);
+      return 'close';
+    }
+  }
+
+  #report(request: ServerRequest, error: unknown): void {
+    const { metrics, logger, onBug } = this.#options;
+    metrics.handlerFailures++;
+    const what = `${request.row.name} v${request.apiVersion} from ${request.clientId ?? 'a client'} on ${request.connectionId}`;
+    logger.error(
+      `Unexpected error while handling ${what}`,
+      error instanceof Error ? (error.stack ?? causeText(error)) : error,
+    );
+    if (error instanceof AssertionFailure) onBug(error);
+  }
+}

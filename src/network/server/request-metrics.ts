@@ -1,0 +1,181 @@
+/**
+ * Measures for each API how often it is requested, what it answers, and where the time of its requests goes (Kafka's
+ * RequestMetrics). A node whose metrics are not read measures nothing.
+ *
+ * A request passes five moments: its bytes have arrived, its handler begins, the handler returns (with an answer or a
+ * promise), the answer is there, and the answer is encoded with the records that it reads from files. Then it waits for
+ * the answers of earlier requests.
+ */
+import { Histogram } from '../../base/histogram.ts';
+import { inVersions, type StructSpec } from '../../protocol/schema.ts';
+import type { Clock } from '../../runtime/runtime.ts';
+import type { ApiRow } from './handler.ts';
+
+/** Of one API. Fetch has those of consumers and of followers beside its own, as in Kafka. */
+export class ApiMetrics {
+  readonly name: string;
+  /** That of the API, where this is a part of it. */
+  readonly whole: ApiMetrics | null;
+  /** By version. */
+  readonly requests: number[] = [];
+  /** By error code, NONE among them: one for each part of an answer that has a code. */
+  readonly errors = new Map<number, number>();
+  readonly requestQueue = new Histogram();
+  readonly local = new Histogram();
+  readonly remote = new Histogram();
+  readonly responseQueue = new Histogram();
+  readonly responseSend = new Histogram();
+  readonly total = new Histogram();
+  readonly #response: StructSpec;
+  /** By version. */
+  readonly #errorFields: ErrorFields[] = [];
+
+  constructor(name: string, response: StructSpec, whole: ApiMetrics | null) {
+    this.name = name;
+    this.whole = whole;
+    this.#response = response;
+  }
+
+  countErrors(apiVersion: number, answer: unknown): void {
+    this.#errorFields[apiVersion] ??= errorFieldsOf(this.#response, apiVersion);
+    this.#count(this.#errorFields[apiVersion], answer as Answer);
+  }
+
+  #count(fields: ErrorFields, answer: Answer): void {
+    if (fields.hasCode) {
+      const code = (answer['errorCode'] as number | undefined) ?? 0;
+      this.errors.set(code, (this.errors.get(code) ?? 0) + 1);
+    }
+    for (const { name, fields: below } of fields.nested) {
+      const value = answer[name];
+      if (Array.isArray(value)) for (const part of value) this.#count(below, part as Answer);
+      else if (value) this.#count(below, value as Answer);
+    }
+  }
+}
+
+type Answer = Readonly<Record<string, unknown>>;
+
+/** Where an answer has error codes, so that nothing else of it is looked at. */
+interface ErrorFields {
+  readonly hasCode: boolean;
+  readonly nested: readonly { readonly name: string; readonly fields: ErrorFields }[];
+}
+
+function errorFieldsOf({ fields }: StructSpec, apiVersion: number): ErrorFields {
+  const present = Object.entries(fields).filter(([, { spec }]) => inVersions(spec.versions, apiVersion));
+  const nested = present.flatMap(([name, { spec }]) => {
+    if (typeof spec.type === 'string') return [];
+    const below = errorFieldsOf(spec.type, apiVersion);
+    return below.hasCode || below.nested.length > 0 ? [{ name, fields: below }] : [];
+  });
+  return { hasCode: present.some(([name]) => name === 'errorCode'), nested };
+}
+
+/** What of a request its metrics need. */
+interface MeasuredRequest {
+  readonly row: ApiRow;
+  readonly apiVersion: number;
+  /** Undefined where it was never decoded. */
+  readonly body: unknown;
+}
+
+export class RequestMetrics {
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  readonly #apis = new Map<string, ApiMetrics>();
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock;
+  }
+
+  apis(): IterableIterator<ApiMetrics> {
+    return this.#apis.values();
+  }
+
+  of({ row, body }: MeasuredRequest): ApiMetrics {
+    const part = body === undefined ? undefined : row.measuredAs?.(body);
+    return this.#apis.get(part ?? row.name) ?? this.#add(row, part);
+  }
+
+  #add(row: ApiRow, part: string | undefined): ApiMetrics {
+    const whole = part === undefined ? null : this.of({ row, apiVersion: 0, body: undefined });
+    const api = new ApiMetrics(part ?? row.name, row.response, whole);
+    this.#apis.set(api.name, api);
+    return api;
+  }
+
+  now(): number {
+    return toMicros(this.#clock.monotonicMs());
+  }
+}
+
+/** The moments of one request, in whole microseconds. What has not come yet is as long ago as what came last. */
+export class RequestTimes {
+  readonly #metrics: RequestMetrics;
+  readonly #arrived: number;
+  #started: number;
+  #handled: number;
+  #settled: number;
+  #encoded: number;
+  #api: ApiMetrics | null = null;
+
+  constructor(metrics: RequestMetrics, arrivedMs: number) {
+    this.#metrics = metrics;
+    this.#arrived = toMicros(arrivedMs);
+    this.#started = this.#arrived;
+    this.#handled = this.#arrived;
+    this.#settled = this.#arrived;
+    this.#encoded = this.#arrived;
+  }
+
+  started(): void {
+    this.#started = this.#metrics.now();
+    this.#handled = this.#started;
+    this.#settled = this.#started;
+    this.#encoded = this.#started;
+  }
+
+  /** The handler has returned; unless it returned a promise, with the answer. */
+  handled(): void {
+    this.#handled = this.#metrics.now();
+    this.#settled = this.#handled;
+    this.#encoded = this.#handled;
+  }
+
+  /** The promise of the handler has ended. */
+  settled(): void {
+    this.#settled = this.#metrics.now();
+    this.#encoded = this.#settled;
+  }
+
+  encoded(request: MeasuredRequest, answer: unknown): void {
+    this.#encoded = this.#metrics.now();
+    const api = this.#metrics.of(request);
+    this.#api = api;
+    // Kafka tells the errors of an API as a whole.
+    (api.whole ?? api).countErrors(request.apiVersion, answer);
+  }
+
+  /** The turn of the answer has come; `atOnce` when it had to wait for none before it. */
+  left(request: MeasuredRequest, atOnce: boolean): void {
+    const left = atOnce ? this.#encoded : this.#metrics.now();
+    const api = this.#api ?? this.#metrics.of(request);
+    this.#record(api, request, left);
+    if (api.whole !== null) this.#record(api.whole, request, left);
+  }
+
+  #record(api: ApiMetrics, request: MeasuredRequest, left: number): void {
+    api.requests[request.apiVersion] = (api.requests[request.apiVersion] ?? 0) + 1;
+    api.requestQueue.record((this.#started - this.#arrived) | 0);
+    api.local.record((this.#handled - this.#started) | 0);
+    api.remote.record((this.#settled - this.#handled) | 0);
+    api.responseSend.record((this.#encoded - this.#settled) | 0);
+    api.responseQueue.record((left - this.#encoded) | 0);
+    api.total.record((left - this.#arrived) | 0);
+  }
+}
+
+/** Begins anew every 71 minutes: differences are right all the same, and a small number costs no memory. */
+function toMicros(ms: number): number {
+  return (ms * 1000) | 0;
+}

@@ -1,0 +1,461 @@
+/**
+ * The server side of a node: named listeners, each with its own handler table, over one account of connections, memory
+ * and time. Idle connections are found by one coarse timer over a list by age, not by a timer each.
+ */
+import type { AssertionFailure } from '../../base/assert.ts';
+import { causeText, type Logger } from '../../base/logger.ts';
+import type { Connection, ListenerHandle, Runtime, ServerTls, TimerHandle } from '../../runtime/runtime.ts';
+import type { ApiTable } from './api-table.ts';
+import type { FeatureVersions } from './api-versions.ts';
+import type { Authenticator } from './authenticator.ts';
+import { type ConnectionLimitOptions, ConnectionLimits, type Newcomer } from './connection-limits.ts';
+import type { ConnectionShared } from './connection-shared.ts';
+import { Dispatcher } from './dispatcher.ts';
+import { FramePool } from './frame-pool.ts';
+import type { Handshakes } from './handshakes.ts';
+import { NetworkMetrics } from './network-metrics.ts';
+import type { ConnectionRates } from '../quotas/connection-rates.ts';
+import type { RequestThrottle } from '../quotas/request-throttle.ts';
+import { RequestMemory } from './request-memory.ts';
+import type { RequestMetrics } from './request-metrics.ts';
+import { ServerConnection } from './server-connection.ts';
+
+/** Requests read and not answered, over all connections, where `queued.max.request.bytes` sets nothing. */
+export const DEFAULT_REQUEST_MEMORY_BYTES = 64 * 1024 * 1024;
+
+/** Large messages of log-ins that are arriving, over all connections. Most log-ins have none. */
+const LOGIN_MEMORY_BYTES = 16 * 1024 * 1024;
+
+export interface RequestServerOptions {
+  readonly runtime: Pick<Runtime, 'clock' | 'timers' | 'sockets'>;
+  readonly logger: Logger;
+  readonly socketRequestMaxBytes: number;
+  /** Below 1: DEFAULT_REQUEST_MEMORY_BYTES. */
+  readonly queuedMaxRequestBytes?: number;
+  /** Without them there are no limits. */
+  readonly limits?: ConnectionLimitOptions;
+  /** Below 0: never. */
+  readonly connectionsMaxIdleMs?: number;
+  readonly backlog?: number;
+  /** For ApiVersions; asked at each request. */
+  readonly features: () => FeatureVersions;
+  /** Absent: how long requests take is not measured. */
+  readonly requestMetrics?: RequestMetrics;
+  /** Absent: clients have no quotas. */
+  readonly throttle?: RequestThrottle;
+  /** Absent: connections may come as quickly as they like. */
+  readonly connectionRates?: ConnectionRates;
+  /** A failed assert in a handler: the node has to stop. */
+  readonly onBug: (failure: AssertionFailure) => void;
+}
+
+export interface ListenerOptions {
+  /** As in `listeners`, in upper case. */
+  readonly name: string;
+  /** Empty: every address. */
+  readonly host: string;
+  /** 0: a free one. */
+  readonly port: number;
+  readonly table: ApiTable;
+  /** `max.connections` counts only this listener's own connections: brokers and controllers must reach each other. */
+  readonly isProtected?: boolean;
+  /** Answers a connection that begins with a word of four letters instead of a frame, and ends it; undefined: no such word. */
+  readonly answerWord?: (word: string) => string | undefined;
+  /** Finds out who a connection belongs to, before its first request is handled. Absent: every one is User:ANONYMOUS. */
+  readonly authenticator?: Authenticator;
+  /** The listener speaks TLS, with what this returns when a connection comes: certificates change while a node runs. */
+  readonly tls?: () => ServerTls;
+}
+
+export interface Listener {
+  readonly name: string;
+  readonly host: string;
+  /** The bound one. */
+  readonly port: number;
+}
+
+const NO_LIMITS: ConnectionLimitOptions = {
+  maxConnections: Number.POSITIVE_INFINITY,
+  maxConnectionsPerIp: Number.POSITIVE_INFINITY,
+  perIpOverrides: new Map(),
+};
+/** The time that a client has to log in for certain. Where others wait for its place, it has no more. */
+const LOGIN_PATIENCE_MS = 2000;
+const MAKE_ROOM_EVERY_MS = 500;
+/** How long a client may be silent in the middle of a large frame while there is no memory for those of others. */
+const FRAME_PATIENCE_MS = 10_000;
+/** How often it is said that clients wait for a connection to end. */
+const WAITING_SAID_MS = 60_000;
+
+const MAX_INDEX = 2 ** 31;
+const SCRATCH_BYTES = 64 * 1024;
+
+export class RequestServer {
+  readonly metrics = new NetworkMetrics();
+  readonly #limits: ConnectionLimits;
+  /** Null while no listener has TLS: a node without it does not load them. */
+  #handshakes: Handshakes | null = null;
+  readonly #protectedListeners = new Set<string>();
+  #waitingSaidMs = Number.NEGATIVE_INFINITY;
+  readonly memory: RequestMemory;
+  readonly #options: RequestServerOptions;
+  readonly #pool = new FramePool();
+  readonly #shared: ConnectionShared;
+  readonly #handles: ListenerHandle[] = [];
+  readonly #connections = new Set<ServerConnection>();
+  /** Connections that had to log in when they came, oldest first, with the time of their coming. */
+  readonly #strangers = new Map<ServerConnection, number>();
+  #roomTimer: TimerHandle | null = null;
+  #oldest: ServerConnection | null = null;
+  #newest: ServerConnection | null = null;
+  #idleTimer: TimerHandle | null = null;
+  #nextIndex = 0;
+  #closing = false;
+  #whenEmpty: (() => void) | null = null;
+
+  constructor(options: RequestServerOptions) {
+    this.#options = options;
+    const queued = options.queuedMaxRequestBytes ?? 0;
+    this.memory = new RequestMemory(queued > 0 ? queued : DEFAULT_REQUEST_MEMORY_BYTES);
+    this.#limits = new ConnectionLimits(options.limits ?? NO_LIMITS);
+    this.#shared = {
+      maxRequestBytes: options.socketRequestMaxBytes,
+      memory: this.memory,
+      loginMemory: new RequestMemory(LOGIN_MEMORY_BYTES),
+      pool: this.#pool,
+      scratch: Buffer.allocUnsafeSlow(SCRATCH_BYTES),
+      metrics: this.metrics,
+      logger: options.logger,
+      answerBytes: 0,
+      touched: (connection) => this.#touch(connection),
+      crowded: () => this.#makeRoomLater(),
+      closed: (connection) => this.#forget(connection),
+    };
+  }
+
+  /** Those that are open now. */
+  get connections(): ReadonlySet<ServerConnection> {
+    return this.#connections;
+  }
+
+  /** Bytes of large answers that clients have not taken yet. */
+  get answerBytes(): number {
+    return this.#shared.answerBytes;
+  }
+
+  /** They may be altered while the node runs: who waits may enter, and connections that are too many end. */
+  set limits(limits: ConnectionLimitOptions) {
+    this.#limits.options = limits;
+    this.#closeExcess();
+  }
+
+  /** Opens a listener; rejects with the socket's error (EADDRINUSE, EACCES, ENOTFOUND…). */
+  async listen(options: ListenerOptions): Promise<Listener> {
+    const dispatcher = new Dispatcher({
+      table: options.table,
+      features: this.#options.features,
+      pool: this.#pool,
+      logger: this.#options.logger,
+      metrics: this.metrics,
+      requestMetrics: this.#options.requestMetrics ?? null,
+      throttle: this.#options.throttle ?? null,
+      onBug: this.#options.onBug,
+    });
+    const { host, port } = options;
+    const { backlog } = this.#options;
+    const tls = options.tls === undefined ? {} : { tls: true };
+    if (options.tls !== undefined && this.#handshakes === null) await this.prepareTls();
+    const handle = await this.#options.runtime.sockets.listen(
+      { host, port, ...(backlog === undefined ? {} : { backlog }), ...tls },
+      (connection) => this.#arrive(connection, options, dispatcher),
+    );
+    if (options.isProtected) this.#protectedListeners.add(options.name);
+    this.metrics.listeners.set(options.name, { connectionsAccepted: 0, connectionsClosed: 0 });
+    this.#handles.push(handle);
+    this.#startIdleTimer();
+    return { name: options.name, host: handle.host, port: handle.port };
+  }
+
+  /** Loads what a listener with TLS needs, so that it opens at once. */
+  async prepareTls(): Promise<void> {
+    const { runtime, logger } = this.#options;
+    const { Handshakes } = await import('./handshakes.ts');
+    this.#handshakes ??= new Handshakes(runtime, logger, () => this.#limits.waitingCount);
+  }
+
+  /** No new connections; those that are open go on. */
+  async stopAccepting(): Promise<void> {
+    await Promise.all(this.#handles.splice(0).map((handle) => handle.close()));
+  }
+
+  /**
+   * Stops accepting and reading, lets every request that has started be answered and its answer leave, then ends the
+   * connections. What is not through after `graceMs` is cut.
+   */
+  async close(graceMs: number): Promise<void> {
+    this.#closing = true;
+    this.#idleTimer?.cancel();
+    this.#roomTimer?.cancel();
+    this.#limits.refuseWaiting('the node is stopping');
+    this.#handshakes?.close();
+    await this.stopAccepting();
+    for (const connection of [...this.#connections]) connection.finish();
+    if (this.#connections.size === 0) return;
+    await new Promise<void>((resolve) => {
+      this.#whenEmpty = resolve;
+      const timer = this.#options.runtime.timers.after(graceMs, () => {
+        for (const connection of [...this.#connections]) connection.destroy();
+      });
+      this.#whenEmpty = () => {
+        timer.cancel();
+        resolve();
+      };
+    });
+  }
+
+  #arrive(connection: Connection, listener: ListenerOptions, dispatcher: Dispatcher): void {
+    const rates = this.#options.connectionRates;
+    if (rates === undefined || !rates.isSet) {
+      this.#accept(connection, listener, dispatcher);
+      return;
+    }
+    let isGone = false;
+    connection.pause();
+    connection.onClose(() => {
+      isGone = true;
+    });
+    rates.admit({
+      listener: listener.name,
+      address: connection.remoteAddress,
+      isProtected: listener.isProtected ?? false,
+      enter: () => {
+        if (!isGone) this.#accept(connection, listener, dispatcher, true);
+      },
+      refuse: (reason) => this.#refuse(connection, reason),
+    });
+  }
+
+  #refuse(connection: Connection, reason: string): void {
+    this.metrics.connectionsRefused++;
+    if (!this.#closing) this.#options.logger.info(reason);
+    connection.destroy();
+  }
+
+  /** `isHeld`: nothing has been read of the connection yet, because it had to wait for its turn. */
+  #accept(connection: Connection, listener: ListenerOptions, dispatcher: Dispatcher, isHeld = false): void {
+    const refuse = (reason: string): void => this.#refuse(connection, reason);
+    if (this.#closing) {
+      refuse('the node is stopping');
+      return;
+    }
+    const newcomer: Newcomer = {
+      listener: listener.name,
+      address: connection.remoteAddress,
+      isProtected: listener.isProtected ?? false,
+      enter: () => this.#open(connection, listener, dispatcher),
+      refuse,
+    };
+    if (!this.#limits.admit(newcomer)) {
+      if (isHeld && listener.tls === undefined) connection.resume();
+      return;
+    }
+    // What it sends stays in the kernel until it is its turn.
+    connection.pause();
+    connection.onClose(() => this.#limits.forget(newcomer));
+    newcomer.enter = () => {
+      this.#open(connection, listener, dispatcher);
+      if (listener.tls === undefined) connection.resume();
+    };
+    this.#sayWaiting(listener.name);
+    this.#makeRoomLater();
+  }
+
+  /** Looks again and again as long as there are clients who wait, and others who may have to make room for them. */
+  #makeRoomLater(): void {
+    if (this.#roomTimer !== null || this.#closing) return;
+    const isFull = this.#strangers.size > 0 && this.#limits.waitingCount > 0;
+    if (!isFull && !this.#isCrowded) return;
+    const look = (): void => {
+      this.#roomTimer = null;
+      this.#endStrangers();
+      this.#endSilentFrames();
+      this.#makeRoomLater();
+    };
+    this.#roomTimer = this.#options.runtime.timers.after(MAKE_ROOM_EVERY_MS, look, { unref: true });
+  }
+
+  get #isCrowded(): boolean {
+    return this.memory.isCrowded || this.#shared.loginMemory.isCrowded;
+  }
+
+  /** Clients that vanish in the middle of a large frame are noticed late, and hold what they have sent until then. */
+  #endSilentFrames(): void {
+    const before = this.#options.runtime.clock.monotonicMs() - FRAME_PATIENCE_MS;
+    let next = this.#oldest;
+    while (this.#isCrowded && next !== null && next.lastActiveMs <= before) {
+      const connection = next;
+      next = connection.newer;
+      if (!connection.isMidLargeFrame) continue;
+      this.#options.logger.info(
+        `About to close ${connection.connectionId}: it has stopped within a request, and others wait`,
+      );
+      connection.destroy();
+    }
+  }
+
+  /** Who connects and does not log in must not keep out those who would. */
+  #endStrangers(): void {
+    const before = this.#options.runtime.clock.monotonicMs() - LOGIN_PATIENCE_MS;
+    let wanted = this.#limits.waitingCount;
+    for (const [connection, cameMs] of this.#strangers) {
+      if (cameMs > before || wanted === 0) return;
+      if (connection.loginTurn === null) this.#strangers.delete(connection);
+      if (connection.loginTurn !== 'client') continue;
+      wanted--;
+      this.#options.logger.info(`About to close ${connection.connectionId}: it has not logged in, and others wait`);
+      connection.destroy();
+    }
+  }
+
+  #sayWaiting(listener: string): void {
+    const nowMs = this.#options.runtime.clock.monotonicMs();
+    if (nowMs - this.#waitingSaidMs < WAITING_SAID_MS) return;
+    this.#waitingSaidMs = nowMs;
+    this.#options.logger.warn(
+      `New connections on listener ${listener} wait until others end: max.connections is reached (${this.#limits.count} are open)`,
+    );
+  }
+
+  #open(connection: Connection, listener: ListenerOptions, dispatcher: Dispatcher): void {
+    if (listener.tls === undefined) {
+      this.#serve(connection, listener, dispatcher);
+      return;
+    }
+    const release = (): void => this.#limits.release(listener.name, connection.remoteAddress);
+    this.#handshakes?.start({
+      connection,
+      listenerName: listener.name,
+      tls: listener.tls,
+      done: (secured) => {
+        if (!this.#closing) {
+          this.#serve(secured, listener, dispatcher);
+          return;
+        }
+        secured.destroy();
+        release();
+      },
+      failed: release,
+    });
+  }
+
+  #serve(connection: Connection, listener: ListenerOptions, dispatcher: Dispatcher): void {
+    this.metrics.connectionsAccepted++;
+    this.metrics.connectionsOpen++;
+    const ofListener = this.metrics.listeners.get(listener.name);
+    if (ofListener !== undefined) ofListener.connectionsAccepted++;
+    const index = this.#nextIndex;
+    this.#nextIndex = (index + 1) % MAX_INDEX;
+    const local = `${connection.localAddress}:${connection.localPort}`;
+    const serverConnection = new ServerConnection({
+      connection,
+      dispatcher,
+      shared: this.#shared,
+      listenerName: listener.name,
+      connectionId: `${local}-${connection.remoteAddress}:${connection.remotePort}-${index}`,
+      answerWord: listener.answerWord,
+      authenticator: listener.authenticator,
+    });
+    this.#connections.add(serverConnection);
+    this.#append(serverConnection);
+    if (serverConnection.loginTurn !== null) {
+      this.#strangers.set(serverConnection, serverConnection.lastActiveMs);
+      this.#makeRoomLater();
+    }
+    this.#closeExcess();
+  }
+
+  /** A protected connection may come beyond the limit: then the client's that was quiet the longest makes room for it. */
+  #closeExcess(): void {
+    while (this.#limits.excess > 0) {
+      let quietest = this.#oldest;
+      while (quietest !== null && this.#protectedListeners.has(quietest.listenerName)) quietest = quietest.newer;
+      if (quietest === null) return;
+      this.#options.logger.info(`About to close ${quietest.connectionId}: there are more than max.connections`);
+      quietest.destroy();
+      // Its place is free at once, not when the socket says so.
+      this.#forget(quietest);
+    }
+  }
+
+  #forget(connection: ServerConnection): void {
+    if (!this.#connections.delete(connection)) return;
+    this.metrics.connectionsOpen--;
+    const ofListener = this.metrics.listeners.get(connection.listenerName);
+    if (ofListener !== undefined) ofListener.connectionsClosed++;
+    this.#unlink(connection);
+    this.#strangers.delete(connection);
+    this.#limits.release(connection.listenerName, connection.clientAddress);
+    if (this.#connections.size === 0) this.#whenEmpty?.();
+  }
+
+  #touch(connection: ServerConnection): void {
+    if (this.#newest === connection) {
+      connection.lastActiveMs = this.#options.runtime.clock.monotonicMs();
+      return;
+    }
+    this.#unlink(connection);
+    this.#append(connection);
+  }
+
+  #append(connection: ServerConnection): void {
+    connection.lastActiveMs = this.#options.runtime.clock.monotonicMs();
+    connection.older = this.#newest;
+    connection.newer = null;
+    if (this.#newest === null) this.#oldest = connection;
+    else this.#newest.newer = connection;
+    this.#newest = connection;
+  }
+
+  #unlink(connection: ServerConnection): void {
+    const { older, newer } = connection;
+    if (older === null) this.#oldest = newer;
+    else older.newer = newer;
+    if (newer === null) this.#newest = older;
+    else newer.older = older;
+    connection.older = null;
+    connection.newer = null;
+  }
+
+  /** Ten looks per idle time, at most one a second: a connection lives at most a tenth longer than configured. */
+  #startIdleTimer(): void {
+    const idleMs = this.#options.connectionsMaxIdleMs ?? -1;
+    if (idleMs < 0 || this.#idleTimer !== null || this.#closing) return;
+    const everyMs = Math.max(1000, Math.min(idleMs / 10, 30_000));
+    const look = (): void => {
+      try {
+        this.#closeIdle(idleMs);
+      } catch (error) {
+        this.#options.logger.error('Closing idle connections failed', causeText(error));
+      }
+      this.#idleTimer = this.#options.runtime.timers.after(everyMs, look, { unref: true });
+    };
+    this.#idleTimer = this.#options.runtime.timers.after(everyMs, look, { unref: true });
+  }
+
+  #closeIdle(idleMs: number): void {
+    const before = this.#options.runtime.clock.monotonicMs() - idleMs;
+    for (let left = this.#connections.size; left > 0; left--) {
+      const connection = this.#oldest;
+      if (connection === null || connection.lastActiveMs > before) return;
+      if (connection.isBusy) {
+        // Its client waits for us, not the reverse.
+        this.#touch(connection);
+        continue;
+      }
+      this.metrics.connectionsIdleClosed++;
+      this.#options.logger.debug(`About to close the idle connection ${connection.connectionId}`);
+      this.#touch(connection);
+      connection.destroy();
+    }
+  }
+}

@@ -1,0 +1,241 @@
+/**
+ * SASL on a server's connection, frame by frame, as in Kafka: SaslHandshake names the mechanism, and its messages follow
+ * in SaslAuthenticate requests, or bare after version 0 of the handshake. Before the end nothing but that and
+ * ApiVersions is answered. A client may log in anew over the same connection (KIP-368), and has to when its session has a
+ * limit. Refusals wait for `failureDelayMs`, which slows down guessing.
+ */
+import { inSetOrder } from '../../base/java/order.ts';
+import { causeText, type Logger } from '../../base/logger.ts';
+import { ApiKey, apiOf } from '../../protocol/apis.ts';
+import { decodeMessage } from '../../protocol/codec.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { type DecodedRequestHeader, decodeRequestHeader, encodeResponseFrame } from '../../protocol/frames.ts';
+import { KafkaError, ProtocolError } from '../../protocol/kafka-error.ts';
+import { saslAuthenticateRequest, saslAuthenticateResponse } from '../../protocol/messages/sasl-authenticate.ts';
+import { saslHandshakeRequest, saslHandshakeResponse } from '../../protocol/messages/sasl-handshake.ts';
+import type { Connection, Runtime, TimerHandle } from '../../runtime/runtime.ts';
+import type { Principal } from '../../security/principal.ts';
+import type { SaslIdentity, SaslMechanism, SaslServer, SaslStep } from '../../security/sasl/sasl-server.ts';
+import type { Authenticator, ConnectionNames, Login, LoginStep } from './authenticator.ts';
+
+export interface SaslOptions {
+  readonly runtime: Pick<Runtime, 'clock' | 'timers'>;
+  readonly logger: Logger;
+  /** Those that the listener allows, by name. */
+  readonly mechanisms: ReadonlyMap<string, SaslMechanism>;
+  readonly maxReceiveBytes: number;
+  readonly failureDelayMs: number;
+  /** Called before a mechanism is used. Where it resolves to false, users are not known yet, and the connection ends. */
+  readonly isReady: () => boolean | Promise<boolean>;
+}
+
+/** What a client may take for its first log-in, whatever it sends meanwhile. */
+const TIME_LIMIT_MS = 30_000;
+const MIN_REAUTH_INTERVAL_MS = 1_000;
+const SASL_AUTHENTICATE_VERSIONS = 2;
+
+export class SaslAuthenticator implements Authenticator {
+  readonly #options: SaslOptions;
+
+  constructor(options: SaslOptions) {
+    this.#options = options;
+  }
+
+  open(connection: Connection, { connectionId }: ConnectionNames): SaslLogin {
+    const giveUp = (): void => {
+      this.#options.logger.info(`Closing connection ${connectionId}: it did not log in in time`);
+      connection.destroy();
+    };
+    return new SaslLogin(this.#options, `/${connection.remoteAddress} (channelId=${connectionId})`, giveUp);
+  }
+}
+
+interface Session {
+  readonly mechanism: string;
+  readonly principal: Principal;
+  /** By the monotonic clock; null: never. */
+  readonly expiresMs: number | null;
+}
+
+/** A log-in under way, after the handshake. */
+interface Exchange {
+  readonly mechanism: SaslMechanism;
+  readonly server: SaslServer;
+  /** The messages come in SaslAuthenticate requests. */
+  readonly isWrapped: boolean;
+}
+
+export class SaslLogin implements Login {
+  readonly #options: SaslOptions;
+  /** Whose log-in it is, for the log. */
+  readonly #peer: string;
+  #exchange: Exchange | null = null;
+  /** The last complete log-in. */
+  #session: Session | null = null;
+  #lastReauthMs = Number.NEGATIVE_INFINITY;
+  /** Runs until the first log-in is complete. */
+  readonly #timer: TimerHandle;
+
+  constructor(options: SaslOptions, peer: string, giveUp: () => void) {
+    this.#options = options;
+    this.#peer = peer;
+    this.#timer = options.runtime.timers.after(TIME_LIMIT_MS, giveUp, { unref: true });
+  }
+
+  get maxReceiveBytes(): number {
+    return this.#options.maxReceiveBytes;
+  }
+
+  get isComplete(): boolean {
+    return this.#session !== null;
+  }
+
+  close(): void {
+    this.#timer.cancel();
+  }
+
+  claims(frame: Buffer): boolean {
+    if (this.#exchange !== null) return true;
+    const apiKey = frame.length < 2 ? -1 : frame.readInt16BE(0);
+    if (this.#session === null) return apiKey !== ApiKey.ApiVersions;
+    const { expiresMs } = this.#session;
+    if (expiresMs === null) return false;
+    const nowMs = this.#options.runtime.clock.monotonicMs();
+    if (apiKey === ApiKey.SaslHandshake) return nowMs - this.#lastReauthMs >= MIN_REAUTH_INTERVAL_MS;
+    return nowMs > expiresMs;
+  }
+
+  async receive(frame: Buffer): Promise<LoginStep> {
+    try {
+      return await (this.#exchange === null ? this.#handshake(frame) : this.#evaluate(frame, this.#exchange));
+    } catch (error) {
+      if (error instanceof ProtocolError) return this.#fail(null, error.message);
+      if (!(error instanceof KafkaError)) throw error;
+      return { ...(await this.#fail(null, error.message)), outOfTurn: error };
+    }
+  }
+
+  #handshake(frame: Buffer): LoginStep | Promise<LoginStep> {
+    const header = decodeRequestHeader(frame);
+    const { apiKey, apiVersion, correlationId, bodyStart } = header;
+    if (apiKey !== ApiKey.SaslHandshake && this.#session !== null) {
+      // For a client that cannot log in again this is the end of every session, of which Kafka does not speak either.
+      this.#options.logger.debug(`Closing the connection of ${this.#peer}: its session has expired`);
+      return { answer: null, hasFailed: true };
+    }
+    if (apiKey !== ApiKey.SaslHandshake) {
+      throw new ProtocolError(`Unexpected Kafka request of type ${typeName(apiKey)} during SASL handshake.`);
+    }
+    if (apiVersion < 0 || apiVersion > 1) throw new ProtocolError(`SaslHandshake has no version ${apiVersion}`);
+    const { mechanism: name } = decodeMessage(saslHandshakeRequest, apiVersion, frame, bodyStart);
+    const mechanism = this.#options.mechanisms.get(name);
+    const answer = (errorCode: number): Buffer => {
+      const mechanisms = inSetOrder([...this.#options.mechanisms.keys()], (one) => one);
+      return encodeResponseFrame(saslHandshakeResponse, apiVersion, correlationId, { errorCode, mechanisms });
+    };
+    if (mechanism === undefined) {
+      return this.#fail(answer(ErrorCode.UNSUPPORTED_SASL_MECHANISM), `Unsupported SASL mechanism ${name}`);
+    }
+    if (this.#session !== null) this.#lastReauthMs = this.#options.runtime.clock.monotonicMs();
+    this.#exchange = { mechanism, server: mechanism.newServer(), isWrapped: apiVersion >= 1 };
+    return { answer: answer(ErrorCode.NONE) };
+  }
+
+  async #evaluate(frame: Buffer, exchange: Exchange): Promise<LoginStep> {
+    const { mechanism, server, isWrapped } = exchange;
+    if (this.#session !== null && this.#session.mechanism !== mechanism.name) {
+      throw new ProtocolError(
+        `SASL mechanism '${mechanism.name}' requested by client is not supported for re-authentication of mechanism '${this.#session.mechanism}'`,
+      );
+    }
+    const header = isWrapped ? authenticateHeader(frame) : null;
+    const message =
+      header === null
+        ? frame
+        : decodeMessage(saslAuthenticateRequest, header.apiVersion, frame, header.bodyStart).authBytes;
+    if (!(await this.#options.isReady())) return { answer: null, hasFailed: true };
+    const step = await server.evaluate(Buffer.from(message));
+    const refusal = this.#refusalOf(step, mechanism);
+    if (refusal !== null) return this.#fail(header === null ? null : refusalFrame(header, refusal), refusal);
+    const lifetimeMs = step.identity === undefined ? 0 : this.#complete(step.identity, mechanism);
+    const answer = header === null ? bareFrame(step.response) : stepFrame(header, step.response, lifetimeMs);
+    return step.identity === undefined ? { answer } : { answer, principal: step.identity.principal };
+  }
+
+  /** What the client is told when it is refused, else null. */
+  #refusalOf({ refusal, identity }: SaslStep, { name }: SaslMechanism): string | null {
+    if (refusal !== undefined) {
+      const during = this.#session === null ? 'authentication' : 're-authentication';
+      return refusal || `Authentication failed during ${during} due to invalid credentials with SASL mechanism ${name}`;
+    }
+    const before = this.#session?.principal;
+    const now = identity?.principal;
+    if (before === undefined || now === undefined) return null;
+    if (before.type === now.type && before.name === now.name) return null;
+    return `Cannot change principals during re-authentication from ${before.type}.${before.name}: ${now.type}.${now.name}`;
+  }
+
+  /** Returns how long the session lasts; 0: without a limit. */
+  #complete({ principal, expiresAtMs }: SaslIdentity, { name, maxReauthMs }: SaslMechanism): number {
+    const { clock } = this.#options.runtime;
+    const limits = [
+      ...(expiresAtMs === undefined ? [] : [expiresAtMs - clock.nowMs()]),
+      ...(maxReauthMs > 0 ? [maxReauthMs] : []),
+    ];
+    const lifetimeMs = limits.length === 0 ? null : Math.max(0, Math.min(...limits));
+    const expiresMs = lifetimeMs === null ? null : clock.monotonicMs() + lifetimeMs;
+    this.#timer.cancel();
+    this.#session = { mechanism: name, principal, expiresMs };
+    this.#exchange = null;
+    return lifetimeMs ?? 0;
+  }
+
+  #fail(answer: Buffer | null, reason: string): Promise<LoginStep> {
+    const { runtime, logger, failureDelayMs } = this.#options;
+    const what = this.#session === null ? 'authentication' : 're-authentication';
+    // The reason may name a user as the client has written it, with line ends.
+    logger.info(`Failed ${what} with ${this.#peer} (${causeText(reason)})`);
+    return new Promise((resolve) => {
+      runtime.timers.after(failureDelayMs, () => resolve({ answer, hasFailed: true }), { unref: true });
+    });
+  }
+}
+
+function typeName(apiKey: number): string {
+  return apiOf(apiKey)?.name ?? String(apiKey);
+}
+
+function authenticateHeader(frame: Buffer): DecodedRequestHeader {
+  const header = decodeRequestHeader(frame);
+  if (header.apiKey !== ApiKey.SaslAuthenticate) {
+    const message = `Unexpected Kafka request of type ${typeName(header.apiKey)} during SASL authentication.`;
+    throw new KafkaError(ErrorCode.ILLEGAL_SASL_STATE, message);
+  }
+  if (header.apiVersion < 0 || header.apiVersion > SASL_AUTHENTICATE_VERSIONS) {
+    throw new ProtocolError(`Version ${header.apiVersion} is not supported for apiKey SASL_AUTHENTICATE`);
+  }
+  return header;
+}
+
+function refusalFrame({ apiVersion, correlationId }: DecodedRequestHeader, errorMessage: string): Buffer {
+  return encodeResponseFrame(saslAuthenticateResponse, apiVersion, correlationId, {
+    errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED,
+    errorMessage,
+    authBytes: Buffer.alloc(0),
+  });
+}
+
+function stepFrame(
+  { apiVersion, correlationId }: DecodedRequestHeader,
+  authBytes: Buffer,
+  sessionLifetimeMs: number,
+): Buffer {
+  const answer = { errorCode: ErrorCode.NONE, errorMessage: '', authBytes, sessionLifetimeMs };
+  return encodeResponseFrame(saslAuthenticateResponse, apiVersion, correlationId, answer);
+}
+
+function bareFrame(response: Buffer): Buffer {
+  const size = Buffer.alloc(4);
+  size.writeInt32BE(response.length);
+  return Buffer.concat([size, response]);
+}

@@ -1,0 +1,84 @@
+/**
+ * One request from its frame to its answer. It is the context that its handler gets, and an element of its connection's
+ * queue, so that a request that is answered at once costs one object.
+ */
+import type { DecodedRequestHeader } from '../../protocol/frames.ts';
+import type { Principal } from '../../security/principal.ts';
+import type { ApiRow, RequestContext } from './handler.ts';
+import type { RequestTimes } from './request-metrics.ts';
+
+/** The properties of its connection that a request passes to its handler. */
+export interface RequestOrigin {
+  readonly connectionId: string;
+  readonly listenerName: string;
+  readonly clientAddress: string;
+  readonly principal: Principal;
+  readonly clientSoftwareName: string;
+  readonly clientSoftwareVersion: string;
+  whenClosed(run: () => void): () => void;
+  hold(): () => void;
+}
+
+/** `drop` sends nothing. `close` closes the connection when it is this request's turn. */
+export type Outcome = Buffer | 'drop' | 'close';
+
+export class ServerRequest implements RequestContext {
+  readonly apiKey: number;
+  readonly apiVersion: number;
+  readonly correlationId: number;
+  readonly clientId: string | null;
+  readonly bodyStart: number;
+  readonly frame: Buffer;
+  readonly row: ApiRow;
+  readonly #origin: RequestOrigin;
+  /** The decoded body, for an error answer. */
+  body: unknown;
+  /** Null where no metrics are collected. */
+  times: RequestTimes | null = null;
+  /** Set once; the answer leaves when those of all earlier requests have left. */
+  outcome: Outcome | null = null;
+  next: ServerRequest | null = null;
+
+  constructor(origin: RequestOrigin, row: ApiRow, header: DecodedRequestHeader, frame: Buffer) {
+    this.#origin = origin;
+    this.row = row;
+    this.apiKey = header.apiKey;
+    this.apiVersion = header.apiVersion;
+    this.correlationId = header.correlationId;
+    this.clientId = header.clientId;
+    this.bodyStart = header.bodyStart;
+    this.frame = frame;
+  }
+
+  get connectionId(): string {
+    return this.#origin.connectionId;
+  }
+
+  get listenerName(): string {
+    return this.#origin.listenerName;
+  }
+
+  get clientAddress(): string {
+    return this.#origin.clientAddress;
+  }
+
+  get principal(): Principal {
+    return this.#origin.principal;
+  }
+
+  get clientSoftwareName(): string {
+    return this.#origin.clientSoftwareName;
+  }
+
+  get clientSoftwareVersion(): string {
+    return this.#origin.clientSoftwareVersion;
+  }
+
+  onConnectionClosed(run: () => void): () => void {
+    return this.#origin.whenClosed(run);
+  }
+
+  holdConnection(): () => void {
+    return this.#origin.hold();
+  }
+}

@@ -1,0 +1,96 @@
+/**
+ * The messages of Kafka before 0.11 (formats 0 and 1), which logs may still have from then: an offset, a size, a checksum, and one
+ * record, or several of them compressed as the value of one message. Format 0 has no timestamps.
+ */
+import { batchSizeAt, CODEC_MASK, int32At, int64At, magicAt, NO_TIMESTAMP, TIMESTAMP_TYPE_BIT } from './batch.ts';
+import { CODEC, decompress, InflatedTooLargeError } from '../compression/compression.ts';
+import { inflateLz4 } from '../compression/lz4.ts';
+import { ProtocolError } from '../kafka-error.ts';
+import { DEFAULT_MAX_INFLATED_BYTES } from './record.ts';
+
+const ATTRIBUTES_AT = 17;
+const TIMESTAMP_AT = 18;
+/** The shortest message: offset, size, checksum, magic, attributes, and the lengths of key and value. */
+export const MIN_MESSAGE_BYTES = 26;
+
+export interface OldHeader {
+  readonly offset: number;
+  readonly magic: number;
+  /** A CODEC number; other than none for a message that holds others. */
+  readonly codec: number;
+  readonly timestamp: number;
+  readonly isLogAppendTime: boolean;
+}
+
+export interface OldMessage extends OldHeader {
+  readonly key: Buffer | null;
+  readonly value: Buffer | null;
+  /** All of the message as it is stored. */
+  readonly bytes: Buffer;
+}
+
+export function oldHeaderAt(bytes: Uint8Array, at: number): OldHeader {
+  const magic = magicAt(bytes, at);
+  const attributes = bytes[at + ATTRIBUTES_AT] as number;
+  return {
+    offset: int64At(bytes, at),
+    magic,
+    codec: attributes & CODEC_MASK,
+    timestamp: magic === 0 ? NO_TIMESTAMP : int64At(bytes, at + TIMESTAMP_AT),
+    isLogAppendTime: magic !== 0 && (attributes & TIMESTAMP_TYPE_BIT) !== 0,
+  };
+}
+
+/** The message of `size` bytes at `at`. Its key and value are views. */
+export function oldMessageAt(source: Buffer, at: number, size: number): OldMessage {
+  const header = oldHeaderAt(source, at);
+  const bytes = source.subarray(at, at + size);
+  const keyAt = TIMESTAMP_AT + (header.magic === 0 ? 0 : 8);
+  const key = sized(bytes, keyAt);
+  return { ...header, key, value: sized(bytes, keyAt + 4 + (key?.length ?? 0)), bytes };
+}
+
+function sized(message: Buffer, at: number): Buffer | null {
+  const length = at + 4 > message.length ? message.length : int32At(message, at);
+  if (length > message.length - at - 4) throw new ProtocolError('a field of an old message reaches beyond its end');
+  return length < 0 ? null : message.subarray(at + 4, at + 4 + length);
+}
+
+/**
+ * The records of a message: itself, or those that are compressed in it. In format 1 these count their offsets from the first of them,
+ * and the message has that of the last one.
+ */
+export function oldRecords(outer: OldMessage): readonly OldMessage[] {
+  if (outer.codec === CODEC.none) return [outer];
+  if (outer.value === null) throw new ProtocolError('a compressed old message without a value');
+  const bytes = inflate(outer, outer.value);
+  const inner: OldMessage[] = [];
+  // A producer may have left a message that is not whole at the end.
+  for (let at = 0, size = 0; bytes.length - at >= MIN_MESSAGE_BYTES; at += size) {
+    size = batchSizeAt(bytes, at);
+    if (size < MIN_MESSAGE_BYTES) throw new ProtocolError('an old message of an impossible size');
+    if (size > bytes.length - at) break;
+    inner.push(oldMessageAt(bytes, at, size));
+  }
+  const last = inner.at(-1);
+  if (last === undefined) throw new ProtocolError('a compressed old message without records');
+  if (inner.some(({ codec }) => codec !== CODEC.none)) throw new ProtocolError('old messages compressed twice');
+  const { isLogAppendTime } = outer;
+  const first = outer.magic === 0 || outer.offset === 0 ? 0 : outer.offset - last.offset;
+  if (first < 0) throw new ProtocolError('an old message whose records lie behind it');
+  return inner.map((record) => {
+    const timestamp = isLogAppendTime && record.magic !== 0 ? outer.timestamp : record.timestamp;
+    return { ...record, offset: first + record.offset, timestamp, isLogAppendTime };
+  });
+}
+
+function inflate({ magic, codec }: OldMessage, value: Buffer): Buffer {
+  const maxBytes = DEFAULT_MAX_INFLATED_BYTES;
+  const tooLarge = () => new InflatedTooLargeError(`old messages that inflate to more than ${maxBytes} bytes`);
+  // Kafka's first clients with LZ4 counted the checksum of its header from a wrong place.
+  const bytes =
+    magic === 0 && codec === CODEC.lz4
+      ? inflateLz4(value, { maxBytes, tooLarge, ignoresHeaderChecksum: true })
+      : decompress(codec, value, maxBytes);
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+}

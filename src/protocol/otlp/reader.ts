@@ -1,0 +1,183 @@
+/**
+ * The metrics that clients push (KIP-714): OpenTelemetry's MetricsData in protobuf. Read are the gauges and sums that
+ * Kafka's clients send, with their attributes; all else is passed over by its length, as protobuf intends.
+ *
+ * Nothing is kept of the bytes, and a point is made only when it is asked for. Damage is a ProtocolError.
+ */
+import { CODEC, decompress } from '../compression/compression.ts';
+import { ProtocolError } from '../kafka-error.ts';
+import {
+  ANY_VALUE,
+  DATA,
+  KEY_VALUE,
+  METRIC,
+  METRICS_DATA,
+  POINT,
+  RESOURCE,
+  RESOURCE_METRICS,
+  SCOPE_METRICS,
+  TEMPORALITY,
+  WIRE,
+} from './fields.ts';
+
+/**
+ * Metrics that become larger than this are refused: they are read in one go. A push has at most `telemetry.max.bytes`
+ * compressed, and those of Kafka's clients become some 100 KB.
+ */
+const MAX_INFLATED_BYTES = 4 * 1024 * 1024;
+
+export type Attribute = readonly [key: string, value: string];
+
+export interface MetricPoint {
+  /** As `org.apache.kafka.producer.record.queue.time.avg`. */
+  readonly name: string;
+  /** A counter only grows, from the start of the client on. */
+  readonly kind: 'gauge' | 'counter';
+  readonly value: number;
+  readonly attributes: readonly Attribute[];
+  /** What the client says of itself, such as its group. */
+  readonly resource: readonly Attribute[];
+}
+
+const TENTH_BYTE = 128 ** 9;
+
+type Field = readonly [number: number, value: number | Buffer];
+
+/** The fields of a message in their order: numbers where they are varints, else bytes. */
+function* fields(message: Buffer): Generator<Field> {
+  const end = message.length;
+  let at = 0;
+  const varint = (): number => {
+    let value = 0;
+    // Of a negative number, which has ten bytes, the distance from -1 is exact where the value itself is not.
+    let belowMinusOne = 0;
+    for (let scale = 1; at < end; scale *= 128) {
+      const byte = message[at++] as number;
+      if (scale === TENTH_BYTE) {
+        if (byte > 1) break;
+        return -1 - belowMinusOne;
+      }
+      value += (byte & 127) * scale;
+      belowMinusOne += (~byte & 127) * scale;
+      if (byte < 128) return value;
+    }
+    throw damaged('a number has no end');
+  };
+  const take = (length: number): Buffer => {
+    // A negative length would lead back to bytes that were read already, for ever.
+    if (length < 0 || length > end - at) throw damaged('a field is longer than its message');
+    at += length;
+    return message.subarray(at - length, at);
+  };
+  while (at < end) {
+    const tag = varint();
+    const number = Math.floor(tag / 8);
+    const wire = tag % 8;
+    if (wire === WIRE.varint) yield [number, varint()];
+    else if (wire === WIRE.bytes) yield [number, take(varint())];
+    else if (wire === WIRE.fixed64) yield [number, take(8)];
+    else if (wire === WIRE.fixed32) yield [number, take(4)];
+    else throw damaged(`there is no wire type ${wire}`);
+  }
+}
+
+function damaged(why: string): ProtocolError {
+  return new ProtocolError(`corrupt metrics: ${why}`);
+}
+
+/** The messages in a repeated field. */
+function* each(message: Buffer, number: number): Generator<Buffer> {
+  for (const [found, value] of fields(message)) if (found === number && typeof value !== 'number') yield value;
+}
+
+/** The points of a push as it came, with the codec's number. */
+export function pushedPoints(compressionType: number, metrics: Buffer): Generator<MetricPoint> {
+  return metricPoints(inflatedMetrics(compressionType, metrics));
+}
+
+export function inflatedMetrics(compressionType: number, metrics: Buffer): Buffer {
+  if (metrics.length === 0 || compressionType === CODEC.none) return metrics;
+  return Buffer.from(decompress(compressionType, metrics, MAX_INFLATED_BYTES));
+}
+
+export function* metricPoints(data: Buffer): Generator<MetricPoint> {
+  for (const ofResource of each(data, METRICS_DATA.resourceMetrics)) {
+    const resource: Attribute[] = [];
+    for (const message of each(ofResource, RESOURCE_METRICS.resource)) {
+      for (const attribute of attributesOf(message, RESOURCE.attributes)) resource.push(attribute);
+    }
+    for (const scope of each(ofResource, RESOURCE_METRICS.scopeMetrics)) {
+      for (const metric of each(scope, SCOPE_METRICS.metrics)) yield* pointsOf(metric, resource);
+    }
+  }
+}
+
+function* pointsOf(metric: Buffer, resource: readonly Attribute[]): Generator<MetricPoint> {
+  let name = '';
+  let data: Buffer | null = null;
+  let isSum = false;
+  for (const [number, value] of fields(metric)) {
+    if (typeof value === 'number') continue;
+    if (number === METRIC.name) name = value.toString();
+    else if (number === METRIC.gauge || number === METRIC.sum) {
+      data = value;
+      isSum = number === METRIC.sum;
+    }
+  }
+  if (data === null) return;
+  const kind = isSum && isCounter(data) ? 'counter' : 'gauge';
+  for (const point of each(data, DATA.points)) {
+    const value = numberOf(point);
+    if (value !== null) yield { name, kind, value, attributes: attributesOf(point, POINT.attributes), resource };
+  }
+}
+
+function isCounter(sum: Buffer): boolean {
+  let temporality = 0;
+  let isMonotonic = false;
+  for (const [number, value] of fields(sum)) {
+    if (number === DATA.temporality) temporality = value as number;
+    else if (number === DATA.isMonotonic) isMonotonic = value === 1;
+  }
+  return isMonotonic && temporality === TEMPORALITY.cumulative;
+}
+
+/** Null where there is none: clients write NaN for an average of nothing. */
+function numberOf(point: Buffer): number | null {
+  for (const [number, value] of fields(point)) {
+    if (typeof value === 'number' || value.length !== 8) continue;
+    if (number === POINT.asInt) return Number(value.readBigInt64LE());
+    if (number !== POINT.asDouble) continue;
+    const double = value.readDoubleLE();
+    return Number.isFinite(double) ? double : null;
+  }
+  return null;
+}
+
+function attributesOf(message: Buffer, attributes: number): Attribute[] {
+  const found: Attribute[] = [];
+  for (const pair of each(message, attributes)) {
+    let key = '';
+    let text: string | null = null;
+    for (const [number, value] of fields(pair)) {
+      if (typeof value === 'number') continue;
+      if (number === KEY_VALUE.key) key = value.toString();
+      else if (number === KEY_VALUE.value) text = textOf(value);
+    }
+    if (text !== null) found.push([key, text]);
+  }
+  return found;
+}
+
+/** Null for lists and maps, which no client of Kafka sends. */
+function textOf(anyValue: Buffer): string | null {
+  for (const [number, value] of fields(anyValue)) {
+    if (number === ANY_VALUE.text && typeof value !== 'number') return value.toString();
+    if (number === ANY_VALUE.isTrue) return String(value === 1);
+    if (number === ANY_VALUE.integer) return String(value);
+    if (number === ANY_VALUE.double && typeof value !== 'number' && value.length === 8) {
+      return String(value.readDoubleLE());
+    }
+  }
+  return null;
+}

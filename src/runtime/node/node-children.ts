@@ -1,0 +1,165 @@
+/** Other processes of this machine: starts them detached, finds them by their command line, and sends them signals. */
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import fs from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { makeDirectories } from '../make-directories.ts';
+
+export interface DetachedOptions {
+  /** The name that `ps` shows in the place of the program's path. */
+  readonly argv0: string;
+  /** The file for the process's output. Its old content is overwritten. */
+  readonly outputFile: string;
+  readonly env: NodeJS.ProcessEnv;
+}
+
+/**
+ * Runs this program with other arguments, in a session of its own, so that no terminal or ssh waits for it. Returns its
+ * pid.
+ */
+export function startDetached(words: readonly string[], options: DetachedOptions): number {
+  const { argv0, outputFile, env } = options;
+  makeDirectories(dirname(outputFile));
+  fs.writeFileSync(outputFile, '');
+  // Several nodes may share the file: each appends.
+  const output = fs.openSync(outputFile, 'a');
+  try {
+    const program = [...process.execArgv, process.argv[1] as string, ...words];
+    const child = spawn(process.execPath, program, { argv0, env, detached: true, stdio: ['ignore', output, output] });
+    child.unref();
+    return child.pid ?? -1;
+  } finally {
+    fs.closeSync(output);
+  }
+}
+
+/** The absolute paths of the Node that runs this program, and of the program. */
+export function programPaths(): { readonly node: string; readonly script: string } {
+  return { node: process.execPath, script: fs.realpathSync(process.argv[1] as string) };
+}
+
+/** Creates a link `path` to `target`. */
+export function linkProgram(path: string, target: string): void {
+  if (fs.lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() && fs.readlinkSync(path) === target) return;
+  makeDirectories(dirname(path));
+  fs.rmSync(path, { force: true });
+  fs.symlinkSync(target, path);
+}
+
+export interface OtherProcess {
+  readonly pid: number;
+  /** The command line, the program first. */
+  readonly words: readonly string[];
+}
+
+/** The processes of this user, except this one. */
+export function ownProcesses(): OtherProcess[] {
+  const all = process.platform === 'linux' ? processesOfProc() : processesOfPs();
+  return all.filter(({ pid }) => pid !== process.pid);
+}
+
+/** Reads /proc, which separates the arguments exactly and also works in containers without `ps`. */
+function processesOfProc(): OtherProcess[] {
+  const user = process.geteuid?.();
+  return fs.readdirSync('/proc').flatMap((name) => {
+    if (!/^\d+$/.test(name)) return [];
+    try {
+      if (fs.statSync(`/proc/${name}`).uid !== user) return [];
+      const words = wordsOf(fs.readFileSync(`/proc/${name}/cmdline`, 'utf8'));
+      return words.length === 0 ? [] : [{ pid: Number(name), words }];
+    } catch {
+      // The process ended while it was read.
+      return [];
+    }
+  });
+}
+
+/** A process that has hidden its secrets has all its words in one, as `showAs` writes them. */
+function wordsOf(commandLine: string): string[] {
+  const text = commandLine.replace(/\0+$/, '');
+  if (text === '') return [];
+  return text.includes('\0') ? text.split('\0') : text.split(' ');
+}
+
+/** `ps` does not show where an argument with blanks ends. */
+function processesOfPs(): OtherProcess[] {
+  const user = String(process.geteuid?.());
+  const text = execFileSync('ps', ['-ww', '-u', user, '-o', 'pid=,command='], { encoding: 'utf8' });
+  return text.split('\n').flatMap((line) => {
+    const [pid, ...words] = line.trim().split(/\s+/);
+    return words.length === 0 ? [] : [{ pid: Number(pid), words }];
+  });
+}
+
+/** The working directory of a process, to which relative arguments refer; null where the system does not tell. */
+export function workingDirectoryOf(pid: number): string | null {
+  try {
+    return fs.readlinkSync(`/proc/${pid}/cwd`);
+  } catch {
+    return null;
+  }
+}
+
+/** Asks a process to end. Returns false when it does not exist any more. */
+export function terminate(pid: number): boolean {
+  return signal(pid, 'SIGTERM');
+}
+
+/** Ends a process at once. Returns false when it does not exist any more. */
+export function kill(pid: number): boolean {
+  return signal(pid, 'SIGKILL');
+}
+
+function signal(pid: number, name: 'SIGTERM' | 'SIGKILL'): boolean {
+  try {
+    process.kill(pid, name);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** The first program of that name on `path` whose beginning `isMeant` accepts. */
+export function findProgram(name: string, path: string, isMeant: (beginning: string) => boolean): string | null {
+  // An empty entry means the working directory to a shell; programs there are never run.
+  for (const directory of path.split(':').filter((entry) => entry !== '')) {
+    const file = `${directory}/${name}`;
+    try {
+      fs.accessSync(file, fs.constants.X_OK);
+      if (isMeant(beginningOf(file))) return file;
+    } catch {
+      // This directory does not have the program.
+    }
+  }
+  return null;
+}
+
+function beginningOf(file: string): string {
+  const start = Buffer.alloc(256);
+  const descriptor = fs.openSync(file, 'r');
+  try {
+    return start.toString('latin1', 0, fs.readSync(descriptor, start, 0, start.length, 0));
+  } finally {
+    fs.closeSync(descriptor);
+  }
+}
+
+/** Runs another program to its end, with this process's input and output. Returns its exit code. */
+export function runProgram(file: string, words: readonly string[]): number {
+  return spawnSync(file, words, { argv0: basename(file), stdio: 'inherit' }).status ?? 1;
+}
+
+/** The standard output of a shell command; stderr is passed on. Throws when the command fails. */
+export function shellOutput(line: string): string {
+  return execFileSync('sh', ['-c', line], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
+}
+
+/**
+ * Replaces this process by another program, like a shell's `exec`: same pid, same signals. A shell finds and starts the
+ * program, because Node ends itself when the kernel refuses a file, such as a script without a first line. Returns the
+ * exit code where only a child process is possible.
+ */
+export function becomeProgram(name: string, words: readonly string[], env: NodeJS.ProcessEnv): number {
+  const line = ['-c', 'exec "$0" "$@"', name, ...words];
+  if (process.platform !== 'win32') process.execve?.('/bin/sh', ['sh', ...line], env);
+  return spawnSync('sh', line, { env, stdio: 'inherit' }).status ?? 1;
+}

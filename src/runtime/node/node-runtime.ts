@@ -1,0 +1,16 @@
+/**
+ * The Runtime of the operating system. Engine code never imports it: the executable and the public modules pass it in.
+ */
+import { nodeFiles } from './node-files.ts';
+import { nodeSockets } from './node-sockets.ts';
+import { nodeClock, nodeRandom, nodeTimers } from './node-time.ts';
+import type { Runtime } from '../runtime.ts';
+
+export const nodeRuntime: Runtime = {
+  clock: nodeClock,
+  timers: nodeTimers,
+  random: nodeRandom,
+  files: nodeFiles,
+  sockets: nodeSockets,
+  startThread: async (worker) => (await import('../threads.ts')).startTalkingThread(worker),
+};

@@ -1,0 +1,79 @@
+/** Opens the log directories of a broker as its configuration describes. */
+import type { AssertionFailure } from '../../base/assert.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { BrokerConfig } from '../../config/broker-config.ts';
+import { topicConfig } from '../../config/topic-config.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
+import type { CleanerSettings } from '../../storage/cleaner/cleaner-settings.ts';
+import { LogManager } from '../../storage/directories/log-manager.ts';
+import type { DirectoryFailure, ProducerSettings } from '../../storage/directories/log-manager-options.ts';
+
+export interface BrokerLogsOptions {
+  readonly config: BrokerConfig;
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  readonly onDirectoryFailure: (failure: DirectoryFailure) => void;
+  readonly onBug: (failure: AssertionFailure) => void;
+}
+
+export function cleanerSettings(config: BrokerConfig): CleanerSettings {
+  return {
+    isEnabled: config['log.cleaner.enable'],
+    threads: config['log.cleaner.threads'],
+    ioMaxBytesPerSecond: config['log.cleaner.io.max.bytes.per.second'],
+    dedupeBufferBytes: config['log.cleaner.dedupe.buffer.size'],
+    ioBufferBytes: config['log.cleaner.io.buffer.size'],
+    loadFactor: config['log.cleaner.io.buffer.load.factor'],
+    backoffMs: config['log.cleaner.backoff.ms'],
+  };
+}
+
+/** Applies `cordoned.log.dirs`. True when it has changed something. */
+export function cordonDirectories({ directories }: LogManager, config: BrokerConfig): boolean {
+  const cordoned = config['cordoned.log.dirs'] ?? [];
+  let hasChanged = false;
+  for (const directory of directories) {
+    const isCordoned = cordoned.includes('*') || cordoned.includes(directory.path);
+    if (isCordoned !== directory.isCordoned) hasChanged = true;
+    directory.isCordoned = isCordoned;
+  }
+  return hasChanged;
+}
+
+/** Locks the directories, recovers every log and removes the clean-shutdown markers. */
+export async function openBrokerLogs({
+  config,
+  runtime,
+  logger,
+  onDirectoryFailure,
+  onBug,
+}: BrokerLogsOptions): Promise<LogManager> {
+  const logs = await LogManager.open({
+    directories: config.logDirs,
+    ...runtime,
+    logger,
+    // Each log gets its topic's own configuration as soon as the metadata is known.
+    configOf: () => topicConfig(config),
+    onDirectoryFailure,
+    onBug,
+    intervals: {
+      initialTaskDelayMs: config['log.initial.task.delay.ms'],
+      retentionCheckMs: config['log.retention.check.interval.ms'],
+      flushSchedulerMs: config['log.flush.scheduler.interval.ms'],
+      offsetCheckpointMs: config['log.flush.offset.checkpoint.interval.ms'],
+      highWatermarkCheckpointMs: config['replica.high.watermark.checkpoint.interval.ms'],
+      producerExpiryCheckMs: config['producer.id.expiration.check.interval.ms'],
+    },
+    producerSettings: producerSettings(config),
+    cleaner: cleanerSettings(config),
+  });
+  cordonDirectories(logs, config);
+  return logs;
+}
+
+export function producerSettings(config: BrokerConfig): ProducerSettings {
+  return {
+    idExpirationMs: config['producer.id.expiration.ms'],
+    verifiesTransactions: config['transaction.partition.verification.enable'],
+  };
+}

@@ -1,0 +1,516 @@
+/**
+ * The broker half of a node: log manager, partitions, handlers, the coordinators, and the life cycle towards the
+ * controller. It serves clients only between `start` and `stop`.
+ */
+import { assert } from '../../base/assert.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { Uuid } from '../../base/uuid.ts';
+import { absentPartitionError } from '../../broker/partition/absent-partition.ts';
+import { AutoTopicCreation } from '../../broker/topics/auto-topic-creation.ts';
+import { BrokerMetadataPublisher } from '../../broker/broker-metadata-publisher.ts';
+import type { BrokerRequests } from '../../broker/broker-requests.ts';
+import { endpointOf } from '../../broker/cluster-nodes.ts';
+import type { Coordinators } from '../../broker/coordinators.ts';
+import { effectiveTopicConfig } from '../../broker/topics/effective-topic-config.ts';
+import { FetchSessionCache } from '../../broker/fetch/fetch-session.ts';
+import { FullDisks } from '../../broker/partition/full-disks.ts';
+import { firstRows } from '../../broker/handlers/first-rows.ts';
+import { IsrExpiration } from '../../broker/partition/isr-expiration.ts';
+import type { PartitionSurroundings } from '../../broker/partition/partition.ts';
+import { ReplicaManager } from '../../broker/partition/replica-manager.ts';
+import { DirectoryMoves } from '../../broker/replication/directory-moves.ts';
+import { replicaFetcherSettings } from '../../broker/replication/fetcher-settings.ts';
+import { ReplicaFetchers } from '../../broker/replication/replica-fetchers.ts';
+import { type ReplicationQuota, replicationQuota, type ThrottledSide } from '../../broker/replication/replication-quota.ts';
+import type { BrokerServices } from '../../broker/services.ts';
+import type { SharePartitions } from '../../broker/share/share-partitions.ts';
+import type { ClientMetricsManager } from '../../broker/telemetry/client-metrics-manager.ts';
+import { TurnAppends } from '../../broker/produce/turn-appends.ts';
+import type { BrokerConfig } from '../../config/broker-config.ts';
+import { withDynamicConfigs } from '../../config/config-layers.ts';
+import type { ConfigRules } from '../../config/rules/config-rules.ts';
+import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts';
+import { TRANSACTION_STATE } from '../../coordinator/internal-topics.ts';
+import type { ShareCoordinator } from '../../coordinator/share/share-coordinator.ts';
+import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.ts';
+import { dynamicBrokerConfigs } from '../../metadata/dynamic-broker-configs.ts';
+import { SUPPORTED_FEATURES } from '../../metadata/features.ts';
+import { type MetadataImage, metadataVersionOf } from '../../metadata/image.ts';
+import type { Address } from '../../network/address.ts';
+import type { ChannelSecurity } from '../../network/client/channel-security.ts';
+import type { ApiRow } from '../../network/server/handler.ts';
+import type { ClientQuotas } from '../../network/quotas/client-quotas.ts';
+import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { allocateProducerIdsRequest, allocateProducerIdsResponse } from '../../protocol/messages/allocate-producer-ids.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
+import type { Authorization } from '../../security/authorizer/authorization.ts';
+import type { LogManager } from '../../storage/directories/log-manager.ts';
+import type { UnifiedLog } from '../../storage/log/unified-log.ts';
+import { AlterPartitionManager } from './alter-partition-manager.ts';
+import { AssignmentsManager } from './assignments-manager.ts';
+import { BrokerLifecycle } from './broker-lifecycle.ts';
+import { cleanerSettings, cordonDirectories, openBrokerLogs, producerSettings } from './broker-logs.ts';
+import type { ControllerChannels } from '../channel/controller-channels.ts';
+import type { CoordinatingBrokerOptions } from './coordinating-broker.ts';
+import type { AdvertisedEndpoint } from '../listeners/node-listeners.ts';
+import type { QuorumNode } from '../quorum/quorum-node.ts';
+
+export { announcedApis } from '../../broker/handlers/first-rows.ts';
+
+/** How long an idle fetch session is kept at least. */
+const SESSION_EVICTION_MS = 120_000;
+/** The memory for answers that clients have not received yet. Beyond it answers are cut to a small size. */
+const RESPONSE_BUDGET_BYTES = 96 * 1024 * 1024;
+
+export interface BrokerNodeOptions {
+  readonly config: BrokerConfig;
+  readonly clusterId: string;
+  readonly incarnationId: Uuid;
+  readonly runtime: Runtime;
+  /** Of links to other brokers. */
+  readonly security: ChannelSecurity;
+  readonly logger: Logger;
+  readonly logs: LogManager;
+  readonly quorum: QuorumNode;
+  readonly authorization: Authorization;
+  readonly channels: ControllerChannels;
+  readonly answerBytes: () => number;
+  readonly quotas: ClientQuotas;
+  /** The node cannot continue. */
+  readonly onFatal: (cause: unknown) => void;
+  readonly configRules: ConfigRules;
+  /** Called with the configuration after it was altered dynamically. */
+  readonly configChanged: (config: BrokerConfig) => void;
+}
+
+/** The parts of a broker that its metrics are read from. */
+export interface BrokerParts {
+  readonly services: BrokerServices;
+  readonly groups: GroupCoordinator;
+  readonly transactions: TransactionCoordinator;
+  readonly shareStates: ShareCoordinator;
+  readonly fetchers: ReplicaFetchers;
+  /** Kafka's BrokerState; 0 before the start. */
+  readonly state: number;
+  /** Where another broker listens for this one. */
+  readonly endpointOf: (brokerId: number) => Address | undefined;
+}
+
+export class BrokerNode {
+  readonly #options: BrokerNodeOptions;
+  readonly #services: BrokerServices;
+  /** Null until their code is loaded. */
+  #coordinators: Coordinators | null = null;
+  #shares: SharePartitions | null = null;
+  #clientMetrics: ClientMetricsManager | null = null;
+  readonly #metadataPublisher: BrokerMetadataPublisher;
+  readonly #fetchers: ReplicaFetchers;
+  readonly #moves: DirectoryMoves;
+  readonly #isrExpiration: IsrExpiration;
+  readonly #fullDisks: FullDisks;
+  /** To other brokers. Null until the code of the coordinators is loaded. */
+  #requests: BrokerRequests | null = null;
+  readonly #topicCreation: AutoTopicCreation;
+  #lifecycle: BrokerLifecycle | null = null;
+  /** The node was told to stop, perhaps before the broker has begun to register. */
+  #hasLeft = false;
+  #assignmentsManager: AssignmentsManager | null = null;
+  #alterPartitionManager: AlterPartitionManager | null = null;
+  #unfollow: (() => void) | null = null;
+  #image: MetadataImage;
+  /** The static configuration merged with the dynamic one. */
+  #config: BrokerConfig;
+
+  /** The logs have to be opened before the broker is created. */
+  static readonly openLogs = openBrokerLogs;
+
+  constructor(options: BrokerNodeOptions) {
+    this.#options = options;
+    this.#image = options.quorum.loader.image;
+    this.#config = options.config;
+    const { config, runtime, logger, channels } = options;
+    const replicas = new ReplicaManager();
+    this.#topicCreation = new AutoTopicCreation({
+      channel: channels.forwarding,
+      timers: runtime.timers,
+      config: () => this.#config,
+      logger: logger.named('kafka.server.AutoTopicCreation'),
+    });
+    this.#moves = this.#makeMoves();
+    this.#services = this.#makeServices(replicas);
+    this.#isrExpiration = new IsrExpiration({
+      replicas,
+      timers: runtime.timers,
+      maxLagMs: () => this.#config['replica.lag.time.max.ms'],
+    });
+    this.#fullDisks = new FullDisks({
+      nodeId: config.nodeId,
+      replicas,
+      refusals: () => this.#options.logs.directories.reduce((sum, { fullDiskRefusals }) => sum + fullDiskRefusals, 0),
+      timers: runtime.timers,
+      logger: logger.named('kafka.server.ReplicaManager'),
+      assignDirectory: this.#assignDirectory,
+    });
+    this.#fetchers = this.#makeFetchers();
+    this.#metadataPublisher = this.#makeMetadataPublisher(replicas);
+  }
+
+  /** The rows that a start needs. */
+  get rows(): ApiRow[] {
+    return firstRows(this.#services);
+  }
+
+  /** Loads the code of all other APIs, in parts between which requests have their turn. */
+  async *furtherRows(): AsyncGenerator<readonly ApiRow[]> {
+    const { config, configRules, runtime, quorum, logger } = this.#options;
+    const { furtherRows, openClientMetrics, IneffectiveConfigs } = await import('../../broker/handlers/further-rows.ts');
+    quorum.loader.addPublisher(new IneffectiveConfigs(config, logger.named('kafka.server.DynamicBrokerConfig')));
+    this.#clientMetrics = openClientMetrics(config, runtime, () => this.#image);
+    yield furtherRows(this.#services, config, configRules);
+    const { BrokerRequests, CoordinatingBroker, ProducerIdAllocator } = await import('./coordinating-broker.ts');
+    const requests = new BrokerRequests({
+      nodeId: config.nodeId,
+      runtime,
+      security: this.#options.security,
+      endpointOf: (brokerId) => this.#endpointOf(brokerId),
+      timeoutMs: () => this.#config['request.timeout.ms'],
+    });
+    this.#requests = requests;
+    const producerIds = new ProducerIdAllocator(() => this.#allocateProducerIds());
+    const { coordinators, shares, rows } = new CoordinatingBroker({
+      ...this.#coordinatorOptions(),
+      producerIds,
+      requests,
+    });
+    this.#coordinators = coordinators;
+    this.#shares = shares;
+    coordinators.begin();
+    yield rows;
+  }
+
+  /** Null until `furtherRows` is through. */
+  get parts(): BrokerParts | null {
+    if (this.#coordinators === null) return null;
+    const state = this.#lifecycle?.state ?? 0;
+    return {
+      services: this.#services,
+      groups: this.#coordinators.group,
+      transactions: this.#coordinators.transaction,
+      shareStates: this.#coordinators.share,
+      fetchers: this.#fetchers,
+      state,
+      endpointOf: (brokerId) => this.#endpointOf(brokerId),
+    };
+  }
+
+  /** Registers the broker, hosts the assigned partitions, and returns once clients may be served. */
+  async start(endpoints: readonly AdvertisedEndpoint[]): Promise<void> {
+    const { config, logs, quorum, runtime, channels, logger } = this.#options;
+    const { loader } = quorum;
+    const lifecycle = this.#makeLifecycle(endpoints);
+    this.#lifecycle = lifecycle;
+    if (this.#hasLeft) lifecycle.stop();
+    this.#assignmentsManager = new AssignmentsManager({
+      nodeId: config.nodeId,
+      brokerEpoch: () => lifecycle.brokerEpoch,
+      channel: channels.directoryAssignments,
+      timers: runtime.timers,
+      logger: logger.named('kafka.server.AssignmentsManager'),
+    });
+    this.#alterPartitionManager = new AlterPartitionManager({
+      nodeId: config.nodeId,
+      brokerEpoch: () => lifecycle.brokerEpoch,
+      channel: channels.alterPartition,
+      timers: runtime.timers,
+      logger: logger.named('kafka.server.AlterPartitionManager'),
+    });
+    await lifecycle.start();
+    await logs.completeTransactionIndexes(loader.image.topics.byName(TRANSACTION_STATE.name) !== undefined);
+    const strays = logs.renameStrays((log) => isAssigned(loader.image, config.nodeId, log));
+    if (strays > 0) logger.warn(`${strays} logs belong to no topic of this cluster and were renamed to -stray`);
+    this.#unfollow = loader.addPublisher(this.#metadataPublisher);
+    // Also where no config is dynamic: what the listeners doubt in the node's file is decided now.
+    this.#options.configChanged(this.#config);
+    loader.addPublisher(this.#topicCreation);
+    logs.start();
+    this.#isrExpiration.start();
+    this.#fullDisks.start();
+    await lifecycle.unfence();
+    // A broker in controlled shutdown is released once all others have applied that: they report it at once instead of
+    // with their next heartbeat.
+    loader.addPublisher({
+      onMetadataUpdate: ({ brokers }) => {
+        if ([...brokers.values()].some((one) => one?.inControlledShutdown && !one.fenced)) lifecycle.hurry();
+      },
+      // A new controller learns at once that this broker is alive, and how much metadata it has applied.
+      onControllerChange: ({ leaderId }) => {
+        if (leaderId >= 0) lifecycle.hurry();
+      },
+    });
+  }
+
+  directoryFailed(path: string): void {
+    this.#metadataPublisher.directoryFailed(path);
+    this.#lifecycle?.hurry();
+  }
+
+  /**
+   * Stops all requests to the controller, because the log can no longer be written, or because the node stops before it
+   * has started.
+   */
+  leaveController(): void {
+    this.#hasLeft = true;
+    this.#lifecycle?.stop();
+  }
+
+  /** Leaderships move away and all appends are answered. The node closes the logs afterwards. */
+  async shutDown(): Promise<number> {
+    const lifecycle = this.#lifecycle;
+    if (!lifecycle) return -1;
+    const { config, quorum } = this.#options;
+    if (config.controlledShutdownEnable) await Promise.race([lifecycle.controlledShutdown(), quorum.whenStalled()]);
+    return this.end();
+  }
+
+  /** Ends what the broker does by itself, without asking the controller. Returns its epoch, -1 before the registration. */
+  end(): number {
+    this.#lifecycle?.stop();
+    this.#fetchers.stop();
+    this.#moves.stop();
+    this.#assignmentsManager?.stop();
+    this.#isrExpiration.stop();
+    this.#fullDisks.stop();
+    this.#alterPartitionManager?.stop();
+    this.#coordinators?.shutdown();
+    this.#requests?.close();
+    return this.#lifecycle?.brokerEpoch ?? -1;
+  }
+
+  /** Called before the logs are closed: the quorum continues, and new metadata would create, change and delete logs. */
+  leaveMetadata(): void {
+    this.#unfollow?.();
+  }
+
+  #coordinatorOptions(): Omit<CoordinatingBrokerOptions, 'producerIds' | 'requests'> {
+    const { config, runtime, logger, onFatal } = this.#options;
+    return {
+      services: this.#services,
+      nodeId: config.nodeId,
+      clock: runtime.clock,
+      timers: runtime.timers,
+      random: runtime.random,
+      startThread: runtime.startThread,
+      logger,
+      replicas: this.#services.replicas,
+      config: () => this.#config,
+      image: () => this.#image,
+      onBug: onFatal,
+      createInternalTopic: (name) => this.#topicCreation.create([name]),
+    };
+  }
+
+  #makeServices(replicas: ReplicaManager): BrokerServices {
+    const { config, clusterId, runtime, logger, logs, channels, quorum, answerBytes } = this.#options;
+    const slots = config['max.incremental.fetch.session.cache.slots'];
+    const current = () => this.#config;
+    const groups = () => this.#coordinators?.group;
+    const shares = () => {
+      assert(this.#shares !== null, 'share groups are served once their code is loaded');
+      return this.#shares;
+    };
+    const clientMetrics = () => this.#clientMetrics;
+    const transactions = () => this.#coordinators?.verifier ?? STILL_LOADING;
+    return {
+      nodeId: config.nodeId,
+      clusterId,
+      get config() {
+        return current();
+      },
+      runtime,
+      logger: logger.named('kafka.server.KafkaApis'),
+      authorization: this.#options.authorization,
+      replicas,
+      appends: new TurnAppends(runtime),
+      logs,
+      moves: this.#moves,
+      controller: {
+        send: (...request) => channels.forwarding.send(...request),
+        forward: async (...request) => {
+          const answer = await channels.forwarding.forward(...request);
+          // A client that has created a topic finds it here.
+          await quorum.loader.whenPublished();
+          return answer;
+        },
+      },
+      get groups() {
+        return groups();
+      },
+      get transactions() {
+        return transactions();
+      },
+      fetchSessions: new FetchSessionCache({ slots, evictionMs: SESSION_EVICTION_MS }, (limit) =>
+        runtime.random.int(limit),
+      ),
+      get shares() {
+        return shares();
+      },
+      leaderQuota: this.#replicationQuota('leader'),
+      clientQuotas: this.#options.quotas,
+      get clientMetrics() {
+        return clientMetrics();
+      },
+      image: () => this.#image,
+      absentPartitionError: (topic, partition) => absentPartitionError(this.#image, config.nodeId, topic, partition),
+      responseBytesLeft: () => Math.max(0, RESPONSE_BUDGET_BYTES - answerBytes()),
+      autoCreateTopics: (names, client) =>
+        this.#topicCreation.create(names, this.#options.authorization.isEnforced ? client : null),
+    };
+  }
+
+  readonly #assignDirectory = (topicId: Uuid, partition: number, directoryId: Uuid): void => {
+    this.#assignmentsManager?.assign(topicId, partition, directoryId);
+  };
+
+  #makeMetadataPublisher(replicas: ReplicaManager): BrokerMetadataPublisher {
+    const { config, logs, logger } = this.#options;
+    return new BrokerMetadataPublisher({
+      nodeId: config.nodeId,
+      logs,
+      replicas,
+      followers: this.#fetchers,
+      moves: this.#moves,
+      logger: logger.named('kafka.server.metadata.BrokerMetadataPublisher'),
+      timers: this.#options.runtime.timers,
+      coordinators: {
+        onElected: (...elected) => this.#coordinators?.onElected(...elected),
+        onResigned: (...resigned) => this.#coordinators?.onResigned(...resigned),
+        onMetadataUpdate: (...update) => this.#coordinators?.onMetadataUpdate(...update),
+      },
+      effectiveConfig: (image, topic) => effectiveTopicConfig(config, image, topic),
+      around: this.#surroundings(replicas),
+      brokerConfigChanged: (image) => {
+        this.#config = withDynamicConfigs(config, dynamicBrokerConfigs(image, config.nodeId));
+        logs.producerSettings = producerSettings(this.#config);
+        logs.cleaner.update(cleanerSettings(this.#config));
+        if (cordonDirectories(logs, this.#config)) this.#lifecycle?.hurry();
+        this.#fetchers.resize();
+        this.#options.configChanged(this.#config);
+      },
+      assignDirectory: this.#assignDirectory,
+      publish: (image) => {
+        this.#image = image;
+      },
+    });
+  }
+
+  #endpointOf(brokerId: number): Address | undefined {
+    const broker = this.#image.brokers.get(brokerId);
+    return broker && endpointOf(broker, this.#options.config.interBrokerListenerName);
+  }
+
+  #makeFetchers(): ReplicaFetchers {
+    const { config, runtime, logger, logs, security } = this.#options;
+    return new ReplicaFetchers({
+      nodeId: config.nodeId,
+      runtime,
+      logger,
+      security,
+      endpointOf: (brokerId) => this.#endpointOf(brokerId),
+      brokerEpoch: () => this.#lifecycle?.brokerEpoch ?? -1,
+      settings: () => replicaFetcherSettings(this.#config),
+      quota: this.#replicationQuota('follower'),
+      checkpoint: () => logs.checkpointOffsets(),
+    });
+  }
+
+  #makeMoves(): DirectoryMoves {
+    const { runtime, logger, logs } = this.#options;
+    return new DirectoryMoves({
+      logs,
+      timers: runtime.timers,
+      logger: logger.named('kafka.server.ReplicaAlterLogDirsThread'),
+      quota: this.#replicationQuota('directories'),
+      assignDirectory: this.#assignDirectory,
+    });
+  }
+
+  #replicationQuota(side: ThrottledSide): ReplicationQuota {
+    const { config, runtime } = this.#options;
+    return replicationQuota(side, { clock: runtime.clock, config, image: () => this.#image });
+  }
+
+  #surroundings(replicas: ReplicaManager): PartitionSurroundings {
+    const { config, runtime, logger } = this.#options;
+    return {
+      nodeId: config.nodeId,
+      clock: runtime.clock,
+      logger: logger.named('kafka.cluster.Partition'),
+      maxLagMs: () => this.#config['replica.lag.time.max.ms'],
+      brokerEpoch: () => this.#lifecycle?.brokerEpoch ?? -1,
+      peer: (brokerId) => this.#image.brokers.get(brokerId),
+      propose: (proposal) => this.#alterPartitionManager?.propose(proposal),
+      awaited: replicas.awaited,
+    };
+  }
+
+  #makeLifecycle(endpoints: readonly AdvertisedEndpoint[]): BrokerLifecycle {
+    const { config, clusterId, incarnationId, runtime, logger, logs, quorum, channels } = this.#options;
+    return new BrokerLifecycle({
+      runtime,
+      logger: logger.named('kafka.server.BrokerLifecycleManager'),
+      channel: channels.heartbeat,
+      registration: {
+        brokerId: config.nodeId,
+        clusterId,
+        incarnationId,
+        listeners: endpoints,
+        features: SUPPORTED_FEATURES.map(({ name, min, max }) => ({
+          name,
+          minSupportedVersion: min,
+          maxSupportedVersion: max,
+        })),
+        rack: config.rack,
+        logDirs: logs.liveDirectories.map((directory) => directory.id).sort(),
+        previousBrokerEpoch: logs.previousBrokerEpoch,
+      },
+      heartbeatIntervalMs: config.brokerHeartbeatIntervalMs,
+      heartbeatTimeoutMs: config.brokerSessionTimeoutMs / 3,
+      registrationTimeoutMs: config['initial.broker.registration.timeout.ms'],
+      shutdownTimeoutMs: CONTROLLED_SHUTDOWN_MS,
+      appliedOffset: () => quorum.loader.image.offset,
+      offlineLogDirs: () => logs.directories.filter((directory) => directory.offline).map((directory) => directory.id),
+      cordonedLogDirs: () => logs.directories.filter(({ isCordoned }) => isCordoned).map((directory) => directory.id),
+      metadataVersion: () => metadataVersionOf(quorum.loader.image),
+      describeQuorum: () => quorum.describe(),
+      isQuorumGone: () => quorum.isGone(),
+    });
+  }
+
+  async #allocateProducerIds() {
+    const answer = await this.#options.channels.forwarding.send(
+      allocateProducerIdsRequest,
+      allocateProducerIdsResponse,
+      0,
+      {
+        brokerId: this.#options.config.nodeId,
+        brokerEpoch: this.#lifecycle?.brokerEpoch ?? -1,
+      },
+    );
+    if (answer.errorCode !== ErrorCode.NONE) throw new KafkaError(answer.errorCode, errorName(answer.errorCode));
+    return { first: answer.producerIdStart, size: answer.producerIdLen };
+  }
+}
+
+/** What a transactional producer is told while the coordinators are not there yet: to try again. */
+const STILL_LOADING: BrokerServices['transactions'] = {
+  verifyOrAdd: () => Promise.resolve(() => ErrorCode.COORDINATOR_LOAD_IN_PROGRESS),
+};
+
+/** A controller that does not answer must not keep a node from stopping for longer. */
+const CONTROLLED_SHUTDOWN_MS = 5 * 60_000;
+
+function isAssigned(image: MetadataImage, nodeId: number, log: UnifiedLog): boolean {
+  const topic = image.topics.byName(log.topic);
+  return topic?.id === log.topicId && topic.partitions[log.partition]?.replicas.includes(nodeId) === true;
+}

@@ -1,0 +1,66 @@
+/**
+ * The coordinators of a broker, and the handlers of their APIs. This file is loaded once the broker runs: nothing that it
+ * imports costs a start anything.
+ */
+import { Coordinators, type CoordinatorsOptions } from '../../broker/coordinators.ts';
+import { groupHandlers } from '../../broker/handlers/group/group-handlers.ts';
+import { shareRows } from '../../broker/handlers/share/share-rows.ts';
+import { shareStateRows } from '../../broker/handlers/share/share-state-rows.ts';
+import { transactionHandlers } from '../../broker/handlers/transaction/transaction-handlers.ts';
+import { joinWithOffsets } from '../../broker/transactions/join-transaction.ts';
+import type { BrokerServices } from '../../broker/services.ts';
+import { DeadLetters } from '../../broker/share/dead-letters.ts';
+import { SharePartitions } from '../../broker/share/share-partitions.ts';
+import { StreamsTopicCreation } from '../../broker/topics/streams-topic-creation.ts';
+import { writeTxnMarkers } from '../../broker/transactions/txn-markers.ts';
+import type { ApiRow } from '../../network/server/handler.ts';
+
+export { BrokerRequests } from '../../broker/broker-requests.ts';
+export { ProducerIdAllocator } from '../../broker/transactions/producer-id-allocator.ts';
+
+export interface CoordinatingBrokerOptions extends Omit<CoordinatorsOptions, 'writeMarkers'> {
+  readonly services: BrokerServices;
+}
+
+export class CoordinatingBroker {
+  readonly coordinators: Coordinators;
+  readonly shares: SharePartitions;
+  readonly rows: readonly ApiRow[];
+
+  constructor(options: CoordinatingBrokerOptions) {
+    const { services, image, producerIds } = options;
+    const { authorization } = services;
+    const coordinators = new Coordinators({
+      ...options,
+      writeMarkers: async (marker, partitions) => (await writeTxnMarkers(services, [{ ...marker, partitions }])).flat(),
+    });
+    this.coordinators = coordinators;
+    const deadLetters = new DeadLetters(options);
+    this.shares = new SharePartitions({ ...options, persister: coordinators.sharePersister, deadLetters });
+    const streamsTopics = new StreamsTopicCreation({
+      channel: services.controller,
+      clock: options.clock,
+      retryMs: () => 2 * options.config()['group.streams.heartbeat.interval.ms'],
+      logger: options.logger.named('kafka.server.AutoTopicCreation'),
+    });
+    this.rows = [
+      ...groupHandlers({
+        ...options,
+        coordinator: coordinators.group,
+        authorization,
+        createStreamsTopics: (topics, client) => streamsTopics.create(topics, authorization.isEnforced ? client : null),
+        rebalanceProtocols: () => options.config()['group.coordinator.rebalance.protocols'],
+        joinTransaction: (...commit) => joinWithOffsets(services, ...commit),
+      }),
+      ...transactionHandlers({
+        coordinator: coordinators.transaction,
+        producerIds,
+        image,
+        authorization,
+        groupPartitionOf: (groupId) => coordinators.groupPartitionOf(groupId),
+      }),
+      ...shareRows(services),
+      ...shareStateRows({ coordinator: coordinators.share, authorization }),
+    ];
+  }
+}

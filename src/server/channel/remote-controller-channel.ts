@@ -1,0 +1,252 @@
+/**
+ * The channel to the active controller, whichever node that is: over one connection to it, or within the process when
+ * it is this node. When the connection is lost, or the node is not the controller any more, the controller is looked up
+ * again and the request is sent again, until an answer comes or its time is over, like Kafka's
+ * NodeToControllerChannelManager. So a request may arrive twice. That does no harm: the second one either says the same
+ * thing again or is refused (a topic that exists, a partition epoch that has passed).
+ */
+import { type Backoff, backoffMs } from '../../base/backoff.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { ControllerChannel } from '../../broker/services.ts';
+import { type Address, addressText } from '../../network/address.ts';
+import { type Api, api } from '../../network/api.ts';
+import type { ChannelSecurity } from '../../network/client/channel-security.ts';
+import type { RequestContext } from '../../network/server/handler.ts';
+import { type Link, LinkError, type OpenLink, type VersionRange } from '../../network/client/link.ts';
+import { NetworkClient } from '../../network/client/network-client.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { envelopeRequest, envelopeResponse } from '../../protocol/messages/envelope.ts';
+import type { Decoded, Encodable, Message } from '../../protocol/schema.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
+import { ENVELOPE_VERSION, openEnvelope, sealEnvelope } from './envelope.ts';
+import type { LocalControllerChannel } from './local-controller-channel.ts';
+
+export interface ControllerAddress extends Address {
+  readonly id: number;
+}
+
+export interface RemoteControllerChannelOptions {
+  readonly nodeId: number;
+  /** Returns the leader of the quorum and its address; null while they are unknown. */
+  readonly locate: () => ControllerAddress | null;
+  /** The controller of this process; null where there is none. */
+  readonly local: LocalControllerChannel | null;
+  readonly runtime: Runtime;
+  readonly security: ChannelSecurity;
+  readonly openLink?: OpenLink;
+  readonly logger: Logger;
+  /** How long a request is retried. Then it fails with REQUEST_TIMED_OUT. */
+  readonly retryTimeoutMs: number;
+  /** `controller.socket.timeout.ms`: how long one answer may take. */
+  readonly requestTimeoutMs: number;
+  /** `socket.connection.setup.timeout.ms`. */
+  readonly connectTimeoutMs: number;
+  /**
+   * Whether the requests only tell a state, so that one more does no harm. They are then sent again in each epoch of the
+   * controller: a node that lost its power in the middle of a request leads again after its restart, under the same
+   * address, and no packet tells that the old connection is dead. Other requests wait for their timeout instead, because
+   * a new epoch is often learnt when its controller already works on them, and a topic would be created twice.
+   */
+  readonly repeatsInEachEpoch?: boolean;
+}
+
+const BACKOFF: Backoff = { firstMs: 20, maxMs: 100 };
+
+/** The state of one request. */
+interface Attempt {
+  readonly giveUpAtMs: number;
+  failures: number;
+  /** The reason why the last attempt failed, for the final error. */
+  reason: string;
+  /** Returns false once the request must not be sent any more. */
+  readonly isWanted: () => boolean;
+}
+
+const ALWAYS = (): boolean => true;
+
+export class RemoteControllerChannel implements ControllerChannel {
+  readonly #options: RemoteControllerChannelOptions;
+  readonly #client: NetworkClient<ControllerAddress>;
+  /**
+   * The controller at the other end of the connection; null before the first one, and after another node has become
+   * active.
+   */
+  #controller: ControllerAddress | null = null;
+  /** Requests that wait for their next attempt. */
+  readonly #pausing = new Set<() => void>();
+  #closed = false;
+  /** Requests to this node's own controller, which may wait for a commit that never comes: each ends when the node stops. */
+  readonly #inProcess = new Set<(error: Error) => void>();
+
+  constructor(options: RemoteControllerChannelOptions) {
+    this.#options = options;
+    const { nodeId, requestTimeoutMs, retryTimeoutMs, logger } = options;
+    this.#client = new NetworkClient({
+      ...options,
+      clientId: String(nodeId),
+      requestTimeoutMs: Math.min(requestTimeoutMs, retryTimeoutMs),
+      events: {
+        connected: (to) => {
+          logger.info(`Recorded new controller, from now on will use node ${addressText(to)} (id: ${to.id})`);
+        },
+      },
+    });
+  }
+
+  async send<Req extends Message, Res extends Message>(
+    request: Req,
+    response: Res,
+    version: number,
+    value: Encodable<Req>,
+    isWanted: () => boolean = ALWAYS,
+  ): Promise<Decoded<Res>> {
+    const { local, nodeId, runtime, retryTimeoutMs, locate } = this.#options;
+    const giveUpAtMs = runtime.clock.monotonicMs() + retryTimeoutMs;
+    const attempt: Attempt = { giveUpAtMs, failures: 0, reason: 'no controller is known', isWanted };
+    for (;;) {
+      this.#checkOpen();
+      checkWanted(request.name, attempt);
+      const to = locate();
+      if (to !== null) {
+        const answer =
+          to.id === nodeId && local !== null
+            ? await this.#untilStopped(local.send(request, response, version, value))
+            : await this.#sendTo(to, { which: api(request, response), version, value }, attempt);
+        if (answer !== null && !saysNotController(answer)) return answer as Decoded<Res>;
+        // The node may be about to become the controller: the connection stays until another one is known to lead.
+        if (answer !== null) attempt.reason = `node ${to.id} is not the controller`;
+      }
+      await this.#pause(request.name, attempt);
+    }
+  }
+
+  async forward<Res extends Message>(context: RequestContext, response: Res): Promise<Decoded<Res>> {
+    const { apiVersion } = context;
+    const envelope = await this.send(envelopeRequest, envelopeResponse, ENVELOPE_VERSION, sealEnvelope(context));
+    return openEnvelope(envelope, response, apiVersion);
+  }
+
+  /**
+   * The versions of an API that the active controller supports: undefined when it lacks the API, null while they are
+   * unknown.
+   */
+  versionsOf(apiKey: number): VersionRange | undefined | null {
+    const link = this.#controller === null ? undefined : this.#client.connectionTo(this.#controller);
+    return link?.range === undefined ? null : link.range(apiKey);
+  }
+
+  /** Another controller is active, or the same one in a new epoch: requests stop waiting for an answer of the former one. */
+  controllerChanged(): void {
+    const { locate, repeatsInEachEpoch = false } = this.#options;
+    const to = locate();
+    if (repeatsInEachEpoch || !isSame(this.#controller, to)) this.#disconnect();
+    if (to !== null) this.#wake();
+  }
+
+  /** Refuses all waiting requests, because the node stops. */
+  close(): void {
+    this.#closed = true;
+    for (const end of this.#inProcess) end(stopping());
+    this.#client.close(stopping());
+    this.#wake();
+  }
+
+  /** A race with one promise for the whole life of the node would keep every answer in memory. */
+  #untilStopped<T>(answer: Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.#inProcess.add(reject);
+      answer.then(resolve, reject).finally(() => this.#inProcess.delete(reject));
+    });
+  }
+
+  #checkOpen(): void {
+    if (this.#closed) throw stopping();
+  }
+
+  /** Returns null when the connection failed without an answer. */
+  async #sendTo(
+    to: ControllerAddress,
+    request: { readonly which: Api<unknown, unknown>; readonly version: number; readonly value: unknown },
+    attempt: Attempt,
+  ): Promise<unknown> {
+    const { runtime, requestTimeoutMs } = this.#options;
+    try {
+      const link = await this.#linkTo(to);
+      checkWanted(request.which.request.name, attempt);
+      const version = link.version(request.which, request.version);
+      if (version === undefined) {
+        const { name } = request.which.request;
+        throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, `the controller ${to.id} has no version of ${name} for us`);
+      }
+      const leftMs = attempt.giveUpAtMs - runtime.clock.monotonicMs();
+      return await link.send(request.which, version, request.value, Math.max(1, Math.min(leftMs, requestTimeoutMs)));
+    } catch (error) {
+      if (!(error instanceof LinkError)) throw error;
+      attempt.reason = `${to.id} at ${addressText(to)}: ${error.reason}`;
+      this.#options.logger.debug(`The controller did not answer: ${attempt.reason}`);
+      return null;
+    }
+  }
+
+  #linkTo(to: ControllerAddress): Promise<Link> {
+    if (!isSame(this.#controller, to)) this.#disconnect();
+    this.#controller = to;
+    return this.#client.connect(to);
+  }
+
+  /** Requests that wait for an answer of the former controller are sent to the next one. */
+  #disconnect(): void {
+    if (this.#controller === null) return;
+    this.#client.disconnect(this.#controller, new LinkError('it is not the controller any more'));
+    this.#controller = null;
+  }
+
+  /** Throws when the request's time is over. Ends early when the controller has changed. */
+  async #pause(name: string, attempt: Attempt): Promise<void> {
+    const { clock, timers } = this.#options.runtime;
+    const leftMs = attempt.giveUpAtMs - clock.monotonicMs();
+    if (leftMs <= 0) {
+      throw new KafkaError(
+        ErrorCode.REQUEST_TIMED_OUT,
+        `${name.replace(/Request$/, '')} was not answered in time: ${attempt.reason}`,
+      );
+    }
+    const delayMs = Math.min(leftMs, backoffMs(BACKOFF, attempt.failures++));
+    this.#checkOpen();
+    await new Promise<void>((resolve) => {
+      const go = (): void => {
+        timer.cancel();
+        this.#pausing.delete(go);
+        resolve();
+      };
+      const timer = timers.after(delayMs, go, { unref: true });
+      this.#pausing.add(go);
+    });
+  }
+
+  #wake(): void {
+    for (const go of [...this.#pausing]) go();
+  }
+}
+
+function stopping(): KafkaError {
+  return new KafkaError(ErrorCode.NOT_CONTROLLER, 'the node is stopping');
+}
+
+function checkWanted(name: string, attempt: Attempt): void {
+  if (attempt.isWanted()) return;
+  throw new KafkaError(ErrorCode.REQUEST_TIMED_OUT, `${name.replace(/Request$/, '')} is not to be sent any more`);
+}
+
+function isSame(one: ControllerAddress | null, other: ControllerAddress | null): boolean {
+  return one?.id === other?.id && one?.host === other?.host && one?.port === other?.port;
+}
+
+/** Whether the answer says, in any of its error fields, that the node is not the controller. */
+function saysNotController(answer: unknown): boolean {
+  if (typeof answer !== 'object' || answer === null) return false;
+  if ((answer as { errorCode?: unknown }).errorCode === ErrorCode.NOT_CONTROLLER) return true;
+  // The error applies to the whole request, so that the first element of each list is enough.
+  return Object.values(answer).some((value) => Array.isArray(value) && saysNotController(value[0]));
+}

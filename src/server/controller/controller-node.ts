@@ -1,0 +1,163 @@
+/**
+ * The controller half of a node: the controller over the quorum's log, and the handlers of its listener. Only the
+ * controller on the leader's node is active; the others follow.
+ */
+import type { Logger } from '../../base/logger.ts';
+import { randomUuid, type Uuid } from '../../base/uuid.ts';
+import type { ControllerChannel } from '../../broker/services.ts';
+import type { BrokerConfig } from '../../config/broker-config.ts';
+import type { ConfigRules } from '../../config/rules/config-rules.ts';
+import { SECURITY_PROTOCOLS } from '../../config/listeners.ts';
+import { Controller } from '../../controller/controller.ts';
+import type { ControllerConfig, TokenConfig } from '../../controller/controller-config.ts';
+import { firstRows } from '../../controller/handlers/first-rows.ts';
+import type { ApiRow } from '../../network/server/handler.ts';
+import type { ClientQuotas } from '../../network/quotas/client-quotas.ts';
+import type { VoterEndpoint } from '../../raft/voters.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
+import type { Authorization } from '../../security/authorizer/authorization.ts';
+import { readBootstrap } from '../quorum/bootstrap-metadata.ts';
+import { BrokerLiveness } from './broker-liveness.ts';
+import { ControllerRegistrationSender } from './controller-registration.ts';
+import type { ListenerDeps } from '../listeners/listener-kind.ts';
+import type { QuorumNode } from '../quorum/quorum-node.ts';
+import { raftRows } from '../quorum/raft-rows.ts';
+
+export { CONTROLLER_APIS } from '../../controller/handlers/first-rows.ts';
+
+export interface ControllerNodeOptions {
+  readonly config: BrokerConfig;
+  readonly clusterId: string;
+  readonly quorum: QuorumNode;
+  readonly authorization: Authorization;
+  /** The incarnation of the broker in the same process; null without one. */
+  readonly brokerIncarnationId: Uuid | null;
+  readonly endpoints: readonly VoterEndpoint[];
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  readonly configRules: ConfigRules;
+  readonly quotas: ClientQuotas;
+  readonly onFatal: (cause: unknown) => void;
+}
+
+export class ControllerNode {
+  readonly controller: Controller;
+  /** The rows with which nodes come up. */
+  readonly rows: readonly ApiRow[];
+  readonly #options: ControllerNodeOptions;
+  /** Null when only sessions decide that a broker is gone. */
+  readonly #liveness: BrokerLiveness | null;
+  #registration: ControllerRegistrationSender | undefined;
+
+  constructor(options: ControllerNodeOptions) {
+    this.#options = options;
+    const { config, runtime, logger, quorum } = options;
+    this.controller = new Controller({
+      config: controllerConfig(options),
+      configRules: options.configRules,
+      bootstrap: readBootstrap(runtime.files, config.metadataLogDir),
+      raft: quorum.raft,
+      clock: runtime.clock,
+      timers: runtime.timers,
+      random: runtime.random,
+      logger: logger.named('org.apache.kafka.controller.QuorumController'),
+      onFatal: options.onFatal,
+    });
+    this.#liveness = this.#makeLiveness();
+    const deps = { controller: this.controller, authorization: options.authorization };
+    this.rows = firstRows(deps, raftRows(quorum.raft), (rows) => this.#watched(rows));
+  }
+
+  get listenerDeps(): ListenerDeps {
+    return { controller: this.controller, raft: this.#options.quorum.raft, authorization: this.#options.authorization };
+  }
+
+  /** Loads the code of all other APIs. */
+  async furtherRows(): Promise<readonly ApiRow[]> {
+    const { quorum, authorization, quotas } = this.#options;
+    const { controllerHandlers } = await import('../../controller/handlers/controller-handlers.ts');
+    const deps = { controller: this.controller, raft: quorum.raft, authorization, quotas, node: this.#options };
+    return controllerHandlers(deps, raftRows(quorum.raft), (rows) => this.#watched(rows));
+  }
+
+  #watched(rows: readonly ApiRow[]): readonly ApiRow[] {
+    return this.#liveness?.watch(rows) ?? rows;
+  }
+
+  /** Follows the log, and registers this controller with the active one, which may be itself. */
+  start(channel: ControllerChannel): void {
+    const { config, quorum, endpoints, runtime, logger } = this.#options;
+    this.#registration = new ControllerRegistrationSender({
+      nodeId: config.nodeId,
+      incarnationId: randomUuid((size) => runtime.random.bytes(size)),
+      endpoints: endpoints.map((endpoint) => ({ ...endpoint, securityProtocol: protocolOf(config, endpoint.name) })),
+      channel,
+      timers: runtime.timers,
+      logger: logger.named('kafka.server.ControllerRegistrationManager'),
+    });
+    quorum.loader.addPublisher(this.#registration);
+    quorum.loader.addPublisher({
+      onMetadataUpdate: () => {},
+      onControllerChange: ({ leaderId }) => {
+        if (leaderId === config.nodeId) this.#liveness?.becameActive();
+      },
+    });
+    this.controller.start();
+  }
+
+  close(): void {
+    this.#registration?.close();
+    this.#liveness?.stop();
+    this.controller.close();
+  }
+
+  #makeLiveness(): BrokerLiveness | null {
+    const { config, runtime, logger } = this.#options;
+    if (!config.fastFailureDetection) return null;
+    return new BrokerLiveness({
+      controller: this.controller,
+      interBrokerListenerName: config.interBrokerListenerName,
+      nodeId: config.nodeId,
+      runtime,
+      logger: logger.named('org.apache.kafka.controller.BrokerHeartbeatManager'),
+    });
+  }
+}
+
+function controllerConfig(options: ControllerNodeOptions): ControllerConfig {
+  const { config, clusterId, brokerIncarnationId } = options;
+  const rebalances = config['auto.leader.rebalance.enable'];
+  return {
+    nodeId: config.nodeId,
+    clusterId,
+    quorumNodeIds: config.quorumVoters.map((voter) => voter.nodeId),
+    brokerSessionTimeoutMs: config.brokerSessionTimeoutMs,
+    metadataMaxIdleIntervalMs: config['metadata.max.idle.interval.ms'],
+    leaderImbalanceCheckIntervalMs: rebalances ? config['leader.imbalance.check.interval.seconds'] * 1000 : 0,
+    uncleanElectionCheckIntervalMs: config['unclean.leader.election.interval.ms'],
+    defaultNumPartitions: config.numPartitions,
+    defaultReplicationFactor: config.defaultReplicationFactor,
+    deleteTopicEnable: config.deleteTopicEnable,
+    staticMinInsyncReplicas: config.minInsyncReplicas,
+    staticUncleanLeaderElection: config.uncleanLeaderElectionEnable,
+    localBroker: brokerIncarnationId === null ? null : { id: config.nodeId, incarnationId: brokerIncarnationId },
+    delegationTokens: tokenConfig(config),
+  };
+}
+
+function tokenConfig(config: BrokerConfig): TokenConfig | undefined {
+  const secretKey = config['delegation.token.secret.key'];
+  if (!secretKey) return undefined;
+  return {
+    secretKey,
+    maxLifetimeMs: config['delegation.token.max.lifetime.ms'],
+    expiryTimeMs: config['delegation.token.expiry.time.ms'],
+    checkIntervalMs: config['delegation.token.expiry.check.interval.ms'],
+  };
+}
+
+/** The number of the protocol that a controller listener speaks. */
+function protocolOf(config: BrokerConfig, listener: string): number {
+  const endpoint = config.controllerListeners.find((one) => one.listener === listener);
+  return SECURITY_PROTOCOLS.indexOf(endpoint?.securityProtocol ?? 'PLAINTEXT');
+}

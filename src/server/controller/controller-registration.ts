@@ -1,0 +1,85 @@
+/**
+ * Registers this controller with the active one (KIP-919): once for each start of the process, as soon as the cluster's
+ * metadata version supports it. The image shows whether that is done, so that no state is needed.
+ */
+import { type Backoff, backoffMs } from '../../base/backoff.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { Uuid } from '../../base/uuid.ts';
+import type { ControllerChannel } from '../../broker/services.ts';
+import type { MetadataDelta } from '../../metadata/delta.ts';
+import { MV, SUPPORTED_FEATURES } from '../../metadata/features.ts';
+import { type MetadataImage, metadataVersionOf } from '../../metadata/image.ts';
+import type { MetadataPublisher } from '../../metadata/loader.ts';
+import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
+import {
+  controllerRegistrationRequest,
+  controllerRegistrationResponse,
+} from '../../protocol/messages/controller-registration.ts';
+import type { VoterEndpoint } from '../../raft/voters.ts';
+import type { Timers } from '../../runtime/runtime.ts';
+
+export interface ControllerRegistrationOptions {
+  readonly nodeId: number;
+  readonly incarnationId: Uuid;
+  /** With the protocol's number, as in records of endpoints. */
+  readonly endpoints: readonly (VoterEndpoint & { readonly securityProtocol: number })[];
+  readonly channel: ControllerChannel;
+  readonly timers: Timers;
+  readonly logger: Logger;
+}
+
+const BACKOFF: Backoff = { firstMs: 100, maxMs: 120_000 };
+const QUIET_BACKOFF_MS = 1000;
+
+export class ControllerRegistrationSender implements MetadataPublisher {
+  readonly #options: ControllerRegistrationOptions;
+  #registered = false;
+  #sending = false;
+  #isClosed = false;
+  #failures = 0;
+
+  constructor(options: ControllerRegistrationOptions) {
+    this.#options = options;
+  }
+
+  onMetadataUpdate(_delta: MetadataDelta, image: MetadataImage): void {
+    const { nodeId, incarnationId } = this.#options;
+    this.#registered = image.controllers.get(nodeId)?.incarnationId === incarnationId;
+    if (this.#registered || this.#sending || metadataVersionOf(image) < MV.controllerRegistration) return;
+    this.#sending = true;
+    void this.#send();
+  }
+
+  /** Nothing is sent any more. */
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  async #send(): Promise<void> {
+    if (this.#isClosed) return;
+    const { nodeId, incarnationId, endpoints, channel, timers, logger } = this.#options;
+    try {
+      const answer = await channel.send(controllerRegistrationRequest, controllerRegistrationResponse, 0, {
+        controllerId: nodeId,
+        incarnationId,
+        zkMigrationReady: false,
+        listeners: endpoints,
+        features: SUPPORTED_FEATURES.map(({ name, min, max }) => ({
+          name,
+          minSupportedVersion: min,
+          maxSupportedVersion: max,
+        })),
+      });
+      if (answer.errorCode !== ErrorCode.NONE) throw new Error(answer.errorMessage ?? errorName(answer.errorCode));
+      this.#sending = false;
+    } catch (error) {
+      if (this.#isClosed) return;
+      // At a start the image exists before the controller is active. That passes at once and is not worth a message.
+      const text = `This controller could not be registered yet: ${String((error as Error).message)}`;
+      const delayMs = backoffMs(BACKOFF, this.#failures++);
+      if (delayMs > QUIET_BACKOFF_MS) logger.warn(text);
+      else logger.debug(text);
+      timers.after(delayMs, () => void this.#send(), { unref: true });
+    }
+  }
+}

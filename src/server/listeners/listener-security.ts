@@ -1,0 +1,67 @@
+/** What protects the listeners of a node: TLS, and the names of clients with certificates. Loaded where a listener asks for it. */
+import type { Logger } from '../../base/logger.ts';
+import type { BrokerConfig } from '../../config/broker-config.ts';
+import type { Endpoint } from '../../config/listeners.ts';
+import type { Authenticator } from '../../network/server/authenticator.ts';
+import type { ListenerOptions } from '../../network/server/request-server.ts';
+import type { Runtime, ServerTls } from '../../runtime/runtime.ts';
+import { ANONYMOUS } from '../../security/principal.ts';
+import { listenerValue } from '../../security/tls/listener-keys.ts';
+import { ListenerTls } from '../../security/tls/listener-tls.ts';
+import { type PrincipalMapping, principalMapping } from '../../security/tls/principal-mapping.ts';
+import { subjectName } from '../../security/tls/x509.ts';
+
+export interface ListenerSecurityOptions {
+  readonly config: BrokerConfig;
+  readonly runtime: Pick<Runtime, 'files' | 'clock'>;
+  readonly logger: Logger;
+}
+
+export class ListenerSecurity {
+  readonly #options: ListenerSecurityOptions;
+  readonly #secured = new Map<string, ListenerTls>();
+
+  constructor(options: ListenerSecurityOptions) {
+    this.#options = options;
+  }
+
+  /** Throws a ConfigError where the listener cannot be protected as its keys say. */
+  optionsOf({ listener, securityProtocol }: Endpoint): Pick<ListenerOptions, 'tls' | 'authenticator'> {
+    const { config, runtime, logger } = this.#options;
+    const hasSasl = securityProtocol === 'SASL_SSL';
+    const secured = new ListenerTls(config, { listener, hasSasl, ...runtime, logger });
+    this.#secured.set(listener, secured);
+    const tls = () => secured.settings;
+    if (hasSasl) return { tls };
+    const rules = listenerValue(config, listener)('ssl.principal.mapping.rules') ?? 'DEFAULT';
+    return { tls, authenticator: byCertificate(principalMapping(rules), logger) };
+  }
+
+  tlsOf(listener: string): ServerTls | undefined {
+    return this.#secured.get(listener)?.settings;
+  }
+
+  /** Throws a ConfigError when a listener could not go on with these configs. */
+  check(config: BrokerConfig): void {
+    for (const secured of this.#secured.values()) secured.check(config);
+  }
+
+  update(config: BrokerConfig): void {
+    for (const secured of this.#secured.values()) secured.update(config);
+  }
+}
+
+/** A client is who its certificate says, and User:ANONYMOUS without one. */
+function byCertificate(mapping: PrincipalMapping, logger: Logger): Authenticator {
+  return {
+    open: (connection, { connectionId }) => {
+      if (connection.peerCertificate === undefined) return ANONYMOUS;
+      const subject = subjectName(connection.peerCertificate);
+      const name = mapping(subject);
+      if (name !== null) return { type: 'User', name };
+      logger.warn(`Closing connection ${connectionId}: no rule of ssl.principal.mapping.rules applies to ${subject}`);
+      connection.destroy();
+      return ANONYMOUS;
+    },
+  };
+}

@@ -1,0 +1,67 @@
+/**
+ * The authorizer of a node that has one, with the ACLs of the metadata log. It is shared by the broker and the
+ * controller of the node.
+ */
+import { EXIT, KtsError } from '../../base/kts-error.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { BrokerConfig } from '../../config/broker-config.ts';
+import { changedAcls } from '../../metadata/acls.ts';
+import type { MetadataImage } from '../../metadata/image.ts';
+import type { MetadataPublisher } from '../../metadata/loader.ts';
+import { AclAuthorizer } from '../../security/authorizer/acl-authorizer.ts';
+import { Authorization } from '../../security/authorizer/authorization.ts';
+import type { QuorumNode } from '../quorum/quorum-node.ts';
+
+/** `User:alice;User:CN=bob,O=kts`. The names of certificates contain commas. */
+export function superUsersOf(text: string): Set<string> {
+  const users = new Set<string>();
+  for (const user of text.split(';').map((part) => part.trim())) {
+    if (user === '') continue;
+    if (!/^[^:]+:/.test(user)) {
+      throw new KtsError(`super.users has ${user}, which lacks its type`, {
+        hint: `write User:${user}`,
+        exitCode: EXIT.usage,
+      });
+    }
+    users.add(user);
+  }
+  return users;
+}
+
+export interface NodeAuthorizerOptions {
+  readonly config: BrokerConfig;
+  readonly quorum: Pick<QuorumNode, 'loader' | 'isCaughtUp'>;
+  readonly logger: Logger;
+}
+
+export function openAuthorization({ config, quorum, logger }: NodeAuthorizerOptions): Authorization {
+  const { given } = config.values;
+  const authorizer = new AclAuthorizer({
+    superUsers: superUsersOf(given.get('super.users') ?? ''),
+    allowIfNoAcl: given.get('allow.everyone.if.no.acl.found')?.trim().toLowerCase() === 'true',
+    logger,
+  });
+  quorum.loader.addPublisher(new AclPublisher(authorizer, (image) => quorum.isCaughtUp(image)));
+  return new Authorization(authorizer);
+}
+
+/** Keeps the authorizer at the committed ACLs. */
+export class AclPublisher implements MetadataPublisher {
+  readonly #authorizer: AclAuthorizer;
+  readonly #isCaughtUp: (image: MetadataImage) => boolean;
+  #isLoaded = false;
+
+  constructor(authorizer: AclAuthorizer, isCaughtUp: (image: MetadataImage) => boolean) {
+    this.#authorizer = authorizer;
+    this.#isCaughtUp = isCaughtUp;
+  }
+
+  readonly onMetadataUpdate: MetadataPublisher['onMetadataUpdate'] = (delta, image) => {
+    for (const [id, acl] of changedAcls(delta)) this.#authorizer.update(id, acl);
+    if (this.#isLoaded) return;
+    // A node that starts reads older metadata first, in which a prohibition may be missing.
+    if (!this.#isCaughtUp(image)) return;
+    this.#isLoaded = true;
+    this.#authorizer.completeInitialLoad();
+  };
+}

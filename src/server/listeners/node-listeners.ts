@@ -1,0 +1,364 @@
+/**
+ * The listeners of a node. As in Kafka, those of the broker and those of the controller belong to separate servers: a
+ * controller continues to answer the quorum after the broker of its process has closed.
+ */
+import type { AssertionFailure } from '../../base/assert.ts';
+import { KtsError } from '../../base/kts-error.ts';
+import { causeText, type Logger } from '../../base/logger.ts';
+import { type BrokerConfig, resolveEndpoint } from '../../config/broker-config.ts';
+import type { Endpoint } from '../../config/listeners.ts';
+import { ApiTable } from '../../network/server/api-table.ts';
+import type { FeatureVersions } from '../../network/server/api-versions.ts';
+import type { Authenticator } from '../../network/server/authenticator.ts';
+import type { ConnectionLimitOptions } from '../../network/server/connection-limits.ts';
+import type { ApiRow } from '../../network/server/handler.ts';
+import type { VersionRange } from '../../network/client/link.ts';
+import type { ClientQuotas } from '../../network/quotas/client-quotas.ts';
+import { ConnectionRates } from '../../network/quotas/connection-rates.ts';
+import { RequestThrottle } from '../../network/quotas/request-throttle.ts';
+import { RequestMetrics } from '../../network/server/request-metrics.ts';
+import { type Listener, type ListenerOptions, RequestServer } from '../../network/server/request-server.ts';
+import type { VoterEndpoint } from '../../raft/voters.ts';
+import { addressesOf, canonicalHostName } from '../../runtime/host-names.ts';
+import type { Runtime, ServerTls } from '../../runtime/runtime.ts';
+import { listenerKind } from '../../zookeeper/era.ts';
+import type { ListenerDeps, ListenerKind } from './listener-kind.ts';
+import type { ListenerSecurity } from './listener-security.ts';
+import { openListenersWarning } from './open-listeners.ts';
+import type { QuorumNode } from '../quorum/quorum-node.ts';
+
+/**
+ * The backlog where `socket.listen.backlog.size` has its default: as many connections as the system allows may wait to
+ * be accepted. After a restart all clients come at once, and a connection that finds no room waits a second before it
+ * tries again.
+ */
+const BACKLOG = 65_535;
+
+const SECURITY_PROTOCOL_CODES: Readonly<Record<Endpoint['securityProtocol'], number>> = {
+  PLAINTEXT: 0,
+  SSL: 1,
+  SASL_PLAINTEXT: 2,
+  SASL_SSL: 3,
+};
+
+/** An advertised address, as the broker registers it. */
+export interface AdvertisedEndpoint extends VoterEndpoint {
+  readonly securityProtocol: number;
+}
+
+export interface NodeListenersOptions {
+  readonly config: BrokerConfig;
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  /** The machine's full name, which is advertised for listeners without a host. */
+  readonly hostname: string;
+  readonly features: () => FeatureVersions;
+  /** See FeatureVersions. Used for the broker's listeners. */
+  readonly versionsOfController: (apiKey: number) => VersionRange | undefined | null;
+  readonly clusterId: () => string;
+  readonly onBug: (failure: AssertionFailure) => void;
+  /** Absent: clients have no quotas. */
+  readonly quotas?: ClientQuotas;
+  /** Null at the beginning of the node's start. */
+  readonly quorum: () => QuorumNode | null;
+  /** Whether the broker's clients are served yet. */
+  readonly isServing: () => boolean | Promise<boolean>;
+  /** A request asks the controller for an API whose code is not loaded yet. */
+  readonly loadController: () => void;
+  /** Those with which Kafka's JVM would be started. */
+  readonly systemProperties?: ReadonlyMap<string, string> | undefined;
+}
+
+interface Side {
+  readonly table: ApiTable;
+  readonly server: RequestServer;
+}
+
+/** A listener of the controller that answers some requests in its own way. */
+interface SpecialListener {
+  readonly table: ApiTable;
+  readonly kind: ListenerKind;
+}
+
+export class NodeListeners {
+  readonly #options: NodeListenersOptions;
+  readonly #broker: Side;
+  readonly #controller: Side;
+  readonly #special: SpecialListener[] = [];
+  readonly #bound: Listener[] = [];
+  #security: ListenerSecurity | null = null;
+  /** Null when the node serves no metrics, so that nothing is measured. */
+  readonly requestMetrics: RequestMetrics | null;
+  readonly #connectionRates: ConnectionRates | undefined;
+  #hostname: string;
+  /** The configuration whose limits hold, or will once its names are looked up. */
+  #limitedBy: BrokerConfig | null = null;
+  /** Those of the hosts with limits of their own. */
+  readonly #addresses = new Map<string, readonly string[]>();
+
+  constructor(options: NodeListenersOptions) {
+    this.#options = options;
+    this.#hostname = options.hostname;
+    const features = () => ({
+      ...options.features(),
+      ofController: options.versionsOfController,
+      identity: { clusterId: options.clusterId(), nodeId: options.config.nodeId },
+    });
+    this.requestMetrics = options.config.metricsAddress === null ? null : new RequestMetrics(options.runtime.clock);
+    const measured = this.requestMetrics === null ? {} : { requestMetrics: this.requestMetrics };
+    const { quotas, runtime } = options;
+    this.#connectionRates = quotas && new ConnectionRates(quotas, runtime.timers);
+    const connectionRates = this.#connectionRates;
+    this.#broker = {
+      table: new ApiTable([], options.isServing),
+      server: requestServer({ ...options, ...measured, connectionRates, features }),
+    };
+    this.#controller = {
+      table: this.#controllerTable(),
+      server: requestServer({ ...options, ...measured, connectionRates }),
+    };
+  }
+
+  /** The listeners with their bound ports. */
+  get bound(): readonly Listener[] {
+    return this.#bound;
+  }
+
+  /** Rejects with a KtsError that names the address which is taken. */
+  async bind(): Promise<void> {
+    const { config, logger } = this.#options;
+    const acceptor = logger.named('kafka.network.DataPlaneAcceptor');
+    await this.limitConnections(config);
+    const told = [...config.advertisedListeners, ...config.advertisedControllerListeners];
+    if (told.some(({ host }) => host === '')) this.#hostname = await canonicalHostName(this.#options.hostname);
+    const authenticators = await this.#authenticators();
+    const prepared: [Endpoint, ListenerOptions][] = [];
+    for (const endpoint of config.listeners) {
+      prepared.push([endpoint, await this.#optionsOf(endpoint, authenticators.get(endpoint.listener))]);
+    }
+    // All at once: what takes its time lies behind, and no client waits at one listener for the next.
+    for (const [endpoint, options] of prepared) {
+      const { server } = this.#sideOf(options.name);
+      try {
+        this.#bound.push(await server.listen(options));
+      } catch (error) {
+        throw listenFailure(endpoint, error);
+      }
+      const host = options.host === '' ? '0.0.0.0' : options.host;
+      acceptor.info(`Awaiting socket connections on ${host}:${this.#bound.at(-1)?.port}.`);
+    }
+    const warning = openListenersWarning(config, this.#bound);
+    if (warning !== undefined) acceptor.warn(warning);
+  }
+
+  #sideOf(name: string): Side {
+    return this.#options.config.controllerListenerNames.includes(name) ? this.#controller : this.#broker;
+  }
+
+  async #optionsOf(endpoint: Endpoint, authenticator: Authenticator | undefined): Promise<ListenerOptions> {
+    const { config } = this.#options;
+    const { listener: name, host, port } = endpoint;
+    const isController = config.controllerListenerNames.includes(name);
+    // With a single listener, clients and other brokers share the same limit.
+    const isProtected = isController || (name === config.interBrokerListenerName && config.brokerListeners.length > 1);
+    const security = { ...(await this.#securityOf(endpoint)), ...(authenticator && { authenticator }) };
+    const options = { name, host, port, table: this.#sideOf(name).table, isProtected, ...security };
+    const kind = await listenerKind(name);
+    return kind === undefined ? options : this.#ofKind(kind, options, isController);
+  }
+
+  /** By listener. Their code is loaded only where clients log in. */
+  async #authenticators(): Promise<ReadonlyMap<string, Authenticator>> {
+    const { config, quorum, isServing } = this.#options;
+    const secured = config.listeners.filter(({ securityProtocol }) => securityProtocol.startsWith('SASL_'));
+    if (secured.length === 0) return new Map();
+    const { SaslListeners } = await import('./sasl-listeners.ts');
+    const logger = this.#options.logger.named('kafka.network.SocketServer');
+    const listeners = new SaslListeners({ ...this.#options, logger, image: () => quorum()?.loader.image });
+    return new Map(
+      secured.map(({ listener }) => {
+        const isController = config.controllerListenerNames.includes(listener);
+        return [listener, listeners.authenticator(listener, isController ? () => true : isServing)];
+      }),
+    );
+  }
+
+  /** Nothing where the listener speaks no TLS: then no code for it is loaded. */
+  async #securityOf(endpoint: Endpoint): Promise<Pick<ListenerOptions, 'tls' | 'authenticator'>> {
+    if (!endpoint.securityProtocol.endsWith('SSL')) return {};
+    await this.#sideOf(endpoint.listener).server.prepareTls();
+    const { ListenerSecurity } = await import('./listener-security.ts');
+    const logger = this.#options.logger.named('kafka.network.SocketServer');
+    this.#security ??= new ListenerSecurity({ ...this.#options, logger });
+    return this.#security.optionsOf(endpoint);
+  }
+
+  /** Throws a ConfigError when a listener could not go on with these configs. */
+  checkReconfiguration(config: BrokerConfig): void {
+    this.#security?.check(config);
+  }
+
+  /** Applies configs that were changed while the node runs. Rejects as `limitConnections` does. */
+  reconfigure(config: BrokerConfig): Promise<void> {
+    this.renewCertificates(config);
+    return this.limitConnections(config);
+  }
+
+  renewCertificates(config: BrokerConfig): void {
+    this.#security?.update(config);
+  }
+
+  /** What a listener shows and trusts now; undefined where this node has none of that name with TLS. */
+  tlsOf(listener: string): ServerTls | undefined {
+    return this.#security?.tlsOf(listener);
+  }
+
+  /**
+   * Applies `max.connections` and related keys. Rejects with a KtsError when max.connections.per.ip.overrides contains
+   * a name that cannot be resolved; the other limits apply all the same.
+   */
+  async limitConnections(config: BrokerConfig): Promise<void> {
+    this.#limitedBy = config;
+    const perIpOverrides = new Map<string, number>();
+    const unknown: string[] = [];
+    for (const [host, count] of config.maxConnectionsPerIpOverrides) {
+      const found = await addressesOf(host);
+      // Where names cannot be looked up just now, the host is where it was.
+      const addresses = found.length > 0 ? found : (this.#addresses.get(host) ?? []);
+      this.#addresses.set(host, addresses);
+      if (addresses.length === 0) unknown.push(host);
+      for (const address of addresses) perIpOverrides.set(address, count);
+    }
+    // Names may take seconds, and newer limits may hold by then.
+    if (this.#limitedBy !== config) return;
+    const limits: ConnectionLimitOptions = {
+      maxConnections: config['max.connections'],
+      maxConnectionsPerIp: config['max.connections.per.ip'],
+      perIpOverrides,
+      perListener: new Map(
+        config.listeners.map(({ listener }) => [listener, config.listenerNumber(listener, 'max.connections')]),
+      ),
+    };
+    const rate = 'max.connection.creation.rate';
+    const rates = {
+      total: config[rate],
+      perListener: new Map(config.listeners.map(({ listener }) => [listener, config.listenerNumber(listener, rate)])),
+    };
+    if (this.#connectionRates !== undefined) this.#connectionRates.limits = rates;
+    this.#broker.server.limits = limits;
+    this.#controller.server.limits = limits;
+    if (unknown.length === 0) return;
+    throw new KtsError(`max.connections.per.ip.overrides: no address is known for ${unknown.join(', ')}`, {
+      hint: 'Write an IP address, or a name that this machine can look up.',
+    });
+  }
+
+  #ofKind(kind: ListenerKind, options: ListenerOptions, isController: boolean): ListenerOptions {
+    const { config, quorum } = this.#options;
+    const { metrics } = this.#controller.server;
+    const node = () => ({ config, port: options.port, metrics, quorum: quorum() });
+    const answerWord = (word: string) => kind.answerWord(word, node);
+    if (!isController) return { ...options, answerWord };
+    const table = this.#controllerTable();
+    this.#special.push({ table, kind });
+    return { ...options, table, answerWord };
+  }
+
+  #controllerTable(): ApiTable {
+    return new ApiTable([], () => {
+      this.#options.loadController();
+      return true;
+    });
+  }
+
+  /** The APIs of all listeners of the controller; some have rows of their own for them. */
+  get controllerTables(): readonly ApiTable[] {
+    return [this.#controller.table, ...this.#special.map(({ table }) => table)];
+  }
+
+  /** The APIs of the broker's listeners. */
+  get brokerTable(): ApiTable {
+    return this.#broker.table;
+  }
+
+  answerController(rows: readonly ApiRow[], deps: ListenerDeps): void {
+    this.#controller.table.add(rows);
+    for (const { table, kind } of this.#special) table.add(kind.controllerRows(rows, deps));
+  }
+
+  get quotas(): ClientQuotas | undefined {
+    return this.#options.quotas;
+  }
+
+  /** The server of the broker's listeners, and that of the controller's. */
+  get servers(): readonly RequestServer[] {
+    return [this.#broker.server, this.#controller.server];
+  }
+
+  /** The bytes of large answers that the broker's clients have not received yet. */
+  get answerBytes(): number {
+    return this.#broker.server.answerBytes;
+  }
+
+  closeBroker(graceMs: number): Promise<void> {
+    return this.#broker.server.close(graceMs);
+  }
+
+  closeController(graceMs: number): Promise<void> {
+    return this.#controller.server.close(graceMs);
+  }
+
+  /** The endpoints of this controller for other nodes, in the order of controller.listener.names. */
+  controllerEndpoints(): VoterEndpoint[] {
+    return this.#options.config.advertisedControllerListeners.map((endpoint) => {
+      const { listener, host, port } = this.#resolve(endpoint);
+      return { name: listener, host, port };
+    });
+  }
+
+  /** The endpoints that clients and other brokers are told to connect to. */
+  advertised(): AdvertisedEndpoint[] {
+    return this.#options.config.advertisedListeners.map((endpoint) => {
+      const { listener, host, port, securityProtocol } = this.#resolve(endpoint);
+      return { name: listener, host, port, securityProtocol: SECURITY_PROTOCOL_CODES[securityProtocol] };
+    });
+  }
+
+  #resolve(endpoint: Endpoint): Endpoint {
+    const port = this.#bound.find(({ name }) => name === endpoint.listener)?.port ?? endpoint.port;
+    return resolveEndpoint(endpoint, this.#hostname, port);
+  }
+}
+
+interface ServerParts {
+  readonly requestMetrics?: RequestMetrics;
+  readonly connectionRates: ConnectionRates | undefined;
+}
+
+function requestServer(options: NodeListenersOptions & ServerParts): RequestServer {
+  const { config, runtime, logger, features, onBug, quotas, connectionRates, requestMetrics } = options;
+  return new RequestServer({
+    runtime,
+    logger: logger.named('kafka.network.SocketServer'),
+    ...(quotas && { throttle: new RequestThrottle(quotas, runtime.timers) }),
+    ...(connectionRates && { connectionRates }),
+    socketRequestMaxBytes: config.socketRequestMaxBytes,
+    queuedMaxRequestBytes: config['queued.max.request.bytes'],
+    connectionsMaxIdleMs: config['connections.max.idle.ms'],
+    backlog: config.values.isDefault('socket.listen.backlog.size') ? BACKLOG : config['socket.listen.backlog.size'],
+    features,
+    onBug,
+    ...(requestMetrics === undefined ? {} : { requestMetrics }),
+  });
+}
+
+function listenFailure(endpoint: Endpoint, error: unknown): KtsError {
+  const where = `${endpoint.host === '' ? '0.0.0.0' : endpoint.host}:${endpoint.port}`;
+  if ((error as { code?: string }).code === 'EADDRINUSE') {
+    return new KtsError(`Socket server failed to bind to ${where}: Address already in use.`, {
+      hint: `Stop the program that listens there, or choose another port for listener ${endpoint.listener}.`,
+      cause: error,
+    });
+  }
+  return new KtsError(`Socket server failed to bind to ${where}: ${causeText(error)}`, { cause: error });
+}

@@ -1,0 +1,88 @@
+/** What the SASL listeners of a node check log-ins with. */
+import { KtsError } from '../../base/kts-error.ts';
+import { causeText, type Logger } from '../../base/logger.ts';
+import type { BrokerConfig } from '../../config/broker-config.ts';
+import { ListenerValues } from '../../config/listener-values.ts';
+import type { MetadataImage } from '../../metadata/image.ts';
+import type { Authenticator } from '../../network/server/authenticator.ts';
+import { SaslAuthenticator } from '../../network/server/sasl-login.ts';
+import { httpGet } from '../../runtime/http-text.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
+import { type JaasModule, parseJaasFile } from '../../security/sasl/jaas.ts';
+import { saslMechanisms } from '../../security/sasl/sasl-mechanisms.ts';
+import { scramAccounts } from './scram-accounts.ts';
+import { TokenAccounts } from './token-accounts.ts';
+
+const JAAS_FILE = 'java.security.auth.login.config';
+const DOWNLOAD_TIMEOUT_MS = 10_000;
+
+export interface SaslListenersOptions {
+  readonly config: BrokerConfig;
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  /** Those of KAFKA_OPTS. */
+  readonly systemProperties?: ReadonlyMap<string, string> | undefined;
+  readonly clusterId: () => string;
+  /** The committed metadata; undefined before there is any. */
+  readonly image: () => MetadataImage | undefined;
+}
+
+export class SaslListeners {
+  readonly #options: SaslListenersOptions;
+  readonly #tokens: TokenAccounts;
+  #jaasFile: ReadonlyMap<string, readonly JaasModule[]> | null | undefined;
+
+  constructor(options: SaslListenersOptions) {
+    this.#options = options;
+    const { config, runtime, image } = options;
+    const secretKey = config['delegation.token.secret.key'];
+    this.#tokens = new TokenAccounts({ secretKey, image, clock: runtime.clock, random: runtime.random });
+  }
+
+  /**
+   * `isReady` tells whether the node knows its users yet. Throws a KtsError where log-ins cannot be checked as the
+   * configuration asks for.
+   */
+  authenticator(listener: string, isReady: () => boolean | Promise<boolean>): Authenticator {
+    const { config, runtime, logger, clusterId, image } = this.#options;
+    const mechanisms = saslMechanisms(new ListenerValues(config.values.given, listener), {
+      jaasFile: this.#readJaasFile(),
+      accounts: scramAccounts(image, this.#tokens),
+      random: runtime.random,
+      secret: clusterId,
+      tokens: {
+        ...runtime,
+        systemProperties: this.#options.systemProperties ?? new Map(),
+        download: (url, tls) => httpGet({ url, timeoutMs: DOWNLOAD_TIMEOUT_MS, tls }),
+        warn: (line) => logger.warn(line),
+      },
+    });
+    return new SaslAuthenticator({
+      runtime,
+      logger,
+      mechanisms,
+      maxReceiveBytes: config['sasl.server.max.receive.size'],
+      failureDelayMs: config['connection.failed.authentication.delay.ms'],
+      isReady,
+    });
+  }
+
+  #readJaasFile(): ReadonlyMap<string, readonly JaasModule[]> | null {
+    if (this.#jaasFile !== undefined) return this.#jaasFile;
+    const { systemProperties = new Map() } = this.#options;
+    const path = systemProperties.get(JAAS_FILE);
+    this.#jaasFile = path === undefined ? null : parseJaasFile(this.#read(path), systemProperties);
+    return this.#jaasFile;
+  }
+
+  #read(path: string): string {
+    try {
+      return this.#options.runtime.files.readFileSync(path).toString('utf8');
+    } catch (error) {
+      throw new KtsError(`${path} cannot be read: ${causeText(error)}`, {
+        hint: `KAFKA_OPTS names it in -D${JAAS_FILE}.`,
+        cause: error,
+      });
+    }
+  }
+}

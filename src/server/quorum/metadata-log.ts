@@ -1,0 +1,313 @@
+/**
+ * Raft's log, stored in the partition `__cluster_metadata-0`. It is opened like after an unclean stop with recovery
+ * point 0, so that every batch is checked at each start, as in Kafka; the checkpoints of the log directories do not
+ * include it.
+ *
+ * A full disk does not stop the node. Records that cannot be written wait in memory, in order. They count as appended
+ * but not as durable, so that nothing is committed before it is in the file.
+ */
+import { join } from 'node:path';
+import { assert } from '../../base/assert.ts';
+import { METADATA_TOPIC_ID } from '../../base/uuid.ts';
+import { forEachBatch, lastOffsetAt, partitionLeaderEpochAt } from '../../protocol/batch/batch.ts';
+import type { SnapshotId } from '../../raft/raft-client.ts';
+import type { OffsetAndEpoch, RaftLog } from '../../raft/raft-log.ts';
+import { makePrivateDirectory } from '../../runtime/private-files.ts';
+import { DEFAULT_LOG_CONFIG, NEVER_MS } from '../../storage/log/log-config.ts';
+import { isOutOfSpace, type LogContext } from '../../storage/log/log-context.ts';
+import type { LogSegment } from '../../storage/segment/log-segment.ts';
+import { UnifiedLog } from '../../storage/log/unified-log.ts';
+import { MetadataTail } from './metadata-tail.ts';
+
+export const METADATA_TOPIC = '__cluster_metadata';
+
+export interface MetadataLogSettings {
+  /** `metadata.log.segment.bytes`. */
+  readonly segmentBytes: number;
+  /** `metadata.log.segment.ms`. */
+  readonly segmentMs: number;
+  /** The log directory that holds the partition. */
+  readonly directory: string;
+}
+
+export class MetadataLog implements RaftLog {
+  readonly #log: UnifiedLog;
+  readonly #tail: MetadataTail;
+  readonly #context: LogContext;
+  /** Batches that the full disk has not accepted yet. They follow the end of the file. */
+  #held: Uint8Array[] = [];
+  #heldBytes = 0;
+  #stalled = Promise.withResolvers<void>();
+  #closed = false;
+  /** The end of the file was looked at in this turn of the loop. */
+  #isHealed = false;
+  /** The epoch at the start of a log that begins behind a snapshot. */
+  #startEpoch = 0;
+
+  private constructor(log: UnifiedLog, context: LogContext) {
+    this.#log = log;
+    this.#context = context;
+    this.#tail = new MetadataTail(context.clock, context.logger);
+  }
+
+  static open(context: LogContext, settings: MetadataLogSettings): MetadataLog {
+    const path = join(settings.directory, `${METADATA_TOPIC}-0`);
+    // The keys of SCRAM users are in it, and the passwords among the configs of brokers.
+    makePrivateDirectory(context.files, path);
+    const log = UnifiedLog.open(context, {
+      path,
+      topic: METADATA_TOPIC,
+      partition: 0,
+      topicId: METADATA_TOPIC_ID,
+      config: {
+        ...DEFAULT_LOG_CONFIG,
+        segmentBytes: settings.segmentBytes,
+        segmentMs: settings.segmentMs,
+        // Only snapshots decide which segments of this log are deleted.
+        retentionMs: -1,
+        retentionBytes: -1,
+        maxMessageBytes: MAX_BATCH_BYTES,
+        messageTimestampAfterMaxMs: NEVER_MS,
+      },
+      clean: false,
+      recoveryPoint: 0,
+      logStartOffset: 0,
+      startsAnywhere: true,
+    });
+    return new MetadataLog(log, context);
+  }
+
+  /** The partition's log in which the metadata is stored. */
+  get partitionLog(): UnifiedLog {
+    return this.#log;
+  }
+
+  startOffset(): number {
+    return this.#log.logStartOffset;
+  }
+
+  endOffset(): number {
+    const last = this.#held.at(-1);
+    return last === undefined ? this.#log.logEndOffset : endOf(last);
+  }
+
+  lastEpoch(): number {
+    const last = this.#held.at(-1);
+    if (last !== undefined) return partitionLeaderEpochAt(last, 0);
+    return this.#log.latestEpoch >= 0 ? this.#log.latestEpoch : this.#startEpoch;
+  }
+
+  /** Includes the batches that wait for space: a leader must not report an end before them to its followers. */
+  endOffsetForEpoch(epoch: number): OffsetAndEpoch {
+    let end = this.#endInFile(epoch);
+    for (const held of this.#held) {
+      forEachBatch(held, (bytes, at) => {
+        const batchEpoch = partitionLeaderEpochAt(bytes, at);
+        if (batchEpoch <= epoch) end = { offset: lastOffsetAt(bytes, at) + 1, epoch: batchEpoch };
+      });
+    }
+    return end;
+  }
+
+  #endInFile(epoch: number): OffsetAndEpoch {
+    const end = this.#log.endOffsetForEpoch(epoch);
+    if (end.endOffset >= 0) return { offset: end.endOffset, epoch: end.leaderEpoch };
+    // An epoch later than all known ones ends at the log's end; one before all of them at its start.
+    if (epoch > this.lastEpoch()) return { offset: this.endOffset(), epoch: this.lastEpoch() };
+    return { offset: this.startOffset(), epoch: this.#startEpoch };
+  }
+
+  append(batches: Uint8Array): void {
+    if (this.#held.length === 0 && this.#tryToWrite(batches)) return;
+    this.#held.push(Buffer.from(batches));
+    this.#heldBytes += batches.length;
+    assert(this.#heldBytes <= MAX_HELD_BYTES, 'more metadata than memory waits for space on the disk');
+    if (this.#held.length > 1) return;
+    this.#context.logger.error(
+      'The disk of __cluster_metadata-0 is full: changes of metadata wait until there is space',
+    );
+    this.#stalled.resolve();
+  }
+
+  /**
+   * Also waits for space on the disk. The promise stays pending when the log is closed meanwhile, because the waiting
+   * batches are not committed then.
+   */
+  async sync(): Promise<void> {
+    let isFull = false;
+    for (;;) {
+      this.#tail.heal();
+      if (this.#writeHeld()) {
+        try {
+          await this.#log.flush();
+          if (isFull && this.#held.length === 0) this.#stalled = Promise.withResolvers();
+          return;
+        } catch (error) {
+          if (!isOutOfSpace(error) || this.#log.health.failure !== null) throw error;
+          // The records had room in the last block of their file, and the file of epochs has none.
+          isFull = true;
+          this.#stalled.resolve();
+        }
+      }
+      await this.#pause();
+    }
+  }
+
+  waitsForSpace(): boolean {
+    return this.#held.length > 0 && this.#heldBytes < MAX_HELD_BYTES / 2;
+  }
+
+  /** Resolves once changes have to wait for space. */
+  whenStalled(): Promise<void> {
+    return this.#stalled.promise;
+  }
+
+  #tryToWrite(batches: Uint8Array): boolean {
+    try {
+      this.#log.appendAsFollower(asBuffer(batches));
+    } catch (error) {
+      if (isOutOfSpace(error)) return false;
+      throw error;
+    }
+    this.#tail.note(this.#log.segments.at(-1) as LogSegment, batches);
+    return true;
+  }
+
+  /** Returns true when no batch is waiting any more. */
+  #writeHeld(): boolean {
+    if (this.#held.length === 0) return true;
+    // A failed attempt is logged as an error, so that it is made only when there is some space.
+    const { totalBytes, usableBytes } = this.#context.files.freeBytesSync(this.#log.directory);
+    if (totalBytes > 0 && usableBytes < HOPE_BYTES + this.#heldBytes) return false;
+    while (this.#held.length > 0 && this.#tryToWrite(this.#held[0] as Uint8Array)) {
+      this.#heldBytes -= (this.#held.shift() as Uint8Array).length;
+    }
+    if (this.#held.length > 0) return false;
+    this.#stalled = Promise.withResolvers();
+    this.#context.logger.info('There is space again for __cluster_metadata-0');
+    return true;
+  }
+
+  #pause(): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#context.timers.after(RETRY_MS, () => !this.#closed && resolve(), { unref: true });
+    return promise;
+  }
+
+  read(offset: number, maxBytes: number): Uint8Array {
+    this.#healOnce();
+    if (offset >= this.#log.logEndOffset) return this.#readHeld(offset);
+    const slice = this.#log.read(offset, maxBytes, { maxOffset: this.#log.logEndOffset, minOneBatch: true });
+    const bytes = slice.toBuffer();
+    return bytes.subarray(
+      0,
+      forEachBatch(bytes, () => true),
+    );
+  }
+
+  /** Once in a turn: a leader reads for each of its followers, and a cluster may have hundreds. */
+  #healOnce(): void {
+    if (this.#isHealed) return;
+    this.#tail.heal();
+    this.#isHealed = true;
+    this.#context.timers.soon(() => {
+      this.#isHealed = false;
+    });
+  }
+
+  /** What is committed has to be known without space as well: deleted topics are what makes it. */
+  #readHeld(offset: number): Uint8Array {
+    const held = this.#held.find((batches) => endOf(batches) > offset);
+    if (held === undefined) return NOTHING;
+    let start = 0;
+    forEachBatch(held, (bytes, at, size) => {
+      if (lastOffsetAt(bytes, at) < offset) start = at + size;
+    });
+    return held.subarray(start);
+  }
+
+  truncateTo(offset: number): void {
+    this.#tail.forget();
+    this.#dropHeld(offset);
+    this.#log.truncateTo(offset);
+  }
+
+  truncateFully(to: SnapshotId): void {
+    this.#tail.forget();
+    this.#dropHeld(0);
+    this.#log.truncateFullyAndStartAt(to.endOffset);
+    this.#startEpoch = to.epoch;
+  }
+
+  /**
+   * This log is never compacted, and acknowledged batches were synced together with all earlier ones. So a gap means
+   * that segments before a snapshot were being removed, or that the batches behind it were never acknowledged.
+   */
+  settleGaps(covered: number): void {
+    const log = this.#log;
+    for (let gapAt = log.gapAt; gapAt !== null; gapAt = log.gapAt) {
+      const end = gapAt;
+      const behind = log.segments.find(({ baseOffset }) => baseOffset > end)?.baseOffset ?? log.logEndOffset;
+      if (behind > covered) this.truncateTo(end);
+      else {
+        log.updateHighWatermark(log.logEndOffset);
+        log.deleteRecordsBefore(behind, 'a snapshot that has what is missing before it');
+        log.deleteOldSegments();
+      }
+    }
+  }
+
+  deleteBefore(snapshot: SnapshotId): void {
+    // The snapshot has records that still wait for space. The log begins at the next one.
+    if (snapshot.endOffset > this.#log.logEndOffset) return;
+    this.#tail.forget();
+    this.#log.updateHighWatermark(this.#log.logEndOffset);
+    this.#log.deleteRecordsBefore(snapshot.endOffset);
+    this.#log.deleteOldSegments();
+    this.#startEpoch = snapshot.epoch;
+  }
+
+  sizeInBytes(): number {
+    return this.#log.sizeInBytes;
+  }
+
+  async close(): Promise<void> {
+    this.#closed = true;
+    this.#tail.heal();
+    try {
+      await this.#log.close();
+    } catch (error) {
+      // A full disk has been logged already, and each start checks the whole log anyway.
+      if (!isOutOfSpace(error)) throw error;
+    }
+  }
+
+  #dropHeld(offset: number): void {
+    if (this.#held.length === 0) return;
+    this.#held = this.#held.filter((batch) => endOf(batch) <= offset);
+    this.#heldBytes = this.#held.reduce((bytes, batch) => bytes + batch.length, 0);
+    if (this.#held.length === 0) this.#stalled = Promise.withResolvers();
+  }
+}
+
+const NOTHING = new Uint8Array(0);
+/** The most bytes that may wait for space. Beyond it the node stops, as after any other failure of its metadata log. */
+const MAX_HELD_BYTES = 16 * 1024 * 1024;
+const HOPE_BYTES = 64 * 1024;
+const RETRY_MS = 500;
+
+/** The offset after batches that were appended together. */
+function endOf(batches: Uint8Array): number {
+  let end = 0;
+  forEachBatch(batches, (bytes, at) => {
+    end = lastOffsetAt(bytes, at) + 1;
+  });
+  return end;
+}
+
+/** Kafka's largest batch of the metadata log is 8 MiB. */
+const MAX_BATCH_BYTES = 8 * 1024 * 1024 + 1024;
+
+function asBuffer(bytes: Uint8Array): Buffer {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+}

@@ -1,0 +1,236 @@
+/**
+ * The part of the metadata quorum that every node has, whatever its roles: raft over the metadata log, as a voter or an
+ * observer; the loader from which both halves of the node get the committed image; and the snapshots.
+ */
+import { join } from 'node:path';
+import { Histogram } from '../../base/histogram.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { Uuid } from '../../base/uuid.ts';
+import type { BrokerConfig } from '../../config/broker-config.ts';
+import { SUPPORTED_FEATURES } from '../../metadata/features.ts';
+import type { MetadataImage } from '../../metadata/image.ts';
+import { MetadataLoader } from '../../metadata/loader.ts';
+import { SnapshotGenerator } from '../../metadata/snapshot-generator.ts';
+import { addressText } from '../../network/address.ts';
+import type { FeatureVersions } from '../../network/server/api-versions.ts';
+import type { ChannelSecurity } from '../../network/client/channel-security.ts';
+import type { LinkTraffic } from '../../network/client/link-traffic.ts';
+import { RaftNode } from '../../raft/raft-node.ts';
+import { staticVoter, type VoterEndpoint } from '../../raft/voters.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
+import { FilePool } from '../../storage/file-pool.ts';
+import type { LogContext } from '../../storage/log/log-context.ts';
+import type { UnifiedLog } from '../../storage/log/unified-log.ts';
+import { METADATA_TOPIC, MetadataLog } from './metadata-log.ts';
+import { probe } from '../probe.ts';
+import { RaftLinks } from './raft-transport.ts';
+import type { ControllerAddress } from '../channel/remote-controller-channel.ts';
+
+export interface QuorumNodeOptions {
+  readonly config: BrokerConfig;
+  readonly clusterId: string;
+  /** The id of the metadata directory. */
+  readonly directoryId: Uuid;
+  /** The endpoints of this controller; empty on a node that is only a broker. */
+  readonly endpoints: readonly VoterEndpoint[];
+  readonly runtime: Runtime;
+  /** Of links to the controllers. */
+  readonly security: ChannelSecurity;
+  readonly logger: Logger;
+  readonly onFatal: (cause: unknown) => void;
+  /** Measures the flushes of this node's logs; absent where there is only the metadata log. */
+  readonly flushTimes?: Histogram | undefined;
+}
+
+export class QuorumNode {
+  readonly raft: RaftNode;
+  readonly loader: MetadataLoader;
+  readonly flushTimes: Histogram;
+  readonly #options: QuorumNodeOptions;
+  readonly #log: MetadataLog;
+  readonly #links: RaftLinks;
+  #leadersHighWatermark = -1;
+
+  constructor(options: QuorumNodeOptions) {
+    this.#options = options;
+    const { config, runtime, logger, flushTimes = new Histogram() } = options;
+    this.flushTimes = flushTimes;
+    this.loader = new MetadataLoader(options.onFatal);
+    this.#links = raftLinks(options);
+    this.#log = MetadataLog.open(
+      { ...logContext(options), flushTimes },
+      {
+        directory: config.metadataLogDir,
+        segmentBytes: config['metadata.log.segment.bytes'],
+        segmentMs: config['metadata.log.segment.ms'],
+      },
+    );
+    this.raft = new RaftNode({
+      nodeId: config.nodeId,
+      directoryId: options.directoryId,
+      clusterId: options.clusterId,
+      log: this.#log,
+      directory: join(config.metadataLogDir, `${METADATA_TOPIC}-0`),
+      staticVoters: staticVoters(config, options.endpoints),
+      localEndpoints: options.endpoints,
+      retentionBytes: config['metadata.max.retention.bytes'],
+      retentionMs: config['metadata.max.retention.ms'],
+      ...quorumSettings(options),
+      transport: this.#links,
+      files: runtime.files,
+      clock: runtime.clock,
+      timers: runtime.timers,
+      logger: logger.named('org.apache.kafka.raft.KafkaRaftClient'),
+      onLeaderCommitted: (highWatermark) => {
+        this.#leadersHighWatermark = Math.max(this.#leadersHighWatermark, highWatermark);
+      },
+      onFatal: options.onFatal,
+    });
+  }
+
+  start(): void {
+    const { config, runtime, logger } = this.#options;
+    this.raft.start();
+    this.raft.register(this.loader);
+    this.loader.addPublisher(
+      new SnapshotGenerator({
+        raft: this.raft,
+        clock: runtime.clock,
+        logger: logger.named('org.apache.kafka.image.publisher.SnapshotGenerator'),
+        maxBytesBetweenSnapshots: config['metadata.log.max.record.bytes.between.snapshots'],
+        maxIntervalMs: config['metadata.log.max.snapshot.interval.ms'],
+      }),
+    );
+  }
+
+  /**
+   * Whether the image has all that the quorum has committed; false until the node knows how far that goes. The high watermark of a
+   * follower does not tell, because it ends with the follower's own log.
+   */
+  isCaughtUp(image: MetadataImage): boolean {
+    const highWatermark = Math.max(this.raft.highWatermark(), this.#leadersHighWatermark);
+    return highWatermark >= 0 && image.offset + 1 >= highWatermark;
+  }
+
+  /** The metadata log, for the metrics. */
+  get metadataLog(): UnifiedLog {
+    return this.#log.partitionLog;
+  }
+
+  /** The number of bytes that raft has sent and received. */
+  get traffic(): LinkTraffic {
+    return this.#links.traffic;
+  }
+
+  /** The leader and its address for the nodes of the cluster; null while they are unknown. */
+  activeController(): ControllerAddress | null {
+    return this.raft.leaderAddress();
+  }
+
+  /** Describes the known leader and the addresses of the other controllers, for messages. */
+  describe(): string {
+    const { quorumVoters, quorumBootstrapServers } = this.#options.config;
+    const { leaderId, epoch } = this.raft.leaderAndEpoch();
+    const known =
+      leaderId < 0 ? 'no leader of the controller quorum is known' : `node ${leaderId} leads epoch ${epoch}`;
+    const where =
+      quorumVoters.length > 0
+        ? `controller.quorum.voters ${quorumVoters.map((voter) => `${voter.nodeId}@${addressText(voter)}`).join(',')}`
+        : `controller.quorum.bootstrap.servers ${quorumBootstrapServers.map(addressText).join(',')}`;
+    return `${known} (${where})`;
+  }
+
+  /** Whether so many voters refuse connections that no leader can be elected; false when that is uncertain. */
+  async isGone(): Promise<boolean> {
+    const { config, runtime } = this.#options;
+    const voters = this.raft.voters();
+    if (!config.fastFailureDetection || voters.length === 0) return false;
+    const addresses = voters.flatMap(({ id, endpoints }) => (id === config.nodeId ? [] : endpoints.slice(0, 1)));
+    const outcomes = await Promise.all(addresses.map((address) => probe(runtime.sockets, address)));
+    const refused = outcomes.filter((outcome) => outcome === 'refused').length;
+    return voters.length - refused < Math.floor(voters.length / 2) + 1;
+  }
+
+  /** The features for ApiVersions. */
+  features(): FeatureVersions {
+    const { image } = this.loader;
+    const supported = SUPPORTED_FEATURES.map(({ name, min, max }) => ({ name, minVersion: min, maxVersion: max }));
+    if (image.offset < 0) return { supported, finalizedEpoch: -1, finalized: [] };
+    const kraft = this.raft.kraftVersion();
+    const finalized = [...image.features].map(([name, level]) => ({ name, level }));
+    if (kraft > 0) finalized.push({ name: 'kraft.version', level: kraft });
+    return { supported, finalizedEpoch: image.offset, finalized };
+  }
+
+  /** Resolves once nothing can be committed because the disk is full. */
+  whenStalled(): Promise<void> {
+    return this.#log.whenStalled();
+  }
+
+  /** Leaves the quorum. A leader resigns first, while its listener still answers the other voters. */
+  async leave(): Promise<void> {
+    // Batches that wait for space on a full disk are not committed, and are not waited for.
+    await Promise.race([this.raft.close(), this.#log.whenStalled()]);
+  }
+
+  /** Called after `leave`. */
+  close(): Promise<void> {
+    return this.#log.close();
+  }
+}
+
+/** The metadata log has its own small pool of files. A failure of its disk stops the node. */
+function logContext({ config, runtime, logger, onFatal }: QuorumNodeOptions): LogContext {
+  const named = logger.named('kafka.raft.KafkaMetadataLog');
+  return {
+    ...runtime,
+    pool: new FilePool(runtime.files),
+    logger: named,
+    producerIdExpirationMs: config['producer.id.expiration.ms'],
+    recoveredDirectory: `${config.metadataLogDir}.recovered`,
+    onStorageFailure: (message, cause) => {
+      named.error(message, cause);
+      onFatal(cause);
+    },
+    onBug: onFatal,
+  };
+}
+
+function raftLinks({ config, runtime, security, logger }: QuorumNodeOptions): RaftLinks {
+  const connectTimeoutMs = Math.max(1, config['controller.quorum.request.timeout.ms']);
+  const named = logger.named('org.apache.kafka.clients.NetworkClient');
+  return new RaftLinks({ runtime, security, logger: named, nodeId: config.nodeId, connectTimeoutMs });
+}
+
+/** The settings of this node for a quorum of several voters. */
+function quorumSettings({ config, runtime }: QuorumNodeOptions) {
+  const electionMs = config['controller.quorum.election.timeout.ms'];
+  const requestMs = config['controller.quorum.request.timeout.ms'];
+  return {
+    bootstrapServers: config.quorumBootstrapServers,
+    listenerNames: config.controllerListenerNames,
+    canVote: config.isController,
+    timeouts: {
+      electionMs,
+      electionBackoffMaxMs: config['controller.quorum.election.backoff.max.ms'],
+      fetchMs: config['controller.quorum.fetch.timeout.ms'],
+      requestMs,
+      retryBackoffMs: config['controller.quorum.retry.backoff.ms'],
+    },
+    prompt: config.fastFailureDetection,
+    autoJoin: config['controller.quorum.auto.join.enable'],
+    fetchMaxBytes: config['controller.quorum.fetch.max.bytes'],
+    snapshotMaxBytes: config['controller.quorum.fetch.snapshot.max.bytes'],
+    random: runtime.random,
+  };
+}
+
+/** Null in a dynamic quorum. If this node itself is listed with port 0, the bound port is used. */
+function staticVoters(config: BrokerConfig, endpoints: readonly VoterEndpoint[]) {
+  if (config.quorumVoters.length === 0) return null;
+  const name = config.controllerListenerNames[0] ?? 'CONTROLLER';
+  return config.quorumVoters.map(({ nodeId: id, host, port }) => {
+    const own = id === config.nodeId && port === 0 ? endpoints[0]?.port : undefined;
+    return staticVoter(id, { name, host, port: own ?? port });
+  });
+}

@@ -1,0 +1,177 @@
+/**
+ * Sends raft's messages as Kafka's requests, over one connection to each node. When a connection ends and the next one
+ * is refused, the node's process is gone, and raft is told at once.
+ */
+import type { Backoff } from '../../base/backoff.ts';
+import type { Logger } from '../../base/logger.ts';
+import { KTS_VERSION } from '../../base/versions.ts';
+import { addressText } from '../../network/address.ts';
+import { type Api, api } from '../../network/api.ts';
+import type { ChannelSecurity } from '../../network/client/channel-security.ts';
+import { type Link, LinkError } from '../../network/client/link.ts';
+import type { LinkTraffic } from '../../network/client/link-traffic.ts';
+import { NetworkClient } from '../../network/client/network-client.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { addRaftVoterRequest, addRaftVoterResponse } from '../../protocol/messages/add-raft-voter.ts';
+import { apiVersionsRequest, apiVersionsResponse } from '../../protocol/messages/api-versions.ts';
+import { beginQuorumEpochRequest, beginQuorumEpochResponse } from '../../protocol/messages/begin-quorum-epoch.ts';
+import { endQuorumEpochRequest, endQuorumEpochResponse } from '../../protocol/messages/end-quorum-epoch.ts';
+import { fetchRequest, fetchResponse } from '../../protocol/messages/fetch.ts';
+import { fetchSnapshotRequest, fetchSnapshotResponse } from '../../protocol/messages/fetch-snapshot.ts';
+import { removeRaftVoterRequest, removeRaftVoterResponse } from '../../protocol/messages/remove-raft-voter.ts';
+import { updateRaftVoterRequest, updateRaftVoterResponse } from '../../protocol/messages/update-raft-voter.ts';
+import { voteRequest, voteResponse } from '../../protocol/messages/vote.ts';
+import type { NodeAddress, RaftRequest, RaftResponse } from '../../raft/messages.ts';
+import type { RaftTransport, RaftTransportEvents } from '../../raft/raft-log.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
+import {
+  addVoterRequestOf,
+  beginRequestOf,
+  endRequestOf,
+  epochAnswerOf,
+  fetchAnswerOf,
+  fetchRequestOf,
+  removeVoterRequestOf,
+  snapshotAnswerOf,
+  snapshotRequestOf,
+  updateVoterAnswerOf,
+  updateVoterRequestOf,
+  voteAnswerOf,
+  voteRequestOf,
+  voterAnswerOf,
+} from './raft-wire.ts';
+
+const VOTE = api(voteRequest, voteResponse);
+const BEGIN = api(beginQuorumEpochRequest, beginQuorumEpochResponse);
+const END = api(endQuorumEpochRequest, endQuorumEpochResponse);
+const FETCH = api(fetchRequest, fetchResponse);
+const SNAPSHOT = api(fetchSnapshotRequest, fetchSnapshotResponse);
+const ADD_VOTER = api(addRaftVoterRequest, addRaftVoterResponse);
+const REMOVE_VOTER = api(removeRaftVoterRequest, removeRaftVoterResponse);
+const API_VERSIONS = api(apiVersionsRequest, apiVersionsResponse);
+const UPDATE_VOTER = api(updateRaftVoterRequest, updateRaftVoterResponse);
+const RECONNECT_BACKOFF: Backoff = { firstMs: 20, maxMs: 200 };
+
+export interface RaftLinksOptions {
+  readonly runtime: Runtime;
+  readonly security: ChannelSecurity;
+  readonly logger: Logger;
+  readonly nodeId: number;
+  /** controller.quorum.request.timeout.ms */
+  readonly connectTimeoutMs: number;
+}
+
+export class RaftLinks implements RaftTransport {
+  readonly #client: NetworkClient<NodeAddress>;
+  #events: RaftTransportEvents = { refused: () => {} };
+  readonly #logger: Logger;
+  /** What was logged of an address since its last connection: it is tried several times a second. */
+  readonly #told = new Map<string, string>();
+
+  constructor({ runtime, security, logger, nodeId, connectTimeoutMs }: RaftLinksOptions) {
+    this.#logger = logger;
+    this.#client = new NetworkClient({
+      runtime,
+      security,
+      clientId: `raft-client-${nodeId}`,
+      connectTimeoutMs,
+      requestTimeoutMs: connectTimeoutMs,
+      reconnectBackoff: RECONNECT_BACKOFF,
+      // A refused connection proves that the process is gone, which no timeout can.
+      reconnectsAtOnce: true,
+      events: {
+        connected: (address) => this.#told.delete(addressText(address)),
+        unreachable: (address, error) =>
+          isRefusal(error) ? this.#events.refused(address) : this.#tell(address, error),
+      },
+    });
+  }
+
+  get traffic(): LinkTraffic {
+    return this.#client.traffic;
+  }
+
+  start(events: RaftTransportEvents): void {
+    this.#events = events;
+  }
+
+  close(): void {
+    this.#client.close(new Error('the node is stopping'));
+  }
+
+  async send(to: NodeAddress, message: RaftRequest, timeoutMs: number): Promise<RaftResponse> {
+    return exchange(await this.#linkTo(to), message, timeoutMs);
+  }
+
+  async kraftVersionsOf(address: NodeAddress, timeoutMs: number) {
+    const software = { clientSoftwareName: 'kts', clientSoftwareVersion: KTS_VERSION };
+    const response = await call(await this.#linkTo(address), API_VERSIONS, software, timeoutMs);
+    const range = response?.supportedFeatures.find(({ name }) => name === 'kraft.version');
+    return range === undefined ? null : { min: range.minVersion, max: range.maxVersion };
+  }
+
+  /** A controller that is away is nothing to tell of. Certificates, passwords and protocols that do not fit need a person. */
+  #tell(address: NodeAddress, error: unknown): void {
+    if (!(error instanceof LinkError) || !error.isFinal) return;
+    const text = addressText(address);
+    if (this.#told.get(text) === error.reason) return;
+    this.#told.set(text, error.reason);
+    const hint = "compare the ssl and sasl keys of the controller listener in both nodes' files";
+    this.#logger.error(`This node cannot get to the controller at ${text}: ${error.reason}; ${hint}`);
+  }
+
+  /**
+   * A node that has taken over the address of another one gets its own connection, so that a refusal is attributed to
+   * the right node.
+   */
+  #linkTo(to: NodeAddress): Promise<Link> {
+    return this.#client.connect(to, { purpose: `${to.id}@` });
+  }
+}
+
+function isRefusal(error: unknown): boolean {
+  return (error as { code?: string }).code === 'ECONNREFUSED';
+}
+
+/** Sends a request in the newest version that both sides support. Throws when the peer does not know the API. */
+async function call<In, Out>(link: Link, which: Api<In, Out>, value: In, timeoutMs: number): Promise<Out | null> {
+  const version = link.version(which as Api<unknown, unknown>);
+  return version === undefined ? null : await link.send(which, version, value, timeoutMs);
+}
+
+function unsupported(): RaftResponse {
+  return { errorCode: ErrorCode.UNSUPPORTED_VERSION, errorMessage: null, leaderId: -1, epoch: -1, nodes: [] };
+}
+
+const FIRST_PRE_VOTE_VERSION = 2;
+
+async function exchange(link: Link, message: RaftRequest, timeoutMs: number): Promise<RaftResponse> {
+  const read = <Out>(response: Out | null, answerOf: (response: Out) => RaftResponse): RaftResponse =>
+    response === null ? unsupported() : answerOf(response);
+  switch (message.kind) {
+    case 'vote': {
+      const version = link.version(VOTE as Api<unknown, unknown>);
+      // A peer without this API is no voter. It must not be taken for an old one that would grant a pre-vote.
+      if (version === undefined) throw new Error('who listens there does not vote');
+      if (message.preVote && version < FIRST_PRE_VOTE_VERSION) return unsupported();
+      return read(await call(link, VOTE, voteRequestOf(message), timeoutMs), voteAnswerOf);
+    }
+    case 'begin':
+      return read(await call(link, BEGIN, beginRequestOf(message), timeoutMs), epochAnswerOf);
+    case 'end':
+      return read(await call(link, END, endRequestOf(message), timeoutMs), epochAnswerOf);
+    case 'fetch': {
+      const version = link.version(FETCH as Api<unknown, unknown>);
+      if (version === undefined) return unsupported();
+      return fetchAnswerOf(await link.send(FETCH, version, fetchRequestOf(message, version), timeoutMs));
+    }
+    case 'snapshot':
+      return read(await call(link, SNAPSHOT, snapshotRequestOf(message), timeoutMs), snapshotAnswerOf);
+    case 'updateVoter':
+      return read(await call(link, UPDATE_VOTER, updateVoterRequestOf(message), timeoutMs), updateVoterAnswerOf);
+    case 'addVoter':
+      return read(await call(link, ADD_VOTER, addVoterRequestOf(message), timeoutMs), voterAnswerOf);
+    case 'removeVoter':
+      return read(await call(link, REMOVE_VOTER, removeVoterRequestOf(message), timeoutMs), voterAnswerOf);
+  }
+}

@@ -1,0 +1,127 @@
+/**
+ * Logs that are to replace another log in a different log directory (KIP-113). A future log has a marked name until it
+ * holds everything that the present log holds. Then the present log is removed first and its name is taken last: two
+ * logs of one partition would keep the node from starting, whereas from a future log alone the next start makes the
+ * partition's log.
+ */
+import { join } from 'node:path';
+import type { LogContext } from '../log/log-context.ts';
+import type { LogDirectory } from './log-directory.ts';
+import type { LogRemoval } from './log-removal.ts';
+import { UnifiedLog } from '../log/unified-log.ts';
+
+/** What LogManager does with the partition's present log and with a failing disk. */
+export interface PresentLogs {
+  readonly directories: readonly LogDirectory[];
+  deleteLog(log: UnifiedLog): void;
+  takeLog(log: UnifiedLog): void;
+  failDirectory(path: string, message: string, cause: unknown): void;
+}
+
+export class FutureLogs {
+  readonly #present: PresentLogs;
+  readonly #removal: LogRemoval;
+  /** The future logs by the partition's name. */
+  readonly #logs = new Map<string, UnifiedLog>();
+  /** The target directories of moves that a stop of the node has interrupted. */
+  readonly #interrupted = new Map<string, string>();
+
+  constructor(present: PresentLogs, removal: LogRemoval) {
+    this.#present = present;
+    this.#removal = removal;
+  }
+
+  get(name: string): UnifiedLog | null {
+    return this.#logs.get(name) ?? null;
+  }
+
+  noteInterrupted(name: string, path: string): void {
+    this.#interrupted.set(name, path);
+  }
+
+  /** Returns the directory to which the partition was being moved when the node stopped, and forgets it. */
+  takeInterrupted(name: string): string | null {
+    const path = this.#interrupted.get(name) ?? null;
+    this.#interrupted.delete(name);
+    return path;
+  }
+
+  /** Creates an empty log in another directory, which will be filled from `log`. */
+  create(log: UnifiedLog, directory: LogDirectory): UnifiedLog {
+    const { topic, partition, topicId, config } = log;
+    const path = this.#removal.markedPath(directory, log, 'future');
+    const of = { topic, partition, topicId, config, path, directoryId: directory.id };
+    const empty = { clean: true, recoveryPoint: 0, logStartOffset: 0 };
+    const future = UnifiedLog.open(directory.context as LogContext, { ...of, ...empty });
+    future.cleaning.beginCopy(log.cleaning);
+    this.#logs.set(log.name, future);
+    directory.logs.add(future);
+    return future;
+  }
+
+  /** The move is cancelled: the future log is removed. */
+  drop(future: UnifiedLog): void {
+    const directory = this.leave(future);
+    if (directory === undefined) return;
+    try {
+      this.#removal.discard(directory, future.path, future);
+    } catch (error) {
+      this.#present.failDirectory(directory.path, `Error while renaming ${future.path}`, error);
+    }
+  }
+
+  /** The future log is closed, and its files stay. Returns the directory in which they lie, if that is online. */
+  leave(future: UnifiedLog): LogDirectory | undefined {
+    const directory = this.#directoryOf(future);
+    if (directory === undefined) return undefined;
+    this.#logs.delete(future.name);
+    directory.logs.delete(future);
+    future.abandon();
+    return directory;
+  }
+
+  /**
+   * The future log holds everything that `log` holds, and replaces it. Returns false when its disk refuses the new name: then the
+   * present log has its own again.
+   */
+  promote(log: UnifiedLog, future: UnifiedLog): boolean {
+    const directory = this.#directoryOf(future);
+    const source = this.#present.directories.find(({ logs }) => logs.has(log));
+    if (directory === undefined || source === undefined) return false;
+    const { path } = log;
+    const isRenamed = this.#rename(source, log, this.#removal.markedPath(source, log, 'delete'));
+    this.#logs.delete(future.name);
+    if (!this.#rename(directory, future, join(directory.path, future.name))) {
+      if (isRenamed) this.#rename(source, log, path);
+      return false;
+    }
+    this.#present.deleteLog(log);
+    future.cleaning.takeOver(log.cleaning);
+    this.#present.takeLog(future);
+    return true;
+  }
+
+  /** The log's directory is offline. Returns true when the log was a future one. */
+  forget(log: UnifiedLog): boolean {
+    return this.#logs.get(log.name) === log && this.#logs.delete(log.name);
+  }
+
+  abandon(): void {
+    for (const log of this.#logs.values()) log.abandon();
+  }
+
+  #rename(directory: LogDirectory, log: UnifiedLog, path: string): boolean {
+    try {
+      log.rename(path);
+      return true;
+    } catch (error) {
+      this.#present.failDirectory(directory.path, `Error while renaming ${log.path}`, error);
+      return false;
+    }
+  }
+
+  #directoryOf(future: UnifiedLog): LogDirectory | undefined {
+    if (this.#logs.get(future.name) !== future) return undefined;
+    return this.#present.directories.find((directory) => directory.logs.has(future));
+  }
+}

@@ -1,0 +1,218 @@
+/**
+ * One of `log.dirs`: its lock, its identity, its checkpoints, and the logs in it. A directory is online or offline, and
+ * never comes back without a restart.
+ */
+import { join } from 'node:path';
+import { KtsError } from '../../base/kts-error.ts';
+import type { Logger } from '../../base/logger.ts';
+import { MIGRATING_DIR, type Uuid } from '../../base/uuid.ts';
+import type { FileLock, Files } from '../../runtime/runtime.ts';
+import {
+  CorruptCheckpointError,
+  encodeOffsetCheckpoint,
+  type OffsetCheckpoint,
+  readOffsetCheckpoint,
+} from './checkpoint-file.ts';
+import { type CleanShutdown, readCleanShutdownFile } from './clean-shutdown-file.ts';
+import {
+  CLEANER_OFFSET_CHECKPOINT,
+  HIGH_WATERMARK_CHECKPOINT,
+  LOCK_FILE,
+  LOG_START_OFFSET_CHECKPOINT,
+  RECOVERY_POINT_CHECKPOINT,
+} from '../file-names.ts';
+import { GroupCommit } from '../log/group-commit.ts';
+import type { LogContext } from '../log/log-context.ts';
+import { readMetaProperties } from './meta-properties.ts';
+import { hasTransactionIndexes } from '../recovery/transaction-index-mark.ts';
+import type { UnifiedLog } from '../log/unified-log.ts';
+
+/** The content of the checkpoint files when the directory was opened. */
+export interface LoadedCheckpoints {
+  readonly recoveryPoints: OffsetCheckpoint;
+  readonly logStartOffsets: OffsetCheckpoint;
+  readonly highWatermarks: OffsetCheckpoint;
+  readonly cleanerOffsets: OffsetCheckpoint;
+}
+
+/** What the checkpoints say of a log. */
+type CheckpointedLog = Pick<
+  UnifiedLog,
+  'topic' | 'partition' | 'recoveryPoint' | 'highWatermark' | 'logStartOffset'
+> & {
+  readonly segments: readonly { readonly baseOffset: number }[];
+  readonly cleaning: { readonly checkpoint: number | null };
+};
+
+interface UnopenedLog extends CheckpointedLog {
+  readonly path: string;
+  /** The last stop that had it open was not clean. */
+  readonly needsRecovery: boolean;
+}
+
+export class LogDirectory {
+  readonly path: string;
+  readonly logs = new Set<UnifiedLog>();
+  /** Logs that could not be opened, by name. The next start may open them, and needs what the checkpoints say now. */
+  readonly unopened = new Map<string, UnopenedLog>();
+  /** Set once by the manager, right after construction. */
+  context: LogContext | null = null;
+  id: Uuid = MIGRATING_DIR;
+  /** New replicas go elsewhere (`cordoned.log.dirs`). May be altered while the logs are open. */
+  isCordoned = false;
+  /** The reason why the directory is offline; null while it is online. */
+  failure: string | null = null;
+  /** How many appends were refused because the disk was full. */
+  fullDiskRefusals = 0;
+  cleanShutdown: CleanShutdown | null = null;
+  /** Every aborted transaction in the logs stands in an index. */
+  hasTransactionIndexes = false;
+  readonly #files: Files;
+  readonly #logger: Logger;
+  #lock: FileLock | null = null;
+  /** The last content of each checkpoint file, so that an unchanged one is not written again. */
+  readonly #written = new Map<string, string>();
+  // Each file has one writer at a time, since two would share the temporary file.
+  readonly #recoveryPointWrites = this.#commit(RECOVERY_POINT_CHECKPOINT, () => this.#recoveryPoints());
+  readonly #logStartOffsetWrites = this.#commit(LOG_START_OFFSET_CHECKPOINT, () => this.#logStartOffsets());
+  readonly #highWatermarkWrites = this.#commit(HIGH_WATERMARK_CHECKPOINT, () => this.#highWatermarks());
+
+  readonly #cleanerOffsetWrites = this.#commit(CLEANER_OFFSET_CHECKPOINT, () => this.#cleanerOffsets());
+
+  constructor(path: string, files: Files, logger: Logger) {
+    this.path = path;
+    this.#files = files;
+    this.#logger = logger;
+  }
+
+  /** False in a directory that is used for the first time. */
+  get hasCheckpoints(): boolean {
+    return this.#written.size > 0;
+  }
+
+  /** Why the next start has to recover the directory, be it that of kts or of Kafka; undefined where it need not. */
+  get doubt(): string | undefined {
+    // A log whose assert failed was closed as it was, without the ends of its indexes and its producer snapshot.
+    const open = [...this.logs].find((log) => log.gapAt !== null || log.health.failure !== null);
+    if (open !== undefined) return `${open.path} may lack records`;
+    const unopened = [...this.unopened.values()].find((log) => log.needsRecovery);
+    return unopened && `${unopened.path} could not be opened, and has to be repaired or moved away`;
+  }
+
+  get offline(): boolean {
+    return this.failure !== null;
+  }
+
+  /** Takes the lock and reads the directory's identity. Throws a KtsError when another process holds the lock. */
+  open(): void {
+    if (this.#files.statSync(this.path) === null) {
+      this.#logger.info(`Log directory ${this.path} not found, creating it.`);
+      this.#files.makeDirectorySync(this.path);
+    }
+    const lockFile = this.#files.statSync(join(this.path, LOCK_FILE)) !== null;
+    this.#lock = this.#files.lockSync(join(this.path, LOCK_FILE));
+    if (this.#lock === null) {
+      throw new KtsError(
+        `Failed to acquire lock on file .lock in ${this.path}. A Kafka instance in another process or thread is using this directory.`,
+        {
+          hint: 'kts jps lists the nodes that run. Another one needs directories of its own: log.dirs, or --data-dir.',
+        },
+      );
+    }
+    this.id = readMetaProperties(this.#files, this.path)?.directoryId ?? MIGRATING_DIR;
+    const cleanShutdown = readCleanShutdownFile(this.#files, this.path);
+    this.cleanShutdown = cleanShutdown;
+    this.hasTransactionIndexes = hasTransactionIndexes(this.#files, this.path, { cleanShutdown, lockFile });
+  }
+
+  readCheckpoints(): LoadedCheckpoints {
+    return {
+      recoveryPoints: this.#readCheckpoint(RECOVERY_POINT_CHECKPOINT, 'resetting the recovery checkpoint to 0'),
+      logStartOffsets: this.#readCheckpoint(
+        LOG_START_OFFSET_CHECKPOINT,
+        'log start offsets are taken from the first segments',
+      ),
+      highWatermarks: this.#readCheckpoint(HIGH_WATERMARK_CHECKPOINT, 'high watermarks start at the log start offsets'),
+      cleanerOffsets: this.#readCheckpoint(
+        CLEANER_OFFSET_CHECKPOINT,
+        'compacted logs are cleaned from their beginning',
+      ),
+    };
+  }
+
+  /** Writes recovery points, log start offsets and how far logs are cleaned. */
+  async writeOffsetCheckpoints(): Promise<void> {
+    await this.#recoveryPointWrites.run();
+    await this.#logStartOffsetWrites.run();
+    await this.writeCleanerOffsets();
+  }
+
+  writeCleanerOffsets(): Promise<void> {
+    return this.#cleanerOffsetWrites.run();
+  }
+
+  writeHighWatermarks(): Promise<void> {
+    return this.#highWatermarkWrites.run();
+  }
+
+  unlock(): void {
+    this.#lock?.release();
+    this.#lock = null;
+  }
+
+  #recoveryPoints(): string {
+    return encodeOffsetCheckpoint(this.#entries((log) => log.recoveryPoint));
+  }
+
+  #highWatermarks(): string {
+    return encodeOffsetCheckpoint(this.#entries((log) => log.highWatermark));
+  }
+
+  /** Names only log start offsets that differ from the first segment's name. */
+  #logStartOffsets(): string {
+    const moved = this.#checkpointed.filter((log) => log.logStartOffset > (log.segments[0]?.baseOffset ?? 0));
+    return encodeOffsetCheckpoint(
+      moved.map(({ topic, partition, logStartOffset }) => ({ topic, partition, offset: logStartOffset })),
+    );
+  }
+
+  /** Empty while no log was ever cleaned; then there is no file. */
+  #cleanerOffsets(): string {
+    const cleaned = this.#checkpointed.filter((log) => log.cleaning.checkpoint !== null);
+    if (cleaned.length === 0 && !this.#written.has(CLEANER_OFFSET_CHECKPOINT)) return '';
+    return encodeOffsetCheckpoint(
+      cleaned.map(({ topic, partition, cleaning }) => ({ topic, partition, offset: cleaning.checkpoint ?? 0 })),
+    );
+  }
+
+  get #checkpointed(): readonly CheckpointedLog[] {
+    return [...this.unopened.values(), ...this.logs];
+  }
+
+  *#entries(offsetOf: (log: CheckpointedLog) => number) {
+    for (const log of this.#checkpointed) yield { topic: log.topic, partition: log.partition, offset: offsetOf(log) };
+  }
+
+  #commit(name: string, content: () => string): GroupCommit {
+    return new GroupCommit(async () => {
+      const text = content();
+      if (text === '' || this.offline || this.#written.get(name) === text) return;
+      await this.#files.replaceFile(join(this.path, name), text);
+      this.#written.set(name, text);
+    });
+  }
+
+  #readCheckpoint(name: string, consequence: string): OffsetCheckpoint {
+    try {
+      const path = join(this.path, name);
+      const offsets = readOffsetCheckpoint(this.#files, path);
+      // The file has to be written again once a log that it names is gone.
+      if (offsets.size > 0) this.#written.set(name, this.#files.readFileSync(path).toString());
+      return offsets;
+    } catch (error) {
+      if (!(error instanceof CorruptCheckpointError)) throw error;
+      this.#logger.error(`${error.message}; ${consequence}`);
+      return new Map();
+    }
+  }
+}

@@ -1,0 +1,77 @@
+/**
+ * How a log gets to the disk: one flush at a time, shared by all who wait for it. A failed fsync is never tried again: the log takes
+ * no more appends.
+ */
+import { dirname } from 'node:path';
+import { AssertionFailure } from '../../base/assert.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { GroupCommit } from '../log/group-commit.ts';
+import type { LocalLog } from '../log/local-log.ts';
+import type { LogContext } from '../log/log-context.ts';
+import type { LogHealth } from '../log/log-health.ts';
+
+interface LogFlushesOptions {
+  /** The log's name, for its errors. */
+  readonly name: string;
+  readonly health: LogHealth;
+  /** The offset up to which no records are missing. */
+  readonly wholeEnd: () => number;
+  readonly writeEpochs: () => Promise<void>;
+}
+
+const ALREADY_DURABLE = Promise.resolve();
+
+export class LogFlushes {
+  /** Monotonic: the wall clock may be set back, and no flush may wait for that. */
+  lastMs: number;
+  readonly #context: LogContext;
+  readonly #local: LocalLog;
+  readonly #options: LogFlushesOptions;
+  readonly #runs = new GroupCommit(() => this.#flushNow());
+
+  constructor(context: LogContext, local: LocalLog, options: LogFlushesOptions) {
+    this.#context = context;
+    this.#local = local;
+    this.#options = options;
+    this.lastMs = context.clock.monotonicMs();
+  }
+
+  flush(): Promise<void> {
+    return this.#local.isDurable ? ALREADY_DURABLE : this.#runs.run();
+  }
+
+  async #flushNow(): Promise<void> {
+    const { name, health, wholeEnd, writeEpochs } = this.#options;
+    const local = this.#local;
+    if (health.failure !== null) throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, health.failure);
+    const mark = local.flushMark(wholeEnd());
+    const { clock, flushTimes } = this.#context;
+    const startMs = clock.monotonicMs();
+    try {
+      // A full disk refuses these writes, and the log continues without them. After a failed fsync it cannot continue.
+      await writeEpochs();
+      // The log may have been closed meanwhile, and its files may be gone.
+      health.check();
+      local.sealUnflushed();
+    } catch (error) {
+      throw health.changeError(`flushing log for ${name}`, error);
+    }
+    try {
+      await local.sync(mark);
+    } catch (error) {
+      this.#failed(error);
+    }
+    flushTimes?.record(Math.round((clock.monotonicMs() - startMs) * 1000));
+    if (!health.closed) this.lastMs = clock.monotonicMs();
+  }
+
+  #failed(error: unknown): never {
+    const { name, health } = this.#options;
+    if (error instanceof AssertionFailure) throw error;
+    const text = `Error while flushing log for ${name} in dir ${dirname(this.#local.path)}`;
+    // The files of a log that was deleted under the flush may be gone: that says nothing of the disk.
+    if (!health.closed) health.fail(text, error);
+    throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, text, { cause: error });
+  }
+}

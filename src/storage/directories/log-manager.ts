@@ -1,0 +1,552 @@
+/**
+ * All partition logs of a node, in one or several log directories: opening at start, background work (retention,
+ * flushing, checkpoints, expiry of producers), deletion, and the clean end. The metadata log is not among them.
+ *
+ * A directory whose disk fails goes offline with its logs; the owner is told, and stops the node when it was the last.
+ */
+import { basename, join } from 'node:path';
+import { Histogram } from '../../base/histogram.ts';
+import { KtsError } from '../../base/kts-error.ts';
+import type { Logger } from '../../base/logger.ts';
+import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
+import { overridesText } from '../../config/topic-config.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { indexWholeLog } from '../producers/aborted-transactions.ts';
+import { removeCleanShutdownFile, UNKNOWN_BROKER_EPOCH, writeCleanShutdownFile } from './clean-shutdown-file.ts';
+import { DEFAULT_CLEANER_SETTINGS } from '../cleaner/cleaner-settings.ts';
+import { LogCleaner } from '../cleaner/log-cleaner.ts';
+import { startCleanerThread } from '../cleaner/start-cleaner-thread.ts';
+import { partitionDirectory } from '../file-names.ts';
+import { FilePool } from '../file-pool.ts';
+import { FutureLogs } from './future-logs.ts';
+import type { LogConfig } from '../log/log-config.ts';
+import { hasDiskFailed, isOutOfSpace, type LogContext } from '../log/log-context.ts';
+import { LogDirectory } from './log-directory.ts';
+import { type DirectoryLoad, type FoundDirectory, loadDirectory, openPromoted } from '../recovery/log-directory-loader.ts';
+import {
+  DEFAULT_LOG_MANAGER_INTERVALS,
+  type LogManagerIntervals,
+  type LogManagerOptions,
+  type ProducerSettings,
+} from './log-manager-options.ts';
+import { chooseDirectory } from './log-placement.ts';
+import { LogRemoval } from './log-removal.ts';
+import { LogScheduler } from './log-scheduler.ts';
+import { SpaceGuard } from './space-guard.ts';
+import { writeIndexMark } from '../recovery/transaction-index-mark.ts';
+import { UnifiedLog } from '../log/unified-log.ts';
+
+export interface LogRequest {
+  readonly topic: string;
+  readonly partition: number;
+  readonly topicId: Uuid;
+  readonly config: LogConfig;
+  /** The topic's own configs, which are logged with a new log. */
+  readonly overrides?: ReadonlyMap<string, string>;
+  /**
+   * The directory that the controller has assigned. Any value but the id of a live directory leaves the choice to this
+   * node.
+   */
+  readonly directoryId?: Uuid;
+}
+
+const DAY_MS = 24 * 60 * 60 * 1000;
+/** Background work over all logs yields to the loop after this time. */
+const MAX_TURN_MS = 5;
+const CLOSING_AT_ONCE = 16;
+
+export class LogManager {
+  readonly directories: readonly LogDirectory[];
+  /** Broker epoch of the last clean stop, -1 when there was none or the directories disagree. */
+  readonly previousBrokerEpoch: number;
+  /** May be altered while the logs are open. */
+  producerSettings: ProducerSettings;
+  /** Measures the flushes of all logs. */
+  readonly flushTimes = new Histogram();
+  readonly #options: LogManagerOptions;
+  readonly #intervals: LogManagerIntervals;
+  readonly #pool: FilePool;
+  readonly #logger: Logger;
+  readonly #logs = new Map<string, UnifiedLog>();
+  /** Logs whose name another one has, of another topic. Only the metadata tells which of the two is stray. */
+  readonly #twins: UnifiedLog[] = [];
+  /** Partitions whose directory is offline or whose log could not be opened, with the reason and the topic, if it is known. */
+  readonly #unusable = new Map<string, { readonly reason: string; readonly topicId: Uuid | null }>();
+  /** Future logs of partitions that move between log directories. */
+  readonly futures: FutureLogs;
+  readonly #scheduler: LogScheduler;
+  readonly #removal: LogRemoval;
+  readonly cleaner: LogCleaner;
+  /** The node is closing and the marker of a clean stop will be written, so that no log may be created any more. */
+  #closing = false;
+  #isLoaded = false;
+
+  /** Locks the directories, loads every log and removes the clean-shutdown markers. */
+  static async open(options: LogManagerOptions): Promise<LogManager> {
+    const manager = new LogManager(options);
+    try {
+      await manager.#loadAll();
+      manager.#isLoaded = true;
+    } catch (error) {
+      manager.abandon();
+      throw error;
+    }
+    return manager;
+  }
+
+  private constructor(options: LogManagerOptions) {
+    this.#options = options;
+    this.producerSettings = options.producerSettings ?? { idExpirationMs: DAY_MS, verifiesTransactions: true };
+    this.#intervals = { ...DEFAULT_LOG_MANAGER_INTERVALS, ...options.intervals };
+    this.#pool = new FilePool(options.files, options.maxOpenFiles);
+    this.#logger = options.logger.named('kafka.log.LogManager');
+    this.#scheduler = new LogScheduler(options.timers);
+    this.#removal = new LogRemoval(options, this.#scheduler, this.#logger);
+    this.futures = new FutureLogs(this, this.#removal);
+    this.cleaner = this.#makeCleaner();
+    this.directories = options.directories.map((path) => new LogDirectory(path, options.files, this.#logger));
+    try {
+      for (const directory of this.directories) this.#openDirectory(directory);
+    } catch (error) {
+      this.abandon();
+      throw error;
+    }
+    const epochs = new Set(this.directories.map((d) => d.cleanShutdown?.brokerEpoch ?? UNKNOWN_BROKER_EPOCH));
+    this.previousBrokerEpoch = epochs.size === 1 ? ([...epochs][0] as number) : UNKNOWN_BROKER_EPOCH;
+  }
+
+  get liveDirectories(): readonly LogDirectory[] {
+    return this.directories.filter((directory) => !directory.offline);
+  }
+
+  logs(): IterableIterator<UnifiedLog> {
+    return this.#logs.values();
+  }
+
+  getLog(topic: string, partition: number): UnifiedLog | null {
+    return this.#logs.get(partitionDirectory(topic, partition)) ?? null;
+  }
+
+  /** The partition's log, made when there is none. A log of the same name with another topic id becomes stray. */
+  getOrCreateLog(request: LogRequest): UnifiedLog {
+    const name = partitionDirectory(request.topic, request.partition);
+    const existing = this.#logs.get(name);
+    if (existing !== undefined) {
+      if (existing.topicId === request.topicId || existing.topicId === ZERO_UUID) {
+        // The log was opened at start with the broker's defaults; the topic's own configuration came with the metadata.
+        existing.updateConfig(request.config);
+        return existing;
+      }
+      this.#renameToStray(existing);
+    }
+    const unusable = this.#unusable.get(name);
+    const isOfTopic = unusable !== undefined && (unusable.topicId ?? request.topicId) === request.topicId;
+    if (isOfTopic && !this.#removal.setAside(this.liveDirectories, request)) {
+      const text = `The log for partition ${name} is offline: ${unusable.reason}`;
+      throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, text);
+    }
+    // A full disk may refuse the new log now, and take it later.
+    if (this.#unusable.delete(name)) {
+      for (const { unopened } of this.directories) unopened.delete(name);
+      void this.#forget();
+    }
+    if (this.#closing) {
+      const text = `The log for partition ${name} comes too late: logs are closed`;
+      throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, text);
+    }
+    const directory = chooseDirectory(this.directories, name, request.directoryId, this.#options.files);
+    try {
+      const log = UnifiedLog.open(directory.context as LogContext, {
+        ...request,
+        path: join(directory.path, name),
+        directoryId: directory.id,
+        clean: true,
+        recoveryPoint: 0,
+        logStartOffset: 0,
+      });
+      this.#add(directory, log);
+      this.#logger.info(
+        `Created log for partition ${name} in ${log.path} with properties ${overridesText(request.overrides)}`,
+      );
+      return log;
+    } catch (error) {
+      const text = `Error while creating log for ${name} in dir ${directory.path}`;
+      if (hasDiskFailed(error) && this.liveDirectories.length > 1) {
+        this.failDirectory(directory.path, text, error);
+        return this.getOrCreateLog(request);
+      }
+      this.#logger.error(text, error);
+      throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, text, { cause: error });
+    }
+  }
+
+  /** From now on the log, which was moved here from another directory, is the partition's log. */
+  takeLog(log: UnifiedLog): void {
+    this.#logs.set(log.name, log);
+    this.#unusable.delete(log.name);
+  }
+
+  /** The topic is gone: the directory is renamed at once and removed after `file.delete.delay.ms`. */
+  deleteLog(log: UnifiedLog): void {
+    const path = this.#moveOut(log, 'delete');
+    if (path === null) return;
+    this.#logger.info(`Log for partition ${log.name} is renamed to ${path} and is scheduled for deletion`);
+    this.#removal.removeLater(path, log.config.fileDeleteDelayMs);
+  }
+
+  /** The cluster does not know this log. It is kept under another name, so that an operator can inspect it. */
+  #renameToStray(log: UnifiedLog): void {
+    const path = this.#moveOut(log, 'stray');
+    if (path !== null) this.#logger.warn(`Log for partition ${log.name} is stray and is renamed to ${path}`);
+  }
+
+  /** Called once the metadata is known: logs that `isAssigned` does not know become stray. Returns how many. */
+  renameStrays(isAssigned: (log: UnifiedLog) => boolean): number {
+    const all = [...this.#logs.values(), ...this.#twins.splice(0)];
+    const strays = all.filter((log) => !isAssigned(log));
+    for (const log of strays) {
+      this.#logs.set(log.name, log);
+      this.#renameToStray(log);
+    }
+    for (const log of all) if (isAssigned(log) && log.health.failure === null) this.#logs.set(log.name, log);
+    return strays.length;
+  }
+
+  /**
+   * Called once the metadata is known, before the logs are used: writes the transaction indexes that an earlier version left
+   * out. `hasTransactions`: whether there is anything to look for.
+   */
+  async completeTransactionIndexes(hasTransactions: boolean): Promise<void> {
+    await this.#eachDirectory(async (directory) => {
+      if (!directory.hasTransactionIndexes && hasTransactions && directory.logs.size > 0) {
+        this.#logger.info(
+          `Looking for aborted transactions in ${directory.path}, once: an earlier version wrote no index`,
+        );
+        for (const log of [...directory.logs]) await indexWholeLog(directory.context as LogContext, log);
+      }
+      // A log that could not be opened is still to be looked at.
+      if (!directory.hasTransactionIndexes && hasTransactions && directory.unopened.size > 0) return;
+      directory.hasTransactionIndexes = true;
+      writeIndexMark(this.#options.files, directory.path, null);
+    });
+  }
+
+  /** Begins the background work. */
+  start(): void {
+    const { initialTaskDelayMs, ...intervals } = this.#intervals;
+    const every = (periodMs: number, work: () => unknown, firstMs = initialTaskDelayMs): void =>
+      this.#scheduler.every(periodMs, firstMs, work);
+    this.#logger.info(`Starting log cleanup with a period of ${intervals.retentionCheckMs} ms.`);
+    every(intervals.retentionCheckMs, () => this.deleteOldSegments());
+    // The period that means never is larger than a number holds exactly.
+    const period = intervals.flushSchedulerMs < 2 ** 63 ? intervals.flushSchedulerMs : '9223372036854775807';
+    this.#logger.info(`Starting log flusher with a default period of ${period} ms.`);
+    every(intervals.flushSchedulerMs, () => this.flushDirtyLogs());
+    every(intervals.offsetCheckpointMs, () => this.checkpointOffsets());
+    every(intervals.highWatermarkCheckpointMs, () => this.checkpointHighWatermarks(), 0);
+    every(intervals.producerExpiryCheckMs, () => this.#eachLog((log) => this.#expireProducers(log)));
+    this.cleaner.start();
+  }
+
+  #expireProducers(log: UnifiedLog): void {
+    log.producers.expire(this.#options.clock.nowMs(), this.producerSettings.idExpirationMs);
+  }
+
+  /** Logs that are being cleaned have their turn the next time. */
+  async deleteOldSegments(): Promise<void> {
+    await this.#eachLog((log) => void (this.cleaner.isCleaning(log) || log.deleteOldSegments()));
+  }
+
+  /** Syncs the logs whose `flush.ms` is over. */
+  async flushDirtyLogs(): Promise<void> {
+    const nowMs = this.#options.clock.monotonicMs();
+    await this.#eachLog(async (log) => {
+      if (log.recoveryPoint === log.logEndOffset || nowMs - log.lastFlushedMs < log.config.flushMs) return;
+      await log.flush().catch(() => {});
+    });
+  }
+
+  /**
+   * Writes recovery points, log start offsets and changed leader epochs. Resolves with the directories whose disks were
+   * full.
+   */
+  checkpointOffsets(): Promise<ReadonlySet<string>> {
+    return this.#eachDirectory(async (directory) => {
+      for (const log of [...directory.logs]) if (log.health.failure === null) await log.writeEpochs();
+      await directory.writeOffsetCheckpoints();
+    });
+  }
+
+  async checkpointHighWatermarks(): Promise<void> {
+    await this.#eachDirectory((directory) => directory.writeHighWatermarks());
+  }
+
+  /** The disk under a log directory has failed. Owners of other files in the directory report it here too. */
+  failDirectory(path: string, message: string, cause: unknown): void {
+    const directory = this.directories.find((d) => d.path === path);
+    if (directory === undefined || directory.offline || this.#scheduler.isStopped) return;
+    directory.failure = message;
+    this.#logger.error(message, cause);
+    this.#logger.error(`Stopping serving logs in dir ${path}`);
+    for (const log of directory.logs) {
+      log.markFailed(message);
+      if (this.futures.forget(log) || this.#logs.get(log.name) !== log) continue;
+      this.#logs.delete(log.name);
+      this.#unusable.set(log.name, { reason: message, topicId: log.topicId });
+    }
+    const last = this.liveDirectories.length === 0;
+    if (last) this.#logger.error(`Shutdown broker because all log dirs in ${this.#paths()} have failed`);
+    this.#options.onDirectoryFailure({ path, id: directory.id, reason: message, last });
+  }
+
+  /**
+   * Ends cleanly. Appends must have stopped before. A directory gets its marker when all of its logs were whole and were
+   * closed without an error.
+   */
+  async shutdown(brokerEpoch: number = UNKNOWN_BROKER_EPOCH): Promise<void> {
+    if (this.#scheduler.isStopped) return;
+    this.#closing = true;
+    this.#logger.info('Shutting down.');
+    this.#scheduler.clear();
+    await this.cleaner.stop();
+    await this.#eachDirectory(async (directory) => {
+      await closeAll([...directory.logs]);
+      await directory.writeOffsetCheckpoints();
+      await directory.writeHighWatermarks();
+      if (directory.offline) return;
+      const { doubt } = directory;
+      if (doubt !== undefined) {
+        this.#logger.warn(`${doubt}: the next start recovers ${directory.path} again`);
+        return;
+      }
+      this.#logger.debug(`Writing clean shutdown marker for ${directory.path}`);
+      writeCleanShutdownFile(this.#options.files, directory.path, brokerEpoch);
+      if (directory.hasTransactionIndexes) writeIndexMark(this.#options.files, directory.path, brokerEpoch);
+    });
+    this.abandon();
+    this.#logger.info('Shutdown complete.');
+  }
+
+  /** Closes all files as they are, like a process that was killed. */
+  abandon(): void {
+    this.#scheduler.stop();
+    this.cleaner?.abandon();
+    for (const log of this.#logs.values()) log.abandon();
+    this.futures.abandon();
+    for (const directory of this.directories ?? []) directory.unlock();
+  }
+
+  #openDirectory(directory: LogDirectory): void {
+    directory.context = this.#contextOf(directory);
+    try {
+      directory.open();
+    } catch (error) {
+      if (error instanceof KtsError) throw error;
+      this.failDirectory(directory.path, `Failed to open log directory ${directory.path}`, error);
+    }
+  }
+
+  #contextOf(directory: LogDirectory): LogContext {
+    const { files, clock, timers, random, logger } = this.#options;
+    const producerSettings = () => this.producerSettings;
+    return {
+      files,
+      clock,
+      timers,
+      random,
+      pool: this.#pool,
+      flushTimes: this.flushTimes,
+      space: new SpaceGuard(files, directory.path, this.#logger),
+      logger: logger.named('kafka.log.UnifiedLog'),
+      get producerIdExpirationMs() {
+        return producerSettings().idExpirationMs;
+      },
+      get verifiesTransactions() {
+        return producerSettings().verifiesTransactions;
+      },
+      recoveredDirectory: `${directory.path}.recovered`,
+      onFullDisk: () => {
+        directory.fullDiskRefusals++;
+      },
+      onStorageFailure: (message, cause) => this.failDirectory(directory.path, message, cause),
+      onBug: this.#options.onBug,
+    };
+  }
+
+  async #loadAll(): Promise<void> {
+    const started = this.#options.clock.monotonicMs();
+    this.#logger.info(`Loading logs from log dirs ArraySeq(${this.#options.directories.join(', ')})`);
+    const futures: FoundDirectory[] = [];
+    for (const directory of this.liveDirectories) {
+      try {
+        await loadDirectory(this.#loadOf(directory, futures));
+        // From here on there will be appends: the marker must be gone for good before the first.
+        removeCleanShutdownFile(this.#options.files, directory.path);
+      } catch (error) {
+        if (error instanceof KtsError) throw error;
+        this.failDirectory(directory.path, `Error encountered while loading logs from ${directory.path}`, error);
+      }
+    }
+    // An operator may have removed a log while the node was down.
+    if (this.directories.some(({ hasCheckpoints }) => hasCheckpoints)) await this.#forget();
+    if (this.liveDirectories.length === 0) {
+      throw new KtsError(
+        `Shutdown broker because none of the specified log dirs from ${this.#paths()} can be created or validated`,
+      );
+    }
+    await this.#settleFutures(futures);
+    const took = Math.round(this.#options.clock.monotonicMs() - started);
+    this.#logger.info(`Loaded ${this.#logs.size} logs in ${took}ms`);
+  }
+
+  #loadOf(directory: LogDirectory, futures: FoundDirectory[]): DirectoryLoad {
+    return {
+      directory,
+      files: this.#options.files,
+      timers: this.#options.timers,
+      logger: this.#logger,
+      configOf: this.#options.configOf,
+      loaded: (name) => this.#logs.get(name),
+      onNeverUsed: (found) => this.#discard(found),
+      onLog: (log) => this.#add(directory, log),
+      onTwin: (log) => void this.#twins.push(log),
+      onBroken: (name, reason) => this.#unusable.set(name, { reason, topicId: null }),
+      onStray: (log) => this.#renameToStray(log),
+      onReplaced: (log) => this.deleteLog(log),
+      onDeleted: (path) => this.#removal.removeLater(path, 60_000),
+      onFuture: (future) => futures.push(future),
+    };
+  }
+
+  /**
+   * A move that was interrupted begins anew, unless the node was killed in its very last step, when only the new log is
+   * left.
+   */
+  async #settleFutures(futures: readonly FoundDirectory[]): Promise<void> {
+    for (const future of futures) {
+      const name = partitionDirectory(future.topic, future.partition);
+      if (this.#logs.has(name)) {
+        this.futures.noteInterrupted(name, future.directory.path);
+        this.#discard(future);
+      } else if (this.#unusable.has(name) || this.liveDirectories.length < this.directories.length) {
+        this.#logger.warn(`Found future log dir ${future.path}, whose current log is offline; it is kept`);
+      } else {
+        await openPromoted(this.#loadOf(future.directory, []), future);
+      }
+    }
+  }
+
+  #add(directory: LogDirectory, log: UnifiedLog): void {
+    this.takeLog(log);
+    directory.logs.add(log);
+  }
+
+  #makeCleaner(): LogCleaner {
+    const options = this.#options;
+    return new LogCleaner({
+      ...options,
+      settings: options.cleaner ?? DEFAULT_CLEANER_SETTINGS,
+      logs: () => this.#logs.values(),
+      startThread: () => startCleanerThread(options),
+      checkpoint: async (log) => {
+        await this.#eachDirectory(async (directory) => {
+          if (directory.logs.has(log)) await directory.writeCleanerOffsets();
+        });
+      },
+      onDirectoryFailure: (path, message, cause) => this.failDirectory(path, message, cause),
+    });
+  }
+
+  /** Gives a live log's directory a marked name and forgets the log. Null when the disk refuses. */
+  #moveOut(log: UnifiedLog, kind: 'delete' | 'stray'): string | null {
+    const directory = this.directories.find((d) => d.logs.has(log));
+    if (directory === undefined || this.#logs.get(log.name) !== log) return null;
+    const path = this.#removal.markedPath(directory, log, kind);
+    this.#logs.delete(log.name);
+    directory.logs.delete(log);
+    try {
+      log.abandon();
+      log.rename(path);
+      // While logs are loaded, the files say more than what is open.
+      if (this.#isLoaded) void this.#forget();
+      return path;
+    } catch (error) {
+      const text = `Error while renaming dir for ${basename(log.path)} in log dir ${directory.path}`;
+      this.failDirectory(directory.path, text, error);
+      return null;
+    }
+  }
+
+  /**
+   * Takes the offsets of a removed log out of the checkpoints. After a crash they would count for the next log of its name, which would
+   * lose what lies below the old log start offset. Another directory may have its successor.
+   */
+  async #forget(): Promise<void> {
+    await this.#eachDirectory(async (directory) => {
+      await directory.writeOffsetCheckpoints();
+      await directory.writeHighWatermarks();
+    });
+  }
+
+  /** Removes half of a move, or the log of an attempt that failed, without a log line. */
+  #discard(found: FoundDirectory): void {
+    try {
+      this.#removal.discard(found.directory, found.path, found);
+    } catch (error) {
+      this.failDirectory(found.directory.path, `Error while renaming ${found.path}`, error);
+    }
+  }
+
+  async #eachLog(work: (log: UnifiedLog) => Promise<void> | void): Promise<void> {
+    const { clock, timers } = this.#options;
+    let turnStarted = clock.monotonicMs();
+    for (const log of [...this.#logs.values()]) {
+      if (this.#scheduler.isStopped) return;
+      try {
+        await work(log);
+      } catch (error) {
+        this.#logger.error(`Background work on ${log.name} failed`, error);
+      }
+      if (clock.monotonicMs() - turnStarted < MAX_TURN_MS) continue;
+      await new Promise<void>((go) => timers.soon(go));
+      turnStarted = clock.monotonicMs();
+    }
+  }
+
+  /** Resolves with the paths of the directories that had no space. */
+  async #eachDirectory(work: (directory: LogDirectory) => Promise<void>): Promise<ReadonlySet<string>> {
+    const full = new Set<string>();
+    await Promise.all(
+      this.liveDirectories.map(async (directory) => {
+        try {
+          await work(directory);
+        } catch (error) {
+          const text = `Disk error while writing to files of log directory ${directory.path}`;
+          // A full disk passes; what was not written now is written the next time.
+          if (isOutOfSpace(error)) {
+            this.#logger.error(text, error);
+            full.add(directory.path);
+          } else this.failDirectory(directory.path, text, error);
+        }
+      }),
+    );
+    return full;
+  }
+
+  #paths(): string {
+    return this.#options.directories.join(', ');
+  }
+}
+
+/** Closes all logs, and then throws the first error. */
+async function closeAll(logs: UnifiedLog[]): Promise<void> {
+  const errors: unknown[] = [];
+  const closer = async () => {
+    for (let log = logs.pop(); log !== undefined; log = logs.pop()) {
+      await log.close().catch((error: unknown) => errors.push(error));
+    }
+  };
+  await Promise.all(Array.from({ length: CLOSING_AT_ONCE }, closer));
+  if (errors.length > 0) throw errors[0];
+}

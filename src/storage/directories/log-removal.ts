@@ -1,0 +1,74 @@
+/**
+ * Removes the directory of a partition: it gets a marked name at once, so that the next start recognises it, and its
+ * files are deleted later, when no reader uses them any more.
+ */
+import { join } from 'node:path';
+import type { Logger } from '../../base/logger.ts';
+import { randomUuid, type Uuid, uuidToBytes } from '../../base/uuid.ts';
+import type { Files, Random } from '../../runtime/runtime.ts';
+import { markedPartitionDirectory, partitionDirectory } from '../file-names.ts';
+import type { LogDirectory } from './log-directory.ts';
+import type { LogScheduler } from './log-scheduler.ts';
+import { topicIdOfDirectory } from '../log/partition-metadata.ts';
+
+interface NamedPartition {
+  readonly topic: string;
+  readonly partition: number;
+}
+
+export class LogRemoval {
+  readonly #files: Files;
+  readonly #random: Random;
+  readonly #scheduler: LogScheduler;
+  readonly #logger: Logger;
+
+  constructor(options: { readonly files: Files; readonly random: Random }, scheduler: LogScheduler, logger: Logger) {
+    this.#files = options.files;
+    this.#random = options.random;
+    this.#scheduler = scheduler;
+    this.#logger = logger;
+  }
+
+  /** A marked name that is unique in the log directory. */
+  markedPath({ path }: LogDirectory, of: NamedPartition, kind: 'delete' | 'stray' | 'future'): string {
+    const unique = Buffer.alloc(16);
+    uuidToBytes(
+      randomUuid((size) => this.#random.bytes(size)),
+      unique,
+    );
+    return join(path, markedPartitionDirectory(of.topic, of.partition, kind, unique.toString('hex')));
+  }
+
+  /**
+   * A log that could not be opened may belong to a topic that is gone, and then stands in the way of the next one of its name. It is kept
+   * under a marked name. False where there is no such log.
+   */
+  setAside(directories: readonly LogDirectory[], of: NamedPartition & { readonly topicId: Uuid }): boolean {
+    for (const directory of directories) {
+      const path = join(directory.path, partitionDirectory(of.topic, of.partition));
+      const stored = topicIdOfDirectory(this.#files, path);
+      if (stored === null || stored === of.topicId) continue;
+      const aside = this.markedPath(directory, of, 'stray');
+      this.#files.renameSync(path, aside);
+      this.#logger.warn(`${path} belongs to another topic of this name and is renamed to ${aside}`);
+      return true;
+    }
+    return false;
+  }
+
+  removeLater(path: string, delayMs: number): void {
+    this.#scheduler.after(delayMs, () => {
+      this.#files.removeTree(path).then(
+        () => this.#logger.info(`Deleted log for partition directory ${path}.`),
+        (error: unknown) => this.#logger.error(`${path} could not be removed`, error),
+      );
+    });
+  }
+
+  /** Renames the partition's directory at `path` at once, so that its name can be used again, and deletes it later. */
+  discard(directory: LogDirectory, path: string, of: NamedPartition): void {
+    const doomed = this.markedPath(directory, of, 'delete');
+    this.#files.renameSync(path, doomed);
+    this.removeLater(doomed, 0);
+  }
+}

@@ -1,0 +1,43 @@
+/** `leader-epoch-checkpoint` of one log: written through the pool when the epochs have changed, by one writer at a time. */
+import { join } from 'node:path';
+import type { Files } from '../../runtime/runtime.ts';
+import { encodeEpochCheckpoint } from '../directories/checkpoint-file.ts';
+import { LEADER_EPOCH_CHECKPOINT } from '../file-names.ts';
+import { GroupCommit } from './group-commit.ts';
+import type { LeaderEpochCache } from './leader-epoch-cache.ts';
+
+export class EpochFile {
+  readonly #files: Files;
+  readonly #epochs: LeaderEpochCache;
+  /** Returns null once the log is deleted or closed. */
+  readonly #directory: () => string | null;
+  // Two writers at once would share the temporary file.
+  readonly #writes = new GroupCommit(() => this.#writeNow());
+
+  constructor(files: Files, epochs: LeaderEpochCache, directory: () => string | null) {
+    this.#files = files;
+    this.#epochs = epochs;
+    this.#directory = directory;
+  }
+
+  /** Resolves when the file holds the current epochs. Concurrent calls share one write. */
+  async write(): Promise<void> {
+    if (this.#epochs.dirty || this.#writes.isRunning) await this.#writes.run();
+  }
+
+  async #writeNow(): Promise<void> {
+    const directory = this.#directory();
+    if (!this.#epochs.dirty || directory === null) return;
+    this.#epochs.dirty = false;
+    try {
+      const content = encodeEpochCheckpoint(this.#epochs.entries);
+      await this.#files.replaceFile(join(directory, LEADER_EPOCH_CHECKPOINT), content);
+    } catch (error) {
+      this.#epochs.dirty = true;
+      // When the directory was renamed during the write, the error does not concern the disk.
+      const present = this.#directory();
+      if (present === directory) throw error;
+      if (present !== null) await this.#writeNow();
+    }
+  }
+}

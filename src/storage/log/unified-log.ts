@@ -1,0 +1,583 @@
+/**
+ * The log of one partition (Kafka's UnifiedLog): the files of a LocalLog together with what their records mean: leader epochs,
+ * producer state, where readers may begin and end.
+ *
+ * Invariants: logStartOffset <= highWatermark <= logEndOffset; epochs move only when a whole batch is in the file, and producer
+ * state goes back with batches that were held and then refused. Everything but flush and close is synchronous.
+ */
+import { dirname, join } from 'node:path';
+import { MIGRATING_DIR, type Uuid, ZERO_UUID } from '../../base/uuid.ts';
+import { type AppendOrigin, CLIENT_ORIGIN } from '../../protocol/batch/append-origin.ts';
+import { baseOffsetAt, batchSizeAt, maxTimestampAt, NO_TIMESTAMP, partitionLeaderEpochAt } from '../../protocol/batch/batch.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { checkBatchSizes, latestTimestamp, numberBatches, numberedBatches } from './append-checks.ts';
+import type { CleanedSegment } from '../cleaner/cleaner-job.ts';
+import { LogCleaning } from '../cleaner/log-cleaning.ts';
+import { EpochFile } from './epoch-file.ts';
+import { EMPTY_SLICE, type FetchSlice } from './fetch-slice.ts';
+import { offsetName, SNAPSHOT_SUFFIX } from '../file-names.ts';
+import { HeldBatches, type HeldGroup } from './held-batches.ts';
+import type { EpochEndOffset, LeaderEpochCache } from './leader-epoch-cache.ts';
+import { LocalLog } from './local-log.ts';
+import type { LogConfig } from './log-config.ts';
+import type { LogContext } from './log-context.ts';
+import { LogFlushes } from '../directories/log-flushes.ts';
+import { LogHealth } from './log-health.ts';
+import { type LoadedLog, loadLog } from '../recovery/log-loader.ts';
+import { planRetention } from './log-retention.ts';
+import { type LogSegment, MAX_RELATIVE_OFFSET } from '../segment/log-segment.ts';
+import { findOffsetByTimestamp, findOffsetOfMaxTimestamp, type TimestampedOffset } from './offset-by-timestamp.ts';
+import type { OpenLogOptions } from './open-log-options.ts';
+import { reloadProducerState } from '../producers/producer-loading.ts';
+import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts';
+import type { ProducerBatch, ProducerState } from '../producers/producer-state.ts';
+import { findAborted, type ReadOptions } from '../segment/segment-read.ts';
+import type { AbortedTransaction } from '../segment/transaction-index.ts';
+
+export interface AppendResult {
+  readonly baseOffset: number;
+  readonly lastOffset: number;
+  /** With LogAppendTime the time that the batch carries, else -1. */
+  readonly logAppendTimeMs: number;
+  readonly logStartOffset: number;
+  /** The batch had been appended before: nothing was written, the offsets are the earlier ones. */
+  readonly duplicate: boolean;
+  /** Set when `flush.messages` asks for it: the batch must not count as appended here before this resolves. */
+  readonly durable: Promise<void> | null;
+  /** Set where the batch is held: it counts once `writeHeld` was called, unless an error stands there then. */
+  readonly held: HeldGroup | null;
+}
+
+export class UnifiedLog {
+  readonly topic: string;
+  readonly partition: number;
+  /** Id of the log directory. */
+  readonly directoryId: Uuid;
+  readonly topicId: Uuid;
+  readonly cleaning: LogCleaning;
+  readonly #context: LogContext;
+  readonly #local: LocalLog;
+  #logStartOffset: number;
+  #highWatermark: number;
+  #gaps: readonly number[];
+  readonly #epochs: LeaderEpochCache;
+  readonly #producers: ProducerState;
+  #snapshotOffset: number;
+  readonly #epochFile: EpochFile;
+  readonly #flushes: LogFlushes;
+  readonly #health: LogHealth;
+  readonly #held: HeldBatches;
+
+  static open(context: LogContext, options: OpenLogOptions): UnifiedLog {
+    return new UnifiedLog(context, options, loadLog(context, options));
+  }
+
+  private constructor(context: LogContext, options: OpenLogOptions, loaded: LoadedLog) {
+    this.topic = options.topic;
+    this.partition = options.partition;
+    this.directoryId = options.directoryId ?? MIGRATING_DIR;
+    this.topicId = loaded.topicId;
+    this.#context = context;
+    this.#health = new LogHealth(context, this.name, () => this.directory);
+    this.#gaps = loaded.gaps;
+    this.cleaning = new LogCleaning((...swap) => this.#replaceSegments(...swap));
+    this.#local = new LocalLog(context, loaded, {
+      path: options.path,
+      config: options.config,
+      recoveryPoint: Math.min(options.recoveryPoint, loaded.gaps[0] ?? loaded.logEndOffset),
+      health: this.#health,
+      cleaning: this.cleaning,
+      isNew: loaded.isNew && loaded.topicId !== ZERO_UUID,
+    });
+    this.#logStartOffset = loaded.logStartOffset;
+    this.#highWatermark = loaded.logStartOffset;
+    this.#epochs = loaded.epochs;
+    this.#epochFile = new EpochFile(context.files, loaded.epochs, () => (this.#health.closed ? null : this.path));
+    this.#producers = loaded.producers;
+    this.#held = new HeldBatches({ local: this.#local, producers: this.#producers, health: this.#health });
+    this.#snapshotOffset = loaded.snapshotOffset;
+    this.#flushes = new LogFlushes(context, this.#local, {
+      name: this.name,
+      health: this.#health,
+      wholeEnd: () => wholeEnd(this),
+      writeEpochs: () => this.writeEpochs(),
+    });
+    this.updateHighWatermark(options.highWatermark ?? loaded.logStartOffset);
+  }
+
+  /** `topic-0`, as Kafka prints a partition. */
+  get name(): string {
+    return `${this.topic}-${this.partition}`;
+  }
+
+  /** The log directory, one of `log.dirs`. */
+  get directory(): string {
+    return dirname(this.path);
+  }
+
+  /** The partition's own directory. */
+  get path(): string {
+    return this.#local.path;
+  }
+
+  get config(): LogConfig {
+    return this.#local.config;
+  }
+
+  get logStartOffset(): number {
+    return this.#logStartOffset;
+  }
+
+  get logEndOffset(): number {
+    return this.#local.logEndOffset;
+  }
+
+  get highWatermark(): number {
+    return this.#highWatermark;
+  }
+
+  /**
+   * Where `read_committed` readers have to stop: at the first record of a transaction that is open, or whose marker is not
+   * replicated yet; else at the high watermark.
+   */
+  get lastStableOffset(): number {
+    const { firstUnstable } = this.#producers.transactions;
+    return firstUnstable < this.#highWatermark ? Math.max(firstUnstable, this.#logStartOffset) : this.#highWatermark;
+  }
+
+  /** Kept between log start and end. */
+  set highWatermark(offset: number) {
+    this.updateHighWatermark(offset);
+  }
+
+  get recoveryPoint(): number {
+    return this.#local.recoveryPoint;
+  }
+
+  /**
+   * The first offset at which records may be missing that other replicas have (see LoadedLog); null when there is no
+   * such gap, or once it was accepted.
+   */
+  get gapAt(): number | null {
+    return this.#gaps[0] ?? null;
+  }
+
+  /**
+   * Called when this replica leads, so that no other replica can fill the gaps: the log is accepted as it is.
+   *
+   * Where every record is synced before it counts, records behind a gap at or above the high watermark were never
+   * acknowledged, and their producers send them again: they are truncated. A gap below the high watermark is older than
+   * the crash. Where Kafka's cleaner may have made the gap, nothing is missing.
+   */
+  acceptGaps(): void {
+    const { flushMessages, cleanupPolicy } = this.config;
+    const gapAt = this.#gaps.find((offset) => offset >= this.#highWatermark);
+    if (gapAt !== undefined && flushMessages <= 1 && !cleanupPolicy.compact) this.truncateTo(gapAt);
+    this.#gaps = [];
+  }
+
+  /**
+   * The leader has nothing from the first gap up to `offset`. When that reaches the next segment, nothing is missing there: the gap is
+   * forgotten, and the answer is true.
+   */
+  closeGap(offset: number): boolean {
+    const [gapAt, ...others] = this.#gaps;
+    const behind = this.segments.find(({ baseOffset }) => gapAt !== undefined && baseOffset > gapAt);
+    if (behind === undefined || offset < behind.baseOffset) return false;
+    this.#gaps = others;
+    return true;
+  }
+
+  get latestEpoch(): number {
+    return this.#epochs.latestEpoch;
+  }
+
+  get leaderEpochCache(): LeaderEpochCache {
+    return this.#epochs;
+  }
+
+  get producers(): ProducerState {
+    return this.#producers;
+  }
+
+  get segments(): readonly LogSegment[] {
+    return this.#local.segments;
+  }
+
+  /** Monotonic: the wall clock may be set back, and no flush may wait for that. */
+  get lastFlushedMs(): number {
+    return this.#flushes.lastMs;
+  }
+
+  /** Whether the log still works, and has space. */
+  get health(): Pick<LogHealth, 'failure' | 'lacksSpace'> {
+    return this.#health;
+  }
+
+  get sizeInBytes(): number {
+    let size = 0;
+    for (const segment of this.segments) size += segment.size;
+    return size;
+  }
+
+  updateConfig(config: LogConfig): void {
+    this.#local.config = config;
+  }
+
+  /** Sets the high watermark, kept between log start and end. Returns what it is now. */
+  updateHighWatermark(offset: number): number {
+    this.#health.assert(this.#logStartOffset <= this.logEndOffset, 'a log starts before it ends');
+    this.#highWatermark = Math.min(Math.max(offset, this.#logStartOffset), this.logEndOffset);
+    const { transactions } = this.#producers;
+    if (transactions.hasUnreplicated) transactions.replicated(this.#highWatermark);
+    return this.#highWatermark;
+  }
+
+  /** Returns true when the high watermark rose. */
+  maybeIncrementHighWatermark(offset: number): boolean {
+    const before = this.#highWatermark;
+    return offset > before && this.updateHighWatermark(offset) > before;
+  }
+
+  /** This replica leads from now on: its epoch begins at the log end, even without a record. */
+  assignEpochStartOffset(leaderEpoch: number, startOffset = this.logEndOffset): void {
+    this.#health.assert(this.#held.isEmpty, 'an epoch begins behind all batches of the one before');
+    if (leaderEpoch > this.#epochs.latestEpoch) this.#epochs.assign(leaderEpoch, startOffset);
+  }
+
+  /**
+   * Appends batches as the leader. They were validated and, where the topic wants it, stamped with the time; offsets and
+   * epoch are patched into `bytes`. An idempotent producer's batch comes alone. Throws a KafkaError and leaves the log
+   * as it was. With `mayHold` a batch may be kept until `writeHeld`, and its bytes are borrowed for as long.
+   */
+  appendAsLeader(
+    bytes: Buffer,
+    leaderEpoch: number,
+    origin: AppendOrigin = CLIENT_ORIGIN,
+    mayHold = false,
+  ): AppendResult {
+    this.#health.check();
+    checkBatchSizes(bytes, this.config, this.name);
+    const isHeld = mayHold && leaderEpoch === this.latestEpoch && this.#held.accepts(bytes);
+    if (!isHeld) {
+      // The producers are asked behind that: what is refused here takes them back, and may end the log.
+      this.writeHeld();
+      this.#health.check();
+    }
+    const duplicate = this.#checkProducer(bytes, origin);
+    if (duplicate !== null) {
+      const { lastOffset, offsetDelta, timestamp } = duplicate;
+      const held = this.#held.groupOf(lastOffset);
+      return this.#result(lastOffset - offsetDelta, lastOffset, timestamp, { duplicate: true, held });
+    }
+    this.#health.admit(bytes.length);
+    const baseOffset = this.#held.nextOffset;
+    const next = numberBatches(bytes, baseOffset, leaderEpoch);
+    const held = isHeld ? this.#held.add(bytes, next) : null;
+    if (held === null) this.#write(bytes, next);
+    return this.#result(baseOffset, next - 1, maxTimestampAt(bytes, 0), { held });
+  }
+
+  /** Writes all batches that are held. */
+  writeHeld(): void {
+    this.#held.write();
+  }
+
+  /**
+   * Appends batches whose offsets and epochs a leader has set: as a follower, or as a log that its owner numbers itself.
+   * A torn batch at the end is left out. Null when there is no whole batch.
+   */
+  appendAsFollower(bytes: Buffer): AppendResult | null {
+    this.writeHeld();
+    this.#health.check();
+    const { next, end } = numberedBatches(bytes, this.logEndOffset, this.name);
+    if (end === 0) return null;
+    this.#health.admit(end);
+    const baseOffset = baseOffsetAt(bytes, 0);
+    this.#write(end === bytes.length ? bytes : bytes.subarray(0, end), next);
+    return this.#result(baseOffset, next - 1, maxTimestampAt(bytes, 0));
+  }
+
+  /**
+   * The bytes from the batch that holds `startOffset` on, cut at maxBytes and at maxOffset as Kafka cuts them. Throws
+   * OFFSET_OUT_OF_RANGE, CORRUPT_MESSAGE or KAFKA_STORAGE_ERROR.
+   */
+  read(startOffset: number, maxBytes: number, options: ReadOptions): FetchSlice {
+    this.#health.check();
+    if (startOffset > this.logEndOffset || startOffset < this.#logStartOffset) {
+      throw new KafkaError(
+        ErrorCode.OFFSET_OUT_OF_RANGE,
+        `Received request for offset ${startOffset} for partition ${this.name}, but we only have log segments from offset ${this.#logStartOffset} up to ${this.logEndOffset}.`,
+      );
+    }
+    if (startOffset >= options.maxOffset || startOffset === this.logEndOffset) return EMPTY_SLICE;
+    return this.#health.reading(() => this.#local.read(startOffset, maxBytes, options));
+  }
+
+  /**
+   * The aborted transactions that have records in [fromOffset, upToOffset), and perhaps some that lie close behind:
+   * `read_committed` readers leave their records out.
+   */
+  abortedTransactions(fromOffset: number, upToOffset: number): readonly AbortedTransaction[] {
+    const found: AbortedTransaction[] = [];
+    this.#health.reading(() => findAborted(this.segments, { fromOffset, upToOffset }, found));
+    return found;
+  }
+
+  /** ListOffsets by time: the first record at or behind the log start that is not earlier than `timestamp`. */
+  offsetForTimestamp(timestamp: number): TimestampedOffset | null {
+    return this.#health.reading(() => findOffsetByTimestamp(this, timestamp));
+  }
+
+  /** ListOffsets MAX_TIMESTAMP: the earliest record that has the latest timestamp; null for an empty log. */
+  offsetOfMaxTimestamp(): TimestampedOffset | null {
+    return this.#health.reading(() => findOffsetOfMaxTimestamp(this));
+  }
+
+  endOffsetForEpoch(epoch: number): EpochEndOffset {
+    return this.#epochs.endOffsetFor(epoch, this.logEndOffset);
+  }
+
+  /** Moves the log start offset up (DeleteRecords, or a follower following). Files go with the next retention. */
+  deleteRecordsBefore(offset: number, reason = 'client delete records request'): number {
+    if (offset > this.#highWatermark) {
+      throw new KafkaError(
+        ErrorCode.OFFSET_OUT_OF_RANGE,
+        `Cannot increment the log start offset to ${offset} of partition ${this.name} since it is larger than the high watermark ${this.#highWatermark}`,
+      );
+    }
+    this.#health.check();
+    if (offset > this.#logStartOffset) {
+      this.#startAt(offset);
+      this.#context.logger.info(`Incremented log start offset of ${this.name} to ${offset} due to ${reason}`);
+    }
+    return this.#logStartOffset;
+  }
+
+  /**
+   * Drops everything from `offset` on. True when records went. When that went below the recovery point, its checkpoint
+   * has to be written before more is appended: recovery believes what lies below it.
+   */
+  truncateTo(offset: number): boolean {
+    this.writeHeld();
+    this.#health.check();
+    if (offset >= this.logEndOffset) {
+      // The epochs may still contradict the leader's at the very end.
+      this.#epochs.truncateFromEnd(offset);
+      return false;
+    }
+    this.#context.logger.info(`Truncating ${this.name} to offset ${offset}`);
+    if (offset < (this.segments[0] as LogSegment).baseOffset) {
+      this.truncateFullyAndStartAt(offset);
+      return true;
+    }
+    this.#health.changing(`truncating ${this.name} to offset ${offset}`, () => {
+      this.#local.truncateTo(offset);
+      this.#afterTruncation();
+      this.#rebuildProducers();
+    });
+    return true;
+  }
+
+  /** Empties the log; it goes on at `offset`. */
+  truncateFullyAndStartAt(offset: number): void {
+    this.writeHeld();
+    this.#health.check();
+    this.#context.logger.info(`Truncating ${this.name} and starting at offset ${offset}`);
+    this.#health.changing(`truncating ${this.name} fully`, () => {
+      this.#local.truncateFullyAndStartAt(offset);
+      this.#logStartOffset = offset;
+      this.#gaps = [];
+      this.#epochs.clear();
+      this.#afterTruncation();
+      this.#rebuildProducers();
+    });
+  }
+
+  /** Deletes segments that retention or the log start offset has released. Returns how many. */
+  deleteOldSegments(): number {
+    this.writeHeld();
+    if (this.#health.closed || this.#health.failure !== null) return 0;
+    return this.#health.changing(`deleting old segments of ${this.name}`, () => {
+      const plan = planRetention(this, this.#context.clock.nowMs());
+      // The log always has a segment to append to: without space for a new one it keeps the last that it has.
+      const isShort = plan.count === this.segments.length && !this.#health.hadSpace(() => this.roll());
+      const count = isShort ? plan.count - 1 : plan.count;
+      if (count <= 0) return 0;
+      for (const line of plan.lines.slice(0, count)) this.#context.logger.info(line);
+      const first = this.#local.deleteOldest(count);
+      if (first > this.#logStartOffset) {
+        this.#startAt(first);
+        this.updateHighWatermark(this.#highWatermark);
+        this.#context.logger.info(`Incremented log start offset of ${this.name} to ${first} due to segment deletion`);
+      }
+      return count;
+    });
+  }
+
+  /** Closes the active segment and begins a new one at the log end offset (or `atOffset`, behind a gap). */
+  roll(atOffset = this.logEndOffset): void {
+    this.#health.assert(this.#held.isEmpty, 'a segment is rolled behind all batches');
+    const started = this.#context.clock.monotonicMs();
+    const baseOffset = Math.max(atOffset, this.logEndOffset);
+    if (this.#local.activeSegment.baseOffset === baseOffset) return;
+    this.#local.activeSegment.seal();
+    this.#writeSnapshot(baseOffset);
+    this.#local.startSegment(baseOffset);
+    const took = Math.round(this.#context.clock.monotonicMs() - started);
+    this.#context.logger.info(`Rolled new log segment of ${this.name} at offset ${baseOffset} in ${took} ms.`);
+    // The closed segment is synced in the background, so that recovery need not read it. A failure reports itself.
+    this.#context.timers.soon(() => {
+      if (!this.#health.closed && this.#health.failure === null) this.flush().catch(() => {});
+    });
+  }
+
+  /** Resolves when everything appended before the call is on the disk. Shared among all who wait. */
+  flush(): Promise<void> {
+    this.writeHeld();
+    return this.#flushes.flush();
+  }
+
+  /** Flushes when `flush.messages` asks for it; otherwise null. */
+  flushIfDue(): Promise<void> | null {
+    return this.config.flushMessages <= this.logEndOffset - this.recoveryPoint ? this.flush() : null;
+  }
+
+  /** Ends cleanly: exact indexes, producer snapshot and epochs, all of it on the disk. */
+  async close(): Promise<void> {
+    if (this.#health.closed) return;
+    this.writeHeld();
+    if (this.#health.failure !== null) return this.abandon();
+    try {
+      this.#local.activeSegment.seal();
+      if (this.logEndOffset > this.#snapshotOffset) this.#writeSnapshot(this.logEndOffset);
+      await this.flush();
+      await this.#local.syncIndexes();
+      await this.writeEpochs();
+    } catch (error) {
+      throw this.#health.changeError(`closing ${this.name}`, error);
+    } finally {
+      this.abandon();
+    }
+  }
+
+  /** Closes all files as they are. */
+  abandon(): void {
+    this.#health.closed = true;
+    this.#local.closeFiles();
+  }
+
+  /** The log's directory goes offline: every later call is answered with an error. */
+  markFailed(reason: string): void {
+    this.#health.failure ??= reason;
+    this.#local.closeFiles();
+  }
+
+  /** Gives the log's directory another name, under which it goes on unless it was abandoned. */
+  rename(path: string): void {
+    this.#local.rename(path);
+  }
+
+  /** Writes `leader-epoch-checkpoint` when it has changed. */
+  writeEpochs(): Promise<void> {
+    return this.#epochFile.write();
+  }
+
+  #write(bytes: Buffer, nextOffset: number): void {
+    try {
+      this.#maybeRoll(bytes, nextOffset - 1);
+      this.#local.append([bytes], nextOffset);
+      for (let at = 0; at < bytes.length; at += batchSizeAt(bytes, at)) {
+        const epoch = partitionLeaderEpochAt(bytes, at);
+        if (epoch > this.#epochs.latestEpoch) this.#epochs.assign(epoch, baseOffsetAt(bytes, at));
+        const ended = this.#producers.apply(bytes, at);
+        if (ended?.isAborted === true) this.#local.activeSegment.transactionIndex.append(ended);
+      }
+      this.#health.lacksSpace = false;
+    } catch (error) {
+      throw this.#health.appendError(error);
+    }
+  }
+
+  #maybeRoll(bytes: Buffer, lastOffset: number): void {
+    if (baseOffsetAt(bytes, 0) < this.#local.activeSegment.baseOffset) this.#leaveGap();
+    const maxTimestamp = latestTimestamp(bytes);
+    if (!this.#local.shouldRoll({ batches: 1, bytes: bytes.length, maxTimestamp, maxOffset: lastOffset })) return;
+    // The leader's cleaner may have left nothing between the log end and the batch. A segment that began behind such a hole would
+    // look after a crash as if records had been lost before it. Only offsets that do not fit into four bytes demand that.
+    const isNear = lastOffset - this.logEndOffset <= MAX_RELATIVE_OFFSET;
+    this.roll(isNear ? this.logEndOffset : baseOffsetAt(bytes, 0));
+  }
+
+  /** A segment was begun behind a gap, and a full disk refused its first records. These here belong before it. */
+  #leaveGap(): void {
+    this.#local.truncateTo(this.logEndOffset);
+    this.#rebuildProducers();
+  }
+
+  #checkProducer(bytes: Buffer, origin: AppendOrigin): ProducerBatch | null {
+    for (let at = 0; at < bytes.length; at += batchSizeAt(bytes, at)) {
+      const duplicate = this.#producers.check(bytes, at, this.#held.nextOffset, origin);
+      if (duplicate !== null) return duplicate;
+    }
+    return null;
+  }
+
+  #result(
+    baseOffset: number,
+    lastOffset: number,
+    timestamp: number,
+    { duplicate = false, held = null }: Partial<Pick<AppendResult, 'duplicate' | 'held'>> = {},
+  ): AppendResult {
+    return {
+      baseOffset,
+      lastOffset,
+      logAppendTimeMs: this.config.messageTimestampType === 'LogAppendTime' ? timestamp : NO_TIMESTAMP,
+      logStartOffset: this.#logStartOffset,
+      duplicate,
+      durable: this.flushIfDue(),
+      held,
+    };
+  }
+
+  #replaceSegments(replaced: readonly LogSegment[], cleaned: CleanedSegment): boolean {
+    const index = this.segments.indexOf(replaced[0] as LogSegment);
+    if (this.#health.closed || this.#health.failure !== null || index < 0) return false;
+    if (replaced.some((segment, i) => this.segments[index + i] !== segment)) return false;
+    this.#health.changing(`replacing segments of ${this.name}`, () => this.#local.replaceSegments(index, cleaned));
+    return true;
+  }
+
+  #startAt(offset: number): void {
+    this.#logStartOffset = offset;
+    this.#epochs.truncateFromStart(offset);
+    this.#gaps = this.#gaps.filter((gapAt) => gapAt >= offset);
+  }
+
+  #afterTruncation(): void {
+    const end = this.logEndOffset;
+    this.#gaps = this.#gaps.filter((offset) => offset < end);
+    this.#epochs.truncateFromEnd(end);
+    this.#logStartOffset = Math.min(this.#logStartOffset, end);
+    this.updateHighWatermark(this.#highWatermark);
+  }
+
+  #rebuildProducers(): void {
+    const scope = { directory: this.path, segments: this.segments, logEndOffset: this.logEndOffset };
+    this.#snapshotOffset = reloadProducerState(this.#context, scope, this.#producers);
+    this.updateHighWatermark(this.#highWatermark);
+  }
+
+  // The snapshot is not synced: its checksum detects a torn one, and then an older snapshot and the log are used.
+  #writeSnapshot(offset: number): void {
+    const path = join(this.path, offsetName(offset) + SNAPSHOT_SUFFIX);
+    this.#context.files.writeFileSync(path, encodeProducerSnapshot(this.#producers.entries(), this.#producers.size));
+    this.#snapshotOffset = offset;
+  }
+}
+
+/** The offset up to which no records are missing. */
+export function wholeEnd({ gapAt, logEndOffset }: Pick<UnifiedLog, 'gapAt' | 'logEndOffset'>): number {
+  return gapAt ?? logEndOffset;
+}

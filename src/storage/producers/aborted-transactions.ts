@@ -1,0 +1,89 @@
+/**
+ * Finds the aborted transactions of segments in their records, where the index of a segment is lost or was never written.
+ * A marker does not say where its transaction began: that follows from the batches before it.
+ */
+import { isTransactionalAt } from '../../protocol/batch/batch.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { walkProducers } from '../segment/batch-scan.ts';
+import type { LogContext } from '../log/log-context.ts';
+import type { LogSegment } from '../segment/log-segment.ts';
+import type { EndedTransaction } from './open-transactions.ts';
+import { producersBefore } from './producer-loading.ts';
+import type { ProducerState } from './producer-state.ts';
+import { syncDirectory } from '../sync-directory.ts';
+
+/** About a millisecond of work. */
+const BATCHES_PER_STEP = 2000;
+const MAX_TURN_MS = 5;
+
+export function indexAborted(
+  context: LogContext,
+  segments: readonly LogSegment[],
+  wanted: ReadonlySet<LogSegment>,
+): void {
+  for (const _ of indexingAborted(context, segments, wanted));
+}
+
+/** For a log that was written without these indexes; the log must not be in use. Resolves once they are on the disk. */
+export async function indexWholeLog(
+  context: LogContext,
+  log: { readonly path: string; readonly segments: readonly LogSegment[] },
+): Promise<void> {
+  const { clock, timers, files } = context;
+  let turnStarted = clock.monotonicMs();
+  for (const _ of indexingAborted(context, log.segments, new Set(log.segments))) {
+    if (clock.monotonicMs() - turnStarted < MAX_TURN_MS) continue;
+    await new Promise<void>((go) => timers.soon(go));
+    turnStarted = clock.monotonicMs();
+  }
+  const written = log.segments.filter((segment) => segment.transactionIndex.entries > 0);
+  if (written.length === 0) return;
+  for (const segment of written) await segment.transactionIndex.sync();
+  await syncDirectory(files, log.path);
+}
+
+/** Replaces the transaction indexes of the wanted segments. The log must not change between the steps. */
+export function* indexingAborted(
+  context: LogContext,
+  segments: readonly LogSegment[],
+  wanted: ReadonlySet<LogSegment>,
+): Generator<void> {
+  const involved = segments.slice(
+    segments.findIndex((segment) => wanted.has(segment)),
+    segments.findLastIndex((segment) => wanted.has(segment)) + 1,
+  );
+  const [first] = involved;
+  if (first === undefined) return;
+  const producers = producersBefore(context, segments, first);
+  for (const segment of involved) {
+    const aborted: EndedTransaction[] = [];
+    yield* collecting(segment, producers, aborted);
+    if (!wanted.has(segment)) continue;
+    segment.transactionIndex.truncateTo(0);
+    for (const transaction of aborted) segment.transactionIndex.append(transaction);
+    segment.transactionIndex.seal();
+  }
+}
+
+function* collecting(segment: LogSegment, producers: ProducerState, aborted: EndedTransaction[]): Generator<void> {
+  let position = 0;
+  let left = 0;
+  const visit = (bytes: Buffer, at: number): boolean => {
+    if (isTransactionalAt(bytes, at)) {
+      const ended = producers.apply(bytes, at);
+      if (ended?.isAborted === true) aborted.push(ended);
+    }
+    return --left > 0;
+  };
+  try {
+    do {
+      yield;
+      left = BATCHES_PER_STEP;
+      position = walkProducers(segment.log.get(), position, segment.size, visit);
+    } while (left === 0);
+  } catch (error) {
+    // Damaged batches are reported to their readers, and what lies behind them cannot be read either.
+    if (!(error instanceof KafkaError)) throw error;
+  }
+  producers.transactions.replicated(Number.MAX_SAFE_INTEGER);
+}

@@ -1,0 +1,122 @@
+/**
+ * Brings the state of a log's producers to an offset: from the newest snapshot below it, and the batches between. Used when a
+ * log is opened, after a truncation, and where the aborted transactions of a segment have to be found in its records.
+ */
+import { dirname, join } from 'node:path';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { walkProducers } from '../segment/batch-scan.ts';
+import { offsetName, offsetOfName, SNAPSHOT_SUFFIX } from '../file-names.ts';
+import type { LogContext } from '../log/log-context.ts';
+import type { LogSegment } from '../segment/log-segment.ts';
+import { deepenProducers } from './producer-history.ts';
+import { CorruptSnapshotError, decodeProducerSnapshot } from './producer-snapshot.ts';
+import { isExpired, ProducerState } from './producer-state.ts';
+
+export interface ProducerScope {
+  readonly directory: string;
+  readonly segments: readonly LogSegment[];
+  readonly logEndOffset: number;
+  /**
+   * Producer snapshots above this offset, where the first gap begins, are ignored: they know batches that are lost, and
+   * would refuse them when their producers send them again.
+   */
+  readonly believed?: number;
+  /** The directory's names, when they were just read. */
+  readonly names?: readonly string[];
+  /** Without any snapshot there are no producers: nothing is scanned. */
+  readonly assumeEmpty?: boolean;
+}
+
+/**
+ * Loads the newest snapshot that is whole and not beyond the log end, and takes in the batches behind it. Snapshots
+ * beyond the end go, and those that belong to no segment. So do those before the first one: the log was begun anew behind
+ * records that it never had, and with them the markers of transactions that were open. Returns the offset of the newest
+ * snapshot, or -1.
+ */
+export function reloadProducerState(context: LogContext, scope: ProducerScope, producers: ProducerState): number {
+  const { files, clock, logger } = context;
+  producers.clear(scope.logEndOffset);
+  const names = scope.names ?? files.listSync(scope.directory);
+  const offsets = names.map((name) => offsetOfName(name, SNAPSHOT_SUFFIX)).filter((offset) => offset >= 0);
+  offsets.sort((a, b) => b - a);
+  const start = scope.segments[0]?.baseOffset ?? 0;
+  let from = -1;
+  for (const [i, offset] of offsets.entries()) {
+    const path = join(scope.directory, offsetName(offset) + SNAPSHOT_SUFFIX);
+    const isBase = scope.segments.some((s) => s.baseOffset === offset);
+    if (offset < start || offset > (scope.believed ?? scope.logEndOffset) || (from >= 0 && !isBase)) {
+      files.removeSync(path);
+      continue;
+    }
+    if (from >= 0) continue;
+    try {
+      const entries = decodeProducerSnapshot(files.readFileSync(path), path);
+      const nowMs = clock.nowMs();
+      producers.restore(entries.filter((entry) => !isExpired(entry, nowMs, context.producerIdExpirationMs)));
+      from = offset;
+    } catch (error) {
+      if (!(error instanceof CorruptSnapshotError)) throw error;
+      const next = i + 1 < offsets.length ? 'an older one and the log' : 'the log';
+      logger.warn(`${error.message}; it is dropped, and producer state is rebuilt from ${next}`);
+      files.removeSync(path);
+    }
+  }
+  if (from < 0 && scope.assumeEmpty === true && offsets.length === 0) return -1;
+  // Not at a start that reads nothing else; then the segments are those that the log has when a producer comes back.
+  if (scope.assumeEmpty === true)
+    producers.older = () => deepenProducers(scope.segments, Number.MAX_SAFE_INTEGER, producers);
+  else if (from >= 0) deepenProducers(scope.segments, from, producers);
+  const nowMs = clock.nowMs();
+  if (from < scope.logEndOffset) {
+    replayProducers(scope, from, producers);
+    producers.expire(nowMs, context.producerIdExpirationMs);
+  }
+  return from;
+}
+
+/** The producers as they were where a segment begins, with the transactions that were open there. Changes no file. */
+export function producersBefore(
+  context: LogContext,
+  segments: readonly LogSegment[],
+  segment: LogSegment,
+): ProducerState {
+  const { files } = context;
+  const producers = new ProducerState('');
+  const directory = dirname(segment.log.path);
+  const offsets = files.listSync(directory).map((name) => offsetOfName(name, SNAPSHOT_SUFFIX));
+  const usable = offsets.filter((offset) => offset >= 0 && offset <= segment.baseOffset).sort((a, b) => b - a);
+  const from = usable.find((offset) => {
+    const path = join(directory, offsetName(offset) + SNAPSHOT_SUFFIX);
+    try {
+      producers.restore(decodeProducerSnapshot(files.readFileSync(path), path));
+      return true;
+    } catch (error) {
+      if (!(error instanceof CorruptSnapshotError)) throw error;
+      return false;
+    }
+  });
+  const before = segments.slice(0, segments.indexOf(segment));
+  replayProducers({ segments: before, logEndOffset: segment.baseOffset }, from ?? -1, producers);
+  return producers;
+}
+
+function replayProducers(
+  scope: Pick<ProducerScope, 'segments' | 'logEndOffset'>,
+  fromOffset: number,
+  producers: ProducerState,
+): void {
+  for (const [i, segment] of scope.segments.entries()) {
+    const nextBase = scope.segments[i + 1]?.baseOffset ?? scope.logEndOffset;
+    if (nextBase <= fromOffset || segment.size === 0) continue;
+    try {
+      const position = fromOffset > segment.baseOffset ? segment.endPositionBefore(fromOffset) : 0;
+      walkProducers(segment.log.get(), position, segment.size, (bytes, at) => {
+        producers.apply(bytes, at);
+        return undefined;
+      });
+    } catch (error) {
+      // Damaged batches are reported to their readers. They must not keep the other segments from being served.
+      if (!(error instanceof KafkaError)) throw error;
+    }
+  }
+}

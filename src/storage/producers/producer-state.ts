@@ -1,0 +1,347 @@
+/**
+ * What a partition remembers of its idempotent producers: epoch, sequences and offsets of the last five batches, and the
+ * open transaction. A batch seen before is answered with its earlier offsets; one out of order, of an older epoch or
+ * outside of the transaction that it belongs to is refused. The state changes only after the batch is in the log
+ * (`apply`), never while it is judged (`check`).
+ */
+import { type AppendOrigin, CLIENT_ORIGIN, type VerificationGuard } from '../../protocol/batch/append-origin.ts';
+import {
+  addSequence,
+  baseOffsetAt,
+  baseSequenceAt,
+  isControlAt,
+  isTransactionalAt,
+  lastOffsetAt,
+  maxTimestampAt,
+  NO_PRODUCER_EPOCH,
+  NO_PRODUCER_ID,
+  NO_SEQUENCE,
+  producerEpochAt,
+  producerIdAt,
+} from '../../protocol/batch/batch.ts';
+import { readEndTxnMarker, type TransactionMarker } from '../../protocol/batch/control-batch.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { type EndedTransaction, OpenTransactions } from './open-transactions.ts';
+import { TransactionVerifications } from './transaction-verifications.ts';
+
+const BATCHES_KEPT = 5;
+export const NO_OFFSET = -1;
+const LAST_PRODUCER_EPOCH = 0x7fff;
+/** As in Kafka, beyond the longest timeout that a transaction may have. */
+const LATE_AFTER_MS = 5 * 60 * 1000;
+
+export interface ProducerBatch {
+  readonly lastSequence: number;
+  readonly lastOffset: number;
+  /** Last offset minus first. */
+  readonly offsetDelta: number;
+  readonly timestamp: number;
+}
+
+/** `batches` are the latest, oldest first, all of `epoch`. */
+export interface ProducerEntry {
+  readonly producerId: number;
+  epoch: number;
+  batches: ProducerBatch[];
+  /** Also moved by transaction markers, which carry no sequence. */
+  lastTimestamp: number;
+  coordinatorEpoch: number;
+  /** First offset of the open transaction, or -1. */
+  currentTxnFirstOffset: number;
+}
+
+export class ProducerState {
+  /**
+   * Reads the batches that a snapshot left out. Set where that was postponed, and called when a producer needs them.
+   */
+  older: (() => void) | null = null;
+  readonly transactions = new OpenTransactions();
+  readonly #verifications: TransactionVerifications;
+  readonly #entries = new Map<number, ProducerEntry>();
+  readonly #partition: string;
+
+  /** `verifies`: whether a producer's first transactional batch needs a guard. */
+  constructor(partition: string, verifies: () => boolean = () => true) {
+    this.#partition = partition;
+    this.#verifications = new TransactionVerifications(partition, verifies);
+  }
+
+  get size(): number {
+    return this.#entries.size;
+  }
+
+  get(producerId: number): ProducerEntry | undefined {
+    return this.#entries.get(producerId);
+  }
+
+  /** What is known of a producer now, for `putBack`. */
+  copyOf(producerId: number): ProducerEntry | undefined {
+    const entry = this.#entries.get(producerId);
+    return entry && { ...entry, batches: [...entry.batches] };
+  }
+
+  /** Forgets the batches outside of transactions that were applied since `copyOf`: they are not in the log after all. */
+  putBack(producerId: number, entry: ProducerEntry | undefined): void {
+    if (entry === undefined) this.#entries.delete(producerId);
+    else this.#entries.set(producerId, entry);
+  }
+
+  entries(): IterableIterator<ProducerEntry> {
+    return this.#entries.values();
+  }
+
+  /** Everything is to be learned anew of a log that ends at `endOffset`. */
+  clear(endOffset: number): void {
+    this.#entries.clear();
+    this.transactions.truncateTo(endOffset);
+  }
+
+  /** Takes over what a snapshot holds, in the order in which the open transactions began. */
+  restore(entries: readonly ProducerEntry[]): void {
+    for (const entry of entries) this.#entries.set(entry.producerId, entry);
+    const open = entries.filter((entry) => entry.currentTxnFirstOffset !== NO_OFFSET);
+    open.sort((a, b) => a.currentTxnFirstOffset - b.currentTxnFirstOffset);
+    for (const { producerId, currentTxnFirstOffset } of open)
+      this.transactions.begin(producerId, currentTxnFirstOffset);
+  }
+
+  hasOpenTransaction(producerId: number, epoch: number): boolean {
+    const entry = this.#entries.get(producerId);
+    return entry !== undefined && entry.epoch === epoch && entry.currentTxnFirstOffset !== NO_OFFSET;
+  }
+
+  /**
+   * The oldest open transaction has had no record for so long that its coordinator should have aborted it: it hangs, and
+   * holds `read_committed` readers up.
+   */
+  hasLateTransaction(nowMs: number, maxTimeoutMs: number): boolean {
+    const lastMs = this.#entries.get(this.transactions.oldestProducerId)?.lastTimestamp ?? 0;
+    return lastMs > 0 && nowMs - lastMs > maxTimeoutMs + LATE_AFTER_MS;
+  }
+
+  /**
+   * Called before a transactional batch is appended whose partition may be new to its transaction. Null when the
+   * transaction is open here already; else the coordinator has to confirm it before the guard may be used. Throws
+   * INVALID_PRODUCER_EPOCH. With `supportsEpochBump` (`transaction.version` 2) a producer without state begins at
+   * sequence 0.
+   */
+  startVerification(
+    producerId: number,
+    sequence: number,
+    epoch: number,
+    supportsEpochBump: boolean,
+  ): VerificationGuard | null {
+    this.#checkKnownEpoch(producerId, epoch);
+    if (this.hasOpenTransaction(producerId, epoch)) return null;
+    return this.#verifications.start({ producerId, sequence, epoch, supportsEpochBump });
+  }
+
+  /**
+   * Judges a batch that a client or coordinator sends: returns the earlier batch when it is a duplicate, null when it
+   * may be appended, and throws what Kafka answers otherwise. Changes nothing.
+   */
+  check(bytes: Uint8Array, at: number, offset: number, origin: AppendOrigin = CLIENT_ORIGIN): ProducerBatch | null {
+    const producerId = producerIdAt(bytes, at);
+    if (producerId === NO_PRODUCER_ID) return null;
+    const entry = this.#entries.get(producerId);
+    if (isControlAt(bytes, at)) {
+      this.#checkMarker(readEndTxnMarker(bytes, at), entry, offset, origin.transactionVersion);
+      return null;
+    }
+    const epoch = producerEpochAt(bytes, at);
+    const first = baseSequenceAt(bytes, at);
+    if (entry !== undefined && origin.isClient) {
+      const delta = lastOffsetAt(bytes, at) - baseOffsetAt(bytes, at);
+      const duplicate = this.#findDuplicate(entry, epoch, first, addSequence(first, delta));
+      if (duplicate !== null) return duplicate;
+    }
+    const isTransactional = isTransactionalAt(bytes, at);
+    if (isTransactional && !this.hasOpenTransaction(producerId, epoch)) {
+      this.#checkKnownEpoch(producerId, epoch);
+      this.#verifications.require(producerId, origin.guard);
+    }
+    if (entry !== undefined && epoch < entry.epoch) throw this.#fenced(entry, epoch, offset);
+    if (origin.isClient) {
+      if (this.#verifications.size > 0) {
+        this.#verifications.checkSequence({ producerId, first, offset, isEmpty: !entry?.batches.length });
+      }
+      if (entry !== undefined) this.#checkSequence(entry, epoch, first, offset);
+    }
+    if (entry === undefined || isTransactional || entry.currentTxnFirstOffset === NO_OFFSET) return null;
+    throw new KafkaError(
+      ErrorCode.INVALID_TXN_STATE,
+      `Expected transactional write from producer ${producerId} at offset ${offset} in partition ${this.#partition}`,
+    );
+  }
+
+  /**
+   * Records a batch that was appended to the log, by a leader or a follower. Control batches have to be there whole, of
+   * others the header is enough. Returns the transaction that the batch has ended, if any.
+   */
+  apply(bytes: Uint8Array, at: number): EndedTransaction | null {
+    const producerId = producerIdAt(bytes, at);
+    if (producerId === NO_PRODUCER_ID) return null;
+    const isTransactional = isTransactionalAt(bytes, at);
+    if (isControlAt(bytes, at)) {
+      if (isTransactional) this.#verifications.endWithMarker(producerId, producerEpochAt(bytes, at));
+      const marker = readEndTxnMarker(bytes, at);
+      return marker === null ? null : this.#applyMarker(marker, baseOffsetAt(bytes, at));
+    }
+    if (isTransactional) this.#verifications.end(producerId);
+    const entry = this.#entryOf(producerId, producerEpochAt(bytes, at));
+    entry.lastTimestamp = maxTimestampAt(bytes, at);
+    const base = baseOffsetAt(bytes, at);
+    const lastOffset = lastOffsetAt(bytes, at);
+    const delta = lastOffset - base;
+    if (entry.batches.length === BATCHES_KEPT) entry.batches.shift();
+    entry.batches.push({
+      lastSequence: addSequence(baseSequenceAt(bytes, at), delta),
+      lastOffset,
+      offsetDelta: delta,
+      timestamp: entry.lastTimestamp,
+    });
+    if (isTransactional && entry.currentTxnFirstOffset === NO_OFFSET) {
+      entry.currentTxnFirstOffset = base;
+      this.transactions.begin(producerId, base);
+    }
+    return null;
+  }
+
+  /** Forgets producers that wrote nothing for `expirationMs` and have no open transaction. */
+  expire(nowMs: number, expirationMs: number): number {
+    let expired = 0;
+    for (const entry of this.#entries.values()) {
+      if (!isExpired(entry, nowMs, expirationMs)) continue;
+      this.#entries.delete(entry.producerId);
+      expired++;
+    }
+    this.#verifications.expire(nowMs, expirationMs);
+    return expired;
+  }
+
+  #entryOf(producerId: number, epoch: number): ProducerEntry {
+    let entry = this.#entries.get(producerId);
+    if (entry === undefined) {
+      entry = newEntry(producerId);
+      this.#entries.set(producerId, entry);
+    }
+    if (entry.epoch !== epoch) {
+      entry.epoch = epoch;
+      entry.batches = [];
+    }
+    return entry;
+  }
+
+  #applyMarker(marker: TransactionMarker, offset: number): EndedTransaction | null {
+    const { producerId, producerEpoch, coordinatorEpoch, isCommit, timestampMs } = marker;
+    const entry = this.#entryOf(producerId, producerEpoch);
+    entry.lastTimestamp = timestampMs;
+    entry.coordinatorEpoch = coordinatorEpoch;
+    const firstOffset = entry.currentTxnFirstOffset;
+    if (firstOffset === NO_OFFSET) return null;
+    entry.currentTxnFirstOffset = NO_OFFSET;
+    return this.transactions.end({ producerId, firstOffset, lastOffset: offset, isAborted: !isCommit });
+  }
+
+  #findDuplicate(entry: ProducerEntry, epoch: number, first: number, last: number): ProducerBatch | null {
+    const duplicate = findDuplicate(entry, epoch, first, last);
+    if (duplicate !== null || this.older === null || epoch !== entry.epoch) return duplicate;
+    if (entry.batches.length === BATCHES_KEPT || addSequence(lastSequenceOf(entry), 1) === first) return null;
+    this.older();
+    this.older = null;
+    return findDuplicate(entry, epoch, first, last);
+  }
+
+  #checkSequence(entry: ProducerEntry, epoch: number, first: number, offset: number): void {
+    const { producerId } = entry;
+    if (epoch !== entry.epoch) {
+      if (first === 0 || entry.epoch === NO_PRODUCER_EPOCH) return;
+      throw new KafkaError(
+        ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+        `Invalid sequence number for new epoch of producer ${producerId} at offset ${offset} in partition ${this.#partition}: ${epoch} (request epoch), ${first} (seq. number), ${entry.epoch} (current producer epoch)`,
+      );
+    }
+    const last = lastSequenceOf(entry);
+    if (first === addSequence(last, 1)) return;
+    throw new KafkaError(
+      ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+      `Out of order sequence number for producer ${producerId} at offset ${offset} in partition ${this.#partition}: ${first} (incoming seq. number), ${last} (current end sequence number)`,
+    );
+  }
+
+  #checkMarker(
+    marker: TransactionMarker | null,
+    entry: ProducerEntry | undefined,
+    offset: number,
+    transactionVersion: number,
+  ): void {
+    if (marker === null || entry === undefined) return;
+    if (!isMarkerEpochValid(marker.producerEpoch, entry, transactionVersion)) {
+      throw this.#fenced(entry, marker.producerEpoch, offset);
+    }
+    if (marker.coordinatorEpoch >= entry.coordinatorEpoch) return;
+    throw new KafkaError(
+      ErrorCode.TRANSACTION_COORDINATOR_FENCED,
+      `Invalid coordinator epoch for producerId ${marker.producerId} at offset ${offset} in partition ${this.#partition}: ${marker.coordinatorEpoch} (zombie), ${entry.coordinatorEpoch} (current)`,
+    );
+  }
+
+  #checkKnownEpoch(producerId: number, epoch: number): void {
+    const current = this.#entries.get(producerId)?.epoch ?? NO_PRODUCER_EPOCH;
+    if (epoch >= current) return;
+    throw new KafkaError(
+      ErrorCode.INVALID_PRODUCER_EPOCH,
+      `Epoch of producer ${producerId} is ${epoch}, which is smaller than the last seen epoch ${current}`,
+    );
+  }
+
+  #fenced(entry: ProducerEntry, epoch: number, offset: number): KafkaError {
+    const how = epoch === entry.epoch ? 'not larger' : 'smaller';
+    return new KafkaError(
+      ErrorCode.INVALID_PRODUCER_EPOCH,
+      `Epoch of producer ${entry.producerId} at offset ${offset} in ${this.#partition} is ${epoch}, which is ${how} than the last seen epoch ${entry.epoch}`,
+    );
+  }
+}
+
+/**
+ * With `transaction.version` 2 a marker carries an epoch that no record of its transaction has. The same epoch again is a
+ * marker that is sent once more after its transaction is over, or the last epoch that there is.
+ */
+function isMarkerEpochValid(epoch: number, entry: ProducerEntry, transactionVersion: number): boolean {
+  if (epoch !== entry.epoch) return epoch > entry.epoch;
+  return transactionVersion < 2 || entry.currentTxnFirstOffset === NO_OFFSET || epoch === LAST_PRODUCER_EPOCH;
+}
+
+export function isExpired(entry: ProducerEntry, nowMs: number, expirationMs: number): boolean {
+  return entry.currentTxnFirstOffset === NO_OFFSET && nowMs - entry.lastTimestamp >= expirationMs;
+}
+
+function newEntry(producerId: number): ProducerEntry {
+  return {
+    producerId,
+    epoch: NO_PRODUCER_EPOCH,
+    batches: [],
+    lastTimestamp: -1,
+    coordinatorEpoch: -1,
+    currentTxnFirstOffset: NO_OFFSET,
+  };
+}
+
+function lastSequenceOf(entry: ProducerEntry): number {
+  return entry.batches.at(-1)?.lastSequence ?? NO_SEQUENCE;
+}
+
+function findDuplicate(entry: ProducerEntry, epoch: number, first: number, last: number): ProducerBatch | null {
+  if (epoch !== entry.epoch) return null;
+  for (const batch of entry.batches) {
+    if (batch.lastSequence === last && firstSequence(batch) === first) return batch;
+  }
+  return null;
+}
+
+function firstSequence(batch: ProducerBatch): number {
+  const first = batch.lastSequence - batch.offsetDelta;
+  return first < 0 ? first + 0x8000_0000 : first;
+}

@@ -1,0 +1,382 @@
+/**
+ * Opens the directory of one partition, as Kafka's LogLoader: settles half-done renames, opens the segments, recovers
+ * what an unclean stop may have torn, and brings epochs and producer state to the log end offset.
+ *
+ * After a clean stop nothing is read but what lies behind the last index entry of the active segment.
+ */
+import { join } from 'node:path';
+import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
+import { baseOffsetAt, batchIntegrity, lastOffsetAt, lastOffsetDeltaAt } from '../../protocol/batch/batch.ts';
+import { isEndTxnAt } from '../../protocol/batch/control-batch.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { indexAborted } from '../producers/aborted-transactions.ts';
+import { damaged, walkHeaders } from '../segment/batch-scan.ts';
+import { CorruptCheckpointError, readEpochCheckpoint } from '../directories/checkpoint-file.ts';
+import { CorruptIndexError } from '../segment/entry-file.ts';
+import {
+  INDEX_SUFFIX,
+  LEADER_EPOCH_CHECKPOINT,
+  LOG_SUFFIX,
+  offsetName,
+  offsetOfName,
+  PARTITION_METADATA,
+  TIME_INDEX_SUFFIX,
+  TXN_INDEX_SUFFIX,
+} from '../file-names.ts';
+import { settleRenames } from './interrupted-swap.ts';
+import { LeaderEpochCache } from '../log/leader-epoch-cache.ts';
+import type { LogConfig } from '../log/log-config.ts';
+import type { LogContext } from '../log/log-context.ts';
+import { epochsOfRecords, type RecoveryScope, recoverSegments, refuseOldFormat } from './log-recovery.ts';
+import { LogSegment, MAX_RELATIVE_OFFSET, type SegmentOptions } from '../segment/log-segment.ts';
+import type { OpenLogOptions } from '../log/open-log-options.ts';
+import { encodePartitionMetadata, readPartitionMetadata } from '../log/partition-metadata.ts';
+import { reloadProducerState } from '../producers/producer-loading.ts';
+import { ProducerState } from '../producers/producer-state.ts';
+import { discardSegment } from '../segment/segment-removal.ts';
+
+export interface LoadedLog {
+  readonly topicId: Uuid;
+  /** Ascending, at least one; the last is the active one. */
+  readonly segments: LogSegment[];
+  readonly logStartOffset: number;
+  readonly logEndOffset: number;
+  /**
+   * Where a segment ends before the next one begins, ascending, and where the first one should have begun. Files and names
+   * reach the disk in any order, so that a power cut may take a segment or its end and leave the next; else the log was
+   * compacted, or retention was ahead of the checkpoints.
+   */
+  readonly gaps: readonly number[];
+  readonly epochs: LeaderEpochCache;
+  readonly producers: ProducerState;
+  /** Offset of the newest producer snapshot, -1 when there is none. */
+  readonly snapshotOffset: number;
+  /** Something in the directory is not yet durable. */
+  readonly changed: boolean;
+  /**
+   * The directory and its `partition.metadata` were just made, or may have been made just before a crash or by an attempt
+   * that failed, so that they may not be durable.
+   */
+  readonly isNew: boolean;
+}
+
+export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog {
+  const { files } = context;
+  const isNew = files.statSync(options.path) === null;
+  if (isNew) files.makeDirectorySync(options.path);
+  const topicId = loadTopicId(context, options);
+  const names = isNew ? [] : settleRenames(context, options.path, files.listSync(options.path));
+  const segments = openSegments(context, options, names);
+  const scope = segmentScope(options, segments);
+  const epochs = loadEpochs(context, options, segments);
+  // A log that is made may find the directory that an earlier attempt left when a disk refused it.
+  const isMade = options.topicId !== null;
+  let changed = isMade;
+  let gaps: readonly number[] = [];
+  if (!options.clean && segments.length > 0) {
+    gaps = recover(context, { options, segments, epochs });
+    changed = true;
+  }
+  let logStartOffset = options.logStartOffset;
+  if (segments.length === 0) {
+    segments.push(createSegment(context, scope, logStartOffset));
+    changed = true;
+  }
+  let logEndOffset: number;
+  try {
+    logEndOffset = openActive(context, options, segments);
+  } catch (error) {
+    if (!(error instanceof KafkaError) || error.code === ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT) throw error;
+    context.logger.error(`${error.message}, although the last stop was clean; the log is recovered`);
+    gaps = recover(context, { options, segments, epochs });
+    changed = true;
+    logEndOffset = openActive(context, options, segments);
+  }
+  if (segments.at(-1)?.misplacedAt !== null) {
+    logEndOffset = continueBehindDamage(context, options, segments);
+    changed = true;
+  }
+  logStartOffset = Math.max(logStartOffset, (segments[0] as LogSegment).baseOffset);
+  if (logEndOffset < logStartOffset) {
+    context.logger.warn(
+      `Deleting all segments of ${options.path} because logEndOffset (${logEndOffset}) is smaller than logStartOffset (${logStartOffset}). This could happen if segment files were deleted from the file system.`,
+    );
+    for (const segment of segments.splice(0)) discardSegment(context.files, segment);
+    segments.push(createSegment(context, scope, logStartOffset));
+    logEndOffset = logStartOffset;
+    changed = true;
+  }
+  epochs.truncateFromEnd(logEndOffset);
+  epochs.truncateFromStart(logStartOffset);
+  const producers = new ProducerState(
+    `${options.topic}-${options.partition}`,
+    () => context.verifiesTransactions ?? true,
+  );
+  // Recovery takes snapshots away together with their segments.
+  const left = changed && !isNew ? files.listSync(options.path) : names;
+  const first = (segments[0] as LogSegment).baseOffset;
+  const believed = gaps.find((offset) => offset >= first) ?? logEndOffset;
+  const snapshotOffset = reloadProducerState(
+    context,
+    { directory: options.path, segments, logEndOffset, believed, names: left, assumeEmpty: options.clean },
+    producers,
+  );
+  return {
+    topicId,
+    segments,
+    logStartOffset,
+    logEndOffset,
+    gaps,
+    epochs,
+    producers,
+    snapshotOffset,
+    changed,
+    // A kill may have come before the first flush.
+    isNew: isMade || !options.clean,
+  };
+}
+
+function segmentScope(options: OpenLogOptions, segments: readonly LogSegment[]): SegmentScope {
+  return { config: options.config, directory: options.path, segments };
+}
+
+function recover(context: LogContext, scope: RecoveryScope & { readonly segments: LogSegment[] }): readonly number[] {
+  const { dropped, gaps } = recoverSegments(context, scope);
+  scope.segments.splice(scope.segments.length - dropped);
+  return gaps;
+}
+
+/** Where a segment belongs. */
+export interface SegmentScope {
+  readonly config: LogConfig;
+  readonly directory: string;
+  /** All segments of the log, as it has them at any time. */
+  readonly segments: readonly LogSegment[];
+}
+
+export function createSegment(context: LogContext, scope: SegmentScope, baseOffset: number): LogSegment {
+  const segment = newSegment(context, scope, { baseOffset, size: 0, isNew: true, hasTransactionIndex: false });
+  // A leftover of the same name would be taken for records of this segment. An empty file is left alone: ext4 writes a
+  // file that was ever truncated to nothing out when it is closed, which would stall the loop for a whole segment.
+  const file = segment.log.get();
+  if (file.sizeSync() > 0) file.truncateSync(0);
+  segment.resetIndexes();
+  return segment;
+}
+
+/** Opens the files of a segment, or makes them. */
+export function newSegment(
+  context: LogContext,
+  { config, directory, segments }: SegmentScope,
+  of: Pick<SegmentOptions, 'baseOffset' | 'size' | 'isNew' | 'hasTransactionIndex'>,
+): LogSegment {
+  const jitter = Math.min(config.segmentJitterMs, config.segmentMs, 0x7fffffff);
+  return new LogSegment({
+    pool: context.pool,
+    directory,
+    ...of,
+    createdMs: context.clock.nowMs(),
+    rebuild: (segment, cause) => {
+      sayCorruptIndex(context, segment, cause);
+      rebuildIndexes(context, { config, directory, segments }, segment);
+    },
+    rollJitterMs: jitter > 0 ? context.random.int(jitter) : 0,
+  });
+}
+
+function loadTopicId(context: LogContext, options: OpenLogOptions): Uuid {
+  const path = join(options.path, PARTITION_METADATA);
+  const stored = readPartitionMetadata(context.files, path, options.clean);
+  const { topicId } = options;
+  if (topicId === null) return stored ?? ZERO_UUID;
+  // A disk may have refused the first segment of another topic's log, which was deleted since.
+  if (stored === topicId) return topicId;
+  try {
+    // The log's first flush syncs the file; until then the log holds nothing that could be lost.
+    context.files.writeFileSync(path, encodePartitionMetadata(topicId));
+  } catch (error) {
+    // A full disk may have taken a part of it, which the next attempt would find damaged.
+    context.files.removeSync(path);
+    throw error;
+  }
+  return topicId;
+}
+
+function loadEpochs(
+  context: LogContext,
+  { path: directory, logStartOffset }: OpenLogOptions,
+  segments: readonly LogSegment[],
+): LeaderEpochCache {
+  const path = join(directory, LEADER_EPOCH_CHECKPOINT);
+  try {
+    const epochs = new LeaderEpochCache(readEpochCheckpoint(context.files, path));
+    const first = epochs.earliest?.startOffset ?? Number.POSITIVE_INFINITY;
+    return first > logStartOffset && hasRecordsBelow(first, segments) ? epochsOfRecords(segments, epochs) : epochs;
+  } catch (error) {
+    if (!(error instanceof CorruptCheckpointError)) throw error;
+    context.logger.error(`${error.message}; leader epochs of ${directory} are taken from its records instead`);
+    context.files.removeSync(path);
+  }
+  return epochsOfRecords(segments);
+}
+
+/** Records below the first known epoch are from before Kafka 0.11, which had none, or the file of epochs was lost once. */
+function hasRecordsBelow(offset: number, segments: readonly LogSegment[]): boolean {
+  const first = segments.find(({ size }) => size > 0);
+  if (first === undefined || first.baseOffset >= offset) return false;
+  const base = Buffer.alloc(8);
+  first.log.get().readSync(base, 0, base.length, 0);
+  return baseOffsetAt(base, 0) < offset;
+}
+
+function openSegments(context: LogContext, options: OpenLogOptions, names: readonly string[]): LogSegment[] {
+  const { files, logger } = context;
+  const present = new Set(names);
+  const segments: LogSegment[] = [];
+  const scope = segmentScope(options, segments);
+  for (const name of [...names].sort()) {
+    for (const suffix of [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX]) {
+      const base = offsetOfName(name, suffix);
+      if (base < 0 || present.has(offsetName(base) + LOG_SUFFIX)) continue;
+      logger.warn(`Found an orphaned index file ${join(options.path, name)}, with no corresponding log file.`);
+      files.removeSync(join(options.path, name));
+    }
+    const baseOffset = offsetOfName(name, LOG_SUFFIX);
+    if (baseOffset < 0) continue;
+    const size = files.statSync(join(options.path, name))?.size ?? 0;
+    const segment = newSegment(context, scope, {
+      baseOffset,
+      size,
+      isNew: false,
+      hasTransactionIndex: present.has(offsetName(baseOffset) + TXN_INDEX_SUFFIX),
+    });
+    segments.push(segment);
+    const hasIndexes =
+      present.has(offsetName(baseOffset) + INDEX_SUFFIX) && present.has(offsetName(baseOffset) + TIME_INDEX_SUFFIX);
+    if (hasIndexes || size === 0 || !options.clean) continue;
+    logger.error(
+      `Could not find offset index file corresponding to log file ${segment.log.path}, recovering segment and rebuilding index files...`,
+    );
+    rebuildIndexes(context, scope, segment);
+  }
+  return segments;
+}
+
+/** Rebuilds the indexes from the records without judging them: damage is reported to readers. */
+function rebuildIndexes(context: LogContext, scope: SegmentScope, segment: LogSegment): void {
+  const { config, segments } = scope;
+  segment.resetIndexes();
+  let next = segment.baseOffset;
+  let hasMarkers = false;
+  try {
+    walkHeaders(segment.log.get(), 0, segment.size, (bytes, at, position, size) => {
+      const last = lastOffsetAt(bytes, at);
+      if (baseOffsetAt(bytes, at) < next || last < next || last - segment.baseOffset > MAX_RELATIVE_OFFSET) {
+        throw damaged(segment.log.path, position);
+      }
+      next = last + 1;
+      hasMarkers ||= isEndTxnAt(bytes, at);
+      segment.noteAppended(bytes, position, { interval: config.indexIntervalBytes, at, size });
+      return undefined;
+    });
+  } catch (error) {
+    // An index over the part before the damage is a legal one.
+    if (!(error instanceof KafkaError)) throw error;
+  }
+  if (hasMarkers) indexAborted(context, segments, new Set([segment]));
+  segment.seal();
+}
+
+function sayCorruptIndex(context: LogContext, segment: LogSegment, cause: CorruptIndexError): void {
+  context.logger.warn(
+    `Found a corrupted index file corresponding to log file ${segment.log.path} due to ${cause.message}, recovering segment and rebuilding index files...`,
+  );
+}
+
+/** Finds the end of the active segment; an index that contradicts the records is rebuilt from them. */
+function openActive(context: LogContext, options: OpenLogOptions, segments: readonly LogSegment[]): number {
+  const active = segments.at(-1) as LogSegment;
+  const sizeOnDisk = active.size;
+  // Only a checkpoint from a clean stop can tell the end.
+  const isEndKnown = options.clean && options.recoveryPoint > active.baseOffset;
+  let end = tailOf(active);
+  const isRestored =
+    isEndKnown && end !== options.recoveryPoint && restoreLastOffset(context, active, options.recoveryPoint);
+  if (isRestored || end instanceof CorruptIndexError) {
+    // The indexes may know the wrong offset.
+    if (!isRestored) sayCorruptIndex(context, active, end as CorruptIndexError);
+    active.size = sizeOnDisk;
+    rebuildIndexes(context, segmentScope(options, segments), active);
+    end = active.loadTail();
+  }
+  if (active.size < sizeOnDisk) {
+    refuseOldFormat(active.log, active.size, sizeOnDisk);
+    context.logger.warn(
+      `${active.log.path} has ${sizeOnDisk - active.size} bytes behind its last whole batch, which ends at position ${active.size} and offset ${end}; they are cut off`,
+    );
+    active.log.get().truncateSync(active.size);
+  }
+  // Where the end is not known the log has to be recovered.
+  const { misplacedAt } = active;
+  if (misplacedAt !== null && !isEndKnown) throw damaged(active.log.path, misplacedAt);
+  return end;
+}
+
+/** Where the segment ends, or what is wrong with its index. */
+function tailOf(segment: LogSegment): number | CorruptIndexError {
+  try {
+    segment.checkIndexes();
+    return segment.loadTail();
+  } catch (error) {
+    if (error instanceof CorruptIndexError) return error;
+    throw error;
+  }
+}
+
+/**
+ * No checksum covers the offset of a batch. That of the last one follows from the end of the log: where the disk has another one, which
+ * cannot be, it is put back. Kafka goes on behind the wrong one. False where nothing was changed.
+ */
+function restoreLastOffset(context: LogContext, segment: LogSegment, end: number): boolean {
+  const file = segment.log.get();
+  let next = segment.baseOffset;
+  let [base, delta, position, size] = [next, -1, 0, 0];
+  try {
+    walkHeaders(file, 0, segment.size, (bytes, at, from, batchSize) => {
+      next = base + delta + 1;
+      [base, delta, position, size] = [baseOffsetAt(bytes, at), lastOffsetDeltaAt(bytes, at), from, batchSize];
+      return undefined;
+    });
+  } catch (error) {
+    if (error instanceof KafkaError) return false;
+    throw error;
+  }
+  const right = end - delta - 1;
+  if ((base >= next && base + delta < end) || right < next) return false;
+  const batch = Buffer.alloc(size);
+  file.readSync(batch, 0, size, position);
+  if (batchIntegrity(batch, 0, size) !== size) return false;
+  batch.writeBigInt64BE(BigInt(right));
+  file.writeSync(batch, 0, 8, position);
+  // The recovery point is behind it already.
+  file.syncSync();
+  context.logger.error(
+    `The last batch of ${file.path} had offset ${base}; the log has ended at ${end}, so it is ${right} again`,
+  );
+  return true;
+}
+
+/**
+ * A batch of the active segment has another offset on the disk than it was written with, so that the last batch may not
+ * tell where the log ends. The recovery point does, since the last stop was clean. The segment is kept for its readers and
+ * takes no more records, because they could not be found behind the damage.
+ */
+function continueBehindDamage(context: LogContext, options: OpenLogOptions, segments: LogSegment[]): number {
+  const { log, misplacedAt } = segments.at(-1) as LogSegment;
+  const end = options.recoveryPoint;
+  const { message } = damaged(log.path, misplacedAt ?? 0);
+  context.logger.error(`${message}; reading it fails, and the log continues in a new segment at offset ${end}`);
+  segments.push(createSegment(context, segmentScope(options, segments), end));
+  return end;
+}

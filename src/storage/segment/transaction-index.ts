@@ -1,0 +1,122 @@
+/**
+ * `.txnindex`: the aborted transactions whose markers lie in a segment, 34 bytes each: int16 version 0, int64 producer id,
+ * first offset, offset of the marker, and the last stable offset behind it. Both offsets at the end ascend.
+ *
+ * Most segments have none, and then there is no file, as in Kafka.
+ */
+import { int16At, int64At, setInt16At, setInt64At } from '../../protocol/batch/batch.ts';
+import { CorruptIndexError, EntryFile } from './entry-file.ts';
+import type { FilePool } from '../file-pool.ts';
+import type { EndedTransaction } from '../producers/open-transactions.ts';
+
+const ENTRY_BYTES = 34;
+const FIRST_AT = 10;
+const LAST_AT = 18;
+const STABLE_AT = 26;
+
+export interface AbortedTransaction {
+  readonly producerId: number;
+  readonly firstOffset: number;
+}
+
+export class TransactionIndex extends EntryFile {
+  readonly baseOffset: number;
+  #hasFile: boolean;
+
+  constructor(pool: FilePool, path: string, baseOffset: number, isNew: boolean) {
+    super(pool, path, ENTRY_BYTES, isNew);
+    this.baseOffset = baseOffset;
+    this.#hasFile = !isNew;
+  }
+
+  /** Kafka writes no padding. A marker never lies at offset 0, because a record of its transaction lies before it. */
+  protected override isEntry(at: number): boolean {
+    return int64At(this.view, at + LAST_AT) > 0;
+  }
+
+  append(ended: Omit<EndedTransaction, 'isAborted'>): void {
+    const at = this.extend();
+    setInt16At(this.view, at, 0);
+    setInt64At(this.view, at + 2, ended.producerId);
+    setInt64At(this.view, at + FIRST_AT, ended.firstOffset);
+    setInt64At(this.view, at + LAST_AT, ended.lastOffset);
+    setInt64At(this.view, at + STABLE_AT, ended.lastStableOffset);
+  }
+
+  /**
+   * Adds the transactions that overlap [fromOffset, upToOffset) to `found`. True when no later segment can hold another
+   * one of them.
+   */
+  collect(
+    { fromOffset, upToOffset }: { readonly fromOffset: number; readonly upToOffset: number },
+    found: AbortedTransaction[],
+  ): boolean {
+    const count = this.entries;
+    for (let i = this.#firstEndingAt(fromOffset); i < count; i++) {
+      const at = this.locate(i);
+      const firstOffset = int64At(this.view, at + FIRST_AT);
+      if (firstOffset < upToOffset) found.push({ producerId: int64At(this.view, at + 2), firstOffset });
+      if (int64At(this.view, at + STABLE_AT) >= upToOffset) return true;
+    }
+    return false;
+  }
+
+  entry(index: number): Omit<EndedTransaction, 'isAborted'> {
+    const at = this.locate(index);
+    const { view } = this;
+    return {
+      producerId: int64At(view, at + 2),
+      firstOffset: int64At(view, at + FIRST_AT),
+      lastOffset: int64At(view, at + LAST_AT),
+      lastStableOffset: int64At(view, at + STABLE_AT),
+    };
+  }
+
+  override write(): void {
+    this.#hasFile ||= this.unwritten > 0;
+    super.write();
+  }
+
+  override seal(): void {
+    if (this.entries > 0) super.seal();
+  }
+
+  override sync(): Promise<void> {
+    return this.#hasFile ? super.sync() : Promise.resolve();
+  }
+
+  override truncateTo(offset: number): void {
+    this.truncateToEntries(this.#firstEndingAt(offset));
+  }
+
+  sanityCheck(): void {
+    const count = this.entries;
+    if (count === 0) return;
+    const at = this.locate(count - 1);
+    const version = int16At(this.view, at);
+    if (version === 0 && this.#lastOffset(0) >= this.baseOffset && this.#lastOffset(count - 1) >= this.#lastOffset(0)) {
+      return;
+    }
+    throw new CorruptIndexError(
+      `Corrupt transaction index found, index file (${this.file.path}) cannot be one of a segment with base offset ${this.baseOffset}`,
+    );
+  }
+
+  /** Index of the first entry whose marker lies at or behind `offset`. */
+  #firstEndingAt(offset: number): number {
+    let low = 0;
+    let high = this.entries;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.#lastOffset(middle) < offset) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  // `view` changes with `locate`, so the position is taken first.
+  #lastOffset(index: number): number {
+    const at = this.locate(index);
+    return int64At(this.view, at + LAST_AT);
+  }
+}

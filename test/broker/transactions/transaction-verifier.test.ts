@@ -1,0 +1,138 @@
+import { describe, expect, it } from 'vitest';
+import {
+  type TransactionPartitions,
+  type TransactionSupport,
+  TransactionVerifier,
+  type TransactionVerifierOptions,
+} from '../../../src/broker/transactions/transaction-verifier.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { KafkaError } from '../../../src/protocol/kafka-error.ts';
+import type {
+  AddPartitionsToTxnRequest,
+  AddPartitionsToTxnResponse,
+} from '../../../src/protocol/messages/add-partitions-to-txn.ts';
+import { LineLogger } from '../../storage/support.ts';
+
+const LOCAL = 1;
+const OTHER = 2;
+const OLD: TransactionSupport = { addsPartitions: false, knowsAbortable: false };
+const NEW: TransactionSupport = { addsPartitions: true, knowsAbortable: true };
+
+const transaction = (transactionalId: string, partition = 0): TransactionPartitions => ({
+  transactionalId,
+  producerId: 7,
+  producerEpoch: 3,
+  partitions: new Map([['t', new Set([partition])]]),
+});
+
+/** Answers every partition of every transaction with one code. */
+const answer = (request: AddPartitionsToTxnRequest, code: number): AddPartitionsToTxnResponse => ({
+  throttleTimeMs: 0,
+  errorCode: 0,
+  resultsByTopicV3AndBelow: [],
+  resultsByTransaction: request.transactions.map(({ transactionalId, topics }) => ({
+    transactionalId,
+    topicResults: topics.map(({ name, partitions }) => ({
+      name,
+      resultsByPartition: partitions.map((partitionIndex) => ({ partitionIndex, partitionErrorCode: code })),
+    })),
+  })),
+});
+
+/** Ids that begin with `here` have their coordinator in this broker, with `lost` nowhere. */
+function verifier(overrides: Partial<TransactionVerifierOptions> = {}) {
+  const asked: AddPartitionsToTxnRequest[] = [];
+  const answers: PromiseWithResolvers<AddPartitionsToTxnResponse>[] = [];
+  const added: [TransactionPartitions, number][] = [];
+  const options: TransactionVerifierOptions = {
+    nodeId: LOCAL,
+    coordinator: {
+      addPartitions: async (...request) => {
+        added.push(request);
+        return ErrorCode.PRODUCER_FENCED;
+      },
+      verifyPartitions: () => (_topic, partition) => (partition === 0 ? 0 : ErrorCode.TRANSACTION_ABORTABLE),
+    },
+    coordinatorOf: (id) => (id.startsWith('here') ? LOCAL : id.startsWith('lost') ? undefined : OTHER),
+    requests: {
+      send: async (broker: number, _api: unknown, value: unknown) => {
+        expect(broker).toBe(OTHER);
+        asked.push(value as AddPartitionsToTxnRequest);
+        answers.push(Promise.withResolvers());
+        return (await answers.at(-1)?.promise) as never;
+      },
+    },
+    logger: new LineLogger(),
+    ...overrides,
+  };
+  return { verifier: new TransactionVerifier(options), asked, answers, added };
+}
+
+const settled = () => new Promise((resolve) => setImmediate(resolve));
+
+describe('a transaction whose coordinator is this broker', () => {
+  it('is verified or added without a request, with the errors that the client knows', async () => {
+    const { verifier: local, asked, added } = verifier();
+    expect((await local.verifyOrAdd(transaction('here'), OLD))('t', 0)).toBe(ErrorCode.NONE);
+    expect((await local.verifyOrAdd(transaction('here', 1), OLD))('t', 1)).toBe(ErrorCode.INVALID_TXN_STATE);
+    const knowing = { ...OLD, knowsAbortable: true };
+    expect((await local.verifyOrAdd(transaction('here', 1), knowing))('t', 1)).toBe(ErrorCode.TRANSACTION_ABORTABLE);
+    expect((await local.verifyOrAdd(transaction('here'), NEW))('t', 0)).toBe(ErrorCode.INVALID_PRODUCER_EPOCH);
+    expect(added).toEqual([[transaction('here'), 2]]);
+    expect(asked).toEqual([]);
+  });
+});
+
+describe('a transaction whose coordinator is another broker', () => {
+  it('is asked for there, and what comes meanwhile goes together into the next request', async () => {
+    const { verifier: remote, asked, answers } = verifier();
+    const first = remote.verifyOrAdd(transaction('a'), OLD);
+    const rest = [transaction('a', 1), transaction('b'), transaction('a', 2)].map((t) => remote.verifyOrAdd(t, NEW));
+    expect(asked).toMatchObject([
+      {
+        transactions: [
+          {
+            transactionalId: 'a',
+            producerId: 7,
+            producerEpoch: 3,
+            verifyOnly: true,
+            topics: [{ name: 't', partitions: [0] }],
+          },
+        ],
+      },
+    ]);
+    for (const request of [0, 1, 2]) {
+      answers[request]?.resolve(answer(asked[request] as AddPartitionsToTxnRequest, request));
+      await settled();
+    }
+    const ids = asked.map(({ transactions }) => transactions.map(({ transactionalId }) => transactionalId));
+    expect(ids).toEqual([['a'], ['a', 'b'], ['a']]);
+    expect(asked[1]?.transactions.every(({ verifyOnly }) => !verifyOnly)).toBe(true);
+    expect((await first)('t', 0)).toBe(0);
+    const codes = (await Promise.all(rest)).map((errors, i) => errors('t', [1, 0, 2][i] as number));
+    expect(codes).toEqual([1, 1, 2]);
+  });
+
+  it.each([
+    ['has no address', ErrorCode.BROKER_NOT_AVAILABLE, ErrorCode.COORDINATOR_NOT_AVAILABLE],
+    ['does not answer', ErrorCode.NETWORK_EXCEPTION, ErrorCode.NETWORK_EXCEPTION],
+    ['is too old to be asked', ErrorCode.UNSUPPORTED_VERSION, ErrorCode.NONE],
+  ])('that %s', async (_name, thrown, told) => {
+    const { verifier: remote } = verifier({
+      requests: { send: () => Promise.reject(new KafkaError(thrown, 'by the test')) },
+    });
+    expect((await remote.verifyOrAdd(transaction('a'), NEW))('t', 0)).toBe(told);
+    expect((await remote.verifyOrAdd(transaction('b'), NEW))('t', 0)).toBe(told);
+  });
+
+  it('that refuses this broker is no error for the client to try again', async () => {
+    const refused = { throttleTimeMs: 0, errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, resultsByTransaction: [] };
+    const { verifier: remote } = verifier({ requests: { send: async () => refused as never } });
+    expect((await remote.verifyOrAdd(transaction('a'), NEW))('t', 0)).toBe(ErrorCode.INVALID_TXN_STATE);
+  });
+
+  it('that does not exist is told', async () => {
+    const { verifier: remote } = verifier();
+    expect((await remote.verifyOrAdd(transaction('lost'), NEW))('t', 0)).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+  });
+});

@@ -1,0 +1,130 @@
+/** A cluster of real processes on this machine: made, looked at, killed, started again, removed. */
+
+import { execFile } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import process from 'node:process';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
+import { KTS_SOURCE } from '../../support/kts-source.ts';
+import { runTool } from '../../support/run-tool.ts';
+
+const KTS = resolve(import.meta.dirname, '../../../bin/kts.js');
+const run = promisify(execFile);
+let home: string;
+
+interface Ended {
+  readonly code: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+async function cluster(...words: readonly string[]): Promise<Ended> {
+  const env = { ...process.env, KTS_SOURCE, XDG_DATA_HOME: home, XDG_CONFIG_HOME: home };
+  try {
+    const { stdout, stderr } = await run(process.execPath, [KTS, 'cluster', ...words], { env });
+    return { code: 0, stdout, stderr };
+  } catch (error) {
+    const { code, stdout, stderr } = error as Ended;
+    return { code, stdout, stderr };
+  }
+}
+
+beforeAll(() => {
+  home = mkdtempSync(join(tmpdir(), 'kts-cluster-'));
+});
+
+afterAll(async () => {
+  await cluster('stop', '--kill');
+  rmSync(home, { recursive: true, force: true });
+});
+
+describe.skipIf(process.platform === 'win32')('kts cluster', () => {
+  it('says that there is none', async () => {
+    expect(await cluster('status')).toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining('there is no cluster in'),
+    });
+  });
+
+  it.each<[readonly string[], string, number?]>([
+    [['--nodes', '0'], 'at least one node'],
+    [['--roles', 'broker,broker'], 'no node is a controller'],
+    [['--roles', 'both,boss'], "'boss' is no role"],
+    [['--timeout', 'soon'], "'soon' is not a time"],
+    [['--override', 'num.partitions=many'], 'Invalid value many for configuration num.partitions'],
+    [['--node-id', '7'], 'there is no node 7', 3],
+  ])('refuses %j, and makes nothing', async (words, text, code = 2) => {
+    expect(await cluster('start', ...words)).toMatchObject({ code, stderr: expect.stringContaining(text) });
+    expect(readdirSync(home)).toEqual([]);
+  });
+
+  it('leaves no part of a cluster when a node cannot be made', async () => {
+    const directory = join(home, 'part');
+    mkdirSync(join(directory, 'node-2'), { recursive: true });
+    writeFileSync(join(directory, 'node-2', 'data'), 'a file in the place of the directory');
+    expect(await cluster('start', '--nodes', '3', '--dir', directory)).toMatchObject({ code: 1, stdout: '' });
+    const files = readdirSync(directory, { recursive: true });
+    expect(files.sort()).toEqual(['.lock', 'node-1', 'node-2', join('node-2', 'data')]);
+    rmSync(directory, { recursive: true });
+  });
+
+  it('leaves the nodes alone that another start has made meanwhile', async () => {
+    const directory = join(home, 'meanwhile');
+    const identity = join(directory, 'node-1', 'data', 'meta.properties');
+    const { sockets } = nodeRuntime;
+    const listen: typeof sockets.listen = (...given) => {
+      mkdirSync(dirname(identity), { recursive: true });
+      writeFileSync(identity, 'version=1\ncluster.id=other\nnode.id=1\n');
+      writeFileSync(join(directory, 'node-1', 'server.properties'), 'node.id=1\nprocess.roles=broker\n');
+      return sockets.listen(...given);
+    };
+    const runtime = { ...nodeRuntime, sockets: { ...sockets, listen } };
+    const { exitCode, stderr } = await runTool(['cluster', 'start', '--nodes', '1', '--dir', directory], { runtime });
+    expect([exitCode, stderr]).toEqual([4, expect.stringContaining('there is a cluster in')]);
+    expect(readFileSync(identity, 'utf8')).toContain('cluster.id=other');
+    rmSync(directory, { recursive: true });
+  });
+
+  it('makes a cluster, and tells of each node', async () => {
+    const words = ['start', '--nodes', '1', '--override', 'num.partitions=4'];
+    // A second start at the same moment finds the nodes of the first.
+    const [started, beside] = await Promise.all([cluster(...words), cluster(...words)]);
+    expect(started).toMatchObject({ code: 0, stderr: '' });
+    expect(beside).toEqual(started);
+    const [head, line] = started.stdout.trimEnd().split('\n');
+    expect(head?.split(/ +/)).toEqual(['NODE', 'ROLES', 'PID', 'STATE', 'QUORUM', 'LEADS', 'BROKER', 'CONTROLLER']);
+    expect(line).toMatch(/^1 +broker,controller +\d+ +ready +leader +0 +127\.0\.0\.1:\d+ +127\.0\.0\.1:\d+$/);
+    // The values of --override may be passwords.
+    expect(statSync(join(home, 'kts/cluster/node-1/server.properties')).mode & 0o777).toBe(0o600);
+    const again = JSON.parse((await cluster('status', '--output', 'json')).stdout);
+    expect(again.nodes).toMatchObject([{ id: 1, state: 'ready', quorum: 'leader', roles: ['broker', 'controller'] }]);
+  });
+
+  it('refuses another cluster in its place', async () => {
+    expect(await cluster('start', '--nodes', '2')).toMatchObject({ code: 4 });
+    expect(await cluster('start', '--override', 'num.partitions=5')).toMatchObject({ code: 4 });
+    expect(await cluster('stop', '--node-id', '7')).toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining('node 7'),
+    });
+  });
+
+  it('kills a node, and starts it again where it was', async () => {
+    expect((await cluster('stop', '--node-id', '1', '--kill')).stdout).toBe('node 1 was killed\n');
+    const down = await cluster('status');
+    expect(down.stdout).toMatch(/^1 +broker,controller +- +stopped +- +- /m);
+    // The words that have made the cluster bring it back, too.
+    const again = await cluster('start', '--nodes', '1', '--override', 'num.partitions=4');
+    expect(again.stdout).toMatch(/^1 .* ready /m);
+  });
+
+  it('stops it, and removes it when told', async () => {
+    expect((await cluster('stop')).stdout).toBe('node 1 has stopped\n');
+    expect(await cluster('stop')).toMatchObject({ code: 0, stdout: '', stderr: 'kts: nothing was running\n' });
+    await cluster('stop', '--remove');
+    expect(readdirSync(join(home, 'kts', 'cluster'))).toEqual([]);
+  });
+});

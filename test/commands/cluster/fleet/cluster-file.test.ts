@@ -1,0 +1,155 @@
+/** The file that describes a cluster: what it takes, what it refuses, and that it reads what it writes. */
+import { describe, expect, it } from 'vitest';
+import { fleetText, parseFleet } from '../../../../src/commands/cluster/fleet/cluster-file.ts';
+import { fleetProperties, plannedText, quorumOf } from '../../../../src/commands/cluster/fleet/plan-fleet.ts';
+import { shellQuoted, shellWords } from '../../../../src/console/shell-words.ts';
+
+const ID = 'Zx1fGfVTQbWnX9r8aUuKgA';
+const WISHES = {
+  roles: undefined,
+  port: 9092,
+  directory: '/srv/kafka',
+  user: undefined,
+  ssh: undefined,
+  run: undefined,
+};
+
+function planned(...hosts: readonly string[]) {
+  return parseFleet(plannedText({ ...WISHES, hosts }, ID), 'planned');
+}
+
+describe('the cluster file', () => {
+  it('gives every node what stands above them, unless it has its own', () => {
+    const { nodes, clusterId } = parseFleet(
+      `# two nodes
+cluster-id=${ID}
+user=kafka
+ssh=-p 2222 -i "/my keys/kafka"
+node id=1 host=h1 dir=/srv/kafka
+node id=7 host=h2 user=me roles=broker port=9192 config=/etc/kafka/server.properties ssh="-p 22" address=10.0.0.2
+`,
+      'a.conf',
+    );
+    expect(clusterId).toBe(ID);
+    expect(nodes).toMatchObject([
+      {
+        id: 1,
+        roles: 'both',
+        user: 'kafka',
+        ssh: ['-p', '2222', '-i', '/my keys/kafka'],
+        file: '/srv/kafka/server.properties',
+        brokerAddress: 'h1:9092',
+        controllerAddress: 'h1:9093',
+      },
+      {
+        id: 7,
+        roles: 'broker',
+        user: 'me',
+        ssh: ['-p', '22'],
+        home: '/etc/kafka',
+        logs: '/etc/kafka/logs',
+        brokerAddress: '10.0.0.2:9192',
+        controllerAddress: undefined,
+      },
+    ]);
+  });
+
+  it('reads what it writes', () => {
+    const text = `cluster-id=${ID}
+client=/etc/kafka/client.properties
+run=/opt/kafka
+node id=1 host=h1 dir=/a user=x ssh='-i "my key"'
+node id=2 host=::1 dir=/b roles=controller controller-port=19093 logs=/var/log/kafka
+node id=3 host=h3 dir=/c roles=broker config=/etc/k.properties address=h3.example "path=/opt/node 24/bin"
+`;
+    const fleet = parseFleet(text, 'a.conf');
+    expect(parseFleet(fleetText(fleet), 'b.conf')).toEqual(fleet);
+  });
+
+  it.each([
+    ['node id=1 host=h1 dir=/a prot=1', "line 1: there is no setting 'prot'", 'did you mean port?'],
+    ['\nnode id=1 host=h1', 'line 2: the node has no dir', 'for example dir=/srv/kafka'],
+    ['node host=h1 dir=/a', 'the node has no id', 'for example id=1'],
+    ['node id=one host=h1 dir=/a', "id 'one' is no number", undefined],
+    ['node id=1 host=-oProxyCommand=x dir=/a', "'-oProxyCommand=x' is no host", undefined],
+    ['node id=1 host=h1 user=-x dir=/a', "'-x' is no user", undefined],
+    ['node id=1 host=h1 dir=/a port=70000', "port '70000' is no port", 'one from 1 to 65535'],
+    ['node id=1 host=h1 dir=/a roles=boss', "roles 'boss' are none", 'broker, controller or broker,controller'],
+    ['h1 h2 h3', "'h1 h2 h3' is no key=value", expect.any(String)],
+    ['node id=1 host=h1 dir=/a\nnode id=1 host=h2 dir=/a', 'two nodes have the id 1', 'each node has its own'],
+    [
+      'node id=1 host=h1 dir=/a\nnode id=2 host=h1 dir=/a',
+      'two nodes are at h1:/a/server.properties',
+      expect.any(String),
+    ],
+    ['', 'it describes no node', expect.any(String)],
+  ])('refuses %j', (text, message, hint) => {
+    let thrown: unknown;
+    try {
+      parseFleet(text, 'a.conf');
+    } catch (error) {
+      thrown = error;
+    }
+    expect(thrown).toMatchObject({ message: expect.stringContaining(message), hint, exitCode: 2 });
+  });
+});
+
+describe('a planned cluster', () => {
+  it.each([
+    [1, ['both']],
+    [2, ['both', 'broker']],
+    [3, ['both', 'both', 'both']],
+    [5, ['both', 'both', 'both', 'broker', 'broker']],
+  ])('has an odd number of controllers on %d hosts', (count, roles) => {
+    const hosts = Array.from({ length: count }, (_, at) => `h${at + 1}`);
+    expect(planned(...hosts).nodes.map((node) => node.roles)).toEqual(roles);
+  });
+
+  it('keeps the ports of nodes on one host apart, and takes users', () => {
+    expect(planned('me@corp.example@h1').nodes[0]).toMatchObject({ host: 'h1', user: 'me@corp.example' });
+    expect(planned('kafka@h1', 'h1', 'h2').nodes).toMatchObject([
+      { host: 'h1', user: 'kafka', brokerAddress: 'h1:9092', controllerAddress: 'h1:9093' },
+      { host: 'h1', user: undefined, brokerAddress: 'h1:9102', controllerAddress: 'h1:9103' },
+      { host: 'h2', brokerAddress: 'h2:9092' },
+    ]);
+  });
+
+  it('refuses roles for other hosts than there are', () => {
+    expect(() => plannedText({ ...WISHES, hosts: ['h1', 'h2'], roles: ['both'] }, ID)).toThrow('2 hosts and 1 roles');
+  });
+
+  it('listens everywhere, and tells others its host', () => {
+    const { nodes } = planned('h1', 'h2', 'h3', 'h4');
+    const properties = fleetProperties(nodes[0] as (typeof nodes)[0], nodes, new Map([['num.partitions', '6']]));
+    expect(Object.fromEntries(properties)).toMatchObject({
+      'node.id': '1',
+      listeners: 'PLAINTEXT://:9092,CONTROLLER://:9093',
+      'advertised.listeners': 'PLAINTEXT://h1:9092,CONTROLLER://h1:9093',
+      'controller.quorum.bootstrap.servers': 'h1:9093,h2:9093,h3:9093',
+      'log.dirs': '/srv/kafka/node-1/data',
+      'num.partitions': '6',
+    });
+  });
+
+  it('has the same initial controllers each time it is asked', () => {
+    const quorum = quorumOf(planned('h1', 'h2', 'h3', 'h4'));
+    expect(quorum).toMatch(/^1@h1:9093:[\w][\w-]{21},2@h2:9093:[\w][\w-]{21},3@h3:9093:[\w][\w-]{21}$/);
+    expect(quorumOf(planned('h1', 'h2', 'h3', 'h4'))).toBe(quorum);
+  });
+});
+
+describe('words for a shell', () => {
+  it('are read with quotation marks', () => {
+    expect(shellWords(`a "b c" d'e f'g  ""`)).toEqual(['a', 'b c', 'de fg', '']);
+  });
+
+  it('are quoted where a shell would read more than a word', () => {
+    expect(['a', 'a b', "it's", '$HOME', '/a/b=c:1'].map(shellQuoted)).toEqual([
+      'a',
+      "'a b'",
+      `'it'\\''s'`,
+      "'$HOME'",
+      '/a/b=c:1',
+    ]);
+  });
+});

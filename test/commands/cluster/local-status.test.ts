@@ -1,0 +1,36 @@
+/** The state of a node, from its process and from what the cluster tells of it, and the APIs of all. */
+import { expect, it } from 'vitest';
+import { shownApis } from '../../../src/console/cluster/api-listing.ts';
+import { stateOf, type Told } from '../../../src/commands/cluster/local-status.ts';
+import { csvText } from '../../../src/console/show/csv.ts';
+import type { Sheet } from '../../../src/console/show/shown.ts';
+
+const NOW_MS = 100_000;
+const node = { id: 4, roles: 'both', file: '/4/server.properties' } as Parameters<typeof stateOf>[0];
+
+const follower = (replicaId: number, lastFetchTimestamp: number) => ({ replicaId, lastFetchTimestamp });
+
+function told(observers: readonly object[], voters: readonly object[] = []): Told {
+  return {
+    cluster: { nodes: [{ id: 4, isFenced: false }] },
+    quorum: { leaderId: 1, voters: [follower(1, NOW_MS), ...voters], observers },
+  } as unknown as Told;
+}
+
+it('calls a controller without a vote ready once it follows the quorum', () => {
+  expect(stateOf(node, 77, told([follower(4, NOW_MS - 500)]), NOW_MS)).toBe('ready');
+  expect(stateOf(node, 77, told([follower(4, NOW_MS - 500)], [follower(4, 0)]), NOW_MS)).toBe('ready');
+  expect(stateOf(node, 77, told([follower(4, NOW_MS - 20_000)]), NOW_MS)).toBe('starting');
+  expect(stateOf(node, 77, told([]), NOW_MS)).toBe('starting');
+});
+
+it('has the APIs of every broker as CSV', () => {
+  const apis = [{ key: 3, name: 'Metadata', range: { min: 0, max: 13 }, usable: 13 }];
+  const nodes = [1, 2].map((id) => ({ broker: { id, host: 'h', port: id, rack: null }, apis }));
+  const { csv } = shownApis(nodes, 'broker');
+  expect(
+    csvText(csv as Sheet)
+      .split('\n')
+      .slice(1, 3),
+  ).toEqual(['Metadata,3,0 to 13,13,1', 'Metadata,3,0 to 13,13,2']);
+});

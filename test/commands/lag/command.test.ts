@@ -1,0 +1,133 @@
+/** `lag` against the embedded broker: records, time, growth, order, and the exit code for scripts. */
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { GroupDelays } from '../../../src/admin/group-delays.ts';
+import { type Broker, startBroker } from '../../../src/entry/broker.ts';
+import { type Client, connect } from '../../../src/entry/client.ts';
+import Lag from '../../../src/commands/lag/command.ts';
+import type { CommandContext } from '../../../src/console/command.ts';
+import { ParsedOptions } from '../../../src/console/parser/parsed-options.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
+import { MemoryOutput, runTool, type ToolOptions } from '../../support/run-tool.ts';
+
+const HOUR_MS = 3_600_000;
+
+let broker: Broker;
+let client: Client;
+let env: Record<string, string>;
+/** When the first of the old records was written, as it says. */
+let oldestMs = 0;
+
+const kts = (line: string, options: ToolOptions = {}) => runTool(line.split(' '), { env, ...options });
+const commit = (group: string, topic: string, offset: number) =>
+  client.admin.alterGroupOffsets(group, [{ topic, partition: 0, offset }]);
+
+beforeAll(async () => {
+  broker = await startBroker();
+  env = { KTS_BOOTSTRAP_SERVER: broker.bootstrapServers };
+  client = connect({ bootstrapServers: broker.bootstrapServers });
+  await client.createTopics(['orders', 'payments'].map((name) => ({ name, partitions: 1 })));
+  await using producer = client.producer();
+  oldestMs = Date.now() - 2 * HOUR_MS;
+  // Each record a batch, so that the next one is found behind others.
+  for (let i = 0; i < 10; i++)
+    await producer.send({ topic: 'orders', value: `${i}`, timestamp: oldestMs + i * 60_000 });
+  await producer.sendAll(
+    'payments',
+    Array.from({ length: 50 }, () => ({ value: 'x'.repeat(40_000) })),
+  );
+  await commit('billing', 'orders', 3);
+  await commit('audit', 'orders', 10);
+  await commit('shipping', 'payments', 1);
+});
+
+afterAll(async () => {
+  await client?.close();
+  await broker?.stop();
+});
+
+describe('lag', () => {
+  it('shows the group that is furthest behind in time first', async () => {
+    const { stdout, exitCode } = await kts('lag');
+    const rows = stdout.split('\n').map((line) => line.split(/ {2,}/));
+    expect(rows[0]?.map((cell) => cell.trim())).toEqual(['GROUP', 'LAG', 'BEHIND', 'GROWS', 'STATE']);
+    expect(rows.slice(1, 4).map(([group]) => group?.split(' ')[0])).toEqual(['billing', 'shipping', 'audit']);
+    expect(stdout).toMatch(/billing +7 +1\.9 h|billing +7 +2 h/);
+    expect(exitCode).toBe(0);
+  });
+
+  it('is data, with the partitions of each group', async () => {
+    const [group] = JSON.parse((await kts('lag billing --output json')).stdout);
+    expect(group).toMatchObject({ group: 'billing', lag: 7, growthPerSecond: null });
+    expect(group.partitions).toMatchObject([{ topic: 'orders', partition: 0, committed: 3, end: 10, lag: 7 }]);
+    expect(group.behindMs).toBeGreaterThanOrEqual(117 * 60_000);
+    expect(group.behindMs).toBeLessThanOrEqual(Date.now() - (oldestMs + 3 * 60_000));
+    expect((await kts('lag --output csv')).stdout).toMatch(
+      /^group,state,topic,.*\nbilling,Empty,orders,0,3,10,7,\d+,\n/,
+    );
+  });
+
+  it('is the table as text, too', async () => {
+    expect((await kts('lag audit --output text')).stdout).toMatch(/^audit\nEmpty, 0 records behind\nTOPIC /);
+  });
+
+  it('shows the partitions of a single group', async () => {
+    expect((await kts('lag billing')).stdout).toMatch(/^billing\nEmpty, 7 records behind\nTOPIC +PARTITION/);
+    expect((await kts('lag *i* --partitions')).stdout).toMatch(/billing\n.*shipping\n/s);
+  });
+
+  it('ends with 1 when a group is further behind than it may be', async () => {
+    expect((await kts('lag --max 100')).exitCode).toBe(0);
+    expect((await kts('lag --max 48')).exitCode).toBe(1);
+    expect((await kts('lag billing --max 1h')).exitCode).toBe(1);
+    expect((await kts('lag billing --max 3h')).exitCode).toBe(0);
+    expect((await kts('lag billing --max much')).exitCode).toBe(2);
+  });
+
+  it('waits with --watch until the group has caught up', async () => {
+    await commit('late', 'orders', 0);
+    const run = await kts('lag late --max 5 --watch 0.1', {
+      onOutput: (text) => {
+        if (text.includes('10 records')) void commit('late', 'orders', 5);
+      },
+    });
+    expect(run.exitCode).toBe(0);
+    expect(run.stdout).toMatch(/5 records behind\n.*\norders +0 +5 +[\d.]+ h +(?:-[\d,.]+\/s|steady)/);
+  });
+
+  it.each([
+    [true, 1],
+    [false, 0],
+  ])('does not call a group caught up when its lag is uncertain: %s', async (isUncertain, exitCode) => {
+    const output = new MemoryOutput({});
+    const group = { group: 'billing', state: 'Empty', lag: 0, isUncertain, partitions: [] };
+    const context = { manner: 'own', env, output, runtime: nodeRuntime, onStop: () => () => undefined };
+    const memory = new Map([['delays', { look: async () => [group] }]]);
+    const options = new ParsedOptions([], new Map([['max', ['100']]]), []);
+    const command = new Lag({ ...context, memory } as unknown as CommandContext, options);
+    await command.run();
+    expect([command.exitCode, command.isSettled]).toEqual([exitCode, !isUncertain]);
+    expect(output.errors.includes('billing may be further behind')).toBe(isUncertain);
+  });
+
+  it('knows the names', async () => {
+    const run = await kts('lag biling');
+    expect(run).toMatchObject({ exitCode: 3, stdout: '' });
+    expect(run.stderr).toContain('did you mean billing?');
+    const two = await kts('lag audit biling --max 100 --output csv');
+    expect(two).toMatchObject({ exitCode: 3, stdout: expect.stringContaining('\naudit,Empty,orders,0,10,10,0,') });
+    expect(two.stderr).toContain("there is no group 'biling'");
+  });
+});
+
+it('the next record is found behind deleted ones, and where two groups read the same partition', async () => {
+  await client.admin.deleteRecords([{ topic: 'payments', partition: 0, beforeOffset: 20 }]);
+  await commit('other', 'payments', 30);
+  const groups = await new GroupDelays().look(client.admin.cluster, {
+    isMeant: (group) => ['shipping', 'other'].includes(group),
+  });
+  expect(groups.map(({ group, lag }) => [group, lag]).sort()).toEqual([
+    ['other', 20],
+    ['shipping', 49],
+  ]);
+  for (const { behindMs } of groups) expect(behindMs).toBeLessThan(60_000);
+});

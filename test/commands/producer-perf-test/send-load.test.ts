@@ -1,0 +1,78 @@
+/** The open loop: a record's latency counts from when it was due. */
+import process from 'node:process';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { describe, expect, it } from 'vitest';
+import type { BulkWriter } from '../../../src/client/producer/producer.ts';
+import { numbers } from '../../../src/commands/producer-perf-test/payloads.ts';
+import { sendLoad } from '../../../src/commands/producer-perf-test/send-load.ts';
+import { StopRequest } from '../../../src/console/perf/stop-request.ts';
+import type { Timers } from '../../../src/runtime/runtime.ts';
+
+describe('sendLoad', () => {
+  it('keeps the time at which a record was due while the brokers take none', async () => {
+    let nowMs = 0;
+    const later = (ms: number, run: () => void) => {
+      nowMs += ms;
+      queueMicrotask(run);
+      return { cancel: () => undefined };
+    };
+    const timers: Timers = { after: later, soon: (run) => void later(0, run) };
+    const due: number[] = [];
+    const bulk = {
+      tick: () => undefined,
+      // The third record finds no memory for a second.
+      record: () => due.length !== 3 || nowMs >= 1000,
+      room: async () => {
+        nowMs += 1000;
+      },
+    } as unknown as BulkWriter;
+    const context = { runtime: { timers }, onStop: () => () => undefined };
+    using stop = new StopRequest(context as unknown as ConstructorParameters<typeof StopRequest>[0]);
+    const load = { records: 6, rate: 100, key: () => null, value: numbers() };
+    const waiterOf = ({ dueMs }: { readonly dueMs: number }) => {
+      due.push(dueMs);
+      return { ended: () => undefined };
+    };
+    await sendLoad({ clock: { nowMs: () => nowMs, monotonicMs: () => nowMs }, timers }, bulk, load, { waiterOf, stop });
+    expect(due).toEqual([0, 10, 20, 30, 40, 50]);
+    expect(nowMs).toBeGreaterThan(1000);
+  });
+
+  it('ends when it is stopped while the brokers make no room', async () => {
+    let ask: (why: 'SIGINT') => void = () => undefined;
+    const context = {
+      runtime: {},
+      onStop: (stop: typeof ask) => {
+        ask = stop;
+        return () => undefined;
+      },
+    };
+    using stop = new StopRequest(context as unknown as ConstructorParameters<typeof StopRequest>[0]);
+    const room = () => {
+      queueMicrotask(() => ask('SIGINT'));
+      return new Promise<void>(() => undefined);
+    };
+    const bulk = { tick: () => undefined, record: () => false, room } as unknown as BulkWriter;
+    const load = { records: 6, rate: undefined, key: () => null, value: numbers() };
+    const clock = { nowMs: () => 0, monotonicMs: () => 0 };
+    const parts = { waiterOf: () => ({ ended: () => undefined }), stop };
+    await sendLoad({ clock, timers: {} as Timers }, bulk, load, parts);
+    expect(stop.exitCode).toBe(130);
+  });
+});
+
+it('a stop request keeps nothing of the waits that are over', async () => {
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc') as () => void;
+  const context = { runtime: {}, onStop: () => () => undefined };
+  using stop = new StopRequest(context as unknown as ConstructorParameters<typeof StopRequest>[0]);
+  const usedBytes = async (waits: number) => {
+    for (let i = 0; i < waits; i++) await stop.until(Promise.resolve());
+    collect();
+    return process.memoryUsage().heapUsed;
+  };
+  const before = await usedBytes(100);
+  // A rate of 1000 records a second means as many waits.
+  expect((await usedBytes(50_000)) - before).toBeLessThan(5_000_000);
+});

@@ -1,0 +1,58 @@
+/** What the node without a file is started with. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { StopReason } from '../../../src/console/command.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
+import type { ListenerHandle, Runtime } from '../../../src/runtime/runtime.ts';
+import { freePort } from '../../support/free-port.ts';
+import { runTool } from '../../support/run-tool.ts';
+
+describe('the port of the node without a file', () => {
+  it('is the one that --port names', async () => {
+    const { stdout } = await runTool('server-start --port 19192 --data-dir /nowhere --show-config'.split(' '));
+    expect(stdout).toMatch(/^listeners=PLAINTEXT\\?:\/\/127\.0\.0\.1\\?:19192,/m);
+    expect(stdout).toMatch(/^advertised\.listeners=PLAINTEXT\\?:\/\/localhost\\?:19192$/m);
+  });
+
+  it.each([
+    ['server-start --port 70000', '70000 is no port'],
+    ['server-start --port 19192 server.properties', '--port is for a node without a file'],
+  ])('%s is refused', async (line, message) => {
+    expect(await runTool(line.split(' '))).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(message) });
+  });
+});
+
+describe("a node that a container's environment describes", () => {
+  it('leaves the port of ZooKeeper to one that takes it while the node starts', async () => {
+    const { sockets } = nodeRuntime;
+    const port = await freePort();
+    let other: ListenerHandle | undefined;
+    const listen: typeof sockets.listen = async (address, ...rest) => {
+      const server = await sockets.listen(address, ...rest);
+      if (address.port !== port || other !== undefined) return server;
+      // The node has found the port free. Right after that the other program takes it.
+      await server.close();
+      other = await sockets.listen(address, (connection) => connection.destroy());
+      return { ...server, close: async () => undefined };
+    };
+    const runtime: Runtime = { ...nodeRuntime, sockets: { ...sockets, listen } };
+    const directory = mkdtempSync(join(tmpdir(), 'kts-server-start-'));
+    let stop: (why: StopReason) => void = () => undefined;
+    const run = await runTool(['server-start', '--port', '0', '--data-dir', directory], {
+      env: { KAFKA_ZOOKEEPER_CONNECT: `localhost:${port}`, KAFKA_LISTENERS: 'PLAINTEXT://127.0.0.1:0' },
+      runtime,
+      onStart: (ask) => {
+        stop = ask;
+      },
+      onOutput: (text) => {
+        if (/KafkaServer id=\d+\] started/.test(text)) stop('SIGTERM');
+      },
+    });
+    await other?.close();
+    rmSync(directory, { recursive: true });
+    expect(run.stdout).toMatch(/KafkaServer id=\d+\] started/);
+    expect(run).toMatchObject({ exitCode: 0 });
+  });
+});

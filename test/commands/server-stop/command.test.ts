@@ -1,0 +1,51 @@
+/** Which nodes `server-stop` means. Only dry runs: it would reach every node of this user. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { runTool } from '../../support/run-tool.ts';
+
+/** Nobody else's, also while the same test runs beside this one. */
+const NODE_ID = String(1_000_000 + process.pid);
+
+let scratch: string;
+let known: ChildProcess;
+let unknown: ChildProcess;
+
+/** A process that looks like a node. */
+async function startAs(file: string): Promise<ChildProcess> {
+  const child = spawn(process.execPath, [join(scratch, 'kts.js'), 'kafka.Kafka', file], { cwd: scratch });
+  await new Promise((resolve) => child.stdout.once('data', resolve));
+  return child;
+}
+
+const meant = async (...words: string[]) =>
+  (await runTool(['server-stop', '--dry-run', ...words])).stdout.match(/\d+/g);
+
+beforeAll(async () => {
+  scratch = mkdtempSync(join(tmpdir(), 'kts-stop-'));
+  writeFileSync(join(scratch, 'kts.js'), "console.log('up'); setInterval(() => undefined, 1000);");
+  writeFileSync(join(scratch, 'node.properties'), `process.roles=broker\nnode.id=${NODE_ID}\n`);
+  [known, unknown] = await Promise.all([startAs('node.properties'), startAs('gone.properties')]);
+});
+
+afterAll(() => {
+  known?.kill();
+  unknown?.kill();
+  if (scratch !== undefined) rmSync(scratch, { recursive: true, force: true });
+});
+
+it('finds a node by its id', async () => {
+  expect(await meant('--node-id', NODE_ID)).toEqual([String(known.pid)]);
+});
+
+it("passes over the node's file, which scripts name as for Kafka's", async () => {
+  expect(await meant('--node-id', NODE_ID, 'node.properties')).toEqual([String(known.pid)]);
+});
+
+it('does not take a node whose file cannot be read for node 1, nor for a controller', async () => {
+  expect(await meant()).toContain(String(unknown.pid));
+  expect((await meant('--node-id', '1')) ?? []).not.toContain(String(unknown.pid));
+  expect((await meant('--process-role', 'controller')) ?? []).not.toContain(String(unknown.pid));
+});

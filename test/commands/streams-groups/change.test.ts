@@ -1,0 +1,104 @@
+/** Resets of groups of Kafka Streams whose plans are known. */
+import { expect, it, vi } from 'vitest';
+import type { KeptTopic } from '../../../src/admin/streams-groups.ts';
+import type { CommandContext } from '../../../src/console/command.ts';
+import { streamsGroupsTable } from '../../../src/commands/streams-groups/options.ts';
+import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
+import { removeStreamsGroups, resetStreamsGroups } from '../../../src/commands/streams-groups/change.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { KafkaError } from '../../../src/protocol/kafka-error.ts';
+import { MemoryOutput } from '../../support/run-tool.ts';
+
+vi.mock('../../../src/admin/streams-group-reset.ts', () => ({
+  planStreamsGroupReset: async (_client: unknown, group: string, { offsets }: { readonly offsets: unknown }) => {
+    return { outcome: 'planned', group, offsets };
+  },
+}));
+
+const committed = vi.fn(async () => new Map());
+const deleted = vi.fn(async (): Promise<readonly KeptTopic[]> => []);
+const removed = vi.fn();
+vi.mock('../../../src/client/admin/groups.ts', () => ({ commitOffsets: () => committed() }));
+vi.mock('../../../src/admin/streams-groups.ts', () => ({
+  internalTopics: async (_client: unknown, group: string) => [`${group}-counts-changelog`, `${group}-by-repartition`],
+  deleteInternalTopics: (_client: unknown, ...topics: unknown[]) => deleted(...(topics as [])),
+  deleteStreamsGroups: () => removed(),
+}));
+
+function resetWith(words: readonly string[], manner: CommandContext['manner'] = 'own', groups = ['a', 'b']) {
+  const files = { readFileSync: () => Buffer.from('a,clicks,0,5\nb,clicks,0,70\n') };
+  const output = new MemoryOutput({});
+  const context = { manner, output, runtime: { files } } as unknown as CommandContext;
+  const options = parseJoptsimple(streamsGroupsTable.options, ['--from-file', 'plan.csv', ...words]);
+  return resetStreamsGroups({ client: {} as never, context, options, groups });
+}
+
+it('nothing is reset where an internal topic is misspelt that is to be deleted', async () => {
+  const words = ['--execute', '--delete-internal-topic', 'a-counts-changelog', '--delete-internal-topic'];
+  await expect(resetWith([...words, 'b-cuonts-changelog'])).rejects.toMatchObject({
+    message: "'b-cuonts-changelog' is no internal topic of a, b: nothing was reset",
+    hint: 'there are a-counts-changelog, a-by-repartition, b-counts-changelog, b-by-repartition',
+  });
+  expect(committed).not.toHaveBeenCalled();
+  expect(deleted).not.toHaveBeenCalled();
+  await resetWith([...words, 'b-counts-changelog']);
+  expect(committed).toHaveBeenCalledTimes(2);
+  expect(deleted.mock.calls).toEqual([[['a-counts-changelog']], [['b-counts-changelog']]]);
+});
+
+it('no internal topic counts as misspelt where no group can be reset', async () => {
+  const { failure } = await resetWith(['--execute', '--delete-internal-topic', 'c-counts-changelog'], 'own', ['c']);
+  expect(failure).toMatchObject({ message: 'No reset plan for group c found.' });
+});
+
+it('in the strict manner a misspelt internal topic is told in the words of Kafka', async () => {
+  const { texts } = await resetWith(['--execute', '--delete-internal-topic', 'x'], 'strict');
+  expect(texts[0]?.out).toContain(
+    "\nError: Deleting internal topics for group 'a' failed because the topics do not exist.\n",
+  );
+});
+
+it('a group is reset as its own rows say', async () => {
+  const files = { readFileSync: () => Buffer.from('a,clicks,0,5\nb,clicks,0,70\n') };
+  const output = new MemoryOutput({});
+  const context = { manner: 'own', output, runtime: { files } } as unknown as CommandContext;
+  const options = parseJoptsimple(streamsGroupsTable.options, ['--from-file', 'plan.csv', '--export']);
+  const change = { client: {} as never, context, options, groups: ['a', 'b', 'c'] };
+  const { texts, failure } = await resetStreamsGroups(change);
+  expect(texts).toEqual([{ out: 'a,clicks,0,5\nb,clicks,0,70\n\n' }]);
+  expect(failure).toMatchObject({ message: 'No reset plan for group c found.', exitCode: 6 });
+});
+
+const denied = new KafkaError(ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'no right');
+
+it('a group that cannot be reset does not hide that another was', async () => {
+  const partition = { topic: 'clicks', partition: 0 };
+  committed.mockResolvedValueOnce(new Map([['clicks-0', { partition, error: denied }]]));
+  const { texts, failure } = await resetWith(['--execute', '--export']);
+  expect(texts).toEqual([{ out: 'b,clicks,0,70\n\n' }]);
+  expect(failure).toMatchObject({ message: "group 'a': clicks-0 was not reset: no right", exitCode: 6 });
+});
+
+it('an internal topic that stays does not hide that offsets were reset', async () => {
+  deleted.mockResolvedValueOnce([{ topic: 'a-x-changelog', error: denied }]);
+  const { texts, failure } = await resetWith(['--execute', '--export', '--delete-all-internal-topics']);
+  expect(texts).toEqual([{ out: 'a,clicks,0,5\nb,clicks,0,70\n\n' }]);
+  const message = "internal topic 'a-x-changelog' of group 'a' was not deleted: no right";
+  expect(failure).toMatchObject({ message, exitCode: 6 });
+});
+
+it.each(['own', 'strict'] as const)('deleted groups whose internal topics stay are told of (%s)', async (manner) => {
+  const kept = [{ group: 'a', topic: 'a-x-changelog', error: denied }];
+  removed.mockResolvedValueOnce({ deleted: ['a', 'b'], failed: [], cleaned: ['b'], kept });
+  const options = parseJoptsimple(streamsGroupsTable.options, ['--delete', '--delete-all-internal-topics']);
+  const context = { manner, output: new MemoryOutput({}) } as unknown as CommandContext;
+  const answer = await removeStreamsGroups({ client: {} as never, context, options, groups: ['a', 'b'] });
+  const why = "* Internal topics of the streams group 'a' could not be deleted due to: ";
+  const exception = 'org.apache.kafka.common.errors.TopicAuthorizationException: no right';
+  const told = `Deletion of some associated internal topics failed:\n${why}${exception}\n`;
+  const done = "Deletion of requested streams groups ('a', 'b') was successful.\n";
+  expect(answer.texts).toEqual([{ out: manner === 'own' ? done : `${done}${told}` }]);
+  const message = "internal topic 'a-x-changelog' of group 'a' was not deleted: no right";
+  if (manner === 'own') expect(answer.failure).toMatchObject({ message, exitCode: 6 });
+  else expect(answer.failure).toBeUndefined();
+});

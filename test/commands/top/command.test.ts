@@ -1,0 +1,116 @@
+/** `top` against the embedded broker: rates, one look as a table or data, and the keys of the live view. */
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ActivityWatch } from '../../../src/admin/cluster-activity.ts';
+import { type Broker, startBroker } from '../../../src/entry/broker.ts';
+import { type Client, connect } from '../../../src/entry/client.ts';
+import type { CommandContext, StopReason } from '../../../src/console/command.ts';
+import { LiveTop } from '../../../src/commands/top/live.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
+import { MemoryOutput, runTool } from '../../support/run-tool.ts';
+
+let broker: Broker;
+let client: Client;
+let env: Record<string, string>;
+
+const kts = (line: string) => runTool(line.split(' '), { env });
+
+beforeAll(async () => {
+  broker = await startBroker();
+  env = { KTS_BOOTSTRAP_SERVER: broker.bootstrapServers };
+  client = connect({ bootstrapServers: broker.bootstrapServers });
+  await client.createTopics(['orders', 'quiet'].map((name) => ({ name, partitions: 2 })));
+  await client.admin.alterGroupOffsets('billing', [{ topic: 'orders', partition: 0, offset: 0 }]);
+});
+
+afterAll(async () => {
+  await client?.close();
+  await broker?.stop();
+});
+
+it('rates come from two looks', async () => {
+  const watch = new ActivityWatch(client.admin.cluster);
+  const first = await watch.look();
+  expect(first.topics[0]).toMatchObject({ topic: 'orders', partitions: 2, inTrouble: 0, messagesPerSecond: undefined });
+  await using producer = client.producer();
+  await producer.sendAll(
+    'orders',
+    Array.from({ length: 500 }, () => ({ partition: 0, value: 'x'.repeat(100) })),
+  );
+  const { topics, brokers, groups } = await watch.look();
+  const [orders, quiet] = topics;
+  expect(orders?.messagesPerSecond).toBeGreaterThan(1);
+  expect(orders?.bytesPerSecond).toBeGreaterThan(100 * (orders?.messagesPerSecond ?? 0));
+  expect(quiet).toMatchObject({ messagesPerSecond: 0, bytesPerSecond: 0, sizeBytes: 0 });
+  expect(brokers).toMatchObject([{ leads: 4, isController: true, messagesPerSecond: orders?.messagesPerSecond }]);
+  expect(groups).toMatchObject([{ group: 'billing', lag: 500 }]);
+});
+
+describe('one look', () => {
+  it('is three tables without a terminal', async () => {
+    const run = await kts('top --interval 0.1');
+    expect(run).toMatchObject({ exitCode: 0, stderr: '' });
+    expect(run.stdout).toMatch(/^TOPIC +MSG\/S .*\norders +0 .*\nGROUP +LAG .*\nBROKER +MSG\/S/s);
+  });
+
+  it('is data with --output', async () => {
+    const data = JSON.parse((await kts('top -d 0.1 --output json')).stdout);
+    expect(data.topics[0]).toMatchObject({ topic: 'orders', partitions: 2, messagesPerSecond: 0 });
+    expect(data.groups[0]).toMatchObject({ group: 'billing' });
+    expect((await kts('top -d 0')).exitCode).toBe(2);
+    expect((await kts('top orders')).exitCode).toBe(2);
+  });
+});
+
+describe('the live view', () => {
+  async function watched(events: readonly (string | StopReason)[]) {
+    const log: string[] = [];
+    let press: (key: string) => void = () => undefined;
+    let stop: (why: StopReason) => void = () => undefined;
+    const output = new MemoryOutput({ terminal: { columns: 80, rows: 24 } });
+    const terminal = {
+      columns: 80,
+      rows: 24,
+      onResize: () => () => log.push('resize'),
+      takeScreen: () => {
+        log.push('taken');
+        return () => log.push('given back');
+      },
+      onKey: (pressed: (key: string) => void) => {
+        press = pressed;
+        return () => log.push('keys');
+      },
+    };
+    const context = {
+      output,
+      runtime: nodeRuntime,
+      onStop: (stopIt: typeof stop) => {
+        stop = stopIt;
+        return () => undefined;
+      },
+    } as unknown as CommandContext;
+    const running = new LiveTop({
+      context,
+      terminal,
+      watch: new ActivityWatch(client.admin.cluster),
+      everyMs: 50,
+    }).run();
+    while (output.chunks.length === 0) await new Promise((resolve) => nodeRuntime.timers.after(5, () => resolve(null)));
+    for (const event of events) event.startsWith('SIG') ? stop(event as StopReason) : press(event);
+    return { why: await running, log, pictures: Buffer.concat(output.chunks).toString().split('\u001b[H').slice(1) };
+  }
+
+  it('follows the keys at once, and gives the screen back', async () => {
+    const { why, log, pictures } = await watched(['g', 's', 'aq']);
+    expect(why).toBeUndefined();
+    expect(log).toEqual(['taken', 'resize', 'keys', 'given back']);
+    expect(pictures).toHaveLength(4);
+    expect(pictures[0]).toContain('BROKER');
+    expect(pictures[1]).not.toContain('BROKER');
+    expect(pictures[3]).toContain('by bytes');
+  });
+
+  it('ends with a signal', async () => {
+    expect((await watched(['SIGTERM'])).why).toBe('SIGTERM');
+    expect((await watched(['\u0003'])).why).toBeUndefined();
+  });
+});

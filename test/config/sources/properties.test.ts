@@ -1,0 +1,58 @@
+/** What java.util.Properties makes of each text. */
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { formatProperties, parseProperties } from '../../../src/config/sources/properties.ts';
+import { fc } from '../../support/fast-check.ts';
+
+const CASES = JSON.parse(readFileSync(new URL('../facts/properties-cases.json', import.meta.url), 'utf8')) as readonly [
+  string,
+  Readonly<Record<string, string>> | string,
+][];
+
+describe('parseProperties', () => {
+  it.each(CASES)('reads %j as Java does', (text, expected) => {
+    if (typeof expected === 'string') expect(() => parseProperties(text)).toThrow(expected);
+    else expect(Object.fromEntries(parseProperties(text))).toEqual(expected);
+  });
+
+  it('reads bytes as ISO-8859-1', () => {
+    expect(parseProperties(Buffer.from([0x61, 0x3d, 0xe4])).get('a')).toBe('ä');
+  });
+
+  it.each(['utf8', 'utf16le'] as const)('reads what an editor of Windows has saved (%s)', (encoding) => {
+    const text = '\uFEFFnode.id=1\r\nlog.dirs=C:/größe\r\n';
+    const expected = new Map([
+      ['node.id', '1'],
+      ['log.dirs', 'C:/größe'],
+    ]);
+    expect(parseProperties(Buffer.from(text, encoding))).toEqual(expected);
+    expect(parseProperties(text)).toEqual(expected);
+  });
+});
+
+describe('formatProperties', () => {
+  it('escapes what would be read as something else', () => {
+    expect(formatProperties([['a b', ' x y ']], 'why')).toBe('#why\na\\ b=\\ x y \n');
+    expect(formatProperties([['k=', '€\t']])).toBe('k\\==\\u20AC\\t\n');
+  });
+
+  it('is read back as it was, whatever it holds', () => {
+    const entries = fc.array(fc.tuple(fc.string({ unit: 'binary' }), fc.string({ unit: 'binary' })));
+    fc.assert(
+      fc.property(entries, (pairs) => {
+        const properties = new Map(pairs);
+        expect(parseProperties(formatProperties(properties))).toEqual(properties);
+      }),
+    );
+  });
+});
+
+describe('PEM in a value', () => {
+  it('is read over several lines, and refused where it ends with its first line, whose rest would be keys', () => {
+    const pem = ['-----BEGIN PRIVATE KEY-----', 'MC4CAQAwBQ', '-----END PRIVATE KEY-----'];
+    const read = (end: string) => parseProperties(`ssl.keystore.key=${pem.join(end)}\n`).get('ssl.keystore.key');
+    expect(read('\\n\\\n')).toBe(pem.join('\n'));
+    expect(read('\\\n')).toBe(pem.join(''));
+    expect(() => read('\n')).toThrow(/^ssl.keystore.key has only the first line of its PEM/);
+  });
+});

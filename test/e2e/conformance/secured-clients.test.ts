@@ -1,0 +1,145 @@
+/**
+ * Client libraries that others wrote, over TLS and with log-ins: the right ones, and each kind of wrong ones. What their
+ * users are told is the same with Apache Kafka (KTS_TEST_TARGET=kafka). The programs lie in `clients/`.
+ */
+import process from 'node:process';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { ForeignClient } from '../../../scripts/foreign-clients.ts';
+import { certificatePath } from '../../support/certificates/certificates.ts';
+import {
+  type MECHANISMS,
+  PASSWORD,
+  type SecuredListener,
+  type SecuredNode,
+  startSecuredNode,
+  TOPIC,
+} from './support/secured-node.ts';
+import { finish } from './support/tools.ts';
+
+const PATIENCE_MS = 110_000;
+
+/** One of each library, the newest: those come first. */
+const CLIENTS = (JSON.parse(process.env['KTS_TEST_CLIENTS'] ?? '[]') as readonly ForeignClient[]).filter(
+  ({ name, login }, i, all) => {
+    const library = `${name.split(' ')[0]} `;
+    return login !== undefined && all.findIndex((other) => other.name.startsWith(library)) === i;
+  },
+);
+
+/** How a user comes in; the programs in `clients/` read it. */
+interface Way {
+  readonly listener: SecuredListener;
+  /** Who is trusted, and whose certificate is shown: names of the tests' certificates. */
+  readonly trusts?: string;
+  readonly shows?: string;
+  readonly mechanism?: (typeof MECHANISMS)[number];
+  readonly user?: string;
+  readonly password?: string;
+  readonly token?: string;
+  readonly does?: readonly ('write' | 'read')[];
+}
+
+const DAY_S = 86_400;
+
+function tokenUntil(seconds: number): string {
+  const parts = [{ alg: 'none' }, { sub: 'alice', iat: seconds - 2 * DAY_S, exp: seconds }];
+  return `${parts.map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.')}.`;
+}
+
+const NOW_S = Math.floor(Date.now() / 1000);
+const withPassword = (mechanism: Way['mechanism'], user: string, password: string): Way => {
+  return { listener: 'USERS', mechanism, user, password } as Way;
+};
+const withToken = (token: string): Way => ({ listener: 'USERS', mechanism: 'OAUTHBEARER', token });
+
+const RIGHT: Readonly<Record<string, Way>> = {
+  TLS: { listener: 'TLS' },
+  'mutual TLS': { listener: 'MUTUAL', shows: 'client' },
+  PLAIN: withPassword('PLAIN', 'alice', PASSWORD),
+  'SCRAM-SHA-256': withPassword('SCRAM-SHA-256', 'alice', PASSWORD),
+  'SCRAM-SHA-512': withPassword('SCRAM-SHA-512', 'alice', PASSWORD),
+  OAUTHBEARER: withToken(tokenUntil(NOW_S + DAY_S)),
+};
+
+/** With what their users are told. kafka-python sees no more of a refused log-in than the end of its connection. */
+const WRONG: readonly (readonly [name: string, Way, RegExp])[] = [
+  ['wrong password', withPassword('PLAIN', 'alice', 'secret'), /Invalid username or password|socket disconnected/],
+  [
+    'wrong password of SCRAM',
+    withPassword('SCRAM-SHA-512', 'alice', 'secret'),
+    /invalid credentials with SASL mechanism SCRAM-SHA-512|socket disconnected/,
+  ],
+  [
+    'token of yesterday',
+    withToken(tokenUntil(NOW_S - DAY_S)),
+    /invalid_token|not valid given the current SASL state|socket disconnected/,
+  ],
+  [
+    'unknown authority',
+    { listener: 'TLS', trusts: 'stranger' },
+    /certificate verify failed|unable to verify the first certificate|signed by unknown authority/,
+  ],
+  [
+    'wrong host name',
+    { listener: 'ELSEWHERE' },
+    /certificate verify failed|does not match certificate's altnames|cannot validate certificate for 127.0.0.1/,
+  ],
+  // Kafka's alert is "bad certificate".
+  ['no certificate', { listener: 'MUTUAL' }, /certificate required|bad certificate/],
+  // Some libraries do not show a certificate that the broker cannot know. To the others the alert of kts is a bad record.
+  [
+    'certificate of a stranger',
+    { listener: 'MUTUAL', shows: 'untrusted' },
+    /certificate required|bad certificate|certificate unknown|bad record|record layer failure/,
+  ],
+  ['no right to write', withPassword('PLAIN', 'bob', 'b'), /(?:Topic|Cluster) ?authorization ?failed/i],
+  [
+    'no right to the group',
+    { ...withPassword('PLAIN', 'bob', 'b'), does: ['read'] },
+    /group_?authorization_?failed|GroupCoordinatorNotFound/i,
+  ],
+];
+
+describe.skipIf(CLIENTS.length === 0)('what users are told by', () => {
+  let node: SecuredNode;
+
+  beforeAll(async () => {
+    node = await startSecuredNode();
+  });
+
+  afterAll(() => node?.stop());
+
+  function asArgument(library: string, name: string, { listener, trusts = 'authority', shows, ...way }: Way) {
+    const own = { certificate: certificatePath(`${shows}.pem`), key: certificatePath(`${shows}.key`) };
+    return {
+      name,
+      // A group for each: members of programs that have ended stay for a while.
+      group: `${library} ${name}`,
+      topic: TOPIC,
+      does: ['write', 'read'],
+      bootstrap: node.addressOf(listener),
+      authority: certificatePath(`${trusts}.pem`),
+      ...(shows === undefined ? {} : own),
+      ...way,
+    };
+  }
+
+  it.each(CLIENTS.map((client) => [client.name, client.login as NonNullable<ForeignClient['login']>] as const))(
+    '%s',
+    async (library, { command, args, env }) => {
+      const ways = [...Object.entries(RIGHT), ...WRONG].map(([name, way]) => asArgument(library, name, way));
+      const { stdout, stderr } = await finish(command, [...args, JSON.stringify(ways)], '', env);
+      const told = stdout
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line) as { name: string; outcome: string });
+      const expected: Record<string, unknown> = {};
+      for (const name of Object.keys(RIGHT)) expected[name] = 'read its own record';
+      for (const [name, , words] of WRONG) expected[name] = expect.stringMatching(words);
+      expect(Object.fromEntries(told.map(({ name, outcome }) => [name, outcome])), stderr.slice(-2000)).toEqual(
+        expected,
+      );
+    },
+    PATIENCE_MS,
+  );
+});

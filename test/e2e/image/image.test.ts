@@ -1,0 +1,86 @@
+/** Compose files of other images of which only the image's name was changed: volumes, health checks, commands. */
+import { describe, expect, it } from 'vitest';
+import { hasImage, IMAGE_TIMEOUT_MS, inImage } from '../../support/image.ts';
+
+/** As Docker makes one: what the image has there comes first, with its owner. */
+const VOLUME = `volume() {
+  mkdir -p "/volumes$1"
+  cp -a "$1/." "/volumes$1/"
+  mount --bind "/volumes$1" "$1"
+}
+`;
+
+describe.runIf(hasImage())('the image', { timeout: IMAGE_TIMEOUT_MS }, () => {
+  it("keeps the data of Bitnami's compose files in their volume, and is healthy on their port", async () => {
+    const { text } = await inImage(`${VOLUME}
+volume /bitnami/kafka
+container KAFKA_CFG_NODE_ID=5 KAFKA_CFG_PROCESS_ROLES=controller,broker \
+  KAFKA_CFG_LISTENERS=PLAINTEXT://:19092,CONTROLLER://:9093 KAFKA_CFG_ADVERTISED_LISTENERS=PLAINTEXT://localhost:19092 \
+  KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT \
+  KAFKA_CFG_CONTROLLER_LISTENER_NAMES=CONTROLLER KAFKA_CFG_CONTROLLER_QUORUM_VOTERS=5@localhost:9093 --
+until_said 'Kafka Server started'
+export KAFKA_CFG_LISTENERS=PLAINTEXT://:19092,CONTROLLER://:9093
+healthy && echo healthy
+/opt/bitnami/kafka/bin/kafka-topics.sh --bootstrap-server localhost:19092 --create --topic kept
+ls /volumes/bitnami/kafka/data | grep -c kept
+kill $node
+wait $node || true
+`);
+    expect(text).toBe('healthy\nCreated topic kept.\n1\n');
+  });
+
+  it('asks the node that runs with a file where the file says', async () => {
+    const { text } = await inImage(`
+sed 's/9092/19092/g' /opt/kafka/config/server.properties >/mine.properties
+/opt/kafka/bin/kafka-storage.sh format -t 4L6g3nShT-eMCtK--X86sw -c /mine.properties >/dev/null
+chown -R 1000 /tmp/kraft-combined-logs
+container -- /opt/kafka/bin/kafka-server-start.sh /mine.properties
+until_said 'Kafka Server started'
+healthy && echo healthy
+`);
+    expect(text).toBe('healthy\n');
+  });
+
+  it('runs commands of other images, and names the owner of a folder that it cannot write', async () => {
+    const { text } = await inImage(`
+mkdir /theirs
+container -- /opt/kafka_2.13-2.8.1/bin/kafka-topics.sh --version
+wait $node; cat /log
+container -- bash -c 'exit 7'
+wait $node || echo "ended with $?"
+container KAFKA_LOG_DIRS=/theirs --
+wait $node || grep kts: /log
+`);
+    expect(text.split('\n')).toEqual([
+      expect.stringMatching(/^\d+\.\d+\.\d+$/),
+      'ended with 7',
+      'kts: /theirs cannot be written: it belongs to user 0, and this node runs as user 1000',
+      '',
+    ]);
+  });
+
+  it('has what compose files wait with: nc and cub', async () => {
+    const { text } = await inImage(`
+nc -z localhost 9092 || echo closed
+container KAFKA_ZOOKEEPER_CONNECT=localhost:2181 --
+until_said 'Kafka Server started'
+nc -z localhost 9092 && echo open
+nc localhost 9092 -vz -w 5 2>&1
+cub kafka-ready -b localhost:9092 1 20 && echo ready
+cub kafka-ready 2 1 -b localhost:9092 2>/dev/null || echo "not two: $?"
+cub listeners PLAINTEXT://foo:9092,OUTER://bar:19092
+cub zk-ready localhost:2181 30 && echo ensemble
+echo ruok | nc localhost 2181
+`);
+    expect(text.split('\n')).toEqual([
+      'closed',
+      'open',
+      'Connection to localhost port 9092 [tcp/*] succeeded!',
+      'ready',
+      'not two: 1',
+      'PLAINTEXT://0.0.0.0:9092,OUTER://0.0.0.0:19092',
+      'ensemble',
+      'imok',
+    ]);
+  });
+});

@@ -1,0 +1,75 @@
+/**
+ * What commands print for programs that read it, as plain data: of JSON each path with its type, of CSV each column with its
+ * place. Recorded once for each version whose users were given a promise; later versions may print more beside it.
+ */
+import type { ToolOptions, ToolRun } from '../../../support/run-tool.ts';
+
+/** In their order, against a broker of their own. */
+const LINES = [
+  'topics --create orders --partitions 2 --config retention.ms=60000 --output json',
+  'topics --create orders --output json',
+  'topics --list --output json',
+  'topics --list --output csv',
+  'topics --describe orders --output json',
+  'topics --describe orders --output csv',
+  'topics --alter orders --partitions 3 --output json',
+  'topics --delete orders --dry-run --output json',
+  'topics --describe nope --output json',
+  'console-producer orders --reader-property parse.key=true --reader-property key.separator=:',
+  'console-consumer orders --to now --output json',
+  'console-consumer orders --to now --output csv',
+  'console-consumer orders --group readers --from-beginning --max-messages 2',
+  'consumer-groups --list --output json',
+  'consumer-groups --list --output csv',
+  'consumer-groups --describe readers --output json',
+  'consumer-groups --describe readers --output csv',
+  'consumer-groups --describe --members --group readers --output json',
+  'consumer-groups --describe --state --group readers --output json',
+  'consumer-groups --reset-offsets --group readers --topic orders --to-earliest --output json',
+  'consumer-groups --delete-offsets --group readers --topic orders --output json',
+  'consumer-groups --delete --group readers --output json',
+  'consumer-groups --delete --group readers --output json',
+  'configs --describe orders --output json',
+  'configs --describe orders --output csv',
+  'configs --describe orders --all --output json',
+  'configs --alter orders --add-config retention.ms=70000 --output json',
+  'configs --alter orders --add-config nope=1 --output json',
+  'reassign-partitions --generate orders --broker-list 1 --output json',
+  'reassign-partitions --list --output json',
+  'leader-election --all-topic-partitions --output json',
+  'cluster cluster-id --output json',
+  'cluster list-endpoints --output json',
+  'storage random-uuid --output json',
+  'storage version-mapping --output json',
+  'storage feature-dependencies --feature transaction.version=2 --output json',
+  'topics --delete orders --output json',
+];
+
+export type PrintedData = Readonly<Record<string, readonly string[]>>;
+
+export async function printedData(
+  run: (words: readonly string[], options: ToolOptions) => Promise<ToolRun>,
+  bootstrapServers: string,
+): Promise<PrintedData> {
+  const printed: Record<string, readonly string[]> = {};
+  for (const [index, line] of LINES.entries()) {
+    const env = { KTS_BOOTSTRAP_SERVER: bootstrapServers };
+    const { exitCode, stdout } = await run(line.split(' '), { env, stdin: 'a:1\nb:2\n' });
+    printed[`${index + 1}. ${line}`] = [`exit ${exitCode}`, ...partsOf(line, stdout)];
+  }
+  return printed;
+}
+
+function partsOf(line: string, stdout: string): readonly string[] {
+  if (line.endsWith('csv')) return (stdout.split('\n')[0] ?? '').split(',').map((name, at) => `column ${at}: ${name}`);
+  if (!line.endsWith('json') || stdout === '') return [];
+  // Records are a line each.
+  const text = line.startsWith('console-consumer') ? `[${stdout.trimEnd().split('\n').join(',')}]` : stdout;
+  return [...new Set(pathsOf(JSON.parse(text)))].sort();
+}
+
+function pathsOf(value: unknown, at = '.'): readonly string[] {
+  if (Array.isArray(value)) return [`${at}: array`, ...value.flatMap((one) => pathsOf(one, `${at}[]`))];
+  if (typeof value !== 'object' || value === null) return [`${at}: ${value === null ? 'null' : typeof value}`];
+  return Object.entries(value).flatMap(([key, one]) => pathsOf(one, `${at === '.' ? '' : at}.${key}`));
+}

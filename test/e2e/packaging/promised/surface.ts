@@ -1,0 +1,80 @@
+/**
+ * What the package offers to programs and scripts, as plain data: exports with their members, commands with their options,
+ * exit codes. Recorded once for each version whose users were given a promise; later versions must have all of it.
+ */
+
+import { EXIT } from '../../../../src/base/kts-error.ts';
+import * as broker from '../../../../src/entry/broker.ts';
+import * as client from '../../../../src/entry/client.ts';
+import { ALL_TABLES } from '../../../../src/commands/all-options.ts';
+import type { OptionRow } from '../../../../src/console/options/table.ts';
+import * as index from '../../../../src/entry/index.ts';
+
+export interface Surface {
+  /** By module: each export, and the names that can be used on it. */
+  readonly exports: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
+  /** What `connect` and its like give out, by what it is. */
+  readonly objects: Readonly<Record<string, readonly string[]>>;
+  /** By tool (and subcommand): each option with what it takes. */
+  readonly options: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  readonly exitCodes: Readonly<Record<string, number>>;
+}
+
+export async function surface(): Promise<Surface> {
+  return {
+    exports: { index: exportsOf(index), client: exportsOf(client), broker: exportsOf(broker) },
+    objects: await objects(),
+    options: Object.fromEntries(ALL_TABLES.flatMap(optionsOf)),
+    exitCodes: EXIT,
+  };
+}
+
+function exportsOf(module: object): Record<string, readonly string[]> {
+  return Object.fromEntries(Object.entries(module).map(([name, value]) => [name, usableOn(value)]));
+}
+
+/** Static members of a class or object, and behind `#` those of its instances. */
+function usableOn(value: unknown): readonly string[] {
+  if (typeof value === 'object' && value !== null) return Object.keys(value).sort();
+  if (typeof value !== 'function') return [];
+  const own = Object.getOwnPropertyNames(value).filter((name) => !['length', 'name', 'prototype'].includes(name));
+  return [...own, ...membersOf(value.prototype).map((name) => `#${name}`)].sort();
+}
+
+function membersOf(start: object | null | undefined): readonly string[] {
+  const names = new Set<string>();
+  for (let at = start; at !== null && at !== undefined && at !== Object.prototype; at = Object.getPrototypeOf(at)) {
+    for (const key of Reflect.ownKeys(at)) names.add(String(key));
+  }
+  names.delete('constructor');
+  return [...names].sort();
+}
+
+async function objects(): Promise<Record<string, readonly string[]>> {
+  const connected = client.connect({ bootstrapServers: '127.0.0.1:9' });
+  const given = {
+    client: connected,
+    admin: connected.admin,
+    producer: connected.producer(),
+    consumer: connected.consumer(),
+  };
+  const members = Object.fromEntries(Object.entries(given).map(([name, value]) => [name, membersOf(value)]));
+  await connected.close();
+  return members;
+}
+
+function optionsOf(table: (typeof ALL_TABLES)[number]): [string, Record<string, string>][] {
+  const below = table.subcommands.map(({ name, options }) => [`${table.name} ${name}`, rowsOf(options)] as const);
+  return [
+    [table.name, rowsOf(table.options)],
+    ...below.map(([name, rows]): [string, Record<string, string>] => [name, rows]),
+  ];
+}
+
+function rowsOf(options: readonly OptionRow[]): Record<string, string> {
+  return Object.fromEntries(options.flatMap((row) => row.names.map((name) => [name, takes(row)])));
+}
+
+function takes({ arg, many, own }: OptionRow): string {
+  return `${arg}${many ? ' many' : ''}${own === true ? ' own' : ''}`;
+}

@@ -1,0 +1,65 @@
+import { describe, expect, it } from 'vitest';
+import { createAclsRow, deleteAclsRow, describeAclsRow } from '../../src/handlers/acls.ts';
+import { type ApiRow, CLOSE_CONNECTION, type RequestContext } from '../../src/network/server/handler.ts';
+import { ALLOW_ALL } from '../../src/security/authorizer/authorization.ts';
+
+const FILTER = {
+  resourceTypeFilter: 1,
+  resourceNameFilter: null,
+  patternTypeFilter: 1,
+  principalFilter: null,
+  hostFilter: null,
+  operation: 1,
+  permissionType: 1,
+};
+const ACL = {
+  resourceType: 2,
+  resourceName: 't',
+  resourcePatternType: 3,
+  principal: 'User:a',
+  host: '*',
+  operation: 3,
+  permissionType: 3,
+};
+
+const noAcls = { authorization: ALLOW_ALL, acls: () => [] };
+const passOn = () => expect.unreachable('it was passed on');
+
+const ask = (row: ApiRow, request: object): unknown => row.handle(request as never, {} as RequestContext);
+
+describe('requests about ACLs', () => {
+  it('tell of no ACLs without an authorizer, in the words of Kafka', () => {
+    expect(ask(describeAclsRow(noAcls), FILTER)).toEqual({
+      throttleTimeMs: 0,
+      errorCode: 54,
+      errorMessage: 'No Authorizer is configured on the broker',
+      resources: [],
+    });
+  });
+
+  it('a broker passes changes on', () => {
+    const passed = { throttleTimeMs: 0, results: [] };
+    expect(
+      ask(
+        createAclsRow(() => passed),
+        { creations: [ACL] },
+      ),
+    ).toBe(passed);
+  });
+
+  it.each(['resourceTypeFilter', 'patternTypeFilter', 'operation', 'permissionType'])(
+    'a filter with an unknown %s ends the connection',
+    (field) => {
+      const filter = { ...FILTER, [field]: 0 };
+      expect(ask(describeAclsRow(noAcls), filter)).toBe(CLOSE_CONNECTION);
+      expect(ask(deleteAclsRow(passOn), { filters: [FILTER, filter] })).toBe(CLOSE_CONNECTION);
+    },
+  );
+
+  it.each(['resourceType', 'resourcePatternType', 'operation', 'permissionType'])(
+    'an ACL with an unknown %s ends the connection',
+    (field) => {
+      expect(ask(createAclsRow(passOn), { creations: [{ ...ACL, [field]: 0 }] })).toBe(CLOSE_CONNECTION);
+    },
+  );
+});

@@ -1,0 +1,90 @@
+/** A client's end of a connection, under a clock that the test moves. */
+import { expect, it } from 'vitest';
+import { api } from '../../../src/network/api.ts';
+import { apiVersionsRefusal } from '../../../src/network/server/api-versions.ts';
+import { PLAINTEXT } from '../../../src/network/client/channel-security.ts';
+import { ClientLink } from '../../../src/network/client/client-link.ts';
+import { ApiKey } from '../../../src/protocol/apis.ts';
+import { decodeMessage } from '../../../src/protocol/codec.ts';
+import { decodeRequestHeader, encodeResponseFrame } from '../../../src/protocol/frames.ts';
+import { apiVersionsRequest, apiVersionsResponse } from '../../../src/protocol/messages/api-versions.ts';
+import { metadataRequest, metadataResponse } from '../../../src/protocol/messages/metadata.ts';
+import { nodeFiles } from '../../../src/runtime/node/node-files.ts';
+import type { Connection } from '../../../src/runtime/runtime.ts';
+import { SeededRandom } from '../../storage/support.ts';
+import { ManualTime } from '../../support/manual-time.ts';
+import { type MemoryConnection, MemorySockets } from '../../support/memory-sockets.ts';
+
+const METADATA = api(metadataRequest, metadataResponse);
+const APIS = [{ apiKey: ApiKey.Metadata, minVersion: 0, maxVersion: 1 }];
+const address = { host: 'b1', port: 9092 };
+
+const IDENTITY = { clusterId: 'here', nodeId: 1 };
+
+/** A link to a broker that tells its versions and nothing else, with the socket below it. */
+async function open(expected?: typeof IDENTITY) {
+  const theirs: Connection[] = [];
+  const time = new ManualTime();
+  const sockets = new MemorySockets();
+  await sockets.listen(address, (connection) => {
+    theirs.push(connection);
+    connection.onData((bytes) => {
+      if (bytes.readInt16BE(4) !== ApiKey.ApiVersions) return;
+      const { apiVersion, correlationId, bodyStart } = decodeRequestHeader(bytes.subarray(4));
+      const request = decodeMessage(apiVersionsRequest, apiVersion, bytes.subarray(4), bodyStart);
+      const answer = apiVersionsRefusal(request, apiVersion, IDENTITY) ?? { errorCode: 0, apiKeys: APIS };
+      connection.write(encodeResponseFrame(apiVersionsResponse, apiVersion, correlationId, answer));
+    });
+  });
+  let socket: MemoryConnection | undefined;
+  const connect: typeof PLAINTEXT.connect = async (...to) => {
+    const connection = await PLAINTEXT.connect(...to);
+    socket = connection as MemoryConnection;
+    return connection;
+  };
+  const runtime = { clock: time, timers: time, random: new SeededRandom(1), files: nodeFiles, sockets };
+  const times = { connectTimeoutMs: 1_000, requestTimeoutMs: 1_000, idleMs: -1 };
+  const link = await ClientLink.open({
+    runtime,
+    security: { ...PLAINTEXT, connect },
+    address,
+    clientId: 't',
+    expected,
+    ...times,
+  });
+  return { time, link, socket: socket as unknown as MemoryConnection, broker: theirs[0] as Connection };
+}
+
+it('tells the broker who it is expected to be, and takes no other one', async () => {
+  expect((await open(IDENTITY)).link.isOpen).toBe(true);
+  for (const other of [
+    { clusterId: 'there', nodeId: 1 },
+    { clusterId: 'here', nodeId: 2 },
+  ]) {
+    await expect(open(other)).rejects.toMatchObject({ isOtherNode: true, reason: /another node/ });
+  }
+});
+
+it('gives up a broker that takes no bytes of a request without an answer', async () => {
+  const { time, link, socket } = await open();
+  await link.sendPreparedUnanswered(Buffer.alloc(16), 5_000);
+  socket.stalled = true;
+  const sent = link.sendPreparedUnanswered(Buffer.alloc(16), 5_000);
+  time.advance(4_999);
+  expect(link.isOpen).toBe(true);
+  time.advance(1);
+  await expect(sent).rejects.toThrow('no bytes taken within 5000 ms');
+  expect(link.isOpen).toBe(false);
+});
+
+it('reads what has come while the process stood still before it gives up a request', async () => {
+  const { time, link, broker } = await open();
+  const answer = link.send(METADATA, 1, { topics: [] }, 5_000);
+  // The timers of a process that goes on are run before its sockets are read.
+  time.advance(60_000);
+  broker.write(encodeResponseFrame(metadataResponse, 1, 2, { brokers: [], topics: [] }));
+  expect((await answer).topics).toEqual([]);
+  const silence = link.send(METADATA, 1, { topics: [] }, 5_000);
+  time.advance(60_000);
+  await expect(silence).rejects.toThrow('no answer within 5000 ms');
+});

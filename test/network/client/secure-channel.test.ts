@@ -1,0 +1,214 @@
+/** Connections with TLS and SASL against servers that answer as Apache Kafka's listeners do, and why they fail. */
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { createServer as createTlsServer, type TlsOptions } from 'node:tls';
+import { afterEach, describe, expect, it } from 'vitest';
+import { api } from '../../../src/network/api.ts';
+import { FrameReader } from '../../../src/network/frame-reader.ts';
+import { LinkError } from '../../../src/network/client/link.ts';
+import { NetworkClient } from '../../../src/network/client/network-client.ts';
+import { secureChannel } from '../../../src/network/client/secure-channel.ts';
+import { decodeMessage } from '../../../src/protocol/codec.ts';
+import { decodeRequestHeader, encodeResponseFrame } from '../../../src/protocol/frames.ts';
+import { apiVersionsResponse } from '../../../src/protocol/messages/api-versions.ts';
+import { metadataRequest, metadataResponse } from '../../../src/protocol/messages/metadata.ts';
+import { saslAuthenticateRequest, saslAuthenticateResponse } from '../../../src/protocol/messages/sasl-authenticate.ts';
+import { saslHandshakeResponse } from '../../../src/protocol/messages/sasl-handshake.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
+import type { ClientTls } from '../../../src/runtime/runtime.ts';
+import { plainLogin, type SaslLogin } from '../../../src/security/sasl/client-login.ts';
+import { certificate } from '../../support/certificates/certificates.ts';
+
+const METADATA = api(metadataRequest, metadataResponse);
+const [API_VERSIONS, HANDSHAKE, AUTHENTICATE] = [18, 17, 36];
+const APIS = [3, HANDSHAKE, API_VERSIONS, AUTHENTICATE].map((apiKey) => ({ apiKey, minVersion: 0, maxVersion: 1 }));
+
+let server: Server;
+/** The APIs in the order in which they were asked for. */
+let asked: number[] = [];
+let sessionLifetimeMs = 0;
+let handshakeCode = 0;
+
+function answer(frame: Buffer): Buffer {
+  const { apiKey, apiVersion: version, correlationId, bodyStart } = decodeRequestHeader(frame);
+  asked.push(apiKey);
+  if (apiKey === API_VERSIONS) {
+    return encodeResponseFrame(apiVersionsResponse, version, correlationId, { errorCode: 0, apiKeys: APIS });
+  }
+  if (apiKey === HANDSHAKE) {
+    const body = { errorCode: handshakeCode, mechanisms: ['PLAIN', 'SCRAM-SHA-512'] };
+    return encodeResponseFrame(saslHandshakeResponse, version, correlationId, body);
+  }
+  if (apiKey === AUTHENTICATE) {
+    const { authBytes } = decodeMessage(saslAuthenticateRequest, version, frame.subarray(bodyStart));
+    const isRight = Buffer.from(authBytes).toString() === '\0alice\0alice-secret';
+    const body = {
+      errorCode: isRight ? 0 : 58,
+      errorMessage: isRight ? null : 'Authentication failed: Invalid username or password',
+      authBytes: Buffer.alloc(0),
+      sessionLifetimeMs,
+    };
+    return encodeResponseFrame(saslAuthenticateResponse, version, correlationId, body);
+  }
+  return encodeResponseFrame(metadataResponse, version, correlationId, { brokers: [], topics: [] });
+}
+
+function serve(socket: Socket): void {
+  const frames = new FrameReader({ maxBytes: 10_000, reserve: () => true, allocate: Buffer.alloc, largeBytes: 10_000 });
+  socket.on('error', () => socket.destroy());
+  socket.on('data', (bytes: Buffer) => {
+    frames.push(bytes);
+    for (let frame = frames.next(); frame !== null; frame = frames.next()) socket.write(answer(frame));
+    frames.keep();
+  });
+}
+
+async function listening(made: Server): Promise<void> {
+  server = made.listen(0, '127.0.0.1');
+  await once(server, 'listening');
+}
+
+/** How far the clock is ahead. */
+let passedMs = 0;
+const clock = { ...nodeRuntime.clock, monotonicMs: () => nodeRuntime.clock.monotonicMs() + passedMs };
+const runtime = { ...nodeRuntime, clock };
+
+const withTls = (options: TlsOptions) => listening(createTlsServer(options, serve));
+
+function client(options: { readonly tls?: ClientTls; readonly login?: SaslLogin }, host = 'localhost') {
+  const { port } = server.address() as AddressInfo;
+  const times = { connectTimeoutMs: 30_000, requestTimeoutMs: 30_000 };
+  const network = new NetworkClient({
+    runtime,
+    security: secureChannel({ ...options, tls: options.tls && (() => options.tls as ClientTls) }),
+    clientId: 't',
+    ...times,
+  });
+  return () => network.connect({ host, port });
+}
+
+const connected = (...options: Parameters<typeof client>) => client(...options)();
+
+const ca = certificate('authority').cert;
+const alice = plainLogin({ username: 'alice', password: 'alice-secret' });
+
+afterEach(() => {
+  server.close();
+  asked = [];
+  passedMs = 0;
+  sessionLifetimeMs = 0;
+  handshakeCode = 0;
+});
+
+describe('a connection with TLS', () => {
+  it('is protected, and logs in over it', async () => {
+    await withTls(certificate('node'));
+    const link = await connected({ tls: { ca }, login: alice });
+    expect((await link.send(METADATA, 1, { topics: [] }, 30_000)).topics).toEqual([]);
+    link.close();
+    expect(asked).toEqual([API_VERSIONS, HANDSHAKE, AUTHENTICATE, 3]);
+  });
+
+  it.each([
+    ['expired', { ca }, 'its certificate has expired'],
+    ['elsewhere', { ca }, 'its certificate is not for localhost, but for DNS:'],
+    ['untrusted', { ca }, 'not trusted here'],
+    ['node', {}, 'not trusted here'],
+  ])('with the certificate %s and %j fails for good', async (name, tls, reason) => {
+    await withTls(certificate(name));
+    const failure = connected({ tls });
+    await expect(failure).rejects.toMatchObject({ isRefused: true, hint: expect.any(String) });
+    await expect(failure).rejects.toThrow(reason);
+  });
+
+  it('says that the broker wants a certificate', async () => {
+    await withTls({ ...certificate('node'), ca, requestCert: true, rejectUnauthorized: true });
+    await expect(connected({ tls: { ca } })).rejects.toMatchObject({
+      isRefused: true,
+      reason: 'it does not accept the certificate of this client, or wants one',
+    });
+    // OpenSSL has no alert of its own for that before TLS 1.3.
+    await expect(connected({ tls: { ca, maxVersion: 'TLSv1.2' } })).rejects.toMatchObject({
+      isRefused: true,
+      reason: expect.stringContaining('it wants a certificate of this client'),
+    });
+    const link = await connected({ tls: { ca, ...certificate('client') } });
+    expect(link.isOpen).toBe(true);
+    link.close();
+  });
+
+  it('says that a listener is plain, which hangs up at the greeting', async () => {
+    await listening(createServer((socket) => socket.once('data', () => socket.resetAndDestroy())));
+    const connect = client({ tls: { ca } });
+    await expect(connect()).rejects.toMatchObject({ speaks: undefined });
+    await expect(connect()).rejects.toMatchObject({ reason: 'it speaks no TLS', speaks: 'plaintext' });
+  });
+});
+
+describe('a log-in', () => {
+  it('that is refused says so in the words of the broker, and not with what password', async () => {
+    await listening(createServer(serve));
+    const failure = connected({ login: plainLogin({ username: 'alice', password: 'bob-secret' }) });
+    await expect(failure).rejects.toMatchObject({
+      isRefused: true,
+      theirWords: 'Authentication failed: Invalid username or password',
+      message: expect.not.stringContaining('bob-secret'),
+    });
+  });
+
+  it('by a delegation token is refused when the session that it gets is over at once', async () => {
+    await listening(createServer(serve));
+    await expect(connected({ login: { ...alice, isToken: true } })).rejects.toMatchObject({
+      isRefused: true,
+      message: expect.stringContaining('the delegation token has expired'),
+    });
+    sessionLifetimeMs = 60_000;
+    await connected({ login: { ...alice, isToken: true } });
+  });
+
+  it.each([
+    [33, 'it has not the mechanism PLAIN, but PLAIN, SCRAM-SHA-512'],
+    [34, 'it takes no log-in here'],
+  ])('to a listener that answers %i ends there', async (code, reason) => {
+    handshakeCode = code;
+    await listening(createServer(serve));
+    await expect(connected({ login: alice })).rejects.toMatchObject({ isRefused: true, reason });
+    expect(asked).toEqual([API_VERSIONS, HANDSHAKE]);
+  });
+
+  it('is repeated when its time is nearly over, and what is to be sent waits for that', async () => {
+    sessionLifetimeMs = 3_600_000;
+    await listening(createServer(serve));
+    const link = await connected({ login: alice });
+    const ask = () => link.send(METADATA, 1, { topics: [] }, 30_000);
+    await ask();
+    passedMs += sessionLifetimeMs;
+    asked = [];
+    await Promise.all([ask(), ask(), ask()]);
+    await ask();
+    expect(asked).toEqual([HANDSHAKE, AUTHENTICATE, 3, 3, 3, 3]);
+    link.close();
+  });
+
+  it('that cannot be repeated now ends the connection, and another one may succeed', async () => {
+    sessionLifetimeMs = 3_600_000;
+    await listening(createServer(serve));
+    let isAway = false;
+    const login: SaslLogin = {
+      ...alice,
+      begin() {
+        if (isAway) throw new TypeError('fetch failed');
+        return alice.begin();
+      },
+    };
+    const connect = client({ login });
+    const link = await connect();
+    passedMs += sessionLifetimeMs;
+    isAway = true;
+    const error = await link.send(METADATA, 1, { topics: [] }, 30_000).catch((thrown: unknown) => thrown);
+    expect(error).toBeInstanceOf(LinkError);
+    expect(error).toMatchObject({ reason: 'fetch failed', isRefused: false });
+    isAway = false;
+    (await connect()).close();
+  });
+});

@@ -1,0 +1,56 @@
+/** What a listener says of its APIs: its own rows, and for forwarded requests no more than the controller takes. */
+import { describe, expect, it } from 'vitest';
+import { apiVersionsAnswer, apiVersionsRefusal, type FeatureVersions } from '../../../src/network/server/api-versions.ts';
+import { type ApiRow, handlerTable } from '../../../src/network/server/handler.ts';
+import type { VersionRange } from '../../../src/network/client/link.ts';
+import { ApiKey } from '../../../src/protocol/apis.ts';
+
+const row = (apiKey: number, minVersion: number, maxVersion: number) =>
+  ({ apiKey, minVersion, maxVersion }) as unknown as ApiRow;
+const TABLE = handlerTable([row(ApiKey.Produce, 0, 13), row(ApiKey.CreateTopics, 2, 7)]);
+
+function ranges(ofController?: FeatureVersions['ofController']): Record<number, [number, number]> {
+  const features = { supported: [], finalizedEpoch: -1, finalized: [] };
+  const given = ofController === undefined ? features : { ...features, ofController };
+  const { apiKeys } = apiVersionsAnswer(TABLE, 4, given);
+  return Object.fromEntries(apiKeys.map((one) => [one.apiKey, [one.minVersion, one.maxVersion]]));
+}
+
+describe('the versions of a forwarded request', () => {
+  it.each<[string, VersionRange | undefined | null, [number, number] | undefined]>([
+    ['are the own ones while no controller has told', null, [2, 7]],
+    ['are those of both sides', { min: 3, max: 6 }, [3, 6]],
+    ['are no more than the own ones', { min: 0, max: 99 }, [2, 7]],
+    ['are none when the two have nothing in common', { min: 8, max: 9 }, undefined],
+    ['are none when the controller does not know it', undefined, undefined],
+  ])('%s', (_what, limit, expected) => {
+    const found = ranges(() => limit);
+    expect(found[ApiKey.CreateTopics]).toEqual(expected);
+    expect(found[ApiKey.Produce]).toEqual([0, 13]);
+  });
+
+  it('are the own ones on a listener that forwards nothing', () => {
+    expect(ranges()[ApiKey.CreateTopics]).toEqual([2, 7]);
+  });
+});
+
+const IDENTITY = { clusterId: 'here', nodeId: 1 };
+
+function codeOf(more: { clusterId?: string | null; nodeId?: number }, identity?: typeof IDENTITY): number {
+  const request = { clientSoftwareName: 'a', clientSoftwareVersion: '1', clusterId: null, nodeId: -1, ...more };
+  return apiVersionsRefusal(request, 5, identity)?.errorCode ?? 0;
+}
+
+/** As Apache Kafka 4.4.0 was seen to answer. */
+describe('a client that says whom it expects', () => {
+  it.each([
+    [{}, 0, 0],
+    [{ clusterId: 'here', nodeId: 1 }, 0, 0],
+    [{ clusterId: 'there', nodeId: 1 }, 129, 0],
+    [{ clusterId: 'here', nodeId: 2 }, 129, 0],
+    [{ clusterId: 'here' }, 42, 42],
+    [{ nodeId: 1 }, 42, 42],
+  ])('%j: a broker answers %i, a controller %i', (request, ofBroker, ofController) => {
+    expect([codeOf(request, IDENTITY), codeOf(request)]).toEqual([ofBroker, ofController]);
+  });
+});

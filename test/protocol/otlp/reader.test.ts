@@ -1,0 +1,86 @@
+import { describe, expect, it } from 'vitest';
+import { CODEC, compress, InflatedTooLargeError } from '../../../src/protocol/compression/compression.ts';
+import { ProtocolError } from '../../../src/protocol/kafka-error.ts';
+import { pushedPoints } from '../../../src/protocol/otlp/reader.ts';
+import { metricsData, nested, number } from '../../support/otlp.ts';
+
+const METRICS = metricsData(
+  [
+    { name: 'a.latency.avg', value: 1.5, attributes: { node_id: 'node-1', port: 9, ok: true } },
+    { name: 'a.total', value: 7, isInteger: true, sum: 'total' },
+    { name: 'a.new', value: -3, isInteger: true, sum: 'delta' },
+    { name: 'a.nothing', value: Number.NaN },
+  ],
+  { group_id: 'gruppe ä' },
+);
+
+const read = (codec: number, bytes: Buffer) => [...pushedPoints(codec, bytes)];
+
+describe('metrics of clients', () => {
+  it('are read with their attributes, and without values that are none', () => {
+    const resource = [['group_id', 'gruppe ä']];
+    expect(read(CODEC.none, METRICS)).toEqual([
+      {
+        name: 'a.latency.avg',
+        kind: 'gauge',
+        value: 1.5,
+        attributes: [
+          ['node_id', 'node-1'],
+          ['port', '9'],
+          ['ok', 'true'],
+        ],
+        resource,
+      },
+      { name: 'a.total', kind: 'counter', value: 7, attributes: [], resource },
+      { name: 'a.new', kind: 'gauge', value: -3, attributes: [], resource },
+    ]);
+  });
+
+  it.each(Object.entries(CODEC).filter(([name]) => name !== 'none'))('are read from %s', (_name, codec) => {
+    expect(read(codec, compress(codec, undefined, METRICS))).toEqual(read(CODEC.none, METRICS));
+  });
+
+  it.each([0, 1, -1, 127, 128, -129, 2 ** 31, -(2 ** 31) - 1, 2 ** 53 - 1, 1 - 2 ** 53])(
+    'have attributes like %i',
+    (id) => {
+      const [point] = read(CODEC.none, metricsData([{ name: 'a', value: 1, attributes: { id } }]));
+      expect(point?.attributes).toEqual([['id', String(id)]]);
+    },
+  );
+
+  it('are none in an empty push', () => {
+    expect(read(CODEC.zstd, Buffer.of())).toEqual([]);
+  });
+
+  it('are refused when they are cut in the middle, and never read beyond it', () => {
+    for (let length = 1; length < METRICS.length; length++) {
+      expect(() => read(CODEC.none, METRICS.subarray(0, length)), `${length} bytes`).toThrow(ProtocolError);
+    }
+  });
+
+  it('are refused when a length is negative', () => {
+    for (const back of [1, 11, 2 ** 40]) {
+      const metrics = Buffer.concat([Buffer.of(0x0a), number(0, -back).subarray(1)]);
+      expect(() => read(CODEC.none, metrics)).toThrow('corrupt metrics: a field is longer than its message');
+    }
+  });
+
+  it('may say more of their client than the arguments of a call can hold', () => {
+    const attribute = nested(1, nested(2, nested(1, '')));
+    const resource = nested(1, Buffer.alloc(attribute.length * 1_000_000, attribute));
+    expect(read(CODEC.none, nested(1, resource))).toEqual([]);
+  });
+
+  it('may have fields and kinds that are not read', () => {
+    const histogram = nested(2, nested(1, 'h'), nested(9, nested(1, number(4, 1))));
+    const unknown = [number(1000, 2 ** 40), nested(99, 'later')];
+    expect(read(CODEC.none, nested(1, nested(2, histogram, ...unknown), ...unknown))).toEqual([]);
+  });
+
+  it('are refused when numbers have no end, groups begin, or too much comes out', () => {
+    expect(() => read(CODEC.none, Buffer.alloc(20, 0xff))).toThrow('corrupt metrics: a number has no end');
+    expect(() => read(CODEC.none, Buffer.of(0x0b))).toThrow('corrupt metrics: there is no wire type 3');
+    const huge = compress(CODEC.zstd, undefined, Buffer.alloc(17 * 1024 * 1024));
+    expect(() => read(CODEC.zstd, huge)).toThrow(InflatedTooLargeError);
+  });
+});

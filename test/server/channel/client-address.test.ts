@@ -1,0 +1,36 @@
+import { describe, expect, it } from 'vitest';
+import { BrokerConfig } from '../../../src/config/broker-config.ts';
+import { clientListener } from '../../../src/server/channel/client-address.ts';
+
+function chosen(listeners: string, advertised: string, between = 'INNER', roles = 'broker,controller') {
+  const config = BrokerConfig.from(
+    new Map([
+      ['process.roles', roles],
+      ['node.id', '1'],
+      ['controller.quorum.voters', '1@localhost:1'],
+      ['controller.listener.names', 'CONTROLLER'],
+      ['listener.security.protocol.map', 'CONTROLLER:PLAINTEXT,INNER:PLAINTEXT,OUTER:PLAINTEXT,PLAINTEXT:PLAINTEXT'],
+      ['listeners', listeners],
+      ...(advertised === '' ? [] : ([['advertised.listeners', advertised]] as const)),
+      ...(roles === 'controller' ? [] : ([['inter.broker.listener.name', between]] as const)),
+    ]),
+  );
+  const bound = config.listeners.map(({ listener: name, host, port }) => ({ name, host, port }));
+  return clientListener(config, bound)?.port;
+}
+
+describe('the listener for clients on this machine', () => {
+  it('is never the one of controllers, and rather one that is not for brokers', () => {
+    const listeners = 'CONTROLLER://localhost:1,INNER://localhost:2,OUTER://localhost:3';
+    expect(chosen(listeners, 'INNER://localhost:2,OUTER://localhost:3')).toBe(3);
+  });
+
+  it('is the one that is advertised as this machine', () => {
+    const listeners = 'CONTROLLER://:1,PLAINTEXT://:2,OUTER://:3';
+    expect(chosen(listeners, 'PLAINTEXT://queue:2,OUTER://localhost:3', 'PLAINTEXT')).toBe(3);
+  });
+
+  it('is none where there is no broker', () => {
+    expect(chosen('CONTROLLER://:1', '', '', 'controller')).toBeUndefined();
+  });
+});

@@ -1,0 +1,37 @@
+import { setImmediate as turn } from 'node:timers/promises';
+import { describe, expect, it } from 'vitest';
+import { SILENT_LOGGER } from '../../../src/base/logger.ts';
+import { ZERO_UUID } from '../../../src/base/uuid.ts';
+import type { ControllerChannel } from '../../../src/broker/services.ts';
+import { MetadataDelta } from '../../../src/metadata/delta.ts';
+import { METADATA_VERSION, MV } from '../../../src/metadata/features.ts';
+import { EMPTY_IMAGE } from '../../../src/metadata/image.ts';
+import { ControllerRegistrationSender } from '../../../src/server/controller/controller-registration.ts';
+import { ManualTime } from '../../support/manual-time.ts';
+
+const IMAGE = { ...EMPTY_IMAGE, features: new Map([[METADATA_VERSION, MV.controllerRegistration]]) };
+
+describe('the registration of a controller', () => {
+  it('is tried again after an error, until the node stops', async () => {
+    const timers = new ManualTime();
+    let attempts = 0;
+    const channel = {
+      send: () => {
+        attempts++;
+        return Promise.reject(new Error('no controller is active'));
+      },
+    } as unknown as ControllerChannel;
+    const common = { nodeId: 1, incarnationId: ZERO_UUID, endpoints: [], logger: SILENT_LOGGER };
+    const sender = new ControllerRegistrationSender({ ...common, channel, timers });
+    sender.onMetadataUpdate(new MetadataDelta(EMPTY_IMAGE), IMAGE);
+    await turn();
+    timers.advance(1_000);
+    await turn();
+    expect(attempts).toBe(2);
+    sender.close();
+    timers.advance(600_000);
+    await turn();
+    expect(attempts).toBe(2);
+    expect(timers.timerCount).toBe(0);
+  });
+});
