@@ -29,7 +29,11 @@ const LONG_TESTS = [
 
 const LONGEST = [
   ...['test/commands/transcripts.test.ts', 'test/simulation/simulation.test.ts'],
-  ...['test/simulation/more-canaries.test.ts', 'test/simulation/determinism.test.ts', 'test/e2e/packaging/readme.test.ts'],
+  ...[
+    'test/simulation/more-canaries.test.ts',
+    'test/simulation/determinism.test.ts',
+    'test/e2e/packaging/readme.test.ts',
+  ],
   'test/simulation/more-seeds.test.ts',
   ...['test/simulation/canaries.test.ts', 'test/e2e/tutorials/c.test.ts'],
 ];
@@ -41,6 +45,8 @@ const LONGEST = [
 const SHARING = [
   ...['admin', 'base', 'broker', 'client', 'config', 'console', 'controller', 'coordinator', 'metadata', 'network'],
   ...['protocol', 'raft', 'runtime', 'security', 'storage'],
+  'commands/*',
+  'handlers',
 ].map((folder) => `test/${folder}/**/*.test.ts`);
 
 /** They put other modules in the place of those that they test, and the files behind them would get these. */

@@ -5,7 +5,9 @@ import { defineConfig } from 'vitest/config';
 import { longestFirst } from './test/support/longest-first.ts';
 
 /** They fill the cores by themselves, measure memory, or show on a screen whatever is late. */
-const ALONE = ['clients', 'hostile', 'secured-clients', 'terminal'].map((name) => `test/e2e/conformance/${name}.test.ts`);
+const ALONE = ['clients', 'hostile', 'secured-clients', 'terminal'].map(
+  (name) => `test/e2e/conformance/${name}.test.ts`,
+);
 const LONGEST = [
   ...['tool-parity', 'transcripts', 'streams', 'transactions', 'share-consumer', 'kafka-tools', 'compacted', 'soak'],
   ...['directory', 'disk-full', 'mixed-group', 'transactions-directory'],

@@ -3,10 +3,14 @@
  */
 import { BATCH_HEADER_BYTES } from '../src/protocol/batch/batch.ts';
 import { BatchBuilder, buildBatch } from '../src/protocol/batch/batch-builder.ts';
-import { ProducedBatch, type ProducedBatchRules, validateProducedBatch } from '../src/protocol/batch/batch-validation.ts';
-import { CODEC, type CodecName, compress, decompress } from '../src/protocol/compression/compression.ts';
+import {
+  ProducedBatch,
+  type ProducedBatchRules,
+  validateProducedBatch,
+} from '../src/protocol/batch/batch-validation.ts';
 import { RecordCursor } from '../src/protocol/batch/record.ts';
 import { walkRecords } from '../src/protocol/batch/record-walk.ts';
+import { CODEC, type CodecName, compress, decompress } from '../src/protocol/compression/compression.ts';
 import { measure, row } from './measure.ts';
 
 const NOW = 1_700_000_000_000;

@@ -1,6 +1,7 @@
 /** The checksum from tables and from the native package, per call. Run: npx node bench/crc32c.ts */
-import { nativeCrc } from '../src/protocol/compression/native.ts';
+
 import { crc32c, crc32cOfTables } from '../src/protocol/batch/crc32c.ts';
+import { nativeCrc } from '../src/protocol/compression/native.ts';
 import { measure, row } from './measure.ts';
 
 const native = nativeCrc();

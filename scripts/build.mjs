@@ -3,7 +3,7 @@
 // small chunks cost them a third of their time.
 //   node scripts/build.mjs [--types] [--clean]
 // `--types` adds what only a package needs: declarations, and the library for CommonJS.
-// Entries that nobody has written yet are left out. Files of the build before the last are removed, those of the last one
+// Files of the build before the last are removed, those of the last one
 // stay: a node that runs from them may still load one. `--clean` (for the package) keeps none.
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -16,7 +16,7 @@ const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 const source = path.join(root, 'src');
 const target = path.join(root, 'dist');
 const listPath = path.join(target, '.files.json');
-const TABLE = path.join(source, 'console', 'command-table.ts');
+const TABLE = path.join(source, 'commands', 'table.ts');
 const QUICK = [
   'topics',
   'console-producer',
@@ -42,10 +42,15 @@ function filesBelow(directory) {
     .filter((name) => name.endsWith('.ts'));
 }
 
-/** dist/NAME.js from src/NAME.ts: the start, and each command. */
+const entryFile = (name) => path.join(source, 'entry', `${name}.ts`);
+
+/** The entry points of the split bundle: dist/start.js, and dist/commands/NAME.js for each command. */
 function entryPoints() {
-  const start = path.join(source, 'start.ts');
-  return [...(fs.existsSync(start) ? [start] : []), ...filesBelow(path.join(source, 'commands'))];
+  const commands = filesBelow(path.join(source, 'commands')).filter((file) => path.basename(file) === 'command.ts');
+  return [
+    { in: entryFile('start'), out: 'start' },
+    ...commands.map((file) => ({ in: file, out: `commands/${path.basename(path.dirname(file))}` })),
+  ];
 }
 
 const OPTIONS = {
@@ -141,10 +146,10 @@ function loadedWith(file, inputs, { later = false, seen = new Set() } = {}) {
  */
 async function library() {
   const names = { entryNames: '[name]', chunkNames: 'chunks/library-[hash]' };
-  const entryPoints = ['index', 'client', 'broker'].map((name) => path.join(source, `${name}.ts`));
+  const entryPoints = ['index', 'client', 'broker'].map(entryFile);
   const options = { ...OPTIONS, ...SHORT, ...names, entryPoints };
   const { metafile } = await build({ ...options, write: false });
-  const of = (name, later) => loadedWith(`src/${name}.ts`, metafile.inputs, { later });
+  const of = (name, later) => loadedWith(`src/entry/${name}.ts`, metafile.inputs, { later });
   const [client, broker] = [of('client', false), of('broker', false)];
   const sets = { client, broker, both: new Set([...client].filter((file) => broker.has(file))) };
   const [ofClient, ofBroker] = [of('client', true), of('broker', true)];
@@ -194,10 +199,10 @@ async function workers() {
 /** One command as a program: the table of commands holds it alone, already loaded; others go by dist/start.js. */
 function tableOf(command) {
   const text = fs.readFileSync(TABLE, 'utf8');
-  const loads = text.replace(/import\('\.\.\/commands\/([\w-]+)\.ts'\)/g, (_, name) =>
+  const loads = text.replace(/import\('\.\/([\w-]+)\/command\.ts'\)/g, (_, name) =>
     name === command ? 'Promise.resolve({ default: Quick })' : `Promise.reject(new Error('${name} is not in here'))`,
   );
-  return `import Quick from '../commands/${command}.ts';\n${loads}`;
+  return `import Quick from './${command}/command.ts';\n${loads}`;
 }
 
 const BUILTIN_IMPORT = /^import ([^;']*) from '(node:[^']+)';$/gm;
@@ -253,7 +258,7 @@ function inOnePiece(command, { before, onDemand, pages }) {
       hooks.onResolve({ filter: /^quick:/ }, ({ path: name }) => ({ ...virtual, path: name }));
       hooks.onLoad({ filter: /.*/, namespace: 'quick' }, ({ path: name }) => {
         const all = [...before].map(importOf).join('\n');
-        const start = `export { start } from ${JSON.stringify(path.join(source, 'start.ts'))};\n`;
+        const start = `export { start } from ${JSON.stringify(entryFile('start'))};\n`;
         return { contents: name === 'quick:entry' ? start : all, resolveDir: root };
       });
       hooks.onLoad({ filter: /\.ts$/ }, ({ path: file }) => {
@@ -287,7 +292,9 @@ async function quickProgram(command, pages) {
 }
 
 /** On demand, and yet loaded by nearly every use of the command. */
-const MOSTLY_LOADED = { 'server-start': ['src/server/broker/broker-node.ts', 'src/server/controller/controller-node.ts'] };
+const MOSTLY_LOADED = {
+  'server-start': ['src/server/broker/broker-node.ts', 'src/server/controller/controller-node.ts'],
+};
 
 /** The modules of the small chunks that these files are loaded with, as far as they import nothing but each other. */
 function scattered({ inputs, outputs }, files, before) {
@@ -302,8 +309,7 @@ function scattered({ inputs, outputs }, files, before) {
 }
 
 async function quickPrograms(pages) {
-  const commands = QUICK.filter((name) => fs.existsSync(path.join(source, 'commands', `${name}.ts`)));
-  return (await Promise.all(commands.map((name) => quickProgram(name, pages)))).flat();
+  return (await Promise.all(QUICK.map((name) => quickProgram(name, pages)))).flat();
 }
 
 /**
@@ -317,7 +323,7 @@ async function commonJs() {
   await build({
     ...options,
     format: 'cjs',
-    entryPoints: [path.join(source, 'index.ts')],
+    entryPoints: [entryFile('index')],
     outfile: path.join(target, 'index.cjs'),
     define: { ...OPTIONS.define, 'import.meta.url': importMetaUrl },
     banner: { js: `const ${importMetaUrl} = require('node:url').pathToFileURL(__filename).href;` },
@@ -362,7 +368,7 @@ const RELATIVE_IMPORT = /(['"])(\.{1,2}\/[^'"]+)\.[jt]s\1/g;
 /** The declarations that users' programs get to, by file; the compiler writes one for every source. */
 function reachableTypes() {
   const found = new Map();
-  const ahead = ['index', 'client', 'broker'].map((name) => path.join(target, 'types', `${name}.d.ts`));
+  const ahead = ['index', 'client', 'broker'].map((name) => path.join(target, 'types', 'entry', `${name}.d.ts`));
   for (const file of ahead) {
     if (found.has(file)) continue;
     const text = fs.readFileSync(file, 'utf8');
@@ -381,7 +387,7 @@ async function buildAll() {
   const pages = await drawnPages();
   return (await Promise.all([bundle(entries, pages), library(), quickPrograms(pages), workers()])).flat();
 }
-const written = entries.length === 0 ? [] : await buildAll().catch(fail);
+const written = await buildAll().catch(fail);
 if (flags.has('--clean')) fs.rmSync(listPath, { force: true });
 else removeOlder(written);
 if (flags.has('--types')) {

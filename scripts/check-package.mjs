@@ -70,7 +70,7 @@ check('the tarball holds the build with its types, the pages, the examples, and 
     if (!names.includes(name)) throw new Error(`${name} is missing`);
   }
   for (const name of ['index', 'client', 'broker']) {
-    if (!names.includes(`dist/types/${name}.d.ts`)) throw new Error(`the types of ${name} are missing`);
+    if (!names.includes(`dist/types/entry/${name}.d.ts`)) throw new Error(`the types of ${name} are missing`);
   }
 });
 
@@ -88,7 +88,7 @@ check('it installs globally', () => {
   expectMatch(run(bin, ['--version']), /\d+\.\d+/);
 });
 
-const examples = path.join(root, 'test', 'packaging', 'examples');
+const examples = path.join(root, 'test', 'e2e', 'packaging', 'examples');
 const example = (name, as = name) => fs.copyFileSync(path.join(examples, name), path.join(app, as));
 /** Lends a package of the checkout to the folder, as if it had been installed there. */
 function lend(name) {

@@ -9,7 +9,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { cacheDirectory, runs } from './foreign-programs.ts';
 
-const APPLICATIONS = path.resolve(import.meta.dirname, '..', 'test', 'conformance', 'applications');
+const APPLICATIONS = path.resolve(import.meta.dirname, '..', 'test', 'e2e', 'conformance', 'applications');
 const TIMEOUT_MS = 900_000;
 
 function succeeds(command: string, args: readonly string[]): boolean {

@@ -35,7 +35,7 @@ interface Wanted {
   readonly start: (directory: string) => Omit<ForeignClient, 'name'>;
 }
 
-const PROGRAMS = path.resolve(import.meta.dirname, '..', 'test', 'conformance', 'clients');
+const PROGRAMS = path.resolve(import.meta.dirname, '..', 'test', 'e2e', 'conformance', 'clients');
 const INSTALL_TIMEOUT_MS = 600_000;
 
 function succeeds(command: string, args: readonly string[], cwd = PROGRAMS): boolean {

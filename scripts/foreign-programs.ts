@@ -11,7 +11,7 @@ import process from 'node:process';
 export const KAFKA_VERSION = '4.4.0';
 /** The last release before it, the first one of KRaft, and one with ZooKeeper. */
 export const FORMER_KAFKAS = ['4.3.1', '3.3.2', '2.4.1'] as const;
-const POMS = path.resolve(import.meta.dirname, '..', 'test', 'conformance', 'kafka');
+const POMS = path.resolve(import.meta.dirname, '..', 'test', 'e2e', 'conformance', 'kafka');
 
 export function runs(command: string, ...args: readonly string[]): boolean {
   return spawnSync(command, args, { stdio: 'ignore' }).status === 0;

@@ -1,8 +1,8 @@
 /** The APIs that each broker of a cluster supports, and the versions that this client would use. */
 import { KTS_VERSION } from '../base/versions.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
-import { toKafkaError } from '../client/error-text.ts';
 import type { BrokerView } from '../client/cluster/metadata.ts';
+import { toKafkaError } from '../client/error-text.ts';
 import { api } from '../network/api.ts';
 import type { VersionRange } from '../network/client/link.ts';
 import { APIS, apiOf } from '../protocol/apis.ts';

@@ -2,9 +2,10 @@
  * What a cluster does at the moment: messages and bytes a second by topic and broker, and how far groups are behind. Rates
  * come from two looks: of the ends of the logs, and of their sizes on the leaders.
  */
+
+import type { AllBrokersOptions } from '../client/admin/all-brokers.ts';
 import { describeLogDirs, describeQuorum } from '../client/admin/cluster.ts';
 import { listTopics } from '../client/admin/topics.ts';
-import type { AllBrokersOptions } from '../client/admin/all-brokers.ts';
 import { atMost } from '../client/at-most.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { listOffsets, OffsetSpec, partitionKey } from '../client/offsets.ts';

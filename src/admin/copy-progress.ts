@@ -6,8 +6,8 @@
  */
 import { fetchOffsets } from '../client/admin/groups.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
-import type { OffsetToCommit } from '../client/consumer/record.ts';
 import { Coordinators } from '../client/cluster/coordinator.ts';
+import type { OffsetToCommit } from '../client/consumer/record.ts';
 
 /** Whole ranges, in less than the 4096 bytes that brokers take by default. */
 const TEXT = /.{1,4000}(?:,|$)/g;

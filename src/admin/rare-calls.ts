@@ -1,6 +1,8 @@
 /**
  * Administrative calls that few programs need. Their code is loaded with the first of them, so that all others start sooner.
  */
+
+import { ofGroup } from '../client/admin/concerning.ts';
 import type { ControllerEndpoint, Voter } from '../client/admin/nodes.ts';
 import type { DeletedShareOffsets, ShareGroupDescription, ShareGroupOffset } from '../client/admin/share-groups.ts';
 import type { StreamsGroupDescription } from '../client/admin/streams-groups.ts';
@@ -12,7 +14,6 @@ import type {
   TransactionFilter,
   TransactionToAbort,
 } from '../client/admin/transactions.ts';
-import { ofGroup } from '../client/admin/concerning.ts';
 import { Coordinators } from '../client/cluster/coordinator.ts';
 import type { TopicPartition } from '../client/offsets.ts';
 import type { KafkaError } from '../protocol/kafka-error.ts';

@@ -1,8 +1,9 @@
 /** Goes through partitions from an offset on, and compares what all their replicas hold. */
+
+import { fetchReplicas, type ReplicaFetchOptions, type ReplicaRecords } from '../client/admin/replica-fetch.ts';
 import { listTopics } from '../client/admin/topics.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { OffsetSpec, partitionKey, requireOffsets, type TopicPartition } from '../client/offsets.ts';
-import { fetchReplicas, type ReplicaFetchOptions, type ReplicaRecords } from '../client/admin/replica-fetch.ts';
 import { type Comparison, compareReplicas, type Mismatch } from './replica-comparison.ts';
 
 interface Verified extends TopicPartition {

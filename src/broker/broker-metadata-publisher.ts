@@ -20,9 +20,9 @@ import {
 import type { MetadataPublisher } from '../metadata/loader.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import type { Timers } from '../runtime/runtime.ts';
+import type { LogManager } from '../storage/directories/log-manager.ts';
 import type { LogConfig } from '../storage/log/log-config.ts';
 import { isOutOfSpace } from '../storage/log/log-context.ts';
-import type { LogManager } from '../storage/directories/log-manager.ts';
 import type { UnifiedLog } from '../storage/log/unified-log.ts';
 import { Partition, type PartitionSurroundings, type TopicSettings } from './partition/partition.ts';
 import type { ReplicaManager } from './partition/replica-manager.ts';

@@ -4,20 +4,20 @@
 import type { Logger } from '../base/logger.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import type { MetadataImage } from '../metadata/image.ts';
-import type { RequestContext } from '../network/server/handler.ts';
 import type { ClientQuotas } from '../network/quotas/client-quotas.ts';
+import type { RequestContext } from '../network/server/handler.ts';
 import type { Decoded, Encodable, Message } from '../protocol/schema.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 import type { Authorization } from '../security/authorizer/authorization.ts';
 import type { LogManager } from '../storage/directories/log-manager.ts';
 import type { FetchSessionCache } from './fetch/fetch-session.ts';
 import type { ReplicaManager } from './partition/replica-manager.ts';
+import type { TurnAppends } from './produce/turn-appends.ts';
 import type { DirectoryMoves } from './replication/directory-moves.ts';
 import type { ReplicationQuota } from './replication/replication-quota.ts';
 import type { SharePartitions } from './share/share-partitions.ts';
 import type { ClientMetricsManager } from './telemetry/client-metrics-manager.ts';
 import type { TransactionVerifier } from './transactions/transaction-verifier.ts';
-import type { TurnAppends } from './produce/turn-appends.ts';
 import type { TxnMarkers } from './transactions/txn-markers.ts';
 
 /**

@@ -1,8 +1,8 @@
 /** The committed offsets of many groups, with two requests to each broker, however many groups there are. */
 import { api } from '../network/api.ts';
 import { offsetFetchRequest, offsetFetchResponse } from '../protocol/messages/offset-fetch.ts';
-import { type CommittedOffset, fetchOffsets, type ListedGroup, listGroupsOf } from './admin/groups.ts';
 import { type AllBrokersOptions, askAllBrokers } from './admin/all-brokers.ts';
+import { type CommittedOffset, fetchOffsets, type ListedGroup, listGroupsOf } from './admin/groups.ts';
 import type { CallOptions, ClusterClient } from './cluster/cluster-client.ts';
 import { Coordinators } from './cluster/coordinator.ts';
 import { toKafkaError } from './error-text.ts';

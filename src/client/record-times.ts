@@ -12,9 +12,9 @@ import {
   wholeBatchSize,
 } from '../protocol/batch/batch.ts';
 import { RecordCursor } from '../protocol/batch/record.ts';
+import { fetchReplicas } from './admin/replica-fetch.ts';
 import type { ClusterClient } from './cluster/cluster-client.ts';
 import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from './offsets.ts';
-import { fetchReplicas } from './admin/replica-fetch.ts';
 
 export interface RecordPlace extends TopicPartition {
   readonly offset: number;

@@ -1,5 +1,10 @@
 /** All option tables, for help and completion, which need them without running a command. */
 
+import { exportTable, importTable } from '../console/options/record-files.ts';
+import { grepTable, tailTable } from '../console/options/records.ts';
+import { readyTable, serverStartTable, serverStopTable } from '../console/options/server.ts';
+import { jpsTable, shimsTable } from '../console/options/shims.ts';
+import type { ToolTable } from '../console/options/table.ts';
 import {
   zkCliTable,
   zkServerTable,
@@ -34,17 +39,12 @@ import { metadataShellTable } from './metadata-shell/options.ts';
 import { producerPerfTestTable } from './producer-perf-test/options.ts';
 import { profileTable } from './profile/options.ts';
 import { reassignPartitionsTable } from './reassign-partitions/options.ts';
-import { exportTable, importTable } from '../console/options/record-files.ts';
-import { grepTable, tailTable } from '../console/options/records.ts';
 import { replicaVerificationTable } from './replica-verification/options.ts';
-import { readyTable, serverStartTable, serverStopTable } from '../console/options/server.ts';
 import { shareConsumerPerfTestTable } from './share-consumer-perf-test/options.ts';
 import { shareGroupsTable } from './share-groups/options.ts';
-import { jpsTable, shimsTable } from '../console/options/shims.ts';
 import { storageTable } from './storage/options.ts';
 import { streamsApplicationResetTable } from './streams-application-reset/options.ts';
 import { streamsGroupsTable } from './streams-groups/options.ts';
-import type { ToolTable } from '../console/options/table.ts';
 import { topTable } from './top/options.ts';
 import { topicsTable } from './topics/options.ts';
 import { transactionsTable } from './transactions/options.ts';

@@ -3,12 +3,17 @@
  * key is a property; keys that are used together or need a conversion have a getter.
  */
 
-import { checkBrokerConfig } from './rules/broker-config-rules.ts';
-import { BROKER_KEYS, type KafkaBrokerValues } from './keys/broker-keys.ts';
 import { ConfigError, ILLEGAL_ARGUMENT } from './config-error.ts';
 import { type ConfigKeys, type NamesOf, parseValue } from './config-key.ts';
 import { ConfigValues, type Properties } from './config-values.ts';
-import { checkCoordinatorConfig } from './rules/coordinator-rules.ts';
+import { BROKER_KEYS, type KafkaBrokerValues } from './keys/broker-keys.ts';
+import {
+  FAST_FAILURE_DETECTION,
+  METRICS_HOST,
+  METRICS_PORT,
+  OWN_BROKER_KEYS,
+  type OwnBrokerValues,
+} from './keys/kts-keys.ts';
 import {
   type Endpoint,
   isSecurityProtocol,
@@ -17,14 +22,9 @@ import {
   parseEndpoints,
   parseProtocolMap,
 } from './listeners.ts';
-import {
-  FAST_FAILURE_DETECTION,
-  METRICS_HOST,
-  METRICS_PORT,
-  OWN_BROKER_KEYS,
-  type OwnBrokerValues,
-} from './keys/kts-keys.ts';
 import { type HostAndPort, parseBootstrapServers, parseVoters, type QuorumVoter } from './quorum-voters.ts';
+import { checkBrokerConfig } from './rules/broker-config-rules.ts';
+import { checkCoordinatorConfig } from './rules/coordinator-rules.ts';
 
 const ALL_KEYS: ConfigKeys = new Map([...BROKER_KEYS, ...OWN_BROKER_KEYS]);
 

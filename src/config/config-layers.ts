@@ -1,8 +1,8 @@
 /** Dynamic broker configs of the metadata image, as a layer above the static configuration of a node. */
 import { BrokerConfig } from './broker-config.ts';
-import { BROKER_KEYS, DYNAMIC_BROKER_KEYS } from './keys/broker-keys.ts';
 import { ConfigError } from './config-error.ts';
 import { type ConfigKey, parseValue } from './config-key.ts';
+import { BROKER_KEYS, DYNAMIC_BROKER_KEYS } from './keys/broker-keys.ts';
 import { OWN_BROKER_KEYS } from './keys/kts-keys.ts';
 
 export interface DynamicBrokerConfigs {

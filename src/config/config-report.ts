@@ -2,18 +2,19 @@
  * What a node logs once about its configuration when it starts: keys without effect in kts, unknown keys, and duplicate
  * entries of lists. Nothing is refused here.
  */
+
+import { nearestWord } from '../base/nearest.ts';
 import type { BrokerConfig } from './broker-config.ts';
-import { listenerWarnings, logWarnings } from './rules/broker-config-rules.ts';
-import { BROKER_KEYS, DYNAMIC_BROKER_KEYS } from './keys/broker-keys.ts';
 import { brokerKey } from './config-layers.ts';
 import type { Properties } from './config-values.ts';
-import { coordinatorWarnings } from './rules/coordinator-rules.ts';
+import { BROKER_KEYS, DYNAMIC_BROKER_KEYS } from './keys/broker-keys.ts';
 import { isIneffective } from './keys/ineffective-keys.ts';
-import { literalValues } from './sources/literal-values.ts';
-import { nearestWord } from '../base/nearest.ts';
 import { OWN_BROKER_KEYS } from './keys/kts-keys.ts';
-import { brokenPromise } from './rules/security-promises.ts';
 import { TOPIC_KEYS } from './keys/topic-keys.ts';
+import { listenerWarnings, logWarnings } from './rules/broker-config-rules.ts';
+import { coordinatorWarnings } from './rules/coordinator-rules.ts';
+import { brokenPromise } from './rules/security-promises.ts';
+import { literalValues } from './sources/literal-values.ts';
 
 export interface ConfigReport {
   /** Keys that are set and known to Kafka, but have no effect here. */

@@ -5,7 +5,6 @@
  */
 import { inSetOrder } from '../base/java/order.ts';
 import type { BrokerConfig } from './broker-config.ts';
-import { BROKER_KEYS } from './keys/broker-keys.ts';
 import { type ConfigKey, type ConfigType, canonicalText, REQUIRED } from './config-key.ts';
 import {
   brokerKey,
@@ -14,10 +13,11 @@ import {
   withDynamicConfigs,
   withoutListenerPrefix,
 } from './config-layers.ts';
+import { BROKER_KEYS } from './keys/broker-keys.ts';
 import { documentationOf } from './keys/documented-keys.ts';
 import { CLIENT_METRICS_KEYS, GROUP_KEYS, GROUP_SYNONYMS } from './keys/group-keys.ts';
-import { ConfigSource, topicValue } from './topic-config.ts';
 import { TOPIC_KEYS, TOPIC_SYNONYMS } from './keys/topic-keys.ts';
+import { ConfigSource, topicValue } from './topic-config.ts';
 
 export interface DescribedSynonym {
   readonly name: string;

@@ -2,9 +2,10 @@
  * The keys of a node as one of its listeners sees them: `listener.name.NAME.KEY` counts before `KEY`, and for a SASL mechanism
  * `listener.name.NAME.MECHANISM.KEY` before both.
  */
-import { BROKER_KEYS } from './keys/broker-keys.ts';
+
 import { type ConfigValue, canonicalText, parseValue, REQUIRED } from './config-key.ts';
 import type { Properties } from './config-values.ts';
+import { BROKER_KEYS } from './keys/broker-keys.ts';
 
 export class ListenerValues {
   readonly listener: string;

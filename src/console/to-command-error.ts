@@ -1,9 +1,9 @@
 /** Makes of any expected error one that has messages for both manners. Only what fails loads it. */
 import { AddressError } from '../base/address-error.ts';
 import { EXIT, KtsError } from '../base/kts-error.ts';
+import { nearestWord } from '../base/nearest.ts';
 import { UnreachableError } from '../client/unreachable-error.ts';
 import { CONFIG_EXCEPTION, ConfigError } from '../config/config-error.ts';
-import { nearestWord } from '../base/nearest.ts';
 import { AuthenticationError } from '../protocol/authentication-error.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import { CommandError } from './command-error.ts';

@@ -16,9 +16,9 @@ import {
   nextOffsetAt,
   producerIdAt,
 } from '../protocol/batch/batch.ts';
+import { forEachRecord, type RecordCursor } from '../protocol/batch/record.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError, ProtocolError } from '../protocol/kafka-error.ts';
-import { forEachRecord, type RecordCursor } from '../protocol/batch/record.ts';
 import type { CoordinatorShard, RecordSerde } from './coordinator-shard.ts';
 import type { PartitionLoader } from './partition-writer.ts';
 import type { Timeline } from './timeline.ts';

@@ -9,8 +9,8 @@
 import '../runtime/needed-node.ts';
 import { join } from 'node:path';
 import { createLogger, type Logger, SILENT_LOGGER } from '../base/logger.ts';
-import { ConfigError } from '../config/config-error.ts';
 import { nearestWord } from '../base/nearest.ts';
+import { ConfigError } from '../config/config-error.ts';
 import { nodeRuntime } from '../runtime/node/node-runtime.ts';
 import { nodeProcesses } from '../runtime/processes.ts';
 import { startEmbeddedNode } from '../server/embedded-node.ts';

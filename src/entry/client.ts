@@ -18,6 +18,7 @@ import { Admin } from '../client/admin/admin.ts';
 import { ResourceType } from '../client/admin/configs.ts';
 import type { ListedTopic, NewTopic, TopicDescription } from '../client/admin/topics.ts';
 import { ClusterClient } from '../client/cluster/cluster-client.ts';
+import { untilKnown } from '../client/cluster/new-topics.ts';
 import { type ClientKind, clientReport, clientSettings, clientValues } from '../client/config/client-config.ts';
 import { consumerSettings } from '../client/config/consumer-config.ts';
 import { producerSettings } from '../client/config/producer-config.ts';
@@ -25,7 +26,6 @@ import { shareConsumerSettings } from '../client/config/share-consumer-config.ts
 import { Consumer } from '../client/consumer/consumer.ts';
 import type { Logger } from '../client/events/logger.ts';
 import type { ClientMetrics } from '../client/events/metrics.ts';
-import { untilKnown } from '../client/cluster/new-topics.ts';
 import { checkOptions, refuseOtherAddresses } from '../client/options/check-options.ts';
 import { type Connecting, type ConnectOptions, connecting } from '../client/options/connect-options.ts';
 import {
@@ -52,8 +52,8 @@ import type { Data } from '../client/producer/record.ts';
 import { ShareConsumer } from '../client/share-consumer/share-consumer.ts';
 import { shownValue } from '../client/shown-value.ts';
 import { ConfigError } from '../config/config-error.ts';
-import { resolveProviders } from '../config/sources/config-providers.ts';
 import { withLibrdkafkaKeys } from '../config/keys/librdkafka-keys.ts';
+import { resolveProviders } from '../config/sources/config-providers.ts';
 import { parseProperties } from '../config/sources/properties.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import { nodeRuntime } from '../runtime/node/node-runtime.ts';
@@ -109,8 +109,8 @@ export type { ReassignmentStep } from '../admin/reassignment/steps.ts';
 export { clearThrottles } from '../admin/reassignment/throttles.ts';
 export { addPartitions, type PartitionTrouble, type TopicStatus, topicsInTrouble } from '../admin/topics.ts';
 export { KtsError } from '../base/kts-error.ts';
-export type { Admin } from '../client/admin/admin.ts';
 export type { Acl, AclEntry, AclFilter, AclResource } from '../client/admin/acls.ts';
+export type { Admin } from '../client/admin/admin.ts';
 export type {
   ClusterDescription,
   ClusterNode,

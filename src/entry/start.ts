@@ -4,14 +4,14 @@
  */
 import type { ReadStream, WriteStream } from 'node:tty';
 import { EXIT, KtsError } from '../base/kts-error.ts';
-import type { CommandContext, StopReason, Terminal } from '../console/command.ts';
 import { COMMANDS } from '../commands/table.ts';
+import type { CommandContext, StopReason, Terminal } from '../console/command.ts';
 import { type Input, openInput } from '../console/input.ts';
 import { DescriptorOutput, isClosedPipe } from '../console/output.ts';
 import { runCommand } from '../console/run-command.ts';
 import { versionText } from '../console/version-text.ts';
-import { readKeys, takeScreen } from '../runtime/terminal/full-screen.ts';
 import { nodeRuntime } from '../runtime/node/node-runtime.ts';
+import { readKeys, takeScreen } from '../runtime/terminal/full-screen.ts';
 
 export interface StartIo {
   readonly stdin: ReadStream;

@@ -2,6 +2,8 @@
  * The requests about ACLs, as brokers and controllers both take them. As in Kafka, a request with an unknown resource type,
  * operation or permission ends its connection before anything else is checked. A node without an authorizer tells of no ACLs.
  */
+
+import { type ApiRow, apiRow, CLOSE_CONNECTION, type Handle } from '../network/server/handler.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { type CreateAclsRequest, createAclsRequest, createAclsResponse } from '../protocol/messages/create-acls.ts';
 import { type DeleteAclsRequest, deleteAclsRequest, deleteAclsResponse } from '../protocol/messages/delete-acls.ts';
@@ -14,7 +16,6 @@ import type { Encodable } from '../protocol/schema.ts';
 import { type Acl, Operation } from '../security/authorizer/acl.ts';
 import { matchesAcl } from '../security/authorizer/acl-filter.ts';
 import type { Authorization } from '../security/authorizer/authorization.ts';
-import { type ApiRow, apiRow, CLOSE_CONNECTION, type Handle } from '../network/server/handler.ts';
 
 const UNKNOWN = 0;
 const NO_AUTHORIZER = 'No Authorizer is configured on the broker';

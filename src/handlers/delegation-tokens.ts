@@ -2,6 +2,8 @@
  * The requests that change delegation tokens, as brokers and controllers both take them. A broker checks them and passes
  * them on; the controller checks them again, since clients may ask it directly.
  */
+
+import { type ApiRow, apiRow, type Handle, type RequestContext } from '../network/server/handler.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import {
   type CreateDelegationTokenRequest,
@@ -23,7 +25,6 @@ import { Operation, ResourceType } from '../security/authorizer/acl.ts';
 import type { Authorization } from '../security/authorizer/authorization.ts';
 import { isSamePrincipal, type Principal, principalText } from '../security/principal.ts';
 import { mayAskForTokens, refuseTokenRequest } from '../security/tokens/delegation-token.ts';
-import { type ApiRow, apiRow, type Handle, type RequestContext } from '../network/server/handler.ts';
 
 const NO_BYTES = Buffer.alloc(0);
 const NEVER = -1;

@@ -1,5 +1,6 @@
 /** DescribeConfigs, as brokers and controllers both answer it. What a client may not see is not looked at. */
 import { notDescribed } from '../config/describe-configs.ts';
+import { type ApiRow, apiRow } from '../network/server/handler.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import {
   type DescribeConfigsRequest,
@@ -10,7 +11,6 @@ import type { Encodable } from '../protocol/schema.ts';
 import type { Authorization } from '../security/authorizer/authorization.ts';
 import { resourceRefusal } from '../security/authorizer/config-rights.ts';
 import { refusalMessage } from '../security/authorizer/refusals.ts';
-import { type ApiRow, apiRow } from '../network/server/handler.ts';
 
 type Results = NonNullable<Encodable<typeof describeConfigsResponse>['results']>;
 

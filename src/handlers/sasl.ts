@@ -2,10 +2,11 @@
  * The SASL requests of a client that need not log in, or has done so. They are advertised on every listener, because clients
  * look there before they log in. The log-in itself takes its requests before any handler sees them: see sasl-login.ts.
  */
+
+import { type ApiRow, apiRow } from '../network/server/handler.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { saslAuthenticateRequest, saslAuthenticateResponse } from '../protocol/messages/sasl-authenticate.ts';
 import { saslHandshakeRequest, saslHandshakeResponse } from '../protocol/messages/sasl-handshake.ts';
-import { type ApiRow, apiRow } from '../network/server/handler.ts';
 
 const NOT_NOW = 'SaslAuthenticate request received after successful authentication';
 

@@ -5,9 +5,9 @@
 
 import { int16At } from '../protocol/batch/batch.ts';
 import { buildControlBatch, type ControlRecordInput } from '../protocol/batch/batch-builder.ts';
+import { forEachRecord } from '../protocol/batch/record.ts';
 import { decodeMessage, encodeMessage } from '../protocol/codec.ts';
 import { ProtocolError } from '../protocol/kafka-error.ts';
-import { forEachRecord } from '../protocol/batch/record.ts';
 import {
   kRaftVersionRecord,
   leaderChangeMessage,

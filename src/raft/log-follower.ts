@@ -11,7 +11,13 @@
 import { assert } from '../base/assert.ts';
 import { causeText } from '../base/logger.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
-import { baseOffsetAt, batchIntegrity, isControlAt, nextOffsetAt, partitionLeaderEpochAt } from '../protocol/batch/batch.ts';
+import {
+  baseOffsetAt,
+  batchIntegrity,
+  isControlAt,
+  nextOffsetAt,
+  partitionLeaderEpochAt,
+} from '../protocol/batch/batch.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import type { CommittedDelivery } from './committed-delivery.ts';
 import type { LogSync } from './log-sync.ts';

@@ -10,8 +10,12 @@ import type { Logger } from '../base/logger.ts';
 import { randomUuid, type Uuid } from '../base/uuid.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import type { Runtime } from '../runtime/runtime.ts';
+import {
+  type MetaProperties,
+  readMetaProperties,
+  writeMetaProperties,
+} from '../storage/directories/meta-properties.ts';
 import { METADATA_TOPIC_DIRECTORY } from '../storage/file-names.ts';
-import { type MetaProperties, readMetaProperties, writeMetaProperties } from '../storage/directories/meta-properties.ts';
 
 export interface NodeIdentity {
   readonly clusterId: string;

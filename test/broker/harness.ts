@@ -5,30 +5,31 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { absentPartitionError } from '../../src/broker/partition/absent-partition.ts';
 import { BrokerMetadataPublisher } from '../../src/broker/broker-metadata-publisher.ts';
-import { effectiveTopicConfig } from '../../src/broker/topics/effective-topic-config.ts';
 import { FetchSessionCache } from '../../src/broker/fetch/fetch-session.ts';
 import { alterConfigsRows } from '../../src/broker/handlers/alter-configs.ts';
 import { brokerRows } from '../../src/broker/handlers/broker-rows.ts';
 import { describeConfigsRow } from '../../src/broker/handlers/describe-configs.ts';
 import { shareRows } from '../../src/broker/handlers/share/share-rows.ts';
+import { absentPartitionError } from '../../src/broker/partition/absent-partition.ts';
 import type { IsrProposal } from '../../src/broker/partition/isr-proposal.ts';
 import type { Partition } from '../../src/broker/partition/partition.ts';
 import { ReplicaManager } from '../../src/broker/partition/replica-manager.ts';
+import { TurnAppends } from '../../src/broker/produce/turn-appends.ts';
 import { DirectoryMoves } from '../../src/broker/replication/directory-moves.ts';
 import { ReplicationQuota, throttledRate } from '../../src/broker/replication/replication-quota.ts';
 import type { BrokerServices } from '../../src/broker/services.ts';
 import { DeadLetters } from '../../src/broker/share/dead-letters.ts';
 import { SharePartitions } from '../../src/broker/share/share-partitions.ts';
 import { openClientMetrics } from '../../src/broker/telemetry/client-metrics-manager.ts';
-import { TurnAppends } from '../../src/broker/produce/turn-appends.ts';
+import { effectiveTopicConfig } from '../../src/broker/topics/effective-topic-config.ts';
 import { BrokerConfig } from '../../src/config/broker-config.ts';
 import { ConfigRules } from '../../src/config/rules/config-rules.ts';
 import { topicConfig } from '../../src/config/topic-config.ts';
 import { MetadataDelta } from '../../src/metadata/delta.ts';
 import { configResourceOf, EMPTY_IMAGE, type MetadataImage } from '../../src/metadata/image.ts';
 import { type MetadataRecord, metadataRecord } from '../../src/metadata/records.ts';
+import { ClientQuotas } from '../../src/network/quotas/client-quotas.ts';
 import {
   type ApiRow,
   CLOSE_CONNECTION,
@@ -37,7 +38,6 @@ import {
   NO_RESPONSE,
   type RequestContext,
 } from '../../src/network/server/handler.ts';
-import { ClientQuotas } from '../../src/network/quotas/client-quotas.ts';
 import { type BatchOptions, buildBatch } from '../../src/protocol/batch/batch-builder.ts';
 import { decodeMessage, encodeMessage } from '../../src/protocol/codec.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';

@@ -5,14 +5,14 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { handlerTable } from '../../src/network/server/handler.ts';
 import { ClientQuotas } from '../../src/network/quotas/client-quotas.ts';
 import { RequestThrottle } from '../../src/network/quotas/request-throttle.ts';
+import { handlerTable } from '../../src/network/server/handler.ts';
 import { RequestServer } from '../../src/network/server/request-server.ts';
 import { RecordBatch } from '../../src/protocol/batch/batch.ts';
+import { readRecords } from '../../src/protocol/batch/record.ts';
 import { decodeResponseFrame, encodeRequestFrame } from '../../src/protocol/frames.ts';
 import { produceRequest, produceResponse } from '../../src/protocol/messages/produce.ts';
-import { readRecords } from '../../src/protocol/batch/record.ts';
 import type { UnifiedLog } from '../../src/storage/log/unified-log.ts';
 import { FaultyFiles } from '../storage/faulty-files.ts';
 import { type MemoryClient, MemorySockets } from '../support/memory-sockets.ts';

@@ -76,7 +76,8 @@ describe('the program in docs/guides/client.md about transactions', () => {
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   it('writes a label for each parcel', async () => {
-    const section = readFileSync(path.join(ROOT, 'docs/guides/client.md'), 'utf8').split('\n## Transactions\n')[1] ?? '';
+    const section =
+      readFileSync(path.join(ROOT, 'docs/guides/client.md'), 'utf8').split('\n## Transactions\n')[1] ?? '';
     const text = /^```ts\n([\s\S]*?)^```/m.exec(section)?.[1] ?? '';
     const before = [
       `import { connect } from 'kts/client';`,

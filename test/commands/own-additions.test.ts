@@ -4,12 +4,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Broker, startBroker } from '../../src/entry/broker.ts';
-import { Command, type CommandContext } from '../../src/console/command.ts';
 import { candidates } from '../../src/commands/completion/candidates.ts';
 import { topicsTable } from '../../src/commands/topics/options.ts';
+import { Command, type CommandContext } from '../../src/console/command.ts';
 import { ParsedOptions } from '../../src/console/parser/parsed-options.ts';
 import { watch } from '../../src/console/show/watch.ts';
+import { type Broker, startBroker } from '../../src/entry/broker.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 import { MemoryOutput, runTool, type ToolOptions } from '../support/run-tool.ts';
 

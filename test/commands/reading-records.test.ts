@@ -1,12 +1,12 @@
 /** `tail` and `grep` against the embedded broker: which records they print, how, and with which exit code they end. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Broker, startBroker } from '../../src/entry/broker.ts';
-import { type Client, type ClientEvents, connect } from '../../src/entry/client.ts';
-import type { Command } from '../../src/console/command.ts';
 import { candidates } from '../../src/commands/completion/candidates.ts';
+import type { Command } from '../../src/console/command.ts';
 import { ParsedOptions } from '../../src/console/parser/parsed-options.ts';
 import { withReading } from '../../src/console/records/reading.ts';
+import { type Broker, startBroker } from '../../src/entry/broker.ts';
+import { type Client, type ClientEvents, connect } from '../../src/entry/client.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 import { MemoryOutput, runTool, type ToolOptions } from '../support/run-tool.ts';
 

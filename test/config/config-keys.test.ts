@@ -2,8 +2,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { javaDoubleText } from '../../src/base/java/double.ts';
-import { BROKER_KEYS } from '../../src/config/keys/broker-keys.ts';
-import { ADMIN_KEYS, CONSUMER_KEYS, PRODUCER_KEYS } from '../../src/config/keys/client-keys.ts';
 import {
   type ConfigKeys,
   type ConfigType,
@@ -12,6 +10,8 @@ import {
   parseValue,
   REQUIRED,
 } from '../../src/config/config-key.ts';
+import { BROKER_KEYS } from '../../src/config/keys/broker-keys.ts';
+import { ADMIN_KEYS, CONSUMER_KEYS, PRODUCER_KEYS } from '../../src/config/keys/client-keys.ts';
 import { CLIENT_METRICS_KEYS, GROUP_KEYS, GROUP_SYNONYMS } from '../../src/config/keys/group-keys.ts';
 import { TOPIC_KEYS, TOPIC_SYNONYMS } from '../../src/config/keys/topic-keys.ts';
 

@@ -2,7 +2,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { BrokerConfig } from '../../src/config/broker-config.ts';
-import { BROKER_KEYS } from '../../src/config/keys/broker-keys.ts';
 import { NO_DYNAMIC_CONFIGS } from '../../src/config/config-layers.ts';
 import {
   type DescribedConfig,
@@ -12,6 +11,7 @@ import {
   describeGroupConfigs,
   describeTopicConfigs,
 } from '../../src/config/describe-configs.ts';
+import { BROKER_KEYS } from '../../src/config/keys/broker-keys.ts';
 import { NODE } from './node-properties.ts';
 
 interface Recorded {

@@ -1,10 +1,10 @@
 /** Commands that were copied from a web page, which has made one long dash of two hyphens. */
 import { beforeEach, describe, expect, it } from 'vitest';
+import { storageTable } from '../../src/commands/storage/options.ts';
+import { topicsTable } from '../../src/commands/topics/options.ts';
 import type { CommandContext } from '../../src/console/command.ts';
 import { withoutLongDashes } from '../../src/console/long-dashes.ts';
-import { storageTable } from '../../src/commands/storage/options.ts';
 import type { ToolTable } from '../../src/console/options/table.ts';
-import { topicsTable } from '../../src/commands/topics/options.ts';
 import { MemoryOutput, runTool } from '../support/run-tool.ts';
 
 let output: MemoryOutput;

@@ -1,7 +1,7 @@
 /** What mistaken words mean: each hint is a command that can be typed as it stands. */
 import { describe, expect, it } from 'vitest';
-import { meantCommand } from '../../src/console/meant-command.ts';
 import { tableOf } from '../../src/commands/all-options.ts';
+import { meantCommand } from '../../src/console/meant-command.ts';
 import { runTool } from '../support/run-tool.ts';
 
 describe('a command that does not exist', () => {

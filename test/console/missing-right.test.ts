@@ -1,11 +1,11 @@
 /** Who may not do something, or whose brokers lack a feature, is told the way out. */
 import { expect, it } from 'vitest';
+import { tableOf } from '../../src/commands/all-options.ts';
 import type { CommandContext } from '../../src/console/command.ts';
 import { CommandError } from '../../src/console/command-error.ts';
 import { missingFeature } from '../../src/console/missing-feature.ts';
 import { missingRight } from '../../src/console/missing-right.ts';
 import { notDone } from '../../src/console/not-done.ts';
-import { tableOf } from '../../src/commands/all-options.ts';
 import { parseJoptsimple } from '../../src/console/parser/joptsimple.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../src/protocol/kafka-error.ts';

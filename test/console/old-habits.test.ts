@@ -1,10 +1,10 @@
 /** Options that Kafka's tools had once: rewritten, or left alone. */
 import { describe, expect, it } from 'vitest';
-import { modernWords } from '../../src/console/old-habits.ts';
 import { aclsTable } from '../../src/commands/acls/options.ts';
 import { consoleConsumerTable } from '../../src/commands/console-consumer/options.ts';
 import { consoleProducerTable } from '../../src/commands/console-producer/options.ts';
 import { topicsTable } from '../../src/commands/topics/options.ts';
+import { modernWords } from '../../src/console/old-habits.ts';
 
 describe('old options', () => {
   it('are written anew, with a hint each', () => {

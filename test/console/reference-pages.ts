@@ -4,9 +4,9 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
+import { ALL_TABLES } from '../../src/commands/all-options.ts';
 import { classOfTool } from '../../src/console/java-classes.ts';
 import { helpGroupOf, helpGroups, OTHERS } from '../../src/console/oclif/help-groups.ts';
-import { ALL_TABLES } from '../../src/commands/all-options.ts';
 import type { Example, OptionRow, ToolTable } from '../../src/console/options/table.ts';
 import { plainName } from '../../src/console/parser/parsed-options.ts';
 

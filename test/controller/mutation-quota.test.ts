@@ -1,8 +1,8 @@
 /** Topics that clients create and delete, held against their quota (KIP-599). */
 import { beforeEach, expect, it } from 'vitest';
 import { controllerHandlers } from '../../src/controller/handlers/controller-handlers.ts';
-import type { ApiRow } from '../../src/network/server/handler.ts';
 import { ClientQuotas } from '../../src/network/quotas/client-quotas.ts';
+import type { ApiRow } from '../../src/network/server/handler.ts';
 import { ALLOW_ALL } from '../../src/security/authorizer/authorization.ts';
 import { ANONYMOUS } from '../../src/security/principal.ts';
 import { Harness } from './harness.ts';

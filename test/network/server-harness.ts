@@ -10,7 +10,11 @@ import {
   type LaterAnswer,
   type RequestContext,
 } from '../../src/network/server/handler.ts';
-import { type ListenerOptions, RequestServer, type RequestServerOptions } from '../../src/network/server/request-server.ts';
+import {
+  type ListenerOptions,
+  RequestServer,
+  type RequestServerOptions,
+} from '../../src/network/server/request-server.ts';
 import { encodeRequestFrame } from '../../src/protocol/frames.ts';
 import { apiVersionsRequest } from '../../src/protocol/messages/api-versions.ts';
 import { listGroupsRequest, listGroupsResponse } from '../../src/protocol/messages/list-groups.ts';

@@ -1,7 +1,11 @@
 /** In a file of its own: what the check inflates into grows with the first batches that a process sees. */
 import { describe, expect, it } from 'vitest';
 import { buildBatch } from '../../src/protocol/batch/batch-builder.ts';
-import { ProducedBatch, type ProducedBatchRules, validateProducedBatch } from '../../src/protocol/batch/batch-validation.ts';
+import {
+  ProducedBatch,
+  type ProducedBatchRules,
+  validateProducedBatch,
+} from '../../src/protocol/batch/batch-validation.ts';
 import { CODEC } from '../../src/protocol/compression/compression.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 

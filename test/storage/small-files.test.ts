@@ -16,13 +16,17 @@ import {
   writeCleanShutdownFile,
 } from '../../src/storage/directories/clean-shutdown-file.ts';
 import {
+  encodeMetaProperties,
+  parseMetaProperties,
+  readMetaProperties,
+} from '../../src/storage/directories/meta-properties.ts';
+import {
   markedPartitionDirectory,
   offsetName,
   offsetOfName,
   parsePartitionDirectory,
 } from '../../src/storage/file-names.ts';
 import { GroupCommit } from '../../src/storage/log/group-commit.ts';
-import { encodeMetaProperties, parseMetaProperties, readMetaProperties } from '../../src/storage/directories/meta-properties.ts';
 import {
   CorruptPartitionMetadataError,
   encodePartitionMetadata,

@@ -16,13 +16,14 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   config: ['base', 'runtime', 'protocol'],
   security: LOWER,
   network: [...LOWER, 'security'],
+  handlers: SPEAKING,
   storage: LOWER,
   raft: LOWER,
   metadata: LOWER,
   controller: [...LOWER, 'security', 'metadata', 'raft'],
   coordinator: [...LOWER, 'metadata'],
-  broker: [...SPEAKING, 'storage', 'metadata', 'coordinator'],
-  server: [...SPEAKING, 'storage', 'raft', 'metadata', 'controller', 'coordinator', 'broker'],
+  broker: [...SPEAKING, 'handlers', 'storage', 'metadata', 'coordinator'],
+  server: [...SPEAKING, 'handlers', 'storage', 'raft', 'metadata', 'controller', 'coordinator', 'broker'],
   client: [...SPEAKING],
   admin: [...SPEAKING, 'client'],
   sources: [...SPEAKING, 'client'],
@@ -37,9 +38,9 @@ export const TYPES_OF: Readonly<Record<string, readonly string[]>> = { metadata:
 
 /** What a part of a folder may import beyond the rest of it: handlers are rows of the listener's table. */
 export const BEYOND: Readonly<Record<string, readonly string[]>> = {
-  'src/controller/handlers/': ['network'],
+  'src/controller/handlers/': ['network', 'handlers'],
   // The metadata shell shows the image that these two read from files.
-  'src/console/metadata-shell/': ['metadata', 'raft'],
+  'src/commands/metadata-shell/': ['metadata', 'raft'],
   'src/zookeeper/node/': ['storage', 'raft', 'controller', 'server'],
 };
 
@@ -91,23 +92,23 @@ export const LAZY_TABLES: Readonly<Record<string, string>> = { 'src/commands/tab
 
 /** Files beside the folders: the command path and the public modules. */
 export const TOP_FILES: Readonly<Record<string, readonly string[]>> = {
-  'start.ts': [...LOWER, 'console'],
+  'start.ts': [...LOWER, 'console', 'commands'],
   'client.ts': [...SPEAKING, 'client', 'admin'],
   'broker.ts': [...SPEAKING, 'server'],
-  'index.ts': ['broker.ts', 'client.ts'],
+  'index.ts': [],
 };
 
 /** These commands work on a node or its files; every other command runs without the engine. */
 export const ENGINE_COMMANDS: ReadonlySet<string> = new Set([
-  'server-start.ts',
-  'zookeeper-server-start.ts',
-  'storage.ts',
+  'server-start',
+  'zookeeper-server-start',
+  'storage',
   // Formats the nodes of a new cluster; its other subcommands load nothing of it.
-  'cluster.ts',
+  'cluster',
   // Names levels as releases of Kafka do.
-  'features.ts',
-  'dump-log.ts',
-  'metadata-shell.ts',
+  'features',
+  'dump-log',
+  'metadata-shell',
 ]);
 export const ENGINE_FOLDERS: readonly string[] = ENGINE;
 
@@ -123,11 +124,12 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@oclif/core/config': ['console'],
   '@oclif/core/flags': ['console'],
   '@oclif/core/help': ['console'],
-  '@peculiar/asn1-cms': ['console'],
-  '@peculiar/asn1-pfx': ['console'],
-  '@peculiar/asn1-rsa': ['console'],
-  '@peculiar/asn1-schema': ['console'],
-  '@peculiar/asn1-x509': ['console'],
+  '@peculiar/asn1-cms': ['commands'],
+  '@peculiar/asn1-pfx': ['commands'],
+  '@peculiar/asn1-rsa': ['commands'],
+  '@peculiar/asn1-schema': ['commands'],
+  '@peculiar/asn1-x509': ['commands'],
+  jose: ['security'],
   chalk: ['console', 'commands'],
   ora: ['console', 'commands'],
   'cli-table3': ['console', 'commands'],
@@ -202,6 +204,7 @@ export const DATA_FILES: readonly RegExp[] = [
   /^src\/protocol\/records\//,
   /^src\/config\/.*keys.*\.ts$/,
   /^src\/console\/options\//,
+  /^src\/commands\/[\w-]+\/options\.ts$/,
   /\/(?:fixtures|golden|facts)\//,
 ];
 

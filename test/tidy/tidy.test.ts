@@ -34,15 +34,15 @@ const byPath = new Map(sources.map((file) => [file.path, file]));
 function allowedFolders(file: SourceFile): readonly string[] {
   const folder = folderOf(file.path);
   const beyond = Object.entries(BEYOND).flatMap(([prefix, extra]) => (file.path.startsWith(prefix) ? extra : []));
-  if (folder !== 'commands') return [...(LAYERS[folder] ?? TOP_FILES[folder] ?? []), ...beyond];
-  const engine = ENGINE_COMMANDS.has(path.posix.basename(file.path));
+  if (folder !== 'commands') return [...(LAYERS[folder] ?? TOP_FILES[path.posix.basename(file.path)] ?? []), ...beyond];
+  const engine = ENGINE_COMMANDS.has(file.path.split('/')[2] as string);
   return [...(LAYERS['commands'] ?? []), ...(engine ? ENGINE_FOLDERS : [])];
 }
 
 describe('layers', () => {
   it('knows every folder of src', () => {
     const unknown = new Set(
-      sources.map((file) => folderOf(file.path)).filter((name) => !LAYERS[name] && !TOP_FILES[name]),
+      sources.map((file) => folderOf(file.path)).filter((name) => !LAYERS[name] && name !== 'entry'),
     );
     expect([...unknown], 'a new folder has its row in LAYERS of test/tidy/rules.ts').toEqual([]);
   });
@@ -290,7 +290,7 @@ describe('files', () => {
       return rest === '' && /^export\s/m.test(file.text);
     };
     const barrels = sources.filter((file) => isBarrel(file) || path.posix.basename(file.path) === 'index.ts');
-    expect(barrels.map((file) => file.path).filter((name) => !TOP_FILES[name.slice('src/'.length)])).toEqual([]);
+    expect(barrels.map((file) => file.path).filter((name) => folderOf(name) !== 'entry')).toEqual([]);
   });
 });
 

@@ -5,8 +5,8 @@
 import type { RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer/acl.ts';
-import type { FetchMember } from './fetch-session.ts';
 import type { BrokerServices } from '../services.ts';
+import type { FetchMember } from './fetch-session.ts';
 
 /** Error codes by partition; null where none is refused. */
 export type RefusedMembers = ReadonlyMap<FetchMember, number> | null;

@@ -6,8 +6,8 @@ import type { RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { fetchResponse } from '../../protocol/messages/fetch.ts';
 import type { Encodable } from '../../protocol/schema.ts';
-import type { FetchContext } from './fetch-session.ts';
 import type { BrokerServices } from '../services.ts';
+import type { FetchContext } from './fetch-session.ts';
 
 /** More than this would have to wait in any case, and a consumer that asks for it would never get on. */
 export function maxBytesWithinQuota({ clientQuotas }: BrokerServices, context: RequestContext): number {

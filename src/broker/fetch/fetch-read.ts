@@ -7,10 +7,10 @@ import { ZERO_UUID } from '../../base/uuid.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { RecordsSource } from '../../protocol/schema.ts';
-import type { AbortedTransaction } from '../../storage/segment/transaction-index.ts';
 import type { UnifiedLog } from '../../storage/log/unified-log.ts';
-import type { FetchMember, FetchPartitionRequest } from './fetch-session.ts';
+import type { AbortedTransaction } from '../../storage/segment/transaction-index.ts';
 import type { Partition } from '../partition/partition.ts';
+import type { FetchMember, FetchPartitionRequest } from './fetch-session.ts';
 
 export interface PartitionRead {
   readonly member: FetchMember;

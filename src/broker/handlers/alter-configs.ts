@@ -18,8 +18,8 @@ import {
 } from '../../protocol/messages/incremental-alter-configs.ts';
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts';
 import { resourceRefusal } from '../../security/authorizer/config-rights.ts';
-import { onBehalfOf } from '../topics/on-behalf-of.ts';
 import type { BrokerServices } from '../services.ts';
+import { onBehalfOf } from '../topics/on-behalf-of.ts';
 
 const SET = 0;
 const DELETE = 1;

@@ -1,6 +1,7 @@
 /** The handlers of a broker's listener, one row for each API. The coordinators' rows are in handlers/group and handlers/transaction. */
-import type { ApiRow } from '../../network/server/handler.ts';
+
 import { saslRows } from '../../handlers/sasl.ts';
+import type { ApiRow } from '../../network/server/handler.ts';
 import type { BrokerServices } from '../services.ts';
 import { alterReplicaLogDirsRow } from './alter-replica-log-dirs.ts';
 import { clientQuotaRows } from './client-quotas.ts';

@@ -1,6 +1,7 @@
 /** Delegation tokens: this broker describes them from its metadata, and the controller changes them. */
-import { type ApiRow, apiRow, type RequestContext } from '../../network/server/handler.ts';
+
 import { authorizeOwner, requesterFields, requireOwnCredentials, tokenRows } from '../../handlers/delegation-tokens.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { createDelegationTokenResponse } from '../../protocol/messages/create-delegation-token.ts';
 import {

@@ -7,8 +7,8 @@ import {
   describeLogDirsResponse,
 } from '../../protocol/messages/describe-log-dirs.ts';
 import { Operation } from '../../security/authorizer/acl.ts';
-import { isDiskError } from '../../storage/log/log-context.ts';
 import type { LogDirectory } from '../../storage/directories/log-directory.ts';
+import { isDiskError } from '../../storage/log/log-context.ts';
 import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { BrokerServices } from '../services.ts';

@@ -12,9 +12,9 @@ import {
 } from '../../protocol/messages/describe-topic-partitions.ts';
 import type { Encodable } from '../../protocol/schema.ts';
 import { Operation, ResourceType } from '../../security/authorizer/acl.ts';
-import { absentTopicError } from '../partition/absent-partition.ts';
 import { OPERATIONS_NOT_ASKED, topicOperations } from '../authorized-operations.ts';
 import { partitionAnswer } from '../cluster-nodes.ts';
+import { absentTopicError } from '../partition/absent-partition.ts';
 import type { BrokerServices } from '../services.ts';
 
 type Response = Encodable<typeof describeTopicPartitionsResponse>;

@@ -7,9 +7,10 @@ import { type ApiRow, apiRow, type HandlerResult, type RequestContext } from '..
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { type FetchRequest, fetchRequest, fetchResponse } from '../../protocol/messages/fetch.ts';
 import { EMPTY_BYTES, type Encodable } from '../../protocol/schema.ts';
-import { answerRoom } from '../fetch/answer-room.ts';
-import { AWAITED_WAIT_MS } from '../partition/awaited-followers.ts';
 import { CurrentLeaders, namesLeader } from '../current-leaders.ts';
+import { answerRoom } from '../fetch/answer-room.ts';
+import { refusedMembers } from '../fetch/fetch-authorization.ts';
+import { maxBytesWithinQuota, throttledAnswer, throttleTimeOf } from '../fetch/fetch-quota.ts';
 import {
   type FetchLook,
   type FetchLookup,
@@ -21,12 +22,11 @@ import {
 } from '../fetch/fetch-read.ts';
 import type { FetchContext, FetchPartitionRequest, ForgottenPartitions } from '../fetch/fetch-session.ts';
 import { FetchWaiter, type Wakeable } from '../fetch/fetch-waiter.ts';
-import type { Partition } from '../partition/partition.ts';
 import { preferredReplica, selectsByRack } from '../fetch/preferred-replica.ts';
+import { AWAITED_WAIT_MS } from '../partition/awaited-followers.ts';
+import type { Partition } from '../partition/partition.ts';
 import { isThrottled } from '../replication/replication-quota.ts';
 import type { BrokerServices } from '../services.ts';
-import { refusedMembers } from '../fetch/fetch-authorization.ts';
-import { maxBytesWithinQuota, throttledAnswer, throttleTimeOf } from '../fetch/fetch-quota.ts';
 
 type Response = Encodable<typeof fetchResponse>;
 type PartitionAnswer = Response['responses'][number]['partitions'][number];

@@ -2,8 +2,9 @@
  * Requests that only the active controller may answer. The broker passes them on as they came, in an Envelope, and the
  * client gets the controller's own answer (KIP-590).
  */
-import { storedAcls } from '../../metadata/acls.ts';
+
 import { createAclsRow, deleteAclsRow, describeAclsRow } from '../../handlers/acls.ts';
+import { storedAcls } from '../../metadata/acls.ts';
 import { type ApiRow, apiRow, type HandlerResult, type RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { addRaftVoterRequest, addRaftVoterResponse } from '../../protocol/messages/add-raft-voter.ts';

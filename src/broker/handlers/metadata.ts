@@ -12,9 +12,9 @@ import { type MetadataRequest, metadataRequest, metadataResponse } from '../../p
 import type { Encodable } from '../../protocol/schema.ts';
 import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer/acl.ts';
 import { type AuthorizedNames, EVERY_NAME } from '../../security/authorizer/authorization.ts';
-import { absentTopicError } from '../partition/absent-partition.ts';
 import { clusterOperations, OPERATIONS_NOT_ASKED, topicOperations } from '../authorized-operations.ts';
 import { aliveNodes, partitionAnswer, topicsByName } from '../cluster-nodes.ts';
+import { absentTopicError } from '../partition/absent-partition.ts';
 import type { BrokerServices } from '../services.ts';
 
 type Response = Encodable<typeof metadataResponse>;

@@ -18,7 +18,6 @@ import type { Encodable } from '../../protocol/schema.ts';
 import { Operation, ResourceType } from '../../security/authorizer/acl.ts';
 import type { AuthorizedNames } from '../../security/authorizer/authorization.ts';
 import { CurrentLeaders, namesLeader } from '../current-leaders.ts';
-import type { BrokerServices } from '../services.ts';
 import { admitTransactional, hasTransactionalRecords, type ProduceAdmissions } from '../produce/produce-admission.ts';
 import {
   appendPartition,
@@ -28,6 +27,7 @@ import {
   settleHeld,
   type Waits,
 } from '../produce/produce-partition.ts';
+import type { BrokerServices } from '../services.ts';
 
 /**
  * Kafka's name for tools that may write to internal topics. Other clients may not: only the coordinators write there.

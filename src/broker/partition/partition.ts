@@ -12,13 +12,13 @@ import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Clock } from '../../runtime/runtime.ts';
 import type { AppendResult, UnifiedLog } from '../../storage/log/unified-log.ts';
+import { type FetchWaiter, type Wakeable, wakeAll } from '../fetch/fetch-waiter.ts';
+import type { ThrottledPartitions } from '../replication/replication-quota.ts';
 import type { AwaitedFollowers } from './awaited-followers.ts';
 import { CommitWaiters } from './commit-waiters.ts';
-import { type FetchWaiter, type Wakeable, wakeAll } from '../fetch/fetch-waiter.ts';
 import type { IsrAnswer, IsrProposal } from './isr-proposal.ts';
 import { PartitionReplicas, type PeerBroker } from './partition-replicas.ts';
 import { type RemoteReplica, type ReplicaFetch, UNKNOWN_OFFSET } from './remote-replica.ts';
-import type { ThrottledPartitions } from '../replication/replication-quota.ts';
 import { TopicMetrics } from './topic-metrics.ts';
 
 /** The part of the metadata image that a hosted partition follows. */

@@ -21,9 +21,9 @@ import {
   type RecordError,
   validateProducedBatch,
 } from '../../protocol/batch/batch-validation.ts';
+import { readRecords } from '../../protocol/batch/record.ts';
 import { CODEC, codecOf } from '../../protocol/compression/compression.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { readRecords } from '../../protocol/batch/record.ts';
 import type { AppendResult } from '../../storage/log/unified-log.ts';
 import type { Partition } from '../partition/partition.ts';
 

@@ -15,8 +15,8 @@ import {
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { ProduceRequest } from '../../protocol/messages/produce.ts';
-import { type Admission, type FirstBatch, joinTransaction } from '../transactions/join-transaction.ts';
 import type { BrokerServices } from '../services.ts';
+import { type Admission, type FirstBatch, joinTransaction } from '../transactions/join-transaction.ts';
 import type { TransactionSupport } from '../transactions/transaction-verifier.ts';
 
 type PartitionData = ProduceRequest['topicData'][number]['partitionData'][number];

@@ -9,10 +9,10 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { produceResponse } from '../../protocol/messages/produce.ts';
 import type { Encodable } from '../../protocol/schema.ts';
 import type { HeldGroup } from '../../storage/log/held-batches.ts';
-import { type AppendOutcome, appendBatch } from './append-batch.ts';
 import type { Partition } from '../partition/partition.ts';
-import type { BrokerServices } from '../services.ts';
 import type { TopicMetrics } from '../partition/topic-metrics.ts';
+import type { BrokerServices } from '../services.ts';
+import { type AppendOutcome, appendBatch } from './append-batch.ts';
 import type { ProduceAdmission } from './produce-admission.ts';
 
 type Answer = Encodable<typeof produceResponse>['responses'][number]['partitionResponses'][number];

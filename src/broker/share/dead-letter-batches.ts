@@ -5,8 +5,8 @@
 import type { ShareStateBatch } from '../../coordinator/share/persister.ts';
 import { forEachBatch, isControlAt, nextOffsetAt } from '../../protocol/batch/batch.ts';
 import { BatchBuilder, type RecordInput } from '../../protocol/batch/batch-builder.ts';
-import { KafkaError, ProtocolError } from '../../protocol/kafka-error.ts';
 import { type RecordData, readRecords } from '../../protocol/batch/record.ts';
+import { KafkaError, ProtocolError } from '../../protocol/kafka-error.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { OffsetRange } from './offset-range.ts';
 import { RecordState } from './record-state.ts';

@@ -1,5 +1,11 @@
 /** What a share group has to know of fetched batches: where they lie, and which are of aborted transactions. */
-import { baseOffsetAt, isControlAt, isTransactionalAt, lastOffsetAt, producerIdAt } from '../../protocol/batch/batch.ts';
+import {
+  baseOffsetAt,
+  isControlAt,
+  isTransactionalAt,
+  lastOffsetAt,
+  producerIdAt,
+} from '../../protocol/batch/batch.ts';
 import type { FetchSlice } from '../../storage/log/fetch-slice.ts';
 import type { AbortedTransaction } from '../../storage/segment/transaction-index.ts';
 import type { OffsetRange } from './offset-range.ts';

@@ -10,8 +10,8 @@ import type { MetadataPublisher } from '../../metadata/loader.ts';
 import type { RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import type { Timers } from '../../runtime/runtime.ts';
-import { type CreatableTopic, createTopics } from './create-topics.ts';
 import type { ControllerChannel } from '../services.ts';
+import { type CreatableTopic, createTopics } from './create-topics.ts';
 
 /**
  * How long a client waits for its topics. After that it is told that they are unknown, and asks again, while the

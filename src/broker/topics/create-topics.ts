@@ -3,8 +3,8 @@
 import type { RequestContext } from '../../network/server/handler.ts';
 import { createTopicsRequest, createTopicsResponse } from '../../protocol/messages/create-topics.ts';
 import type { Decoded, Encodable } from '../../protocol/schema.ts';
-import { onBehalfOf } from './on-behalf-of.ts';
 import type { ControllerChannel } from '../services.ts';
+import { onBehalfOf } from './on-behalf-of.ts';
 
 export type CreatableTopic = Encodable<typeof createTopicsRequest>['topics'][number];
 

@@ -7,8 +7,8 @@ import type { RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Clock } from '../../runtime/runtime.ts';
-import { type CreatableTopic, createTopics } from './create-topics.ts';
 import type { ControllerChannel } from '../services.ts';
+import { type CreatableTopic, createTopics } from './create-topics.ts';
 
 /** Clients choose the names, so the number that is remembered is bounded. */
 const MAX_FAILURES = 1000;

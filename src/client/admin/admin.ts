@@ -3,6 +3,11 @@
  * where some may fail and others not; methods for one thing reject.
  */
 import { about, type KafkaError } from '../../protocol/kafka-error.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
+import { Coordinators } from '../cluster/coordinator.ts';
+import { listOffsets, type OffsetAnswer, type OffsetQuery, type TopicPartition } from '../offsets.ts';
+import { checkOptions } from '../options/check-options.ts';
+import { checkList } from '../options/option.ts';
 import { type Acl, type AclFilter, createAcls, deleteAcls, describeAcls } from './acls.ts';
 import {
   type ClusterDescription,
@@ -16,6 +21,7 @@ import {
   type QuorumDescription,
   updateFeatures,
 } from './cluster.ts';
+import { ofGroup, ofPartitions, ofTopics } from './concerning.ts';
 import {
   alterConfigs,
   type ConfigChange,
@@ -77,12 +83,6 @@ import {
   type TopicDescription,
   type TopicDescriptions,
 } from './topics.ts';
-import type { ClusterClient } from '../cluster/cluster-client.ts';
-import { ofGroup, ofPartitions, ofTopics } from './concerning.ts';
-import { Coordinators } from '../cluster/coordinator.ts';
-import { listOffsets, type OffsetAnswer, type OffsetQuery, type TopicPartition } from '../offsets.ts';
-import { checkOptions } from '../options/check-options.ts';
-import { checkList } from '../options/option.ts';
 
 export class Admin implements AsyncDisposable {
   readonly cluster: ClusterClient;

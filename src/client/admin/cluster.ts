@@ -10,10 +10,10 @@ import {
   describeQuorumResponse,
 } from '../../protocol/messages/describe-quorum.ts';
 import { updateFeaturesRequest, updateFeaturesResponse } from '../../protocol/messages/update-features.ts';
-import { type AllBrokersOptions, askAllBrokers } from './all-brokers.ts';
 import type { CallOptions, ClusterClient } from '../cluster/cluster-client.ts';
 import { callController } from '../cluster/controller.ts';
 import { toKafkaError } from '../error-text.ts';
+import { type AllBrokersOptions, askAllBrokers } from './all-brokers.ts';
 
 const API_VERSIONS = api(apiVersionsRequest, apiVersionsResponse);
 const DESCRIBE_CLUSTER = api(describeClusterRequest, describeClusterResponse);

@@ -7,7 +7,10 @@ import {
   incrementalAlterConfigsRequest,
   incrementalAlterConfigsResponse,
 } from '../../protocol/messages/incremental-alter-configs.ts';
-import { listConfigResourcesRequest, listConfigResourcesResponse } from '../../protocol/messages/list-config-resources.ts';
+import {
+  listConfigResourcesRequest,
+  listConfigResourcesResponse,
+} from '../../protocol/messages/list-config-resources.ts';
 import type { Deadline } from '../../runtime/deadline.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { toKafkaError } from '../error-text.ts';

@@ -20,11 +20,11 @@ import { offsetCommitRequest, offsetCommitResponse } from '../../protocol/messag
 import { offsetDeleteRequest, offsetDeleteResponse } from '../../protocol/messages/offset-delete.ts';
 import { offsetFetchRequest, offsetFetchResponse } from '../../protocol/messages/offset-fetch.ts';
 import type { Deadline } from '../../runtime/deadline.ts';
-import { askAllBrokers } from './all-brokers.ts';
 import type { CallOptions, ClusterClient } from '../cluster/cluster-client.ts';
 import type { Coordinators } from '../cluster/coordinator.ts';
 import { toKafkaError } from '../error-text.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
+import { askAllBrokers } from './all-brokers.ts';
 
 const LIST_GROUPS = api(listGroupsRequest, listGroupsResponse);
 const DESCRIBE_GROUPS = api(describeGroupsRequest, describeGroupsResponse);

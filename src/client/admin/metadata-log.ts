@@ -3,9 +3,9 @@ import { METADATA_TOPIC_ID } from '../../base/uuid.ts';
 import { api } from '../../network/api.ts';
 import { fetchRequest, fetchResponse } from '../../protocol/messages/fetch.ts';
 import { fetchSnapshotRequest, fetchSnapshotResponse } from '../../protocol/messages/fetch-snapshot.ts';
-import { METADATA_TOPIC } from './cluster.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { toKafkaError } from '../error-text.ts';
+import { METADATA_TOPIC } from './cluster.ts';
 
 const FETCH = api(fetchRequest, fetchResponse);
 const FETCH_SNAPSHOT = api(fetchSnapshotRequest, fetchSnapshotResponse);

@@ -18,12 +18,12 @@ import {
   listPartitionReassignmentsResponse,
 } from '../../protocol/messages/list-partition-reassignments.ts';
 import type { Deadline } from '../../runtime/deadline.ts';
-import { groupByTopic } from './groups.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { callController } from '../cluster/controller.ts';
+import { askLeaders } from '../cluster/partition-leaders.ts';
 import { toKafkaError } from '../error-text.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
-import { askLeaders } from '../cluster/partition-leaders.ts';
+import { groupByTopic } from './groups.ts';
 
 const DELETE_RECORDS = api(deleteRecordsRequest, deleteRecordsResponse);
 const ELECT_LEADERS = api(electLeadersRequest, electLeadersResponse);

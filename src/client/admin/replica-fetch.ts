@@ -2,9 +2,9 @@
 import { api } from '../../network/api.ts';
 import { inTodaysFormat } from '../../protocol/batch/fetched-formats.ts';
 import { fetchRequest, fetchResponse } from '../../protocol/messages/fetch.ts';
-import { groupByTopic } from './groups.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
+import { groupByTopic } from './groups.ts';
 
 const FETCH = api(fetchRequest, fetchResponse);
 /** Kafka's id for a reader that may ask any replica without being one. */

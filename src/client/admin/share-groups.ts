@@ -14,11 +14,11 @@ import {
   describeShareGroupOffsetsResponse,
 } from '../../protocol/messages/describe-share-group-offsets.ts';
 import { shareGroupDescribeRequest, shareGroupDescribeResponse } from '../../protocol/messages/share-group-describe.ts';
-import { groupByTopic } from './groups.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import type { Coordinators } from '../cluster/coordinator.ts';
 import { toKafkaError } from '../error-text.ts';
 import type { TopicPartition } from '../offsets.ts';
+import { groupByTopic } from './groups.ts';
 
 const DESCRIBE = api(shareGroupDescribeRequest, shareGroupDescribeResponse);
 const DESCRIBE_OFFSETS = api(describeShareGroupOffsetsRequest, describeShareGroupOffsetsResponse);

@@ -14,13 +14,13 @@ import {
 } from '../../protocol/messages/init-producer-id.ts';
 import { listTransactionsRequest, listTransactionsResponse } from '../../protocol/messages/list-transactions.ts';
 import { writeTxnMarkersRequest, writeTxnMarkersResponse } from '../../protocol/messages/write-txn-markers.ts';
-import { groupByTopic } from './groups.ts';
-import { askAllBrokers } from './all-brokers.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import type { Coordinators } from '../cluster/coordinator.ts';
+import { askLeaders } from '../cluster/partition-leaders.ts';
 import { toKafkaError } from '../error-text.ts';
 import type { TopicPartition } from '../offsets.ts';
-import { askLeaders } from '../cluster/partition-leaders.ts';
+import { askAllBrokers } from './all-brokers.ts';
+import { groupByTopic } from './groups.ts';
 
 const DESCRIBE_PRODUCERS = api(describeProducersRequest, describeProducersResponse);
 const DESCRIBE_TRANSACTIONS = api(describeTransactionsRequest, describeTransactionsResponse);

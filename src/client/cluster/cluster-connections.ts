@@ -12,11 +12,11 @@ import type { AuthenticationError } from '../../protocol/authentication-error.ts
 import { Deadline } from '../../runtime/deadline.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { atMost } from '../at-most.ts';
-import type { BrokerView, Metadata } from './metadata.ts';
 import { refusal } from '../refusal.ts';
-import { pauseBeforeRetry } from './retry.ts';
 import type { ClientSettings } from '../settings.ts';
 import { isUnknownHost, UnreachableError, unknownHost } from '../unreachable-error.ts';
+import type { BrokerView, Metadata } from './metadata.ts';
+import { pauseBeforeRetry } from './retry.ts';
 
 export interface ClusterConnectionsOptions {
   readonly runtime: Runtime;

@@ -4,9 +4,9 @@ import { type Api, api } from '../../network/api.ts';
 import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
 import { findCoordinatorRequest, findCoordinatorResponse } from '../../protocol/messages/find-coordinator.ts';
 import type { Deadline } from '../../runtime/deadline.ts';
-import type { ClusterClient } from './cluster-client.ts';
 import { toKafkaError } from '../error-text.ts';
 import { isUnreachable } from '../unreachable-error.ts';
+import type { ClusterClient } from './cluster-client.ts';
 
 const FIND_COORDINATOR = api(findCoordinatorRequest, findCoordinatorResponse);
 const KEY_TYPES = { group: 0, transaction: 1 } as const;

@@ -1,10 +1,10 @@
 /** Requests about partitions, each sent to the broker that leads it. Leaders that move are looked up again until the time is over. */
 import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
-import type { CallOptions, ClusterClient } from './cluster-client.ts';
 import { toKafkaError } from '../error-text.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
 import { isUnreachable } from '../unreachable-error.ts';
+import type { CallOptions, ClusterClient } from './cluster-client.ts';
 
 export interface PartitionAnswer<Result> extends TopicPartition {
   readonly errorCode: number;

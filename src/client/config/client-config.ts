@@ -3,12 +3,13 @@
  * of connections and calls. The files beside this one do the same for producers and consumers. Each key is used in one
  * of them, or reported as having no effect.
  */
-import { ADMIN_KEYS, type ClientKeyValues, CONSUMER_KEYS, PRODUCER_KEYS } from '../../config/keys/client-keys.ts';
+
+import { nearestWord } from '../../base/nearest.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import type { ConfigKeys, ConfigValue, NamesOf } from '../../config/config-key.ts';
 import { ConfigValues } from '../../config/config-values.ts';
+import { ADMIN_KEYS, type ClientKeyValues, CONSUMER_KEYS, PRODUCER_KEYS } from '../../config/keys/client-keys.ts';
 import type { SecurityProtocol } from '../../config/listeners.ts';
-import { nearestWord } from '../../base/nearest.ts';
 import type { ClientSettings } from '../settings.ts';
 
 export type ClientKind = 'admin' | 'producer' | 'consumer' | 'share consumer';

@@ -15,8 +15,8 @@ import {
   recordCountAt,
   wholeBatchSize,
 } from '../../protocol/batch/batch.ts';
-import { ProtocolError } from '../../protocol/kafka-error.ts';
 import { RecordCursor } from '../../protocol/batch/record.ts';
+import { ProtocolError } from '../../protocol/kafka-error.ts';
 import { DamagedBatchError } from './damaged-batch-error.ts';
 
 export interface AbortedTransaction {

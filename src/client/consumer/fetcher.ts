@@ -6,8 +6,8 @@
 import { asError } from '../../base/as-error.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { BATCH_INCOMPLETE, wholeBatchSize } from '../../protocol/batch/batch.ts';
-import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
 import { inTodaysFormat } from '../../protocol/batch/fetched-formats.ts';
+import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { FetchResponse } from '../../protocol/messages/fetch.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';

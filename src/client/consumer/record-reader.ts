@@ -2,8 +2,9 @@
  * Makes records of the fetched pieces, one after the other. The partition's position moves with each record, so that it
  * is always that of the next one. A piece is dropped at once when reading continues elsewhere.
  */
-import { ProtocolError } from '../../protocol/kafka-error.ts';
+
 import type { RecordCursor, RecordHeader } from '../../protocol/batch/record.ts';
+import { ProtocolError } from '../../protocol/kafka-error.ts';
 import { RecordDeserializationError } from './deserialization-error.ts';
 import { PieceReader } from './fetched.ts';
 import type { Fetcher } from './fetcher.ts';

@@ -3,8 +3,8 @@
  * without that text is refused as a whole, without looking at its records.
  */
 import { BATCH_HEADER_BYTES, batchSizeAt, codecAt } from '../../protocol/batch/batch.ts';
-import { CODEC, decompress } from '../../protocol/compression/compression.ts';
 import { DEFAULT_MAX_INFLATED_BYTES, type RecordCursor } from '../../protocol/batch/record.ts';
+import { CODEC, decompress } from '../../protocol/compression/compression.ts';
 
 export type RecordPart = 'key' | 'value' | 'headers';
 

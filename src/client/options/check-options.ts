@@ -2,8 +2,9 @@
  * Checks options where they are given. An unknown or misspelt option, one that belongs to another call, or an invalid
  * value is a ConfigError at once, which names the right option. Fields that are undefined count as left out.
  */
-import { ConfigError } from '../../config/config-error.ts';
+
 import { nearestWord } from '../../base/nearest.ts';
+import { ConfigError } from '../../config/config-error.ts';
 import { shownValue } from '../shown-value.ts';
 import { isObject, type Option } from './option.ts';
 import {

@@ -1,7 +1,7 @@
 /** Splits a batch that a broker finds too large into two. */
 import { attributesAt, CODEC_MASK } from '../../protocol/batch/batch.ts';
-import { compress } from '../../protocol/compression/compression.ts';
 import { type RecordData, readRecords } from '../../protocol/batch/record.ts';
+import { compress } from '../../protocol/compression/compression.ts';
 import { BatchWriter, type Bytes, batchSizeBound, writeHeader } from './batch-writer.ts';
 import type { SealedBatch } from './partition-queue.ts';
 import { TAIL_ROOM } from './produce-frame.ts';

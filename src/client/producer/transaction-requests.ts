@@ -17,9 +17,9 @@ import { txnOffsetCommitRequest, txnOffsetCommitResponse } from '../../protocol/
 import { type Deadline, pause } from '../../runtime/deadline.ts';
 import { groupByTopic } from '../admin/groups.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
+import { Coordinators } from '../cluster/coordinator.ts';
 import type { GroupMetadata } from '../consumer/in-transaction.ts';
 import type { OffsetToCommit } from '../consumer/record.ts';
-import { Coordinators } from '../cluster/coordinator.ts';
 import { toKafkaError } from '../error-text.ts';
 import type { TopicPartition } from '../offsets.ts';
 import type { ProducerIdentity } from './identity.ts';

@@ -1,7 +1,8 @@
 /** Makes records of a partition's part in the answer to a ShareFetch: those that were acquired for this member. */
+
+import type { RecordCursor } from '../../protocol/batch/record.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
 import type { ShareFetchResponse } from '../../protocol/messages/share-fetch.ts';
-import type { RecordCursor } from '../../protocol/batch/record.ts';
 import { RecordDeserializationError } from '../consumer/deserialization-error.ts';
 import { PieceReader } from '../consumer/fetched.ts';
 import { Delivery, type SharePartition } from './acknowledgements.ts';

@@ -4,8 +4,8 @@
  */
 import { asError } from '../../base/as-error.ts';
 import { api } from '../../network/api.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
 import { inTodaysFormat } from '../../protocol/batch/fetched-formats.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
 import { shareAcknowledgeRequest, shareAcknowledgeResponse } from '../../protocol/messages/share-acknowledge.ts';
 import { type ShareFetchResponse, shareFetchRequest, shareFetchResponse } from '../../protocol/messages/share-fetch.ts';

@@ -2,10 +2,10 @@
 import { type AddedAcls, filtersOf, findAcls, type ResourceAcls, removeAcls } from '../../admin/acls.ts';
 import type { AdminClient } from '../../admin/admin-client.ts';
 import type { Acl } from '../../client/admin/acls.ts';
+import { entriesText, entryText, resourceText } from '../../console/acls/acl-words.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { readLine } from '../../console/prompt.ts';
-import { entriesText, entryText, resourceText } from '../../console/acls/acl-words.ts';
 
 export interface RemoveResult {
   readonly removed: readonly Acl[];

@@ -5,18 +5,18 @@ import { EXIT } from '../../base/kts-error.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { entryText, resourceText, rulesOf, rulesToAdd } from '../../console/acls/acl-words.ts';
-import { addedText, type RemoveResult, removedText, removeRules } from './change.ts';
-import { checkAclsOptions } from './check-options.ts';
-import { idleRules } from './idle-rules.ts';
-import { type ListedRules, listRules, listText } from './list.ts';
 import { openAdmin } from '../../console/admin-client.ts';
 import { Command, type StrictAnswer } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { javaText } from '../../console/java-text.ts';
-import { aclsTable } from './options.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { addedText, type RemoveResult, removedText, removeRules } from './change.ts';
+import { checkAclsOptions } from './check-options.ts';
+import { idleRules } from './idle-rules.ts';
+import { type ListedRules, listRules, listText } from './list.ts';
+import { aclsTable } from './options.ts';
 
 interface AclsResult {
   readonly listed?: readonly ListedRules[];

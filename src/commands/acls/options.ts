@@ -1,5 +1,17 @@
 /** `acls`: the options of kafka-acls.sh. */
-import { BROKERS, CONTROLLERS, DRY_RUN, flag, HELP, maybe, OUTPUT, tool, VERSION, value, WATCH } from '../../console/options/table.ts';
+import {
+  BROKERS,
+  CONTROLLERS,
+  DRY_RUN,
+  flag,
+  HELP,
+  maybe,
+  OUTPUT,
+  tool,
+  VERSION,
+  value,
+  WATCH,
+} from '../../console/options/table.ts';
 
 export const aclsTable = tool({
   name: 'acls',

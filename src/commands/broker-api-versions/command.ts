@@ -5,9 +5,9 @@ import { apiLines, shownApis } from '../../console/cluster/api-listing.ts';
 import { Command, type StrictAnswer } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { bootstrapOf, connectAdmin } from '../../console/connect.ts';
-import { brokerApiVersionsTable } from './options.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { brokerApiVersionsTable } from './options.ts';
 
 const MISSING = 'Missing required argument "[bootstrap-server]"';
 

@@ -1,13 +1,13 @@
 /** `kts certificates`: what TLS needs, without keytool and openssl. */
 import { resolve } from 'node:path';
 import { EXIT } from '../../base/kts-error.ts';
-import type { Made } from './folder.ts';
-import type { Looked } from './look.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { certificatesTable } from './options.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
+import type { Made } from './folder.ts';
+import type { Looked } from './look.ts';
+import { certificatesTable } from './options.ts';
 
 const DEFAULT_USER = 'client';
 

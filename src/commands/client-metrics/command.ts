@@ -12,10 +12,10 @@ import { randomUuid } from '../../base/uuid.ts';
 import { Command, type StrictAnswer } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connect.ts';
-import { checkMetricsOptions, nameOf } from './check-options.ts';
-import { clientMetricsTable } from './options.ts';
 import { serviceAnswer } from '../../console/service-answer.ts';
 import type { Shown } from '../../console/show/shown.ts';
+import { checkMetricsOptions, nameOf } from './check-options.ts';
+import { clientMetricsTable } from './options.ts';
 
 interface Answer {
   readonly lines: readonly string[];

@@ -4,22 +4,9 @@ import { join, resolve } from 'node:path';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { randomUuid } from '../../base/uuid.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
-import {
-  apiVersions,
-  type ClusterAnswer,
-  clusterId,
-  listEndpoints,
-  unregister,
-} from './kafka-cluster.ts';
-import type { LocalNode, NodeRoles } from './layout.ts';
-import type { StoppedNode } from './local-nodes.ts';
-import type { ClusterStatus } from './local-status.ts';
 import { Command, type StrictAnswer } from '../../console/command.ts';
 import { type CommandError, usageError, withException } from '../../console/command-error.ts';
 import { defaultDataDirectory } from '../../console/data-directory.ts';
-import type { Fleet } from './fleet/cluster-file.ts';
-import type { FleetAnswer } from './fleet/fleet-command.ts';
-import { clusterTable } from './options.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import { startProgress } from '../../console/progress.ts';
 import { parsePairs } from '../../console/read-properties.ts';
@@ -30,6 +17,13 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import { pause } from '../../runtime/deadline.ts';
 import { writePrivateFile } from '../../runtime/private-files.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
+import type { Fleet } from './fleet/cluster-file.ts';
+import type { FleetAnswer } from './fleet/fleet-command.ts';
+import { apiVersions, type ClusterAnswer, clusterId, listEndpoints, unregister } from './kafka-cluster.ts';
+import type { LocalNode, NodeRoles } from './layout.ts';
+import type { StoppedNode } from './local-nodes.ts';
+import type { ClusterStatus } from './local-status.ts';
+import { clusterTable } from './options.ts';
 
 const POLL_MS = 50;
 

@@ -7,15 +7,15 @@ import { apisOf, type BrokerApis, brokerApis } from '../../admin/broker-apis.ts'
 import { type ClusterDescription, describeCluster } from '../../client/admin/cluster.ts';
 import { unregisterBroker, unregisterController } from '../../client/admin/nodes.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { addressText } from '../../network/address.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
+import { apiLines, shownApis } from '../../console/cluster/api-listing.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connect.ts';
 import { activeController } from '../../console/connect-either.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import type { Shown } from '../../console/show/shown.ts';
-import { apiLines, shownApis } from '../../console/cluster/api-listing.ts';
+import { addressText } from '../../network/address.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 
 const BROKERS = 1;
 const CONTROLLERS = 2;

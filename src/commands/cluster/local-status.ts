@@ -7,8 +7,8 @@ import {
 } from '../../client/admin/cluster.ts';
 import { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { ClientSettings } from '../../client/settings.ts';
-import type { Runtime } from '../../runtime/runtime.ts';
 import type { Cell, Mark, Shown } from '../../console/show/shown.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
 import { hasBroker, hasController, type LocalNode } from './layout.ts';
 import { runningNodes } from './local-nodes.ts';
 

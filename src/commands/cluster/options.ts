@@ -1,5 +1,15 @@
 /** `cluster`: the subcommands of kafka-cluster.sh (argparse4j), and our own that run clusters on this machine and others. */
-import { BROKERS, CONTROLLERS, flag, type OptionRow, OUTPUT, type Subcommand, tool, value, WATCH } from '../../console/options/table.ts';
+import {
+  BROKERS,
+  CONTROLLERS,
+  flag,
+  type OptionRow,
+  OUTPUT,
+  type Subcommand,
+  tool,
+  value,
+  WATCH,
+} from '../../console/options/table.ts';
 
 const HELP = flag('--help', 'print this page', { short: '-h' });
 const CONNECTION: readonly OptionRow[] = [

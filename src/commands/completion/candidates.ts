@@ -10,9 +10,9 @@ import { listTopics } from '../../client/admin/topics.ts';
 import { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { defaultBootstrap, readProfiles } from '../../console/defaults.ts';
-import { ALL_TABLES, tableOf } from '../all-options.ts';
 import type { OptionRow, ToolTable } from '../../console/options/table.ts';
 import { plainName } from '../../console/parser/parsed-options.ts';
+import { ALL_TABLES, tableOf } from '../all-options.ts';
 
 const PATIENCE_MS = 800;
 

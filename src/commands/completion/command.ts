@@ -1,8 +1,8 @@
 /** `kts completion`: the completion scripts for shells, and the candidates that they request. */
 import { Command } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
-import { SCRIPTS } from './scripts.ts';
 import { completionTable } from './options.ts';
+import { SCRIPTS } from './scripts.ts';
 
 export default class Completion extends Command<string> {
   static readonly table = completionTable;

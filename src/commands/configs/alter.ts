@@ -12,8 +12,8 @@ import { IP_QUOTAS, QUOTAS } from '../../admin/known-configs.ts';
 import { inSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { SCRAM_MECHANISMS } from '../../client/admin/scram.ts';
-import { MAX_ITERATIONS } from '../../security/sasl/scram.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
+import { MAX_ITERATIONS } from '../../security/sasl/scram.ts';
 import { noSuchBroker } from './describe.ts';
 
 function wrong(message: string, hint: string | undefined, strictText: string): CommandError {

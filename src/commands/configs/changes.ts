@@ -7,9 +7,9 @@ import type { ConfigChanges } from '../../admin/config-changes.ts';
 import { HIDDEN } from '../../config/keys/secret-keys.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
+import { COMMA, NOT_IN_BRACKETS, shownPairs } from '../../console/configs/secrets.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { readPropertiesFile } from '../../console/read-properties.ts';
-import { COMMA, NOT_IN_BRACKETS, shownPairs } from '../../console/configs/secrets.ts';
 
 const EQUALS = new RegExp(`\\s*=\\s*${NOT_IN_BRACKETS}`);
 

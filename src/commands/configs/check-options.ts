@@ -1,12 +1,12 @@
 /** Checks which options of `configs` go together, in the same order as Kafka's tool. */
 import { ENTITY_TYPES, type Entities } from '../../admin/config-entities.ts';
 import { nearestWord } from '../../base/nearest.ts';
-import { isResolvable } from '../../runtime/host-names.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { type CommandError, usageError } from '../../console/command-error.ts';
 import { defaultTopic } from '../../console/defaults.ts';
 import { oneWord } from '../../console/one-word.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { isResolvable } from '../../runtime/host-names.ts';
 import { entityNames, entityTypes, hasEntityFlags, isEntityType } from './entities.ts';
 
 export type ConfigsAction = 'describe' | 'alter';

@@ -9,18 +9,18 @@ import { ConfigError } from '../../config/config-error.ts';
 import { openAdmin } from '../../console/admin-client.ts';
 import { Command, type StrictAnswer } from '../../console/command.ts';
 import { CommandError, withException } from '../../console/command-error.ts';
+import { shownValue, shownWords } from '../../console/configs/secrets.ts';
+import { javaText } from '../../console/java-text.ts';
+import { OptionError } from '../../console/parser/option-error.ts';
+import type { Shown } from '../../console/show/shown.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 import { alter } from './alter.ts';
 import { changesOf } from './changes.ts';
 import { type ConfigsTask, checkConfigsOptions } from './check-options.ts';
 import { type DescribeConfigsResult, describe, describeText } from './describe.ts';
 import { singular } from './entities.ts';
-import { shownValue, shownWords } from '../../console/configs/secrets.ts';
-import { javaText } from '../../console/java-text.ts';
 import { configsTable } from './options.ts';
-import { OptionError } from '../../console/parser/option-error.ts';
-import type { Shown } from '../../console/show/shown.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
 
 interface ConfigsResult {
   readonly described?: DescribeConfigsResult;

@@ -6,15 +6,15 @@ import { describeEntityConfigs, describeEntityQuotas, type EntityConfigs, entity
 import { javaDoubleText } from '../../base/java/double.ts';
 import { inJavaOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { nearestWord } from '../../base/nearest.ts';
 import { type ConfigEntry, ConfigSource } from '../../client/admin/configs.ts';
 import type { ClientQuotas, QuotaEntityType } from '../../client/admin/quotas.ts';
 import type { UserScramCredentials } from '../../client/admin/scram.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
-import { nearestWord } from '../../base/nearest.ts';
+import { CommandError, usageError } from '../../console/command-error.ts';
 import { errorRow } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { TOPIC_NAME_HINT, topicNameProblem } from '../../protocol/topic-name.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
 import { singular } from './entities.ts';
 
 export interface DescribeConfigsResult {

@@ -2,8 +2,8 @@
 import type { EntityConfigs } from '../../admin/configs.ts';
 import { javaDoubleText } from '../../base/java/double.ts';
 import { type ConfigEntry, ConfigSource } from '../../client/admin/configs.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Cell, Mark, Sheet, Shown } from '../../console/show/shown.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 import { type DescribeConfigsResult, quotaEntityText, SOURCE_NAMES } from './describe.ts';
 import { singular } from './entities.ts';
 

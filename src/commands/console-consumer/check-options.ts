@@ -2,11 +2,11 @@
 import type { StartOffset } from '../../client/consumer/fetcher.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
+import type { Range } from '../../console/consumer/range.ts';
 import { defaultTopic } from '../../console/defaults.ts';
 import { oneWord } from '../../console/one-word.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { patternOf } from '../../console/topics/select.ts';
-import type { Range } from '../../console/consumer/range.ts';
 
 export interface ConsumePlan {
   /** In the own manner both this and a pattern may be missing. The topic is then chosen on the terminal. */

@@ -9,12 +9,12 @@ import type { RebalanceListener } from '../../client/consumer/record.ts';
 import { toKafkaError } from '../../client/error-text.ts';
 import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import { isUnreachable } from '../../client/unreachable-error.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
-import { noSuchTopic } from '../../console/topics/select.ts';
-import type { ConsumePlan } from './check-options.ts';
 import type { Range } from '../../console/consumer/range.ts';
+import { noSuchTopic } from '../../console/topics/select.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { ConsumePlan } from './check-options.ts';
 
 const FOREVER_MS = 2_000_000_000;
 /** The least timeout for requests. --timeout-ms only limits the wait for records. */

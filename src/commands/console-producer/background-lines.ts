@@ -4,9 +4,9 @@
  */
 import type { LineEncoding } from '../../client/producer/line-encoder.ts';
 import { DEFAULT_PRODUCER_SETTINGS, type ProducerSettings } from '../../client/producer/settings.ts';
+import type { Input } from '../../console/input.ts';
 import { BATCH_HEADER_BYTES } from '../../protocol/batch/batch.ts';
 import { BackgroundReader, type Pieces } from '../../runtime/terminal/background-reader.ts';
-import type { Input } from '../../console/input.ts';
 
 /** For a smaller input the start of the thread takes longer than the work. */
 const LEAST_BYTES = 1 << 22;

@@ -11,16 +11,16 @@ import { bootstrapOf, connect } from '../../console/connect.ts';
 import { defaultTopic } from '../../console/defaults.ts';
 import { javaText } from '../../console/java-text.ts';
 import { oneWord } from '../../console/one-word.ts';
-import { consoleProducerTable } from './options.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import { awaitTopic } from '../../console/producer/await-topic.ts';
-import { linesInBackground } from './background-lines.ts';
-import { Delivery } from './delivery.ts';
-import { LineParser, lineParserSettings } from './line-parser.ts';
 import { planProducer, producerOptionNames } from '../../console/producer/producer-settings.ts';
 import { parsePairs, readPropertiesFile } from '../../console/read-properties.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { linesInBackground } from './background-lines.ts';
+import { Delivery } from './delivery.ts';
+import { LineParser, lineParserSettings } from './line-parser.ts';
+import { consoleProducerTable } from './options.ts';
 
 const LINE_READER = 'org.apache.kafka.tools.LineMessageReader';
 

@@ -5,11 +5,11 @@
 import { KtsError } from '../../base/kts-error.ts';
 import type { BulkWriter, Producer } from '../../client/producer/producer.ts';
 import type { BulkResult } from '../../client/producer/record.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
-import type { TimerHandle } from '../../runtime/runtime.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { lineStart } from '../../console/output.ts';
 import { counted, startProgress } from '../../console/progress.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import type { TimerHandle } from '../../runtime/runtime.ts';
 import { Feed, type FeedOptions } from './feed.ts';
 import { bytesBeforeText } from './input-encoding.ts';
 import { unreadLines } from './unread-lines.ts';

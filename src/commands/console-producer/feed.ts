@@ -7,9 +7,9 @@ import { isUtf8 } from 'node:buffer';
 import { Newlines } from '../../base/newlines.ts';
 import { AS_IT_IS } from '../../client/producer/line-encoder.ts';
 import type { BulkWriter } from '../../client/producer/producer.ts';
-import type { Piece, Pieces } from '../../runtime/terminal/background-reader.ts';
-import type { Runtime } from '../../runtime/runtime.ts';
 import type { Input } from '../../console/input.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
+import type { Piece, Pieces } from '../../runtime/terminal/background-reader.ts';
 import type { StartLines } from './background-lines.ts';
 import type { LineParser } from './line-parser.ts';
 

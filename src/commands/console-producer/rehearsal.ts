@@ -3,10 +3,10 @@ import { KtsError } from '../../base/kts-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { BulkWriter } from '../../client/producer/producer.ts';
 import { DEFAULT_PRODUCER_SETTINGS, type ProducerSettings } from '../../client/producer/settings.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { counted } from '../../console/progress.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
 import { feedLines } from './feed.ts';
 import type { LineParser } from './line-parser.ts';
 

@@ -1,8 +1,9 @@
 /**
  * Counts the lines that remain in an input after sending has ended. Lines that are not written yet are not waited for.
  */
-import type { Runtime } from '../../runtime/runtime.ts';
+
 import type { Input } from '../../console/input.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
 
 const QUIET_MS = 50;
 const MOST_BYTES = 1 << 26;

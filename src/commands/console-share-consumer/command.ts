@@ -12,14 +12,14 @@ import { defaultTopic } from '../../console/defaults.ts';
 import { failureText } from '../../console/java-text.ts';
 import { missingFeature } from '../../console/missing-feature.ts';
 import { oneWord } from '../../console/one-word.ts';
-import { consoleShareConsumerTable } from './options.ts';
 import { isClosedPipe } from '../../console/output.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { gatherProperties, preferNew } from '../../console/properties.ts';
 import { beginGroup } from '../../console/share-consumer/begin-group.ts';
-import { type PrintSharedOptions, printShared } from './print-shared.ts';
 import { shareConsumerPlan } from '../../console/share-consumer/share-consumer-plan.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { consoleShareConsumerTable } from './options.ts';
+import { type PrintSharedOptions, printShared } from './print-shared.ts';
 
 const CLIENT_ID = 'console-share-consumer';
 const DEFAULT_GROUP = 'console-share-consumer';

@@ -20,9 +20,9 @@ import { parseTopicWord, type ResetResult, resetOffsets, resetText } from '../..
 import { groupsAnswer } from '../../console/groups/strict-answer.ts';
 import { javaText } from '../../console/java-text.ts';
 import { missingRight } from '../../console/missing-right.ts';
-import { consumerGroupsTable } from './options.ts';
 import { counted, startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
+import { consumerGroupsTable } from './options.ts';
 
 interface GroupsResult {
   readonly text?: string;

@@ -1,5 +1,16 @@
 /** `consumer-groups`: the options of kafka-consumer-groups.sh. */
-import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, maybe, OUTPUT, tool, VERSION, value, WATCH } from '../../console/options/table.ts';
+import {
+  BOOTSTRAP,
+  COMMAND_CONFIG,
+  flag,
+  HELP,
+  maybe,
+  OUTPUT,
+  tool,
+  VERSION,
+  value,
+  WATCH,
+} from '../../console/options/table.ts';
 
 export const consumerGroupsTable = tool({
   name: 'consumer-groups',

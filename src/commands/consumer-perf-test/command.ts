@@ -7,7 +7,6 @@ import { bootstrapOf, checkProperties, connect } from '../../console/connect.ts'
 import { defaultTopic } from '../../console/defaults.ts';
 import { failureText } from '../../console/java-text.ts';
 import { oneWord } from '../../console/one-word.ts';
-import { consumerPerfTestTable } from './options.ts';
 import { clientCounters } from '../../console/perf/client-counters.ts';
 import { MeasuringCommand } from '../../console/perf/measuring-command.ts';
 import { perfProperties } from '../../console/perf/perf-properties.ts';
@@ -19,6 +18,7 @@ import { awaitTopic } from '../../console/producer/await-topic.ts';
 import { counted, startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { patternOf } from '../../console/topics/select.ts';
+import { consumerPerfTestTable } from './options.ts';
 
 const CLIENT_ID = 'perf-consumer-client';
 const GENERATED_GROUPS = 100_000;

@@ -1,5 +1,15 @@
 /** `consumer-perf-test`: the options of kafka-consumer-perf-test.sh. */
-import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, maybe, OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
+import {
+  BOOTSTRAP,
+  COMMAND_CONFIG,
+  flag,
+  HELP,
+  maybe,
+  OUTPUT,
+  tool,
+  VERSION,
+  value,
+} from '../../console/options/table.ts';
 
 export const consumerPerfTestTable = tool({
   name: 'consumer-perf-test',

@@ -11,14 +11,14 @@ import { Producer } from '../../client/producer/producer.ts';
 import { TransactionError } from '../../client/producer/transaction-error.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { copyTable } from './options.ts';
 import { counted, startProgress } from '../../console/progress.ts';
 import { type Reading, withReading } from '../../console/records/reading.ts';
-import { connectTarget } from './target-cluster.ts';
 import { countText, spanText } from '../../console/show/quantity.ts';
 import { sizeText } from '../../console/show/size.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { copyTable } from './options.ts';
+import { connectTarget } from './target-cluster.ts';
 
 /** Large pieces in both directions. */
 const FETCHING = { readCommitted: true, partitionMaxBytes: 1 << 20 };

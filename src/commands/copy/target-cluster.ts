@@ -1,9 +1,9 @@
 /** The second cluster of a command that works between two: from --to-bootstrap-server, --to-command-config, --to-profile. */
 
 import { EXIT } from '../../base/kts-error.ts';
+import { nearestWord } from '../../base/nearest.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { ProducerSettings } from '../../client/producer/settings.ts';
-import { nearestWord } from '../../base/nearest.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connect } from '../../console/connect.ts';

@@ -3,9 +3,9 @@ import { Command, type StrictAnswer } from '../../console/command.ts';
 import type { CommandError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connect.ts';
 import { failureText } from '../../console/java-text.ts';
-import { delegationTokensTable } from './options.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { checkTokenOptions } from './check-options.ts';
+import { delegationTokensTable } from './options.ts';
 import { showTokens } from './show.ts';
 import { type TokenAnswer, tokenWork } from './work.ts';
 

@@ -11,10 +11,10 @@ import { type CommandError, usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connect.ts';
 import { javaText } from '../../console/java-text.ts';
 import { notDone } from '../../console/not-done.ts';
-import { deleteRecordsTable } from './options.ts';
-import { checkOffsets, offsetOfWord, readOffsetsToDelete } from './offsets-to-delete.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import { checkOffsets, offsetOfWord, readOffsetsToDelete } from './offsets-to-delete.ts';
+import { deleteRecordsTable } from './options.ts';
 
 const MISSING = 'Missing required argument "[bootstrap-server]"';
 const NO_FILE = 'Missing required argument "[offset-json-file]"';

@@ -4,7 +4,17 @@ import { partitionsInSetOrder } from '../../base/java/order.ts';
 import type { RecordsToDelete } from '../../client/admin/partitions.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
-import { asArray, asInteger, asLong, asObject, asString, field, fileError, inFile, parseJson } from '../../console/json-file.ts';
+import {
+  asArray,
+  asInteger,
+  asLong,
+  asObject,
+  asString,
+  field,
+  fileError,
+  inFile,
+  parseJson,
+} from '../../console/json-file.ts';
 import { readText } from '../../console/text-file.ts';
 
 const VERSION = 1;

@@ -1,4 +1,6 @@
 /** Prints the line that Kafka's tool prints for a batch, in every message format. */
+
+import type { LogBatch } from '../../console/dump/log-file.ts';
 import {
   attributesAt,
   BASE_TIMESTAMP_AT,
@@ -23,7 +25,6 @@ import {
 } from '../../protocol/batch/batch.ts';
 import { knownCodec } from './known-codec.ts';
 import { printLegacyBatch } from './legacy-batch.ts';
-import type { LogBatch } from '../../console/dump/log-file.ts';
 
 const DELETE_HORIZON_BIT = 0x40;
 

@@ -1,7 +1,7 @@
 /** The offsets of segments and of batches in every message format. */
 import { basename } from 'node:path';
-import { int64At, lastOffsetAt, MAGIC_V2, magicAt } from '../../protocol/batch/batch.ts';
 import type { LogBatch } from '../../console/dump/log-file.ts';
+import { int64At, lastOffsetAt, MAGIC_V2, magicAt } from '../../protocol/batch/batch.ts';
 
 export function lastOffsetOf({ bytes, at }: LogBatch): number {
   return magicAt(bytes, at) < MAGIC_V2 ? int64At(bytes, at) : lastOffsetAt(bytes, at);

@@ -3,12 +3,12 @@ import { EXIT } from '../../base/kts-error.ts';
 import { Command, type StrictAnswer } from '../../console/command.ts';
 import { type CommandError, usageError } from '../../console/command-error.ts';
 import { defaultDataDirectory } from '../../console/data-directory.ts';
-import { decoderOf, namesDecoder } from './decoder.ts';
-import { DumpFiles, type DumpWorld } from './dump-files.ts';
 import { uncaught } from '../../console/dump/java-error.ts';
-import { dumpLogTable } from './options.ts';
 import { formatOf } from '../../console/show/format.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
+import { decoderOf, namesDecoder } from './decoder.ts';
+import { DumpFiles, type DumpWorld } from './dump-files.ts';
+import { dumpLogTable } from './options.ts';
 
 const MISSING = 'Missing required argument "[files]"';
 /** Options whose results exist as text only. */

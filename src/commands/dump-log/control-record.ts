@@ -1,4 +1,6 @@
 /** Decodes control records: transaction markers, leader changes, headers and footers of snapshots, and voters. */
+
+import { javaError } from '../../console/dump/java-error.ts';
 import { decodeMessage } from '../../protocol/codec.ts';
 import { messageJson } from '../../protocol/message-json.ts';
 import {
@@ -9,7 +11,6 @@ import {
   votersRecord,
 } from '../../protocol/records/control.ts';
 import type { Message } from '../../protocol/schema.ts';
-import { javaError } from '../../console/dump/java-error.ts';
 
 const MESSAGES: ReadonlyMap<number, readonly [string, Message]> = new Map([
   [2, ['LeaderChange:', leaderChangeMessage]],

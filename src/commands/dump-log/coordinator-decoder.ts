@@ -2,6 +2,9 @@
  * Decodes the records of __consumer_offsets, __transaction_state and __share_group_state to JSON. The JSON has the type of
  * the key, the version of the value, and their fields.
  */
+
+import { withStatusNames } from '../../console/consumer/transaction-status.ts';
+import { javaError } from '../../console/dump/java-error.ts';
 import { decodeMessage, decodePrefix } from '../../protocol/codec.ts';
 import { messageJson } from '../../protocol/message-json.ts';
 import { consumerProtocolAssignment, consumerProtocolSubscription } from '../../protocol/messages/consumer-protocol.ts';
@@ -11,9 +14,7 @@ import * as shareGroup from '../../protocol/records/share-group.ts';
 import * as streamsGroup from '../../protocol/records/streams-group.ts';
 import * as transaction from '../../protocol/records/transaction.ts';
 import type { Message } from '../../protocol/schema.ts';
-import { withStatusNames } from '../../console/consumer/transaction-status.ts';
 import type { Decoder } from './decoder.ts';
-import { javaError } from '../../console/dump/java-error.ts';
 
 interface Schemas {
   readonly keys: ReadonlyMap<number, Message>;

@@ -1,11 +1,11 @@
 /** Prints files in the format of Kafka's tool. The suffix of a file's name determines its kind. */
 import { basename, dirname, isAbsolute, join } from 'node:path';
+import { javaError } from '../../console/dump/java-error.ts';
+import { LogFile } from '../../console/dump/log-file.ts';
 import type { FileHandle, Files } from '../../runtime/runtime.ts';
 import type { Decoder } from './decoder.ts';
 import { Findings } from './findings.ts';
 import { type IndexFile, printOffsetIndex, printTimeIndex } from './index-text.ts';
-import { javaError } from '../../console/dump/java-error.ts';
-import { LogFile } from '../../console/dump/log-file.ts';
 import { LogText } from './log-text.ts';
 import { abortedLines, BrokenSnapshot, producerLines } from './producer-text.ts';
 import { readable } from './read-error.ts';

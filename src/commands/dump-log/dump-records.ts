@@ -1,14 +1,14 @@
 /** Shows the selected records of any number of partitions. Damaged batches are reported and skipped. */
 import { dirname } from 'node:path';
+import { type LogBatch, LogFile, NoBatchError } from '../../console/dump/log-file.ts';
 import { baseOffsetAt, isControlAt, MAGIC_V2, magicAt } from '../../protocol/batch/batch.ts';
-import { ProtocolError } from '../../protocol/kafka-error.ts';
 import { RecordCursor } from '../../protocol/batch/record.ts';
+import { ProtocolError } from '../../protocol/kafka-error.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { isIntact } from './batch-line.ts';
 import type { Decoder, RecordText, StoredRecord } from './decoder.ts';
 import { partitionOf, type StoredPartition } from './find-files.ts';
 import { legacyRecords } from './legacy-batch.ts';
-import { type LogBatch, LogFile, NoBatchError } from '../../console/dump/log-file.ts';
 import { readable } from './read-error.ts';
 import type { RecordView, TimedRecord } from './record-view.ts';
 import type { PartitionSelection, Selection } from './selection.ts';

@@ -1,8 +1,8 @@
 /** Finds the logs for an argument: a file, the directory of a partition, a log directory, or the name of a topic. */
 import { basename, dirname, join } from 'node:path';
 import { EXIT } from '../../base/kts-error.ts';
-import type { Files } from '../../runtime/runtime.ts';
 import { CommandError } from '../../console/command-error.ts';
+import type { Files } from '../../runtime/runtime.ts';
 import { readable } from './read-error.ts';
 
 const LOG = /^\d{20}\.log$/;

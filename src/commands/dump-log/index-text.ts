@@ -1,12 +1,13 @@
 /** Prints offset and time indexes in the format of Kafka's tool, and compares them with the log of their segment. */
+
+import { javaError } from '../../console/dump/java-error.ts';
+import { type LogBatch, type LogFile, recordsText } from '../../console/dump/log-file.ts';
 import { int32At, int64At, MAGIC_V2, magicAt } from '../../protocol/batch/batch.ts';
 import { RecordCursor } from '../../protocol/batch/record.ts';
 import { lastOffsetOf } from './batch-offsets.ts';
 import type { Findings } from './findings.ts';
 import { OFFSET_ENTRY_BYTES, type OffsetEntry, offsetEntries, TIME_ENTRY_BYTES, timeEntries } from './index-entries.ts';
-import { javaError } from '../../console/dump/java-error.ts';
 import { legacyRecords } from './legacy-batch.ts';
-import { type LogBatch, type LogFile, recordsText } from '../../console/dump/log-file.ts';
 
 export interface IndexFile {
   readonly path: string;

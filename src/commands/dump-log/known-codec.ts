@@ -1,6 +1,7 @@
 /** The names of codecs in the output of Kafka's tools. */
-import { CODEC, codecName } from '../../protocol/compression/compression.ts';
+
 import { javaError } from '../../console/dump/java-error.ts';
+import { CODEC, codecName } from '../../protocol/compression/compression.ts';
 
 /** Throws when no codec has the number. */
 export function knownCodec(codec: number): string {

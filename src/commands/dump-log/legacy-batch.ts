@@ -1,8 +1,9 @@
 /** Prints messages of the formats 0 and 1, which old directories may still contain. */
+
+import type { LogBatch } from '../../console/dump/log-file.ts';
 import { isOldIntact, oldCrcAt } from '../../protocol/batch/batch.ts';
 import { type OldHeader, oldHeaderAt, oldMessageAt, oldRecords } from '../../protocol/batch/old-messages.ts';
 import { knownCodec } from './known-codec.ts';
-import type { LogBatch } from '../../console/dump/log-file.ts';
 
 export interface LegacyRecord {
   readonly offset: number;

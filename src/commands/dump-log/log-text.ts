@@ -1,14 +1,22 @@
 /** Prints a log or a snapshot in the format of Kafka's tool: a line for each batch, and on request one for each record. */
-import { addSequence, baseOffsetAt, baseSequenceAt, isControlAt, MAGIC_V2, magicAt } from '../../protocol/batch/batch.ts';
-import { ProtocolError } from '../../protocol/kafka-error.ts';
+
+import { javaError } from '../../console/dump/java-error.ts';
+import type { LogBatch, LogFile } from '../../console/dump/log-file.ts';
+import {
+  addSequence,
+  baseOffsetAt,
+  baseSequenceAt,
+  isControlAt,
+  MAGIC_V2,
+  magicAt,
+} from '../../protocol/batch/batch.ts';
 import { RecordCursor } from '../../protocol/batch/record.ts';
+import { ProtocolError } from '../../protocol/kafka-error.ts';
 import { printBatch, timestampType } from './batch-line.ts';
 import { controlText } from './control-record.ts';
 import type { Decoder, StoredRecord } from './decoder.ts';
 import type { Findings } from './findings.ts';
-import { javaError } from '../../console/dump/java-error.ts';
 import { legacyRecords } from './legacy-batch.ts';
-import type { LogBatch, LogFile } from '../../console/dump/log-file.ts';
 
 export interface LogTextSettings {
   /** Prints a line for each record. */

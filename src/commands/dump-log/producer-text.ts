@@ -1,8 +1,9 @@
 /** Prints producer snapshots and transaction indexes in the format of Kafka's tool. */
-import { decodeMessage } from '../../protocol/codec.ts';
-import { crc32c } from '../../protocol/batch/crc32c.ts';
-import { abortedTxn, producerSnapshot } from '../../protocol/records/storage-files.ts';
+
 import { javaError } from '../../console/dump/java-error.ts';
+import { crc32c } from '../../protocol/batch/crc32c.ts';
+import { decodeMessage } from '../../protocol/codec.ts';
+import { abortedTxn, producerSnapshot } from '../../protocol/records/storage-files.ts';
 
 const SNAPSHOT_VERSION = 1;
 const CRC_AT = 2;

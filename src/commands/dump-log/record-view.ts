@@ -2,11 +2,12 @@
  * Shows the records of logs in a table, as JSON, YAML or CSV, or as lines of text. The JSON that decoders return becomes
  * a part of the data, not a string.
  */
-import type { RecordHeader } from '../../protocol/batch/record.ts';
+
 import type { BulkOutput } from '../../console/consumer/bulk-output.ts';
 import { recordData, recordFormat, type TableSettings } from '../../console/consumer/record-formats.ts';
 import type { Format } from '../../console/show/shown.ts';
 import { yamlText } from '../../console/show/yaml.ts';
+import type { RecordHeader } from '../../protocol/batch/record.ts';
 import type { RecordText, StoredRecord } from './decoder.ts';
 import type { StoredPartition } from './find-files.ts';
 

@@ -2,15 +2,16 @@
  * Selects records by `--from`, `--to` and `--grep`. The indexes of a segment tell where reading begins, so that the last
  * records of a large log are found at once.
  */
-import { lastOffsetAt, MAGIC_V2, magicAt, maxTimestampAt } from '../../protocol/batch/batch.ts';
-import type { Files } from '../../runtime/runtime.ts';
+
 import { grepPattern } from '../../console/consumer/grep.ts';
 import { type Bound, parseBound } from '../../console/consumer/range.ts';
+import { type LogBatch, LogFile, NoBatchError } from '../../console/dump/log-file.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { lastOffsetAt, MAGIC_V2, magicAt, maxTimestampAt } from '../../protocol/batch/batch.ts';
+import type { Files } from '../../runtime/runtime.ts';
 import { firstOffsetOf, lastOffsetOf } from './batch-offsets.ts';
 import type { RecordText } from './decoder.ts';
 import { offsetEntries, timeEntries } from './index-entries.ts';
-import { type LogBatch, LogFile, NoBatchError } from '../../console/dump/log-file.ts';
 
 interface Limits {
   readonly fromOffset: number;

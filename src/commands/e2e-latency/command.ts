@@ -11,17 +11,17 @@ import { bootstrapOf, checkProperties, clientProperties, connect } from '../../c
 import { defaultTopic } from '../../console/defaults.ts';
 import { javaText } from '../../console/java-text.ts';
 import { oneWord } from '../../console/one-word.ts';
-import { e2eLatencyTable } from './options.ts';
 import { Latencies } from '../../console/perf/latencies.ts';
 import { MeasuringCommand } from '../../console/perf/measuring-command.ts';
 import { RandomNumbers } from '../../console/perf/random-numbers.ts';
-import { type RecordShape, RoundTrips } from './round-trips.ts';
 import { roundTripSheet } from '../../console/perf/sheets.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { awaitTopic } from '../../console/producer/await-topic.ts';
 import { producerPlan } from '../../console/producer/producer-settings.ts';
 import { counted, startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
+import { e2eLatencyTable } from './options.ts';
+import { type RecordShape, RoundTrips } from './round-trips.ts';
 
 const CLIENT_ID = 'e2e-latency';
 const STRICT_TIMEOUT_MS = 60_000;

@@ -8,7 +8,6 @@ import { Command, type StrictAnswer } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connectEither } from '../../console/connect-either.ts';
 import { javaText } from '../../console/java-text.ts';
-import { featuresTable } from './options.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import {
@@ -20,6 +19,7 @@ import {
 } from '../../metadata/features.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { metadataVersionOfRelease, parseFeatures } from '../../server/format/format-features.ts';
+import { featuresTable } from './options.ts';
 
 const MISSING = 'You must specify either --bootstrap-controller or --bootstrap-server.';
 const METADATA_DEPRECATED = ' `metadata` flag is deprecated and may be removed in a future release.';

@@ -13,11 +13,11 @@ import { Command, type StrictAnswer } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connect.ts';
 import { javaText } from '../../console/java-text.ts';
-import { partitionFilter } from './partition-filter.ts';
 import { oneWord } from '../../console/one-word.ts';
-import { getOffsetsTable } from './options.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { getOffsetsTable } from './options.ts';
+import { partitionFilter } from './partition-filter.ts';
 
 const MISSING = 'Missing required argument "[bootstrap-server]"';
 const NOTHING = 'Could not match any topic-partitions with the specified filters';

@@ -5,9 +5,9 @@ import { usageError } from '../../console/command-error.ts';
 import { grepPattern, inAnyCase } from '../../console/consumer/grep.ts';
 import type { RecordFormat, ShownRecord } from '../../console/consumer/record-formats.ts';
 import { grepTable } from '../../console/options/records.ts';
-import { type ContextSizes, GrepContext } from './grep-context.ts';
 import { ownFormat } from '../../console/records/own-format.ts';
 import { type Reading, topicWords, withReading } from '../../console/records/reading.ts';
+import { type ContextSizes, GrepContext } from './grep-context.ts';
 
 /** As grep ends: with 0 when something was found. */
 const NOT_FOUND = 1;

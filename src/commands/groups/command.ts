@@ -6,9 +6,9 @@ import { Command, type StrictAnswer } from '../../console/command.ts';
 import { type CommandError, usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connect.ts';
 import { longest } from '../../console/longest.ts';
-import { groupsTable } from './options.ts';
 import { serviceAnswer } from '../../console/service-answer.ts';
 import type { Shown } from '../../console/show/shown.ts';
+import { groupsTable } from './options.ts';
 
 const MISSING = 'Missing required option(s) [bootstrap-server]';
 const NO_ACTION = 'Command must include exactly one action: --list.';

@@ -8,9 +8,9 @@ import { bootstrapOf, clientProperties, connect } from '../../console/connect.ts
 import { importTable } from '../../console/options/record-files.ts';
 import { producerPlan } from '../../console/producer/producer-settings.ts';
 import { counted, startProgress } from '../../console/progress.ts';
-import { Importing, NotRecordsError } from './importing.ts';
 import { fileChunks } from '../../console/records/record-file.ts';
 import { type Chunks, textLines } from '../../console/records/text-lines.ts';
+import { Importing, NotRecordsError } from './importing.ts';
 
 const CHUNK_BYTES = 1 << 18;
 

@@ -5,11 +5,11 @@
 import { createTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { Producer } from '../../client/producer/producer.ts';
+import type { TextLine } from '../../console/records/text-lines.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { topicNameProblem } from '../../protocol/topic-name.ts';
 import { type ImportedRecord, LineFault, recordOfLine } from './record-lines.ts';
-import type { TextLine } from '../../console/records/text-lines.ts';
 
 /** So many lines are named; the others are only counted. */
 const NAMED = 10;

@@ -7,10 +7,10 @@ import { nearestWord } from '../../base/nearest.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connect.ts';
-import { lagTable } from './options.ts';
 import { countText, growthText, spanText } from '../../console/show/quantity.ts';
 import type { Cell, Column, Mark, Sheet, Shown } from '../../console/show/shown.ts';
 import { parseSpan } from '../../console/time.ts';
+import { lagTable } from './options.ts';
 
 type Limit = { readonly records: number } | { readonly ms: number };
 

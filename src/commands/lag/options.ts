@@ -1,5 +1,15 @@
 /** `lag`: how far groups are behind. */
-import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, OUTPUT, tool, VERSION, value, WATCH } from '../../console/options/table.ts';
+import {
+  BOOTSTRAP,
+  COMMAND_CONFIG,
+  flag,
+  HELP,
+  OUTPUT,
+  tool,
+  VERSION,
+  value,
+  WATCH,
+} from '../../console/options/table.ts';
 
 export const lagTable = tool({
   name: 'lag',

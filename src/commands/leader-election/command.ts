@@ -11,21 +11,14 @@ import { UnreachableError } from '../../client/unreachable-error.ts';
 import { Command, type StrictAnswer } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connect.ts';
-import { checkElectionOptions } from './check-options.ts';
-import {
-  electedText,
-  inSets,
-  namingMissing,
-  readElections,
-  type ShownElections,
-  showElections,
-} from './elections.ts';
 import { javaText } from '../../console/java-text.ts';
-import { leaderElectionTable } from './options.ts';
 import { startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { checkElectionOptions } from './check-options.ts';
+import { electedText, inSets, namingMissing, readElections, type ShownElections, showElections } from './elections.ts';
+import { leaderElectionTable } from './options.ts';
 
 const TIMED_OUT = 'Timeout waiting for election results';
 const NOT_ALLOWED = 'Not authorized to perform leader election';

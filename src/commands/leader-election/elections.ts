@@ -3,13 +3,22 @@ import type { ElectionKind, Elections } from '../../admin/elections.ts';
 import { eachOnce, partitionText } from '../../admin/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
-import { asArray, asInteger, asObject, asString, field, fileError, inFile, parseJson } from '../../console/json-file.ts';
+import {
+  asArray,
+  asInteger,
+  asObject,
+  asString,
+  field,
+  fileError,
+  inFile,
+  parseJson,
+} from '../../console/json-file.ts';
 import type { Sheet, Shown } from '../../console/show/shown.ts';
 import { readText } from '../../console/text-file.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 
 export interface ShownElections extends Elections {
   readonly kind: ElectionKind;

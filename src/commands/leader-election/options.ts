@@ -1,5 +1,15 @@
 /** `leader-election`: the options of kafka-leader-election.sh. */
-import { BOOTSTRAP, COMMAND_CONFIG, DRY_RUN, flag, HELP, OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
+import {
+  BOOTSTRAP,
+  COMMAND_CONFIG,
+  DRY_RUN,
+  flag,
+  HELP,
+  OUTPUT,
+  tool,
+  VERSION,
+  value,
+} from '../../console/options/table.ts';
 
 export const leaderElectionTable = tool({
   name: 'leader-election',

@@ -7,11 +7,11 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Command, type StrictAnswer } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connect.ts';
-import { directoriesJson, showDirectories } from './show.ts';
 import { failureText } from '../../console/java-text.ts';
-import { logDirsTable } from './options.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { noSuchTopic } from '../../console/topics/select.ts';
+import { logDirsTable } from './options.ts';
+import { directoriesJson, showDirectories } from './show.ts';
 
 /** A topic without a replica in these directories may still exist on other brokers. */
 async function checkTopics(cluster: ClusterClient, wanted: readonly string[], found: LogDirectories): Promise<void> {

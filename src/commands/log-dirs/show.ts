@@ -4,9 +4,9 @@ import { compareNames, partitionText } from '../../admin/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import type { LogDirectory } from '../../client/admin/cluster.ts';
 import { errorText } from '../../client/error-text.ts';
-import { errorRow } from '../../protocol/error-codes.ts';
 import type { Cell, Column, Sheet, Shown } from '../../console/show/shown.ts';
 import { sizeText } from '../../console/show/size.ts';
+import { errorRow } from '../../protocol/error-codes.ts';
 
 /** In one line, with the fields in the order in which Kafka's tool has them. */
 export function directoriesJson({ asked, directories }: LogDirectories): string {

@@ -9,12 +9,12 @@ import { Command, type StrictAnswer } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connectEither } from '../../console/connect-either.ts';
 import { javaText } from '../../console/java-text.ts';
-import { metadataQuorumTable } from './options.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
-import { controllerOfFile, endpointsText } from './controller-file.ts';
-import { type QuorumAnswer, quorumAnswer } from './show.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { controllerOfFile, endpointsText } from './controller-file.ts';
+import { metadataQuorumTable } from './options.ts';
+import { type QuorumAnswer, quorumAnswer } from './show.ts';
 
 const MISSING = 'one of the arguments --bootstrap-server --bootstrap-controller is required';
 const NO_FILE = 'You must supply the configuration file of the controller you are adding when using add-controller.';

@@ -5,10 +5,10 @@ import { addressText } from '../../base/address-text.ts';
 import type { ControllerEndpoint, Voter } from '../../client/admin/nodes.ts';
 import { BrokerConfig, resolveEndpoint } from '../../config/broker-config.ts';
 import { parseProperties } from '../../config/sources/properties.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { readPropertiesFile } from '../../console/read-properties.ts';
+import { nodeProcesses } from '../../runtime/processes.ts';
 
 export interface ControllerOfFile {
   readonly voter: Voter;

@@ -4,14 +4,14 @@ import { Command, type StrictAnswer } from '../../console/command.ts';
 import { type CommandError, usageError } from '../../console/command-error.ts';
 import { defaultDataDirectory } from '../../console/data-directory.ts';
 import { inputLines } from '../../console/input-lines.ts';
-import { MetadataShell } from './metadata-shell.ts';
-import { readImage } from './read-image.ts';
-import { metadataTree } from './tree.ts';
-import { metadataShellTable } from './options.ts';
 import { formatOf } from '../../console/show/format.ts';
 import type { Format } from '../../console/show/shown.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
+import { MetadataShell } from './metadata-shell.ts';
+import { metadataShellTable } from './options.ts';
+import { readImage } from './read-image.ts';
+import { metadataTree } from './tree.ts';
 
 const FORMATS: readonly Format[] = ['text', 'json', 'yaml'];
 

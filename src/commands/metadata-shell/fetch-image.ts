@@ -1,7 +1,7 @@
 /** Builds the cluster's metadata from what the leader of a running quorum has committed. */
 import { describeQuorum } from '../../client/admin/cluster.ts';
-import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { fetchMetadataLog, fetchMetadataSnapshot } from '../../client/admin/metadata-log.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { ImageBuilder } from '../../metadata/image-builder.ts';
 import { forEachBatch, lastOffsetAt, partitionLeaderEpochAt } from '../../protocol/batch/batch.ts';

@@ -1,6 +1,8 @@
 /** Builds the cluster's metadata from files. It only reads them, so that the node they belong to may run meanwhile. */
 import { basename, dirname, join } from 'node:path';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { javaError } from '../../console/dump/java-error.ts';
+import { LogFile } from '../../console/dump/log-file.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { ImageBuilder } from '../../metadata/image-builder.ts';
 import {
@@ -15,8 +17,6 @@ import { ProtocolError } from '../../protocol/kafka-error.ts';
 import type { CommittedBatch } from '../../raft/raft-client.ts';
 import { batchValues, compareSnapshotIds, parseSnapshotFileName, SnapshotContent } from '../../raft/snapshot-files.ts';
 import type { Files } from '../../runtime/runtime.ts';
-import { javaError } from '../../console/dump/java-error.ts';
-import { LogFile } from '../../console/dump/log-file.ts';
 
 const METADATA_DIRECTORY = '__cluster_metadata-0';
 const SEGMENT = /^\d{20}\.log$/;

@@ -9,13 +9,10 @@ import { connect } from '../../console/connect.ts';
 import { defaultTopic } from '../../console/defaults.ts';
 import { failureText, javaText } from '../../console/java-text.ts';
 import { oneWord } from '../../console/one-word.ts';
-import { producerPerfTestTable } from './options.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import { clientCounters } from '../../console/perf/client-counters.ts';
-import { type MeasuredLoad, measuredLoad } from './measured-load.ts';
 import { MeasuringCommand } from '../../console/perf/measuring-command.ts';
 import { bootstrapAmong, perfProperties } from '../../console/perf/perf-properties.ts';
-import { type LoadTransactions, type SentRecord, sendLoad } from './send-load.ts';
 import { SendStats, type Summary, totalLine, windowLine } from '../../console/perf/send-stats.ts';
 import { sendSheet } from '../../console/perf/sheets.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
@@ -24,6 +21,9 @@ import { producerPlan } from '../../console/producer/producer-settings.ts';
 import { counted, startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { type MeasuredLoad, measuredLoad } from './measured-load.ts';
+import { producerPerfTestTable } from './options.ts';
+import { type LoadTransactions, type SentRecord, sendLoad } from './send-load.ts';
 
 const CLIENT_ID = 'perf-producer-client';
 const NO_BROKERS =

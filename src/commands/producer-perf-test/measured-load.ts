@@ -2,8 +2,8 @@
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { anyOf, keysOf, lettersOf, type NextBytes, numbers } from './payloads.ts';
 import { RandomNumbers } from '../../console/perf/random-numbers.ts';
+import { anyOf, keysOf, lettersOf, type NextBytes, numbers } from './payloads.ts';
 import type { Load } from './send-load.ts';
 
 const DEFAULT_RECORDS = 100_000;

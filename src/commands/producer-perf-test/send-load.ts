@@ -4,9 +4,9 @@
  */
 import type { Waiter } from '../../client/producer/accumulator.ts';
 import type { BulkWriter } from '../../client/producer/producer.ts';
+import type { StopRequest } from '../../console/perf/stop-request.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { NextBytes } from './payloads.ts';
-import type { StopRequest } from '../../console/perf/stop-request.ts';
 
 /** At full speed so many records share one look at the clock. */
 const RECORDS_PER_LOOK = 32;

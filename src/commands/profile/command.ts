@@ -6,10 +6,10 @@ import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { shownValue } from '../../console/configs/secrets.ts';
 import { type Profile, type ProfilesFile, profilesPath, readProfiles } from '../../console/defaults.ts';
-import { profileTable } from './options.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { writePrivateFile } from '../../runtime/private-files.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
+import { profileTable } from './options.ts';
 
 const ACTIONS = ['list', 'use', 'leave', 'set', 'remove'] as const;
 type Action = (typeof ACTIONS)[number];

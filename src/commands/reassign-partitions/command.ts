@@ -10,16 +10,16 @@ import { openAdmin } from '../../console/admin-client.ts';
 import { Command, type StrictAnswer } from '../../console/command.ts';
 import { type CommandError, withException } from '../../console/command-error.ts';
 import { javaText } from '../../console/java-text.ts';
-import { reassignPartitionsTable } from './options.ts';
 import { startProgress } from '../../console/progress.ts';
+import type { Shown } from '../../console/show/shown.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Cancellation } from './cancel.ts';
 import { checkReassignOptions, type ReassignAction } from './check-options.ts';
 import type { Execution } from './execute.ts';
 import type { FiledProposal } from './generate.ts';
+import { reassignPartitionsTable } from './options.ts';
 import { type Session, TERSE } from './session.ts';
 import type { Verification } from './verify.ts';
-import type { Shown } from '../../console/show/shown.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
 
 interface ReassignResult {
   /** The output of Kafka's tool, as far as the work has come. */

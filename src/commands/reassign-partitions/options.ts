@@ -1,5 +1,16 @@
 /** `reassign-partitions`: the options of kafka-reassign-partitions.sh. */
-import { COMMAND_CONFIG, DRY_RUN, flag, HELP, maybe, OUTPUT, tool, VERSION, value, WATCH } from '../../console/options/table.ts';
+import {
+  COMMAND_CONFIG,
+  DRY_RUN,
+  flag,
+  HELP,
+  maybe,
+  OUTPUT,
+  tool,
+  VERSION,
+  value,
+  WATCH,
+} from '../../console/options/table.ts';
 
 export const reassignPartitionsTable = tool({
   name: 'reassign-partitions',

@@ -14,7 +14,17 @@ import { inSetOrder, numbersInSetOrder, partitionsInSetOrder } from '../../base/
 import type { ReplicaMove } from '../../client/admin/partitions.ts';
 import type { CommandContext } from '../../console/command.ts';
 import type { CommandError } from '../../console/command-error.ts';
-import { asArray, asInteger, asList, asObject, asString, field, fileError, inFile, parseJson } from '../../console/json-file.ts';
+import {
+  asArray,
+  asInteger,
+  asList,
+  asObject,
+  asString,
+  field,
+  fileError,
+  inFile,
+  parseJson,
+} from '../../console/json-file.ts';
 import { readText } from '../../console/text-file.ts';
 
 function checkVersion(object: Readonly<Record<string, unknown>>): void {

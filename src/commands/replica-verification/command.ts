@@ -7,9 +7,9 @@ import { Command, type StrictAnswer } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { bootstrapOf, connect } from '../../console/connect.ts';
 import { failureText } from '../../console/java-text.ts';
-import { replicaVerificationTable } from './options.ts';
 import { counted } from '../../console/progress.ts';
 import { patternOf } from '../../console/topics/select.ts';
+import { replicaVerificationTable } from './options.ts';
 
 const MISSING = 'Missing required argument "[broker-list]"';
 const DEPRECATED = 'WARN This tool is deprecated and may be removed in a future major release.';

@@ -1,10 +1,10 @@
 /** Creates the topics that a node should have from its start on. */
 import { Admin } from '../../client/admin/admin.ts';
 import type { TopicToCreate } from '../../config/sources/container-environment.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { connect } from '../../console/connect.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 
 /** Returns a line with the outcome for each topic. Existing topics are left unchanged. */
 export async function createNamedTopics(

@@ -5,9 +5,10 @@
  * A line that cannot be written is dropped, and the node goes on, as Kafka does: Ctrl-C ends `tee` before the node that writes
  * to it, a closed terminal takes no more lines, and a disk may be full.
  */
+
+import type { Output } from '../../console/output.ts';
 import { EndOfTurn } from '../../runtime/end-of-turn.ts';
 import type { LogFile } from '../../runtime/log-file.ts';
-import type { Output } from '../../console/output.ts';
 
 export class LogOutput {
   readonly #output: Pick<Output, 'out' | 'flush'>;

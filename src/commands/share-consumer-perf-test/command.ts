@@ -9,23 +9,17 @@ import { defaultTopic } from '../../console/defaults.ts';
 import { failureText } from '../../console/java-text.ts';
 import { missingFeature } from '../../console/missing-feature.ts';
 import { oneWord } from '../../console/one-word.ts';
-import { shareConsumerPerfTestTable } from './options.ts';
 import { clientCounters } from '../../console/perf/client-counters.ts';
 import { MeasuringCommand } from '../../console/perf/measuring-command.ts';
 import { perfProperties } from '../../console/perf/perf-properties.ts';
 import { wantedRecords } from '../../console/perf/read-load.ts';
-import {
-  readShared,
-  SHARED_HEADER,
-  type SharedPlan,
-  type SharedRead,
-  sharedLine,
-} from './read-shared.ts';
 import { sharedSheet } from '../../console/perf/sheets.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { beginGroup } from '../../console/share-consumer/begin-group.ts';
 import { shareConsumerPlan } from '../../console/share-consumer/share-consumer-plan.ts';
 import type { Shown } from '../../console/show/shown.ts';
+import { shareConsumerPerfTestTable } from './options.ts';
+import { readShared, SHARED_HEADER, type SharedPlan, type SharedRead, sharedLine } from './read-shared.ts';
 
 const CLIENT_ID = 'perf-share-consumer-client';
 

@@ -15,11 +15,11 @@ import { listKind } from '../../console/groups/list-kind.ts';
 import { missingGroup } from '../../console/groups/missing-group.ts';
 import { groupsAnswer } from '../../console/groups/strict-answer.ts';
 import { missingFeature } from '../../console/missing-feature.ts';
-import { shareGroupsTable } from './options.ts';
+import type { Shown } from '../../console/show/shown.ts';
 import { removeShareGroups, removeShareOffsets, resetShareGroups } from './change.ts';
 import { checkShareGroupsOptions, type ShareGroupsAction } from './check-options.ts';
+import { shareGroupsTable } from './options.ts';
 import { shareGroupTexts, showShareGroups } from './show.ts';
-import type { Shown } from '../../console/show/shown.ts';
 
 const STATES = ['Dead', 'Stable', 'Empty'];
 

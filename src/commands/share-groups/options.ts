@@ -1,5 +1,16 @@
 /** `share-groups`: the options of kafka-share-groups.sh. */
-import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, maybe, OUTPUT, tool, VERSION, value, WATCH } from '../../console/options/table.ts';
+import {
+  BOOTSTRAP,
+  COMMAND_CONFIG,
+  flag,
+  HELP,
+  maybe,
+  OUTPUT,
+  tool,
+  VERSION,
+  value,
+  WATCH,
+} from '../../console/options/table.ts';
 
 export const shareGroupsTable = tool({
   name: 'share-groups',

@@ -3,13 +3,13 @@ import { join, resolve } from 'node:path';
 import { EXIT } from '../../base/kts-error.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { COMMANDS } from '../table.ts';
 import { classOfTool } from '../../console/java-classes.ts';
 import { shimsTable } from '../../console/options/shims.ts';
 import { SHIM_MARK, type ShimFile, shimFiles } from '../../console/shims/shim-files.ts';
 import { linkProgram, programPaths } from '../../runtime/node/node-children.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
 import { zookeeperScripts } from '../../zookeeper/tools/scripts.ts';
+import { COMMANDS } from '../table.ts';
 
 const EXECUTABLE = 0o755;
 /** Scripts of Kafka that do not run a Java class of their own. */

@@ -4,11 +4,11 @@ import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { randomUuid } from '../../base/uuid.ts';
 import { Command, type StrictAnswer } from '../../console/command.ts';
 import { CommandError, usageError, withException } from '../../console/command-error.ts';
-import { storageTable } from './options.ts';
 import { startProgress } from '../../console/progress.ts';
 import { readProperties, sayLiterals } from '../../console/read-properties.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import type { Files } from '../../runtime/runtime.ts';
+import { storageTable } from './options.ts';
 
 interface StorageResult {
   readonly lines: readonly string[];
@@ -109,8 +109,7 @@ export default class Storage extends Command<StorageResult> {
     const { storageInfo, storageInfoLines } = await import('../../server/format/storage-info.ts');
     const info = storageInfo(this.context.runtime.files, await this.#config());
     const lines = storageInfoLines(info);
-    if (info.problems.length === 0)
-      return { lines, shown: (await import('./storage-show.ts')).showInfo(info) };
+    if (info.problems.length === 0) return { lines, shown: (await import('./storage-show.ts')).showInfo(info) };
     if (this.strict) {
       this.exitCode = 1;
       return { lines };

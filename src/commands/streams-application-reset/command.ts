@@ -6,8 +6,8 @@ import { Command, type StrictAnswer } from '../../console/command.ts';
 import type { CommandError } from '../../console/command-error.ts';
 import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connect.ts';
 import { failureText } from '../../console/java-text.ts';
-import { streamsApplicationResetTable } from './options.ts';
 import { checkResetOptions } from './check-options.ts';
+import { streamsApplicationResetTable } from './options.ts';
 import { checkMembers, deleteInternalTopics, resetTopics, topicNames } from './reset.ts';
 
 const OLD_CONFIG =

@@ -8,13 +8,13 @@ import { EXIT } from '../../base/kts-error.ts';
 import { commitOffsets, describeGroup, listGroups, removeMembers } from '../../client/admin/groups.ts';
 import { deleteTopics, listTopics } from '../../client/admin/topics.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { type NewOffset, readOffsetsFile } from '../../console/groups/offsets-file.ts';
 import { targetOf } from '../../console/groups/reset.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 
 const NOT_INTERNAL =
   'java.lang.IllegalArgumentException: Invalid topic specified in the --internal-topics option. Ensure that the topics specified are all internal topics. Do a dry run without the --internal-topics option to see the list of all internal topics that can be deleted.';

@@ -15,11 +15,11 @@ import { listKind } from '../../console/groups/list-kind.ts';
 import { missingGroup } from '../../console/groups/missing-group.ts';
 import { groupsAnswer } from '../../console/groups/strict-answer.ts';
 import { missingFeature } from '../../console/missing-feature.ts';
-import { streamsGroupsTable } from './options.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { removeStreamsGroups, removeStreamsOffsets, resetStreamsGroups } from './change.ts';
 import { checkStreamsGroupsOptions, type StreamsGroupsAction } from './check-options.ts';
+import { streamsGroupsTable } from './options.ts';
 import { type DescribedStreamsGroup, showStreamsGroups, streamsGroupText } from './show.ts';
 import { topologyText } from './topology.ts';
 

@@ -1,5 +1,16 @@
 /** `streams-groups`: the options of kafka-streams-groups.sh. */
-import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, maybe, OUTPUT, tool, VERSION, value, WATCH } from '../../console/options/table.ts';
+import {
+  BOOTSTRAP,
+  COMMAND_CONFIG,
+  flag,
+  HELP,
+  maybe,
+  OUTPUT,
+  tool,
+  VERSION,
+  value,
+  WATCH,
+} from '../../console/options/table.ts';
 
 export const streamsGroupsTable = tool({
   name: 'streams-groups',

@@ -4,10 +4,10 @@ import { isCopyGroup } from '../../admin/copy-progress.ts';
 import { Command } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connect.ts';
-import { topTable } from './options.ts';
 import type { Shown } from '../../console/show/shown.ts';
-import { activityData, brokerSheet, groupSheet, topicSheet } from './sheets.ts';
 import { pause } from '../../runtime/deadline.ts';
+import { topTable } from './options.ts';
+import { activityData, brokerSheet, groupSheet, topicSheet } from './sheets.ts';
 
 const LIVE_SECONDS = 2;
 const TABLE_SECONDS = 1;

@@ -4,13 +4,13 @@ import { addPartitions } from '../../admin/topics.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { createTopics, deleteTopics, type NewTopic, type Outcomes } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
-import type { KafkaError } from '../../protocol/kafka-error.ts';
-import { TOPIC_NAME_HINT } from '../../protocol/topic-name.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { notDone } from '../../console/not-done.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { KafkaError } from '../../protocol/kafka-error.ts';
+import { TOPIC_NAME_HINT } from '../../protocol/topic-name.ts';
 
 export const COLLISION_WARNING =
   "WARNING: Due to limitations in metric names, topics with a period ('.') or underscore ('_') could collide. To avoid issues it is best to use either, but not both.";

@@ -7,14 +7,14 @@ import { UnreachableError } from '../../client/unreachable-error.ts';
 import { Command, type StrictAnswer } from '../../console/command.ts';
 import type { CommandError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connect.ts';
-import { topicsTable } from './options.ts';
 import type { Shown } from '../../console/show/shown.ts';
+import { matching, selectTopics } from '../../console/topics/select.ts';
+import { hasCollisionChars } from '../../protocol/topic-name.ts';
 import { alter, COLLISION_WARNING, create, remove } from './change.ts';
 import { checkTopicsOptions, type TopicsAction, topicOf } from './check-options.ts';
 import { type DescribeResult, describe, describeText } from './describe.ts';
-import { matching, selectTopics } from '../../console/topics/select.ts';
+import { topicsTable } from './options.ts';
 import type { ListedRow } from './show.ts';
-import { hasCollisionChars } from '../../protocol/topic-name.ts';
 
 interface TopicsResult {
   readonly listed?: readonly ListedRow[];

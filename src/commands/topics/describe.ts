@@ -15,12 +15,12 @@ import { ZERO_UUID } from '../../base/uuid.ts';
 import { type ConfigEntry, ConfigSource } from '../../client/admin/configs.ts';
 import { describeTopicById, describeTopics, listTopics, type TopicDescription } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
 import { CommandError } from '../../console/command-error.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { FILTERS } from './check-options.ts';
 import { noSuchTopic, selectTopics } from '../../console/topics/select.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { FILTERS } from './check-options.ts';
 
 export interface DescribeResult {
   readonly topics: readonly TopicStatus[];

@@ -1,5 +1,16 @@
 /** `topics`: the options of kafka-topics.sh. */
-import { BOOTSTRAP, COMMAND_CONFIG, DRY_RUN, flag, HELP, OUTPUT, tool, VERSION, value, WATCH } from '../../console/options/table.ts';
+import {
+  BOOTSTRAP,
+  COMMAND_CONFIG,
+  DRY_RUN,
+  flag,
+  HELP,
+  OUTPUT,
+  tool,
+  VERSION,
+  value,
+  WATCH,
+} from '../../console/options/table.ts';
 
 export const topicsTable = tool({
   name: 'topics',

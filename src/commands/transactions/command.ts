@@ -3,11 +3,11 @@ import { Coordinators } from '../../client/cluster/coordinator.ts';
 import { Command, type StrictAnswer } from '../../console/command.ts';
 import type { CommandError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connect.ts';
-import { transactionsTable } from './options.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { end } from './end.ts';
 import { look } from './look.ts';
+import { transactionsTable } from './options.ts';
 import { showTable, type TransactionTable, tableLines } from './show.ts';
 
 interface Answer {

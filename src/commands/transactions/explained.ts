@@ -1,10 +1,10 @@
 /** The failures of requests about transactions, in the words of kafka-transactions.sh and in ours. */
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { missingFeature } from '../../console/missing-feature.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 
 type Reason = (error: KafkaError) => string;
 

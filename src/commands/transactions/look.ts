@@ -11,10 +11,10 @@ import {
 } from '../../client/admin/transactions.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 import { explained } from './explained.ts';
 import { describedTable, hangingTable, listedTable, producersTable, type TransactionTable } from './show.ts';
 

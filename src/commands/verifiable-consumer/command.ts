@@ -5,11 +5,11 @@ import { CommandError, usageError } from '../../console/command-error.ts';
 import { bootstrapOf, checkProperties, connect } from '../../console/connect.ts';
 import { defaultTopic } from '../../console/defaults.ts';
 import { oneWord } from '../../console/one-word.ts';
-import { verifiableConsumerTable } from './options.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { type ReadEventsPlan, readEvents } from '../../console/verifiable/consume-events.ts';
 import { Events, verifiableAnswer, verifiableProperties } from '../../console/verifiable/events.ts';
 import { liveAsMember, tellMemberFailure } from '../../console/verifiable/member-life.ts';
+import { verifiableConsumerTable } from './options.ts';
 
 const remoteAssignor = (name: string): [string, string] => ['group.remote.assignor', name];
 

@@ -8,10 +8,10 @@ import { type CommandError, usageError } from '../../console/command-error.ts';
 import { bootstrapOf, connect } from '../../console/connect.ts';
 import { defaultTopic } from '../../console/defaults.ts';
 import { oneWord } from '../../console/one-word.ts';
-import { verifiableProducerTable } from './options.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { producerPlan } from '../../console/producer/producer-settings.ts';
 import { Events, verifiableAnswer, verifiableProperties } from '../../console/verifiable/events.ts';
+import { verifiableProducerTable } from './options.ts';
 import { type NumbersPlan, SentNumbers } from './send-numbers.ts';
 
 const ACKS = ['0', '1', '-1'];

@@ -7,12 +7,12 @@ import { CommandError, usageError } from '../../console/command-error.ts';
 import { bootstrapOf, clientProperties, connect } from '../../console/connect.ts';
 import { defaultTopic } from '../../console/defaults.ts';
 import { oneWord } from '../../console/one-word.ts';
-import { verifiableShareConsumerTable } from './options.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { beginGroup } from '../../console/share-consumer/begin-group.ts';
 import { shareConsumerPlan } from '../../console/share-consumer/share-consumer-plan.ts';
 import { Events, verifiableAnswer } from '../../console/verifiable/events.ts';
 import { liveAsMember, tellMemberFailure } from '../../console/verifiable/member-life.ts';
+import { verifiableShareConsumerTable } from './options.ts';
 import { ShareEvents, type ShareEventsPlan } from './share-events.ts';
 
 const TYPES: readonly string[] = ['accept', 'release', 'reject', 'renew'] satisfies AcknowledgeType[];

@@ -1,5 +1,5 @@
 /** The keys of producers, consumers and admin clients of Kafka, for `--command-config` files and properties. */
-import { CLIENT_SECURITY_ROWS } from './client-security-keys.ts';
+
 import { type ConfigKeys, configKeys, key, REQUIRED, type ValuesOf } from '../config-key.ts';
 import {
   atLeast,
@@ -11,6 +11,7 @@ import {
   oneOf,
   oneOfIgnoringCase,
 } from '../validators.ts';
+import { CLIENT_SECURITY_ROWS } from './client-security-keys.ts';
 
 const PRODUCER_ROWS = [
   key('bootstrap.servers', 'LIST', REQUIRED, 'HIGH', { valid: list({ filled: true }), effect: true }),

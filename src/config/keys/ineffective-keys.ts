@@ -1,9 +1,9 @@
 /** Decides which keys of a node have no effect in kts, in every notation, in its file and as dynamic configs. */
 import type { BrokerConfig } from '../broker-config.ts';
-import { BROKER_KEYS } from './broker-keys.ts';
 import { type ConfigKey, canonicalText } from '../config-key.ts';
 import { brokerKey, withoutListenerPrefix } from '../config-layers.ts';
 import type { Endpoint } from '../listeners.ts';
+import { BROKER_KEYS } from './broker-keys.ts';
 
 /** The keys that can be set for a single listener, as `listener.name.NAME.KEY`. */
 const OF_ALL_LISTENERS = ['max.connections', 'max.connection.creation.rate'];

@@ -5,7 +5,6 @@
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { assignorNames } from '../assignors.ts';
 import { BrokerConfig } from '../broker-config.ts';
-import { BROKER_KEYS } from '../keys/broker-keys.ts';
 import { ConfigError } from '../config-error.ts';
 import { type ConfigKey, type ConfigKeys, parseValue, REQUIRED } from '../config-key.ts';
 import {
@@ -17,12 +16,13 @@ import {
   withDynamicConfigs,
   withoutListenerPrefix,
 } from '../config-layers.ts';
+import { BROKER_KEYS } from '../keys/broker-keys.ts';
 import { CLIENT_METRICS_KEYS, GROUP_KEYS, GROUP_SYNONYMS } from '../keys/group-keys.ts';
 import { ONLY_IN_FILE } from '../keys/ineffective-keys.ts';
+import { TOPIC_KEYS } from '../keys/topic-keys.ts';
+import { topicValue } from '../topic-config.ts';
 import { brokenPromise } from './security-promises.ts';
 import { checkThreadCounts, refuseReconfiguration } from './thread-counts.ts';
-import { topicValue } from '../topic-config.ts';
-import { TOPIC_KEYS } from '../keys/topic-keys.ts';
 
 const INVALID_CONFIG = 40;
 const INVALID_REQUEST = 42;

@@ -3,10 +3,10 @@
  * be read too late.
  */
 import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { BROKER_KEYS } from '../keys/broker-keys.ts';
 import { canonicalText } from '../config-key.ts';
 import { withoutListenerPrefix } from '../config-layers.ts';
 import type { Properties } from '../config-values.ts';
+import { BROKER_KEYS } from '../keys/broker-keys.ts';
 
 /** Kafka's class, which keeps ACLs in the metadata. Its name stands for kts's own authorizer. */
 const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';

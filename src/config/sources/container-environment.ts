@@ -3,9 +3,10 @@
  * Confluent's image, Bitnami's, wurstmeister's. What they mean comes out as properties of a node; what they ask beyond
  * that (a cluster id, topics to create) beside them.
  */
-import { keyOfVariable, propertiesFromEnvironment } from './environment.ts';
+
 import { addListeners, namesOldListener } from '../keys/old-listener-keys.ts';
 import { isSecretKey } from '../keys/secret-keys.ts';
+import { keyOfVariable, propertiesFromEnvironment } from './environment.ts';
 
 export type Dialect = 'apache' | 'confluent' | 'bitnami' | 'wurstmeister';
 

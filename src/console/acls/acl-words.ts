@@ -1,6 +1,7 @@
 /** Converts the arguments of `acls` to resources and rules like Kafka's tool, and prints them like Java. */
 import { operationsOfRoles, type ResourceAcls, supportedOperations, unsupportedAcl } from '../../admin/acls.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { nearestWord } from '../../base/nearest.ts';
 import type {
   AclEntry,
   AclOperation,
@@ -9,7 +10,6 @@ import type {
   AclResource,
   AclResourceType,
 } from '../../client/admin/acls.ts';
-import { nearestWord } from '../../base/nearest.ts';
 import { ACL_OPERATIONS } from '../../security/authorizer/acl.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { OptionError } from '../parser/option-error.ts';

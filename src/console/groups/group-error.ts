@@ -1,8 +1,8 @@
 /** Explains an error of a broker that concerns a group. */
 import { type GroupsClient, listConsumerGroups } from '../../admin/groups.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import { type GroupDescription, isOfConsumers } from '../../client/admin/groups.ts';
 import { nearestWord } from '../../base/nearest.ts';
+import { type GroupDescription, isOfConsumers } from '../../client/admin/groups.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { CommandError } from '../command-error.ts';

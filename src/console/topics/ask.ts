@@ -2,9 +2,10 @@
  * Handles a missing topic name: on a terminal it asks for one and lists the topics, elsewhere it is an error that lists
  * them.
  */
+
+import { nearestWord } from '../../base/nearest.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { nearestWord } from '../../base/nearest.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { readLine } from '../prompt.ts';

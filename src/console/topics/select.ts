@@ -1,9 +1,9 @@
 /** Selects the topics that match a pattern. */
 import { matchingTopics, topicPattern, withNamesAsTheyAre } from '../../admin/topic-pattern.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { nearestWord } from '../../base/nearest.ts';
 import { type ListedTopic, listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { nearestWord } from '../../base/nearest.ts';
 import { CommandError } from '../command-error.ts';
 
 /** An invalid pattern is an error with a message for people. */

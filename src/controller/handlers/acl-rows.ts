@@ -1,6 +1,7 @@
 /** ACLs: CreateAcls, DeleteAcls, DescribeAcls. */
-import { storedAcls } from '../../metadata/acls.ts';
+
 import { createAclsRow, deleteAclsRow, describeAclsRow } from '../../handlers/acls.ts';
+import { storedAcls } from '../../metadata/acls.ts';
 import type { ApiRow, RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';

@@ -1,8 +1,8 @@
 /** Configs and features: AlterConfigs, IncrementalAlterConfigs, DescribeConfigs, UpdateFeatures. */
 import { alterLoggersOf } from '../../config/broker-loggers.ts';
+import { describeConfigsRow } from '../../handlers/describe-configs.ts';
 import { describeResources } from '../../metadata/describe-resources.ts';
 import { ConfigResourceType } from '../../metadata/image.ts';
-import { describeConfigsRow } from '../../handlers/describe-configs.ts';
 import { type ApiRow, apiRow, type RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';

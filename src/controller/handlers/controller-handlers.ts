@@ -1,6 +1,7 @@
 /** The rows of the controller listener. ApiVersions is the dispatcher's own. */
-import type { ApiRow } from '../../network/server/handler.ts';
+
 import { saslRows } from '../../handlers/sasl.ts';
+import type { ApiRow } from '../../network/server/handler.ts';
 import { aclRows } from './acl-rows.ts';
 import { brokerRows } from './broker-rows.ts';
 import { withClusterRights } from './cluster-rights.ts';

@@ -1,5 +1,5 @@
 /** Delegation tokens: the active controller creates, renews and expires them. Brokers describe them. */
-import type { ApiRow, RequestContext } from '../../network/server/handler.ts';
+
 import {
   authorizeOwner,
   requesterFields,
@@ -7,6 +7,7 @@ import {
   tokenOwner,
   tokenRows,
 } from '../../handlers/delegation-tokens.ts';
+import type { ApiRow, RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { refuseTokenRequest } from '../../security/tokens/delegation-token.ts';
 import { createToken, expireToken, renewToken, type TokenChange } from '../tokens/delegation-tokens.ts';

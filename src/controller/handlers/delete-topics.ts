@@ -1,7 +1,7 @@
 /** DeleteTopics: each name or id of a request is answered separately. */
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
-import type { RequestContext } from '../../network/server/handler.ts';
 import { EXCEEDED_MESSAGE } from '../../network/quotas/mutation-quota.ts';
+import type { RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { DeleteTopicsRequest } from '../../protocol/messages/delete-topics.ts';

@@ -1,8 +1,8 @@
 /** What the handlers of the controller listener share. */
 import type { Logger } from '../../base/logger.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
-import type { ApiRow } from '../../network/server/handler.ts';
 import type { ClientQuotas } from '../../network/quotas/client-quotas.ts';
+import type { ApiRow } from '../../network/server/handler.ts';
 import type { RaftClient } from '../../raft/raft-client.ts';
 import type { Authorization } from '../../security/authorizer/authorization.ts';
 import type { Controller } from '../controller.ts';

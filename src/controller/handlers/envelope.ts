@@ -2,7 +2,13 @@
  * Envelope: a client's request that a broker passes on, with the principal and address of the client (KIP-590). The
  * inner request goes to its own row, and its whole response, header included, travels back inside.
  */
-import { type ApiRow, apiRow, CLOSE_CONNECTION, NO_RESPONSE, type RequestContext } from '../../network/server/handler.ts';
+import {
+  type ApiRow,
+  apiRow,
+  CLOSE_CONNECTION,
+  NO_RESPONSE,
+  type RequestContext,
+} from '../../network/server/handler.ts';
 import { int16At } from '../../protocol/batch/batch.ts';
 import { decodeMessage } from '../../protocol/codec.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';

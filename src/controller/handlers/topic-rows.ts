@@ -1,6 +1,7 @@
 /** Topics: CreateTopics, DeleteTopics, CreatePartitions. */
-import { type ApiRow, apiRow, type RequestContext } from '../../network/server/handler.ts';
+
 import { mutationQuota } from '../../network/quotas/mutation-quota.ts';
+import { type ApiRow, apiRow, type RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { createPartitionsRequest, createPartitionsResponse } from '../../protocol/messages/create-partitions.ts';

@@ -3,8 +3,8 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ClassicGroup } from './classic/classic-group.ts';
 import type { ClassicMember } from './classic/classic-member.ts';
 import { answer, type GroupContext, type GroupResult } from './group-context.ts';
-import type { GroupOffsets } from './offsets/group-offsets.ts';
 import type { GroupRecord } from './group-records.ts';
+import type { GroupOffsets } from './offsets/group-offsets.ts';
 
 export interface ListedGroup {
   readonly groupId: string;

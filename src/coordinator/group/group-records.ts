@@ -16,8 +16,8 @@ import {
 } from '../../protocol/records/group.ts';
 import type { Message } from '../../protocol/schema.ts';
 import type { RecordBytes, RecordSerde } from '../coordinator-shard.ts';
-import type { OffsetAndMetadata, OffsetKey } from './offsets/committed-offset.ts';
 import { CONSUMER_RECORDS, type ConsumerRecord } from './consumer/consumer-records.ts';
+import type { OffsetAndMetadata, OffsetKey } from './offsets/committed-offset.ts';
 import type { RecordRow } from './record-rows.ts';
 import { SHARE_RECORDS, type ShareRecord } from './share/share-records.ts';
 import { STREAMS_RECORDS, type StreamsRecord } from './streams/streams-records.ts';

@@ -6,8 +6,8 @@
 import type { Uuid } from '../../base/uuid.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { View } from '../timeline.ts';
-import type { CommittedOffset } from './offsets/committed-offset.ts';
 import type { GroupRecord } from './group-records.ts';
+import type { CommittedOffset } from './offsets/committed-offset.ts';
 
 /** The type as ListGroups names it. */
 export type GroupType = 'classic' | 'consumer' | 'share' | 'streams';

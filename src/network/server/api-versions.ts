@@ -6,8 +6,8 @@
 import { ApiKey, apiOf } from '../../protocol/apis.ts';
 import { type ApiVersionsRequest, apiVersionsResponse } from '../../protocol/messages/api-versions.ts';
 import type { Encodable } from '../../protocol/schema.ts';
-import type { ApiTable } from './api-table.ts';
 import type { VersionRange } from '../client/link.ts';
+import type { ApiTable } from './api-table.ts';
 
 export type ApiVersionsAnswer = Encodable<typeof apiVersionsResponse>;
 

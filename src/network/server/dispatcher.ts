@@ -11,6 +11,7 @@ import { decodeMessage } from '../../protocol/codec.ts';
 import { decodeRequestHeader, encodeResponseFrame } from '../../protocol/frames.ts';
 import { KafkaError, ProtocolError } from '../../protocol/kafka-error.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../../protocol/messages/api-versions.ts';
+import type { MutableOrigin, RequestThrottle } from '../quotas/request-throttle.ts';
 import type { ApiTable } from './api-table.ts';
 import {
   API_VERSIONS_MAX,
@@ -22,7 +23,6 @@ import {
 import type { FramePool } from './frame-pool.ts';
 import { apiRow, CLOSE_CONNECTION, type HandlerResult, LaterAnswer, NO_RESPONSE } from './handler.ts';
 import type { NetworkMetrics } from './network-metrics.ts';
-import type { MutableOrigin, RequestThrottle } from '../quotas/request-throttle.ts';
 import { type RequestMetrics, RequestTimes } from './request-metrics.ts';
 import { type Outcome, type RequestOrigin, ServerRequest } from './server-request.ts';
 

@@ -5,6 +5,8 @@
 import type { AssertionFailure } from '../../base/assert.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
 import type { Connection, ListenerHandle, Runtime, ServerTls, TimerHandle } from '../../runtime/runtime.ts';
+import type { ConnectionRates } from '../quotas/connection-rates.ts';
+import type { RequestThrottle } from '../quotas/request-throttle.ts';
 import type { ApiTable } from './api-table.ts';
 import type { FeatureVersions } from './api-versions.ts';
 import type { Authenticator } from './authenticator.ts';
@@ -14,8 +16,6 @@ import { Dispatcher } from './dispatcher.ts';
 import { FramePool } from './frame-pool.ts';
 import type { Handshakes } from './handshakes.ts';
 import { NetworkMetrics } from './network-metrics.ts';
-import type { ConnectionRates } from '../quotas/connection-rates.ts';
-import type { RequestThrottle } from '../quotas/request-throttle.ts';
 import { RequestMemory } from './request-memory.ts';
 import type { RequestMetrics } from './request-metrics.ts';
 import { ServerConnection } from './server-connection.ts';

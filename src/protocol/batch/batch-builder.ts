@@ -6,6 +6,7 @@
  * count up from 0 unless `appendAt` says otherwise (compaction, the log's own writes).
  */
 import { varintSize, varlongSize, writeVarint, writeVarlong } from '../../base/varint.ts';
+import { CODEC, compress } from '../compression/compression.ts';
 import {
   ATTRIBUTES_AT,
   BASE_SEQUENCE_AT,
@@ -33,7 +34,6 @@ import {
   TIMESTAMP_TYPE_BIT,
   TRANSACTIONAL_BIT,
 } from './batch.ts';
-import { CODEC, compress } from '../compression/compression.ts';
 
 export interface BatchOptions {
   /** A CODEC number. Default none. */

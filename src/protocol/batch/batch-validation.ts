@@ -8,6 +8,9 @@
  */
 
 import { readVarint, varintEnd } from '../../base/varint.ts';
+import { CODEC, decompress, InflatedTooLargeError } from '../compression/compression.ts';
+import { ErrorCode } from '../error-codes.ts';
+import { ProtocolError } from '../kafka-error.ts';
 import {
   BATCH_CORRUPT,
   BATCH_HEADER_BYTES,
@@ -31,9 +34,6 @@ import {
   recordCountAt,
   wholeBatchSize,
 } from './batch.ts';
-import { CODEC, decompress, InflatedTooLargeError } from '../compression/compression.ts';
-import { ErrorCode } from '../error-codes.ts';
-import { ProtocolError } from '../kafka-error.ts';
 import { DEFAULT_MAX_INFLATED_BYTES, RecordCursor } from './record.ts';
 import {
   WALK_BAD_TIMESTAMP,

@@ -5,6 +5,9 @@
  * Nothing is judged here: a damaged message becomes a damaged batch of the same offset, which holds its bytes, so that whoever reads
  * the batches treats both alike.
  */
+
+import { CODEC } from '../compression/compression.ts';
+import { ProtocolError } from '../kafka-error.ts';
 import {
   BATCH_HEADER_BYTES,
   baseOffsetAt,
@@ -18,8 +21,6 @@ import {
   wholeBatchSize,
 } from './batch.ts';
 import { BatchBuilder } from './batch-builder.ts';
-import { CODEC } from '../compression/compression.ts';
-import { ProtocolError } from '../kafka-error.ts';
 import { type OldMessage, oldMessageAt, oldRecords } from './old-messages.ts';
 
 /** What a producer puts into a batch by default. */

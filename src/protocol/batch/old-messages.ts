@@ -2,10 +2,11 @@
  * The messages of Kafka before 0.11 (formats 0 and 1), which logs may still have from then: an offset, a size, a checksum, and one
  * record, or several of them compressed as the value of one message. Format 0 has no timestamps.
  */
-import { batchSizeAt, CODEC_MASK, int32At, int64At, magicAt, NO_TIMESTAMP, TIMESTAMP_TYPE_BIT } from './batch.ts';
+
 import { CODEC, decompress, InflatedTooLargeError } from '../compression/compression.ts';
 import { inflateLz4 } from '../compression/lz4.ts';
 import { ProtocolError } from '../kafka-error.ts';
+import { batchSizeAt, CODEC_MASK, int32At, int64At, magicAt, NO_TIMESTAMP, TIMESTAMP_TYPE_BIT } from './batch.ts';
 import { DEFAULT_MAX_INFLATED_BYTES } from './record.ts';
 
 const ATTRIBUTES_AT = 17;

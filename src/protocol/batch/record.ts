@@ -3,6 +3,8 @@
  * only when asked for, as views into the batch or into its inflated records. Any malformed record is a ProtocolError.
  */
 import { readVarint, readVarlong, varintEnd } from '../../base/varint.ts';
+import { CODEC, decompress } from '../compression/compression.ts';
+import { ProtocolError } from '../kafka-error.ts';
 import {
   BATCH_HEADER_BYTES,
   baseOffsetAt,
@@ -15,8 +17,6 @@ import {
   maxTimestampAt,
   recordCountAt,
 } from './batch.ts';
-import { CODEC, decompress } from '../compression/compression.ts';
-import { ProtocolError } from '../kafka-error.ts';
 
 /** What a single batch may inflate to at most. Brokers take no larger ones, and readers have to get over all that brokers take. */
 export const DEFAULT_MAX_INFLATED_BYTES = 1 << 30;

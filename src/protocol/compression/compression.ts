@@ -5,9 +5,9 @@
  * Inflating never gives more than the caller's bound: beyond it InflatedTooLargeError, on damage ProtocolError.
  */
 import { zlibModule } from '../../runtime/builtin-modules.ts';
+import { ProtocolError } from '../kafka-error.ts';
 import { deflateLz4, inflateLz4 } from './lz4.ts';
 import { deflateSnappy, inflateSnappy } from './snappy.ts';
-import { ProtocolError } from '../kafka-error.ts';
 
 /** The numbers in a batch's attributes. */
 export const CODEC = { none: 0, gzip: 1, snappy: 2, lz4: 3, zstd: 4 } as const;

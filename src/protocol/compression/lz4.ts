@@ -2,8 +2,9 @@
  * LZ4 in its frame format with independent blocks, as Kafka writes and requires it. Blocks are compressed here (the
  * native package is no quicker) and inflated natively where that loads and pays.
  */
-import { nativeLz4 } from './native.ts';
+
 import { ProtocolError } from '../kafka-error.ts';
+import { nativeLz4 } from './native.ts';
 
 const MAGIC = 0x184d2204;
 const VERSION_BITS = 0x40;

@@ -3,8 +3,8 @@
  * The JavaScript form of the block codec; compression.ts takes a native one instead where it loads.
  */
 import { readUnsignedVarint, varintEnd, writeUnsignedVarint } from '../../base/varint.ts';
-import { nativeSnappy } from './native.ts';
 import { ProtocolError } from '../kafka-error.ts';
+import { nativeSnappy } from './native.ts';
 
 /**
  * Compresses or inflates one bare snappy block. Before inflating, the caller has checked the length that the block

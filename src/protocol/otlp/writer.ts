@@ -1,6 +1,5 @@
 /** Writes metrics as clients push them (KIP-714): OpenTelemetry's MetricsData in protobuf. otlp.ts reads them. */
 import { unsignedVarintSize, writeUnsignedVarint } from '../../base/varint.ts';
-import type { Attribute } from './reader.ts';
 import {
   ANY_VALUE,
   DATA,
@@ -14,6 +13,7 @@ import {
   TEMPORALITY,
   WIRE,
 } from './fields.ts';
+import type { Attribute } from './reader.ts';
 
 export interface NewPoint {
   readonly name: string;

@@ -1,10 +1,11 @@
 /**
  * The Runtime of the operating system. Engine code never imports it: the executable and the public modules pass it in.
  */
+
+import type { Runtime } from '../runtime.ts';
 import { nodeFiles } from './node-files.ts';
 import { nodeSockets } from './node-sockets.ts';
 import { nodeClock, nodeRandom, nodeTimers } from './node-time.ts';
-import type { Runtime } from '../runtime.ts';
 
 export const nodeRuntime: Runtime = {
   clock: nodeClock,

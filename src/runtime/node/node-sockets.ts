@@ -6,9 +6,9 @@
  */
 import type { NetConnectOpts, Socket, SocketConstructorOpts } from 'node:net';
 import { netModule } from '../builtin-modules.ts';
-import { endsOf, NodeConnection, ReadPath } from './node-connection.ts';
 import type { Connection, ConnectOptions, ListenerHandle, ServerTls, Sockets } from '../runtime.ts';
 import { startListening } from '../start-listening.ts';
+import { endsOf, NodeConnection, ReadPath } from './node-connection.ts';
 
 /**
  * Node lets a socket read into memory of its owner (`onread`), but only sockets that it makes itself: an accepted one has

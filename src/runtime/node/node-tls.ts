@@ -14,8 +14,8 @@ import {
   type Server,
   type TLSSocket,
 } from 'node:tls';
-import { NodeConnection, ReadPath } from './node-connection.ts';
 import type { ClientTls, Connection, ConnectOptions, ServerTls, TlsOptions } from '../runtime.ts';
+import { NodeConnection, ReadPath } from './node-connection.ts';
 
 const copied = (texts: string | readonly string[] | undefined): string | string[] | undefined =>
   typeof texts === 'object' ? [...texts] : texts;

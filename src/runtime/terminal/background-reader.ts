@@ -4,9 +4,9 @@
  */
 import type { Worker as Thread } from 'node:worker_threads';
 import { asError } from '../../base/as-error.ts';
+import { startThread, systemError } from '../thread.ts';
 import { CUT, END, PIECE, type ThreadInput } from './piece-writer.ts';
 import { endAt, FREE, handOver, markAt, PIECES, STOP_AT, sharedPieces } from './shared-pieces.ts';
-import { startThread, systemError } from '../thread.ts';
 
 export interface Piece {
   /** Valid until the next piece is requested. */

@@ -4,6 +4,7 @@
  */
 import type { Worker as Thread } from 'node:worker_threads';
 import { asError } from '../../base/as-error.ts';
+import { startThread, systemError } from '../thread.ts';
 import {
   awaitState,
   ERRNO_AT,
@@ -16,7 +17,6 @@ import {
   sharedPieces,
   stateAt,
 } from './shared-pieces.ts';
-import { startThread, systemError } from '../thread.ts';
 
 export class BackgroundWriter {
   readonly #buffers: readonly Buffer[];
@@ -33,7 +33,7 @@ export class BackgroundWriter {
     const shared = sharedPieces(descriptor, pieceBytes);
     this.#buffers = shared.pieces.map((piece) => Buffer.from(piece));
     this.#control = shared.control;
-    this.#thread = startThread('runtime/output-worker', shared);
+    this.#thread = startThread('runtime/terminal/output-worker', shared);
     this.#thread.on('error', (error) => {
       this.#error = asError(error);
     });

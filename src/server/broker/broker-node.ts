@@ -5,27 +5,31 @@
 import { assert } from '../../base/assert.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Uuid } from '../../base/uuid.ts';
-import { absentPartitionError } from '../../broker/partition/absent-partition.ts';
-import { AutoTopicCreation } from '../../broker/topics/auto-topic-creation.ts';
 import { BrokerMetadataPublisher } from '../../broker/broker-metadata-publisher.ts';
 import type { BrokerRequests } from '../../broker/broker-requests.ts';
 import { endpointOf } from '../../broker/cluster-nodes.ts';
 import type { Coordinators } from '../../broker/coordinators.ts';
-import { effectiveTopicConfig } from '../../broker/topics/effective-topic-config.ts';
 import { FetchSessionCache } from '../../broker/fetch/fetch-session.ts';
-import { FullDisks } from '../../broker/partition/full-disks.ts';
 import { firstRows } from '../../broker/handlers/first-rows.ts';
+import { absentPartitionError } from '../../broker/partition/absent-partition.ts';
+import { FullDisks } from '../../broker/partition/full-disks.ts';
 import { IsrExpiration } from '../../broker/partition/isr-expiration.ts';
 import type { PartitionSurroundings } from '../../broker/partition/partition.ts';
 import { ReplicaManager } from '../../broker/partition/replica-manager.ts';
+import { TurnAppends } from '../../broker/produce/turn-appends.ts';
 import { DirectoryMoves } from '../../broker/replication/directory-moves.ts';
 import { replicaFetcherSettings } from '../../broker/replication/fetcher-settings.ts';
 import { ReplicaFetchers } from '../../broker/replication/replica-fetchers.ts';
-import { type ReplicationQuota, replicationQuota, type ThrottledSide } from '../../broker/replication/replication-quota.ts';
+import {
+  type ReplicationQuota,
+  replicationQuota,
+  type ThrottledSide,
+} from '../../broker/replication/replication-quota.ts';
 import type { BrokerServices } from '../../broker/services.ts';
 import type { SharePartitions } from '../../broker/share/share-partitions.ts';
 import type { ClientMetricsManager } from '../../broker/telemetry/client-metrics-manager.ts';
-import { TurnAppends } from '../../broker/produce/turn-appends.ts';
+import { AutoTopicCreation } from '../../broker/topics/auto-topic-creation.ts';
+import { effectiveTopicConfig } from '../../broker/topics/effective-topic-config.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { withDynamicConfigs } from '../../config/config-layers.ts';
 import type { ConfigRules } from '../../config/rules/config-rules.ts';
@@ -38,23 +42,26 @@ import { SUPPORTED_FEATURES } from '../../metadata/features.ts';
 import { type MetadataImage, metadataVersionOf } from '../../metadata/image.ts';
 import type { Address } from '../../network/address.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
-import type { ApiRow } from '../../network/server/handler.ts';
 import type { ClientQuotas } from '../../network/quotas/client-quotas.ts';
+import type { ApiRow } from '../../network/server/handler.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { allocateProducerIdsRequest, allocateProducerIdsResponse } from '../../protocol/messages/allocate-producer-ids.ts';
+import {
+  allocateProducerIdsRequest,
+  allocateProducerIdsResponse,
+} from '../../protocol/messages/allocate-producer-ids.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { Authorization } from '../../security/authorizer/authorization.ts';
 import type { LogManager } from '../../storage/directories/log-manager.ts';
 import type { UnifiedLog } from '../../storage/log/unified-log.ts';
+import type { ControllerChannels } from '../channel/controller-channels.ts';
+import type { AdvertisedEndpoint } from '../listeners/node-listeners.ts';
+import type { QuorumNode } from '../quorum/quorum-node.ts';
 import { AlterPartitionManager } from './alter-partition-manager.ts';
 import { AssignmentsManager } from './assignments-manager.ts';
 import { BrokerLifecycle } from './broker-lifecycle.ts';
 import { cleanerSettings, cordonDirectories, openBrokerLogs, producerSettings } from './broker-logs.ts';
-import type { ControllerChannels } from '../channel/controller-channels.ts';
 import type { CoordinatingBrokerOptions } from './coordinating-broker.ts';
-import type { AdvertisedEndpoint } from '../listeners/node-listeners.ts';
-import type { QuorumNode } from '../quorum/quorum-node.ts';
 
 export { announcedApis } from '../../broker/handlers/first-rows.ts';
 
@@ -164,7 +171,9 @@ export class BrokerNode {
   /** Loads the code of all other APIs, in parts between which requests have their turn. */
   async *furtherRows(): AsyncGenerator<readonly ApiRow[]> {
     const { config, configRules, runtime, quorum, logger } = this.#options;
-    const { furtherRows, openClientMetrics, IneffectiveConfigs } = await import('../../broker/handlers/further-rows.ts');
+    const { furtherRows, openClientMetrics, IneffectiveConfigs } = await import(
+      '../../broker/handlers/further-rows.ts'
+    );
     quorum.loader.addPublisher(new IneffectiveConfigs(config, logger.named('kafka.server.DynamicBrokerConfig')));
     this.#clientMetrics = openClientMetrics(config, runtime, () => this.#image);
     yield furtherRows(this.#services, config, configRules);

@@ -7,11 +7,11 @@ import { groupHandlers } from '../../broker/handlers/group/group-handlers.ts';
 import { shareRows } from '../../broker/handlers/share/share-rows.ts';
 import { shareStateRows } from '../../broker/handlers/share/share-state-rows.ts';
 import { transactionHandlers } from '../../broker/handlers/transaction/transaction-handlers.ts';
-import { joinWithOffsets } from '../../broker/transactions/join-transaction.ts';
 import type { BrokerServices } from '../../broker/services.ts';
 import { DeadLetters } from '../../broker/share/dead-letters.ts';
 import { SharePartitions } from '../../broker/share/share-partitions.ts';
 import { StreamsTopicCreation } from '../../broker/topics/streams-topic-creation.ts';
+import { joinWithOffsets } from '../../broker/transactions/join-transaction.ts';
 import { writeTxnMarkers } from '../../broker/transactions/txn-markers.ts';
 import type { ApiRow } from '../../network/server/handler.ts';
 

@@ -6,22 +6,22 @@ import type { Logger } from '../../base/logger.ts';
 import { randomUuid, type Uuid } from '../../base/uuid.ts';
 import type { ControllerChannel } from '../../broker/services.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
-import type { ConfigRules } from '../../config/rules/config-rules.ts';
 import { SECURITY_PROTOCOLS } from '../../config/listeners.ts';
+import type { ConfigRules } from '../../config/rules/config-rules.ts';
 import { Controller } from '../../controller/controller.ts';
 import type { ControllerConfig, TokenConfig } from '../../controller/controller-config.ts';
 import { firstRows } from '../../controller/handlers/first-rows.ts';
-import type { ApiRow } from '../../network/server/handler.ts';
 import type { ClientQuotas } from '../../network/quotas/client-quotas.ts';
+import type { ApiRow } from '../../network/server/handler.ts';
 import type { VoterEndpoint } from '../../raft/voters.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { Authorization } from '../../security/authorizer/authorization.ts';
-import { readBootstrap } from '../quorum/bootstrap-metadata.ts';
-import { BrokerLiveness } from './broker-liveness.ts';
-import { ControllerRegistrationSender } from './controller-registration.ts';
 import type { ListenerDeps } from '../listeners/listener-kind.ts';
+import { readBootstrap } from '../quorum/bootstrap-metadata.ts';
 import type { QuorumNode } from '../quorum/quorum-node.ts';
 import { raftRows } from '../quorum/raft-rows.ts';
+import { BrokerLiveness } from './broker-liveness.ts';
+import { ControllerRegistrationSender } from './controller-registration.ts';
 
 export { CONTROLLER_APIS } from '../../controller/handlers/first-rows.ts';
 

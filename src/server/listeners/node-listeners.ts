@@ -7,25 +7,25 @@ import { KtsError } from '../../base/kts-error.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
 import { type BrokerConfig, resolveEndpoint } from '../../config/broker-config.ts';
 import type { Endpoint } from '../../config/listeners.ts';
+import type { VersionRange } from '../../network/client/link.ts';
+import type { ClientQuotas } from '../../network/quotas/client-quotas.ts';
+import { ConnectionRates } from '../../network/quotas/connection-rates.ts';
+import { RequestThrottle } from '../../network/quotas/request-throttle.ts';
 import { ApiTable } from '../../network/server/api-table.ts';
 import type { FeatureVersions } from '../../network/server/api-versions.ts';
 import type { Authenticator } from '../../network/server/authenticator.ts';
 import type { ConnectionLimitOptions } from '../../network/server/connection-limits.ts';
 import type { ApiRow } from '../../network/server/handler.ts';
-import type { VersionRange } from '../../network/client/link.ts';
-import type { ClientQuotas } from '../../network/quotas/client-quotas.ts';
-import { ConnectionRates } from '../../network/quotas/connection-rates.ts';
-import { RequestThrottle } from '../../network/quotas/request-throttle.ts';
 import { RequestMetrics } from '../../network/server/request-metrics.ts';
 import { type Listener, type ListenerOptions, RequestServer } from '../../network/server/request-server.ts';
 import type { VoterEndpoint } from '../../raft/voters.ts';
 import { addressesOf, canonicalHostName } from '../../runtime/host-names.ts';
 import type { Runtime, ServerTls } from '../../runtime/runtime.ts';
 import { listenerKind } from '../../zookeeper/era.ts';
+import type { QuorumNode } from '../quorum/quorum-node.ts';
 import type { ListenerDeps, ListenerKind } from './listener-kind.ts';
 import type { ListenerSecurity } from './listener-security.ts';
 import { openListenersWarning } from './open-listeners.ts';
-import type { QuorumNode } from '../quorum/quorum-node.ts';
 
 /**
  * The backlog where `socket.listen.backlog.size` has its default: as many connections as the system allows may wait to

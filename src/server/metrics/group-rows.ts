@@ -3,8 +3,8 @@
  * offsets. While a coordinator loads its groups it tells none.
  */
 import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts';
-import type { FetchedTopic } from '../../coordinator/group/offsets/group-offsets.ts';
 import type { ListedGroup } from '../../coordinator/group/group-queries.ts';
+import type { FetchedTopic } from '../../coordinator/group/offsets/group-offsets.ts';
 import type { MeasuredGroups } from './measured-groups.ts';
 import { type Metric, metricsOf, type Sample } from './metric.ts';
 

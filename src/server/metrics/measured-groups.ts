@@ -1,7 +1,7 @@
 /** The groups that this broker coordinates, and the ends of the partitions that they read. */
 import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts';
-import type { FetchedTopic } from '../../coordinator/group/offsets/group-offsets.ts';
 import type { ListedGroup } from '../../coordinator/group/group-queries.ts';
+import type { FetchedTopic } from '../../coordinator/group/offsets/group-offsets.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { BrokerParts } from '../broker/broker-node.ts';
 import { endKey, type RemoteEnds } from './remote-ends.ts';

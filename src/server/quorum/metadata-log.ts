@@ -15,8 +15,8 @@ import type { OffsetAndEpoch, RaftLog } from '../../raft/raft-log.ts';
 import { makePrivateDirectory } from '../../runtime/private-files.ts';
 import { DEFAULT_LOG_CONFIG, NEVER_MS } from '../../storage/log/log-config.ts';
 import { isOutOfSpace, type LogContext } from '../../storage/log/log-context.ts';
-import type { LogSegment } from '../../storage/segment/log-segment.ts';
 import { UnifiedLog } from '../../storage/log/unified-log.ts';
+import type { LogSegment } from '../../storage/segment/log-segment.ts';
 import { MetadataTail } from './metadata-tail.ts';
 
 export const METADATA_TOPIC = '__cluster_metadata';

@@ -12,19 +12,19 @@ import type { MetadataImage } from '../../metadata/image.ts';
 import { MetadataLoader } from '../../metadata/loader.ts';
 import { SnapshotGenerator } from '../../metadata/snapshot-generator.ts';
 import { addressText } from '../../network/address.ts';
-import type { FeatureVersions } from '../../network/server/api-versions.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
 import type { LinkTraffic } from '../../network/client/link-traffic.ts';
+import type { FeatureVersions } from '../../network/server/api-versions.ts';
 import { RaftNode } from '../../raft/raft-node.ts';
 import { staticVoter, type VoterEndpoint } from '../../raft/voters.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { FilePool } from '../../storage/file-pool.ts';
 import type { LogContext } from '../../storage/log/log-context.ts';
 import type { UnifiedLog } from '../../storage/log/unified-log.ts';
-import { METADATA_TOPIC, MetadataLog } from './metadata-log.ts';
-import { probe } from '../probe.ts';
-import { RaftLinks } from './raft-transport.ts';
 import type { ControllerAddress } from '../channel/remote-controller-channel.ts';
+import { probe } from '../probe.ts';
+import { METADATA_TOPIC, MetadataLog } from './metadata-log.ts';
+import { RaftLinks } from './raft-transport.ts';
 
 export interface QuorumNodeOptions {
   readonly config: BrokerConfig;

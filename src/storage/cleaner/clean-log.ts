@@ -19,8 +19,8 @@ import {
 } from '../../protocol/batch/batch.ts';
 import { CODEC, decompress } from '../../protocol/compression/compression.ts';
 import type { FileHandle } from '../../runtime/runtime.ts';
-import { damaged } from '../segment/batch-scan.ts';
 import { INDEX_SUFFIX, LOG_SUFFIX, offsetName, TIME_INDEX_SUFFIX } from '../file-names.ts';
+import { damaged } from '../segment/batch-scan.ts';
 import { BatchChunks } from './batch-chunks.ts';
 import { BatchCleaner } from './batch-cleaner.ts';
 import { removeCleaned } from './cleaned-files.ts';

@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { batchSizeAt, lastOffsetAt, maxTimestampAt } from '../../protocol/batch/batch.ts';
 import type { FileHandle, Files } from '../../runtime/runtime.ts';
-import type { EntryFile } from '../segment/entry-file.ts';
+import { RESERVED_BYTES } from '../directories/space-guard.ts';
 import {
   CLEANED_SUFFIX,
   INDEX_SUFFIX,
@@ -15,8 +15,8 @@ import {
   TXN_INDEX_SUFFIX,
 } from '../file-names.ts';
 import { FilePool } from '../file-pool.ts';
+import type { EntryFile } from '../segment/entry-file.ts';
 import { OffsetIndex } from '../segment/offset-index.ts';
-import { RESERVED_BYTES } from '../directories/space-guard.ts';
 import { TimeIndex } from '../segment/time-index.ts';
 import { TransactionIndex } from '../segment/transaction-index.ts';
 import { removeCleaned } from './cleaned-files.ts';

@@ -1,7 +1,7 @@
 /** What a thread has to know of a log to clean it. */
 import { DEFAULT_MAX_INFLATED_BYTES } from '../../protocol/batch/record.ts';
-import type { LogSegment } from '../segment/log-segment.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
+import type { LogSegment } from '../segment/log-segment.ts';
 import type { CleanableRange } from './cleanable.ts';
 import type { AbortedTransaction, CleanerJob, ProducerMark } from './cleaner-job.ts';
 import type { CleanerSettings } from './cleaner-settings.ts';

@@ -3,7 +3,13 @@
  * of the records that it has seen are superseded it keeps in a bit for each, so that the second pass need not hash their keys
  * again, nor look into a batch whose records all stay or all go.
  */
-import { BATCH_HEADER_BYTES, baseOffsetAt, batchSizeAt, lastOffsetAt, recordCountAt } from '../../protocol/batch/batch.ts';
+import {
+  BATCH_HEADER_BYTES,
+  baseOffsetAt,
+  batchSizeAt,
+  lastOffsetAt,
+  recordCountAt,
+} from '../../protocol/batch/batch.ts';
 import { OffsetBits } from './offset-bits.ts';
 import { OffsetMap } from './offset-map.ts';
 import { RecordSpans } from './record-spans.ts';

@@ -6,9 +6,9 @@
  */
 import { join } from 'node:path';
 import type { LogContext } from '../log/log-context.ts';
+import { UnifiedLog } from '../log/unified-log.ts';
 import type { LogDirectory } from './log-directory.ts';
 import type { LogRemoval } from './log-removal.ts';
-import { UnifiedLog } from '../log/unified-log.ts';
 
 /** What LogManager does with the partition's present log and with a failing disk. */
 export interface PresentLogs {

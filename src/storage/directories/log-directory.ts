@@ -8,13 +8,6 @@ import type { Logger } from '../../base/logger.ts';
 import { MIGRATING_DIR, type Uuid } from '../../base/uuid.ts';
 import type { FileLock, Files } from '../../runtime/runtime.ts';
 import {
-  CorruptCheckpointError,
-  encodeOffsetCheckpoint,
-  type OffsetCheckpoint,
-  readOffsetCheckpoint,
-} from './checkpoint-file.ts';
-import { type CleanShutdown, readCleanShutdownFile } from './clean-shutdown-file.ts';
-import {
   CLEANER_OFFSET_CHECKPOINT,
   HIGH_WATERMARK_CHECKPOINT,
   LOCK_FILE,
@@ -23,9 +16,16 @@ import {
 } from '../file-names.ts';
 import { GroupCommit } from '../log/group-commit.ts';
 import type { LogContext } from '../log/log-context.ts';
-import { readMetaProperties } from './meta-properties.ts';
-import { hasTransactionIndexes } from '../recovery/transaction-index-mark.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
+import { hasTransactionIndexes } from '../recovery/transaction-index-mark.ts';
+import {
+  CorruptCheckpointError,
+  encodeOffsetCheckpoint,
+  type OffsetCheckpoint,
+  readOffsetCheckpoint,
+} from './checkpoint-file.ts';
+import { type CleanShutdown, readCleanShutdownFile } from './clean-shutdown-file.ts';
+import { readMetaProperties } from './meta-properties.ts';
 
 /** The content of the checkpoint files when the directory was opened. */
 export interface LoadedCheckpoints {

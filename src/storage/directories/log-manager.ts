@@ -12,18 +12,25 @@ import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { overridesText } from '../../config/topic-config.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { indexWholeLog } from '../producers/aborted-transactions.ts';
-import { removeCleanShutdownFile, UNKNOWN_BROKER_EPOCH, writeCleanShutdownFile } from './clean-shutdown-file.ts';
 import { DEFAULT_CLEANER_SETTINGS } from '../cleaner/cleaner-settings.ts';
 import { LogCleaner } from '../cleaner/log-cleaner.ts';
 import { startCleanerThread } from '../cleaner/start-cleaner-thread.ts';
 import { partitionDirectory } from '../file-names.ts';
 import { FilePool } from '../file-pool.ts';
-import { FutureLogs } from './future-logs.ts';
 import type { LogConfig } from '../log/log-config.ts';
 import { hasDiskFailed, isOutOfSpace, type LogContext } from '../log/log-context.ts';
+import { UnifiedLog } from '../log/unified-log.ts';
+import { indexWholeLog } from '../producers/aborted-transactions.ts';
+import {
+  type DirectoryLoad,
+  type FoundDirectory,
+  loadDirectory,
+  openPromoted,
+} from '../recovery/log-directory-loader.ts';
+import { writeIndexMark } from '../recovery/transaction-index-mark.ts';
+import { removeCleanShutdownFile, UNKNOWN_BROKER_EPOCH, writeCleanShutdownFile } from './clean-shutdown-file.ts';
+import { FutureLogs } from './future-logs.ts';
 import { LogDirectory } from './log-directory.ts';
-import { type DirectoryLoad, type FoundDirectory, loadDirectory, openPromoted } from '../recovery/log-directory-loader.ts';
 import {
   DEFAULT_LOG_MANAGER_INTERVALS,
   type LogManagerIntervals,
@@ -34,8 +41,6 @@ import { chooseDirectory } from './log-placement.ts';
 import { LogRemoval } from './log-removal.ts';
 import { LogScheduler } from './log-scheduler.ts';
 import { SpaceGuard } from './space-guard.ts';
-import { writeIndexMark } from '../recovery/transaction-index-mark.ts';
-import { UnifiedLog } from '../log/unified-log.ts';
 
 export interface LogRequest {
   readonly topic: string;

@@ -7,9 +7,9 @@ import type { Logger } from '../../base/logger.ts';
 import { randomUuid, type Uuid, uuidToBytes } from '../../base/uuid.ts';
 import type { Files, Random } from '../../runtime/runtime.ts';
 import { markedPartitionDirectory, partitionDirectory } from '../file-names.ts';
+import { topicIdOfDirectory } from '../log/partition-metadata.ts';
 import type { LogDirectory } from './log-directory.ts';
 import type { LogScheduler } from './log-scheduler.ts';
-import { topicIdOfDirectory } from '../log/partition-metadata.ts';
 
 interface NamedPartition {
   readonly topic: string;

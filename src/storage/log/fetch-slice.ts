@@ -5,8 +5,8 @@
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { RecordsSource } from '../../protocol/schema.ts';
-import { walkHeaders } from '../segment/batch-scan.ts';
 import type { PooledFile } from '../file-pool.ts';
+import { walkHeaders } from '../segment/batch-scan.ts';
 
 export class FetchSlice implements RecordsSource {
   readonly sizeInBytes: number;

@@ -13,10 +13,10 @@ import {
   producerIdAt,
 } from '../../protocol/batch/batch.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
+import type { ProducerEntry, ProducerState } from '../producers/producer-state.ts';
 import type { LocalLog } from './local-log.ts';
 import { DEFAULT_LOG_CONFIG } from './log-config.ts';
 import type { LogHealth } from './log-health.ts';
-import type { ProducerEntry, ProducerState } from '../producers/producer-state.ts';
 
 /** So many bytes are written at once, however many more are to come. */
 const MOST_BYTES = 256 * 1024;

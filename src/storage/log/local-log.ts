@@ -11,16 +11,16 @@ import { baseOffsetAt } from '../../protocol/batch/batch.ts';
 import type { CleanedSegment } from '../cleaner/cleaner-job.ts';
 import type { LogCleaning } from '../cleaner/log-cleaning.ts';
 import { swapSegments } from '../cleaner/segment-swap.ts';
-import type { FetchSlice } from './fetch-slice.ts';
 import { PARTITION_METADATA } from '../file-names.ts';
-import type { LogConfig } from './log-config.ts';
-import type { LogContext } from './log-context.ts';
-import type { LogHealth } from './log-health.ts';
 import { createSegment, type LoadedLog, type SegmentScope } from '../recovery/log-loader.ts';
 import type { LogSegment, RollLimits } from '../segment/log-segment.ts';
 import { floorSegment, type ReadOptions, sliceSegments } from '../segment/segment-read.ts';
 import { discardSegmentLater, discardTail } from '../segment/segment-removal.ts';
 import { syncDirectory, syncFile } from '../sync-directory.ts';
+import type { FetchSlice } from './fetch-slice.ts';
+import type { LogConfig } from './log-config.ts';
+import type { LogContext } from './log-context.ts';
+import type { LogHealth } from './log-health.ts';
 
 export interface LocalLogOptions {
   readonly path: string;

@@ -3,8 +3,8 @@ import type { AssertionFailure } from '../../base/assert.ts';
 import type { Histogram } from '../../base/histogram.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Clock, Files, Random, Timers } from '../../runtime/runtime.ts';
-import type { FilePool } from '../file-pool.ts';
 import type { SpaceGuard } from '../directories/space-guard.ts';
+import type { FilePool } from '../file-pool.ts';
 
 export interface LogContext {
   readonly files: Files;

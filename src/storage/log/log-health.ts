@@ -6,8 +6,8 @@
 import { AssertionFailure } from '../../base/assert.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { isDiskError, isOutOfSpace, type LogContext } from './log-context.ts';
 import { CutBackError } from '../segment/log-segment.ts';
+import { isDiskError, isOutOfSpace, type LogContext } from './log-context.ts';
 
 export class LogHealth {
   /** Why the log takes no more calls, if so. */

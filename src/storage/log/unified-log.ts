@@ -8,32 +8,38 @@
 import { dirname, join } from 'node:path';
 import { MIGRATING_DIR, type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { type AppendOrigin, CLIENT_ORIGIN } from '../../protocol/batch/append-origin.ts';
-import { baseOffsetAt, batchSizeAt, maxTimestampAt, NO_TIMESTAMP, partitionLeaderEpochAt } from '../../protocol/batch/batch.ts';
+import {
+  baseOffsetAt,
+  batchSizeAt,
+  maxTimestampAt,
+  NO_TIMESTAMP,
+  partitionLeaderEpochAt,
+} from '../../protocol/batch/batch.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { checkBatchSizes, latestTimestamp, numberBatches, numberedBatches } from './append-checks.ts';
 import type { CleanedSegment } from '../cleaner/cleaner-job.ts';
 import { LogCleaning } from '../cleaner/log-cleaning.ts';
+import { LogFlushes } from '../directories/log-flushes.ts';
+import { offsetName, SNAPSHOT_SUFFIX } from '../file-names.ts';
+import { reloadProducerState } from '../producers/producer-loading.ts';
+import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts';
+import type { ProducerBatch, ProducerState } from '../producers/producer-state.ts';
+import { type LoadedLog, loadLog } from '../recovery/log-loader.ts';
+import { type LogSegment, MAX_RELATIVE_OFFSET } from '../segment/log-segment.ts';
+import { findAborted, type ReadOptions } from '../segment/segment-read.ts';
+import type { AbortedTransaction } from '../segment/transaction-index.ts';
+import { checkBatchSizes, latestTimestamp, numberBatches, numberedBatches } from './append-checks.ts';
 import { EpochFile } from './epoch-file.ts';
 import { EMPTY_SLICE, type FetchSlice } from './fetch-slice.ts';
-import { offsetName, SNAPSHOT_SUFFIX } from '../file-names.ts';
 import { HeldBatches, type HeldGroup } from './held-batches.ts';
 import type { EpochEndOffset, LeaderEpochCache } from './leader-epoch-cache.ts';
 import { LocalLog } from './local-log.ts';
 import type { LogConfig } from './log-config.ts';
 import type { LogContext } from './log-context.ts';
-import { LogFlushes } from '../directories/log-flushes.ts';
 import { LogHealth } from './log-health.ts';
-import { type LoadedLog, loadLog } from '../recovery/log-loader.ts';
 import { planRetention } from './log-retention.ts';
-import { type LogSegment, MAX_RELATIVE_OFFSET } from '../segment/log-segment.ts';
 import { findOffsetByTimestamp, findOffsetOfMaxTimestamp, type TimestampedOffset } from './offset-by-timestamp.ts';
 import type { OpenLogOptions } from './open-log-options.ts';
-import { reloadProducerState } from '../producers/producer-loading.ts';
-import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts';
-import type { ProducerBatch, ProducerState } from '../producers/producer-state.ts';
-import { findAborted, type ReadOptions } from '../segment/segment-read.ts';
-import type { AbortedTransaction } from '../segment/transaction-index.ts';
 
 export interface AppendResult {
   readonly baseOffset: number;

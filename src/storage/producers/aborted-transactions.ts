@@ -4,13 +4,13 @@
  */
 import { isTransactionalAt } from '../../protocol/batch/batch.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { walkProducers } from '../segment/batch-scan.ts';
 import type { LogContext } from '../log/log-context.ts';
+import { walkProducers } from '../segment/batch-scan.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
+import { syncDirectory } from '../sync-directory.ts';
 import type { EndedTransaction } from './open-transactions.ts';
 import { producersBefore } from './producer-loading.ts';
 import type { ProducerState } from './producer-state.ts';
-import { syncDirectory } from '../sync-directory.ts';
 
 /** About a millisecond of work. */
 const BATCHES_PER_STEP = 2000;

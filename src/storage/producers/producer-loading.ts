@@ -4,9 +4,9 @@
  */
 import { dirname, join } from 'node:path';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { walkProducers } from '../segment/batch-scan.ts';
 import { offsetName, offsetOfName, SNAPSHOT_SUFFIX } from '../file-names.ts';
 import type { LogContext } from '../log/log-context.ts';
+import { walkProducers } from '../segment/batch-scan.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
 import { deepenProducers } from './producer-history.ts';
 import { CorruptSnapshotError, decodeProducerSnapshot } from './producer-snapshot.ts';

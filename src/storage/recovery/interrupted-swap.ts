@@ -5,7 +5,6 @@
 import { join } from 'node:path';
 import { lastOffsetAt } from '../../protocol/batch/batch.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { walkHeaders } from '../segment/batch-scan.ts';
 import {
   CLEANED_SUFFIX,
   DELETED_SUFFIX,
@@ -17,6 +16,7 @@ import {
   TXN_INDEX_SUFFIX,
 } from '../file-names.ts';
 import type { LogContext } from '../log/log-context.ts';
+import { walkHeaders } from '../segment/batch-scan.ts';
 
 const REPLACED = [LOG_SUFFIX, INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX];
 

@@ -6,6 +6,7 @@ import { ZERO_UUID } from '../../base/uuid.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Files, Timers } from '../../runtime/runtime.ts';
+import type { LogDirectory } from '../directories/log-directory.ts';
 import {
   LOG_SUFFIX,
   METADATA_TOPIC_DIRECTORY,
@@ -16,7 +17,6 @@ import {
 } from '../file-names.ts';
 import type { LogConfig } from '../log/log-config.ts';
 import { isDiskError, type LogContext } from '../log/log-context.ts';
-import type { LogDirectory } from '../directories/log-directory.ts';
 import type { OpenLogOptions } from '../log/open-log-options.ts';
 import { topicIdOfDirectory } from '../log/partition-metadata.ts';
 import { UnifiedLog } from '../log/unified-log.ts';

@@ -10,10 +10,7 @@ import { baseOffsetAt, batchIntegrity, lastOffsetAt, lastOffsetDeltaAt } from '.
 import { isEndTxnAt } from '../../protocol/batch/control-batch.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { indexAborted } from '../producers/aborted-transactions.ts';
-import { damaged, walkHeaders } from '../segment/batch-scan.ts';
 import { CorruptCheckpointError, readEpochCheckpoint } from '../directories/checkpoint-file.ts';
-import { CorruptIndexError } from '../segment/entry-file.ts';
 import {
   INDEX_SUFFIX,
   LEADER_EPOCH_CHECKPOINT,
@@ -24,17 +21,20 @@ import {
   TIME_INDEX_SUFFIX,
   TXN_INDEX_SUFFIX,
 } from '../file-names.ts';
-import { settleRenames } from './interrupted-swap.ts';
 import { LeaderEpochCache } from '../log/leader-epoch-cache.ts';
 import type { LogConfig } from '../log/log-config.ts';
 import type { LogContext } from '../log/log-context.ts';
-import { epochsOfRecords, type RecoveryScope, recoverSegments, refuseOldFormat } from './log-recovery.ts';
-import { LogSegment, MAX_RELATIVE_OFFSET, type SegmentOptions } from '../segment/log-segment.ts';
 import type { OpenLogOptions } from '../log/open-log-options.ts';
 import { encodePartitionMetadata, readPartitionMetadata } from '../log/partition-metadata.ts';
+import { indexAborted } from '../producers/aborted-transactions.ts';
 import { reloadProducerState } from '../producers/producer-loading.ts';
 import { ProducerState } from '../producers/producer-state.ts';
+import { damaged, walkHeaders } from '../segment/batch-scan.ts';
+import { CorruptIndexError } from '../segment/entry-file.ts';
+import { LogSegment, MAX_RELATIVE_OFFSET, type SegmentOptions } from '../segment/log-segment.ts';
 import { discardSegment } from '../segment/segment-removal.ts';
+import { settleRenames } from './interrupted-swap.ts';
+import { epochsOfRecords, type RecoveryScope, recoverSegments, refuseOldFormat } from './log-recovery.ts';
 
 export interface LoadedLog {
   readonly topicId: Uuid;

@@ -21,15 +21,15 @@ import { isEndTxnAt } from '../../protocol/batch/control-batch.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { FileHandle } from '../../runtime/runtime.ts';
-import { indexAborted } from '../producers/aborted-transactions.ts';
-import { walkBatches, walkHeaders } from '../segment/batch-scan.ts';
 import { LOG_SUFFIX, offsetName } from '../file-names.ts';
 import type { PooledFile } from '../file-pool.ts';
 import { LeaderEpochCache } from '../log/leader-epoch-cache.ts';
 import { DEFAULT_LOG_CONFIG, type LogConfig } from '../log/log-config.ts';
 import type { LogContext } from '../log/log-context.ts';
-import type { LogSegment } from '../segment/log-segment.ts';
 import type { OpenLogOptions } from '../log/open-log-options.ts';
+import { indexAborted } from '../producers/aborted-transactions.ts';
+import { walkBatches, walkHeaders } from '../segment/batch-scan.ts';
+import type { LogSegment } from '../segment/log-segment.ts';
 import { discardTail } from '../segment/segment-removal.ts';
 
 export interface RecoveryScope {

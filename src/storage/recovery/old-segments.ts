@@ -21,12 +21,11 @@ import {
   wholeBatchSize,
 } from '../../protocol/batch/batch.ts';
 import { isEndTxnAt } from '../../protocol/batch/control-batch.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
 import { OldMessageUpgrade } from '../../protocol/batch/old-message-upgrade.ts';
 import { MIN_MESSAGE_BYTES } from '../../protocol/batch/old-messages.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { FileHandle } from '../../runtime/runtime.ts';
-import { walkHeaders } from '../segment/batch-scan.ts';
 import { removeAllCleaned } from '../cleaner/cleaned-files.ts';
 import { CleanedWriter } from '../cleaner/cleaned-writer.ts';
 import type { AbortedTransaction, CleanerSource } from '../cleaner/cleaner-job.ts';
@@ -42,10 +41,11 @@ import {
 } from '../file-names.ts';
 import { FilePool } from '../file-pool.ts';
 import { isOutOfSpace, type LogContext } from '../log/log-context.ts';
-import { isOldFormat } from './log-recovery.ts';
-import { MAX_RELATIVE_OFFSET } from '../segment/log-segment.ts';
 import type { OpenLogOptions } from '../log/open-log-options.ts';
+import { walkHeaders } from '../segment/batch-scan.ts';
+import { MAX_RELATIVE_OFFSET } from '../segment/log-segment.ts';
 import { TransactionIndex } from '../segment/transaction-index.ts';
+import { isOldFormat } from './log-recovery.ts';
 
 const CHUNK_BYTES = 1 << 20;
 /** Positions are int32. Small messages with times of the broker may need twice the space that they had. */

@@ -4,8 +4,8 @@
  */
 import { assert } from '../../base/assert.ts';
 import { int32At, setInt32At } from '../../protocol/batch/batch.ts';
-import { CorruptIndexError, EntryFile, indexOverflow } from './entry-file.ts';
 import type { FilePool } from '../file-pool.ts';
+import { CorruptIndexError, EntryFile, indexOverflow } from './entry-file.ts';
 
 export const OFFSET_INDEX_ENTRY_BYTES = 8;
 

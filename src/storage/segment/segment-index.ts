@@ -1,8 +1,8 @@
 /** One index of a segment: a file that is opened and checked when it is first needed, and made anew when it is broken. */
 import { join } from 'node:path';
 import type { Files } from '../../runtime/runtime.ts';
-import type { EntryFile } from './entry-file.ts';
 import { offsetName } from '../file-names.ts';
+import type { EntryFile } from './entry-file.ts';
 
 export interface SegmentIndexOptions<Index> {
   readonly suffix: string;

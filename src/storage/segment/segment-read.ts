@@ -1,6 +1,7 @@
 /** Finding bytes among the segments of a log: indexes and headers are looked at, records are not. */
-import { damaged, found } from './batch-scan.ts';
+
 import { EMPTY_SLICE, FetchSlice } from '../log/fetch-slice.ts';
+import { damaged, found } from './batch-scan.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { AbortedTransaction } from './transaction-index.ts';
 

@@ -4,8 +4,8 @@
  */
 import { assert } from '../../base/assert.ts';
 import { int32At, int64At, setInt32At, setInt64At } from '../../protocol/batch/batch.ts';
-import { CorruptIndexError, EntryFile, indexOverflow } from './entry-file.ts';
 import type { FilePool } from '../file-pool.ts';
+import { CorruptIndexError, EntryFile, indexOverflow } from './entry-file.ts';
 
 export const TIME_INDEX_ENTRY_BYTES = 12;
 

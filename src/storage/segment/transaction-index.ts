@@ -5,9 +5,9 @@
  * Most segments have none, and then there is no file, as in Kafka.
  */
 import { int16At, int64At, setInt16At, setInt64At } from '../../protocol/batch/batch.ts';
-import { CorruptIndexError, EntryFile } from './entry-file.ts';
 import type { FilePool } from '../file-pool.ts';
 import type { EndedTransaction } from '../producers/open-transactions.ts';
+import { CorruptIndexError, EntryFile } from './entry-file.ts';
 
 const ENTRY_BYTES = 34;
 const FIRST_AT = 10;

@@ -3,9 +3,10 @@
  * only a broker where controllers answer there, and its own controller where it is alone. Keys that only ZooKeeper or its
  * protocol had are left out; whatever else stands in the file is kept, and means what it always meant.
  */
+
+import { nearestWord } from '../../base/nearest.ts';
 import { KEYS_BEFORE_KAFKA_4 } from '../../config/config-report.ts';
 import type { Properties } from '../../config/config-values.ts';
-import { nearestWord } from '../../base/nearest.ts';
 import { addListeners } from '../../config/keys/old-listener-keys.ts';
 import type { HostAndPort } from '../../config/quorum-voters.ts';
 import { addressWords } from '../addresses.ts';

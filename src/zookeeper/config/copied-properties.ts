@@ -2,8 +2,9 @@
  * Cleans up files that were copied from notes: digits and signs of full width become ASCII; blanks, quotation marks and
  * comments around words are removed. A value that is still invalid is refused later, as in any file.
  */
-import type { Properties } from '../../config/config-values.ts';
+
 import { nearestWord } from '../../base/nearest.ts';
+import type { Properties } from '../../config/config-values.ts';
 import { isSecretKey } from '../../config/keys/secret-keys.ts';
 
 export const CONNECT = 'zookeeper.connect';

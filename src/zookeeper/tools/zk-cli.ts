@@ -127,7 +127,9 @@ export class ZkCli extends Command<void> {
       await this.#try(shell, words);
       return 'go on';
     };
-    const editor = this.context.output.outIsTerminal ? await import('../../runtime/terminal/line-editor.ts') : undefined;
+    const editor = this.context.output.outIsTerminal
+      ? await import('../../runtime/terminal/line-editor.ts')
+      : undefined;
     if (editor?.isAtTerminal()) {
       const prompt = () => `[zk: ${server}(CONNECTED) ${count}] `;
       await editor.editLines({ prompt, complete: (line) => completions(shell, line) }, use);

@@ -1,9 +1,9 @@
 /** zkServer.sh. It starts a controller, and the ensemble is the cluster's quorum. */
 import { resolve } from 'node:path';
 import { assert } from '../../base/assert.ts';
+import { COMMANDS } from '../../commands/table.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { COMMANDS } from '../../commands/table.ts';
 import { logDirectory } from '../../console/data-directory.ts';
 import { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';

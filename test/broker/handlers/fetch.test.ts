@@ -2,9 +2,9 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { RecordBatch } from '../../../src/protocol/batch/batch.ts';
+import { readRecords } from '../../../src/protocol/batch/record.ts';
 import { CODEC } from '../../../src/protocol/compression/compression.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { readRecords } from '../../../src/protocol/batch/record.ts';
 import { readAll } from '../../storage/support.ts';
 import {
   type Asking,

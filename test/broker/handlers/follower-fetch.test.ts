@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { RecordBatch } from '../../../src/protocol/batch/batch.ts';
-import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { readRecords } from '../../../src/protocol/batch/record.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import {
   BrokerHarness,
   brokerRecord,

@@ -1,6 +1,9 @@
 /** Produce with transactional batches: verified or added at the coordinator first, and Kafka's errors for each version. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { TransactionPartitions, TransactionSupport } from '../../../src/broker/transactions/transaction-verifier.ts';
+import type {
+  TransactionPartitions,
+  TransactionSupport,
+} from '../../../src/broker/transactions/transaction-verifier.ts';
 import { COORDINATOR_ORIGIN } from '../../../src/protocol/batch/append-origin.ts';
 import { encodeEndTxnMarker } from '../../../src/protocol/batch/control-batch.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';

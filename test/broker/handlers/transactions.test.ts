@@ -3,8 +3,8 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { appendFetched, followOffsets } from '../../../src/broker/partition/partition-follower.ts';
 import { CLIENT_ORIGIN } from '../../../src/protocol/batch/append-origin.ts';
 import { RecordBatch } from '../../../src/protocol/batch/batch.ts';
-import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { readRecords } from '../../../src/protocol/batch/record.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { BrokerHarness, records, turn } from '../harness.ts';
 
 const FETCH = 1;

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { RecordBatch } from '../../../src/protocol/batch/batch.ts';
+import { readRecords } from '../../../src/protocol/batch/record.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
-import { readRecords } from '../../../src/protocol/batch/record.ts';
 import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import { OLD_MESSAGES, type OldMessageCase } from '../../protocol/old-messages.ts';
 import { batch, logConfig, readAll } from '../../storage/support.ts';

@@ -1,5 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { isThrottled, ReplicationQuota, throttledPartitions } from '../../../src/broker/replication/replication-quota.ts';
+import {
+  isThrottled,
+  ReplicationQuota,
+  throttledPartitions,
+} from '../../../src/broker/replication/replication-quota.ts';
 import { ManualTime } from '../../support/manual-time.ts';
 
 describe('a replication quota', () => {

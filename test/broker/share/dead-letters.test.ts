@@ -1,10 +1,10 @@
 /** Where the records go that a share group gives up (KIP-1191). */
 import { afterEach, expect, it, vi } from 'vitest';
 import { ATTRIBUTES_AT, forEachBatch } from '../../../src/protocol/batch/batch.ts';
+import { type RecordData, readRecords } from '../../../src/protocol/batch/record.ts';
 import { CODEC } from '../../../src/protocol/compression/compression.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
-import { type RecordData, readRecords } from '../../../src/protocol/batch/record.ts';
 import { type BrokerHarness, partitionChange, records, topicId, topicRecords, turn } from '../harness.ts';
 import { loadGroup, startShareHarness } from './share-harness.ts';
 import { ShareMember } from './share-member.ts';

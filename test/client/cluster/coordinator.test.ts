@@ -1,8 +1,8 @@
 /** The search for the broker that coordinates a group or a transaction. */
 import { expect, it } from 'vitest';
 import { fetchOffsets } from '../../../src/client/admin/groups.ts';
-import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import { Coordinators } from '../../../src/client/cluster/coordinator.ts';
+import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { FakeCluster } from '../support/fake-cluster.ts';
 

@@ -9,8 +9,8 @@ import {
 } from '../../../src/client/config/client-config.ts';
 import { consumerSettings } from '../../../src/client/config/consumer-config.ts';
 import { producerSettings } from '../../../src/client/config/producer-config.ts';
-import { ADMIN_KEYS, CONSUMER_KEYS, PRODUCER_KEYS } from '../../../src/config/keys/client-keys.ts';
 import type { ConfigKey, ConfigKeys } from '../../../src/config/config-key.ts';
+import { ADMIN_KEYS, CONSUMER_KEYS, PRODUCER_KEYS } from '../../../src/config/keys/client-keys.ts';
 
 const TABLES: readonly (readonly [ClientKind, ConfigKeys])[] = [
   ['producer', PRODUCER_KEYS],

@@ -1,6 +1,5 @@
 /** Groups of consumers against a real broker in this process: who reads what, when, and from where. */
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { createPartitions } from '../../../src/client/admin/topics.ts';
 import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
@@ -9,6 +8,7 @@ import { groupMetadata } from '../../../src/client/consumer/in-transaction.ts';
 import type { ConsumerSettings } from '../../../src/client/consumer/settings.ts';
 import { partitionKey, type TopicPartition } from '../../../src/client/offsets.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
+import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 

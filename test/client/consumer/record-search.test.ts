@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { neededText, RecordSearch } from '../../../src/client/consumer/record-search.ts';
 import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
-import { CODEC } from '../../../src/protocol/compression/compression.ts';
 import { readRecords } from '../../../src/protocol/batch/record.ts';
+import { CODEC } from '../../../src/protocol/compression/compression.ts';
 
 describe('the text that every match contains', () => {
   it.each([

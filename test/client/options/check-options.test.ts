@@ -12,6 +12,8 @@ import {
 import { DEFAULT_PRODUCER_SETTINGS } from '../../../src/client/producer/settings.ts';
 import { DEFAULT_SETTINGS } from '../../../src/client/settings.ts';
 import { DEFAULT_SHARE_CONSUMER_SETTINGS } from '../../../src/client/share-consumer/settings.ts';
+import { ConfigError } from '../../../src/config/config-error.ts';
+import { ADMIN_KEYS, CONSUMER_KEYS, PRODUCER_KEYS } from '../../../src/config/keys/client-keys.ts';
 import {
   type ConnectOptions,
   type ConsumerOptions,
@@ -24,8 +26,6 @@ import {
   type ProducerOptions,
   type ShareConsumerOptions,
 } from '../../../src/entry/client.ts';
-import { ADMIN_KEYS, CONSUMER_KEYS, PRODUCER_KEYS } from '../../../src/config/keys/client-keys.ts';
-import { ConfigError } from '../../../src/config/config-error.ts';
 
 function refusal(work: () => unknown): string {
   try {

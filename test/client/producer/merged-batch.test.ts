@@ -4,8 +4,8 @@ import { stampProducer } from '../../../src/client/producer/batch-writer.ts';
 import { isWorthJoining, MergedBatch, mergedSizeBound } from '../../../src/client/producer/merged-batch.ts';
 import { BATCH_HEADER_BYTES, crcMatches } from '../../../src/protocol/batch/batch.ts';
 import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
-import { CODEC } from '../../../src/protocol/compression/compression.ts';
 import { readRecords } from '../../../src/protocol/batch/record.ts';
+import { CODEC } from '../../../src/protocol/compression/compression.ts';
 
 const recordOf = (i: number) => ({
   key: i % 3 === 0 ? null : Buffer.from(`k${i}`),

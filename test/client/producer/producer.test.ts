@@ -6,10 +6,10 @@ import type { ProducerSettings } from '../../../src/client/producer/settings.ts'
 import { serdes } from '../../../src/client/serdes.ts';
 import type { ClientSettings } from '../../../src/client/settings.ts';
 import { baseSequenceAt, codecAt, producerEpochAt } from '../../../src/protocol/batch/batch.ts';
+import { readRecords } from '../../../src/protocol/batch/record.ts';
 import { CODEC } from '../../../src/protocol/compression/compression.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import type { KafkaError } from '../../../src/protocol/kafka-error.ts';
-import { readRecords } from '../../../src/protocol/batch/record.ts';
 import { FakeCluster, type Fate } from '../support/fake-cluster.ts';
 import { FakeLog } from '../support/fake-log.ts';
 

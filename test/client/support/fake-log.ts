@@ -10,8 +10,8 @@ import {
   recordCountAt,
 } from '../../../src/protocol/batch/batch.ts';
 import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
-import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { readRecords } from '../../../src/protocol/batch/record.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 
 interface Known {
   epoch: number;

@@ -3,8 +3,8 @@
  * open transaction, and what a reader of committed records would see. It throws when a client breaks the protocol.
  */
 import { isTransactionalAt, producerEpochAt, producerIdAt } from '../../../src/protocol/batch/batch.ts';
-import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { readRecords } from '../../../src/protocol/batch/record.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import type { FakeCluster, FakeRequest } from './fake-cluster.ts';
 
 interface Known {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
-import type { CommandContext } from '../../../src/console/command.ts';
 import { startConsumer } from '../../../src/commands/console-consumer/start-consumer.ts';
+import type { CommandContext } from '../../../src/console/command.ts';
 import { FakeCluster } from '../../client/support/fake-cluster.ts';
 
 it.each([

@@ -2,10 +2,10 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { BulkWriter, Producer } from '../../../src/client/producer/producer.ts';
 import type { BulkResult } from '../../../src/client/producer/record.ts';
-import type { CommandContext } from '../../../src/console/command.ts';
-import type { Input } from '../../../src/console/input.ts';
 import { Delivery } from '../../../src/commands/console-producer/delivery.ts';
 import { unreadLines } from '../../../src/commands/console-producer/unread-lines.ts';
+import type { CommandContext } from '../../../src/console/command.ts';
+import type { Input } from '../../../src/console/input.ts';
 import { ManualTime } from '../../support/manual-time.ts';
 import { MemoryOutput } from '../../support/run-tool.ts';
 

@@ -9,14 +9,18 @@ import { BatchWriter } from '../../../src/client/producer/batch-writer.ts';
 import { AS_IT_IS, LineEncoder } from '../../../src/client/producer/line-encoder.ts';
 import type { BulkWriter } from '../../../src/client/producer/producer.ts';
 import type { ProducerSettings } from '../../../src/client/producer/settings.ts';
-import type { Input } from '../../../src/console/input.ts';
 import { linesInBackground } from '../../../src/commands/console-producer/background-lines.ts';
 import { Feed, type FeedOptions, feedLines } from '../../../src/commands/console-producer/feed.ts';
-import { LineParser, type LineParserSettings, lineParserSettings } from '../../../src/commands/console-producer/line-parser.ts';
+import {
+  LineParser,
+  type LineParserSettings,
+  lineParserSettings,
+} from '../../../src/commands/console-producer/line-parser.ts';
+import type { Input } from '../../../src/console/input.ts';
 import { BATCH_HEADER_BYTES } from '../../../src/protocol/batch/batch.ts';
 import { readRecords } from '../../../src/protocol/batch/record.ts';
-import { BackgroundReader, type Piece, type Pieces } from '../../../src/runtime/terminal/background-reader.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
+import { BackgroundReader, type Piece, type Pieces } from '../../../src/runtime/terminal/background-reader.ts';
 import { Seeded } from '../../support/sim/seeded.ts';
 
 const RECORD_BYTES = 40_000;

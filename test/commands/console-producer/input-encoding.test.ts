@@ -1,7 +1,7 @@
 /** Lines that Windows has saved: a byte-order mark is no part of the first record, and UTF-16 is named before it is sent. */
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { CommandContext } from '../../../src/console/command.ts';
 import { bytesBeforeText } from '../../../src/commands/console-producer/input-encoding.ts';
+import type { CommandContext } from '../../../src/console/command.ts';
 import { MemoryOutput } from '../../support/run-tool.ts';
 
 let output: MemoryOutput;

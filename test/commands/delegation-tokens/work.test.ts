@@ -2,9 +2,9 @@
 import { expect, it } from 'vitest';
 import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { delegationTokensTable } from '../../../src/commands/delegation-tokens/options.ts';
-import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 import { minuteText } from '../../../src/commands/delegation-tokens/show.ts';
 import { tokenWork } from '../../../src/commands/delegation-tokens/work.ts';
+import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 
 const ISSUED = Date.UTC(2026, 0, 31, 12);

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Consumer } from '../../../src/client/consumer/consumer.ts';
 import type { Producer } from '../../../src/client/producer/producer.ts';
-import { connect } from '../../../src/entry/client.ts';
-import { RandomNumbers } from '../../../src/console/perf/random-numbers.ts';
 import { RoundTrips } from '../../../src/commands/e2e-latency/round-trips.ts';
+import { RandomNumbers } from '../../../src/console/perf/random-numbers.ts';
+import { connect } from '../../../src/entry/client.ts';
 import { Home } from '../../server/node-harness.ts';
 
 const home = new Home();

@@ -1,7 +1,7 @@
 /** A record survives the way into a line of JSON and back, whatever its bytes are; and what people write is understood. */
 import { describe, expect, it } from 'vitest';
-import { recordData } from '../../../src/console/consumer/record-formats.ts';
 import { LineFault, recordOfLine } from '../../../src/commands/import/record-lines.ts';
+import { recordData } from '../../../src/console/consumer/record-formats.ts';
 
 const SEED = Number(process.env['KTS_TEST_SEED'] ?? 20_261);
 const PIECES = ['', 'text', '{"base64":"AAAA"}', 'ü€😀', '\u0000\n\r\t"\\', '\ufeff', 'null', '\u2028'];

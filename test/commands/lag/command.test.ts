@@ -1,11 +1,11 @@
 /** `lag` against the embedded broker: records, time, growth, order, and the exit code for scripts. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { GroupDelays } from '../../../src/admin/group-delays.ts';
-import { type Broker, startBroker } from '../../../src/entry/broker.ts';
-import { type Client, connect } from '../../../src/entry/client.ts';
 import Lag from '../../../src/commands/lag/command.ts';
 import type { CommandContext } from '../../../src/console/command.ts';
 import { ParsedOptions } from '../../../src/console/parser/parsed-options.ts';
+import { type Broker, startBroker } from '../../../src/entry/broker.ts';
+import { type Client, connect } from '../../../src/entry/client.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { MemoryOutput, runTool, type ToolOptions } from '../../support/run-tool.ts';
 

@@ -1,9 +1,9 @@
 /** What `share-groups` refuses before it asks a broker for anything. */
 import { expect, it } from 'vitest';
-import type { CommandContext } from '../../../src/console/command.ts';
-import { shareGroupsTable } from '../../../src/commands/share-groups/options.ts';
-import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 import { checkShareGroupsOptions } from '../../../src/commands/share-groups/check-options.ts';
+import { shareGroupsTable } from '../../../src/commands/share-groups/options.ts';
+import type { CommandContext } from '../../../src/console/command.ts';
+import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 
 const check = (line: string) =>
   checkShareGroupsOptions(

@@ -1,10 +1,10 @@
 /** `top` against the embedded broker: rates, one look as a table or data, and the keys of the live view. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ActivityWatch } from '../../../src/admin/cluster-activity.ts';
+import { LiveTop } from '../../../src/commands/top/live.ts';
+import type { CommandContext, StopReason } from '../../../src/console/command.ts';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { type Client, connect } from '../../../src/entry/client.ts';
-import type { CommandContext, StopReason } from '../../../src/console/command.ts';
-import { LiveTop } from '../../../src/commands/top/live.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { MemoryOutput, runTool } from '../../support/run-tool.ts';
 

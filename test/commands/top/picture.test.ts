@@ -1,10 +1,10 @@
 /** The picture of `kts top` fits every screen, and gives each list what it needs as far as there is room. */
 import { describe, expect, it } from 'vitest';
 import type { ClusterActivity } from '../../../src/admin/cluster-activity.ts';
-import { fitTable, shortened } from '../../../src/console/show/fit-table.ts';
-import { displayWidth } from '../../../src/console/show/width.ts';
 import { picture, shares, type View } from '../../../src/commands/top/picture.ts';
 import { topicSheet } from '../../../src/commands/top/sheets.ts';
+import { fitTable, shortened } from '../../../src/console/show/fit-table.ts';
+import { displayWidth } from '../../../src/console/show/width.ts';
 
 const plain = (_: unknown, text: string) => text;
 const VIEW: View = { section: undefined, order: 'messages', isPaused: false, trouble: undefined, time: '12:00:00' };

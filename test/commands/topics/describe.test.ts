@@ -1,8 +1,8 @@
 /** `topics --describe` while partitions are on their way to other brokers, and where there is no topic. */
 import { expect, it } from 'vitest';
+import { describe, describeText } from '../../../src/commands/topics/describe.ts';
 import { topicsTable } from '../../../src/commands/topics/options.ts';
 import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
-import { describe, describeText } from '../../../src/commands/topics/describe.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { AdminCluster } from '../../admin/support/admin-cluster.ts';
 

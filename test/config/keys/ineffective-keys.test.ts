@@ -1,8 +1,8 @@
 /** What a node says of keys that change nothing, and which keys it does not start with. */
 import { describe, expect, it } from 'vitest';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
-import { CLIENT_SECURITY_ROWS } from '../../../src/config/keys/client-security-keys.ts';
 import { configReport } from '../../../src/config/config-report.ts';
+import { CLIENT_SECURITY_ROWS } from '../../../src/config/keys/client-security-keys.ts';
 import { isIneffectiveWhileRunning, OF_TOKENS } from '../../../src/config/keys/ineffective-keys.ts';
 import { refuseBrokenPromises } from '../../../src/config/rules/security-promises.ts';
 import { NODE } from '../node-properties.ts';

@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { BulkOutput } from '../../../src/console/consumer/bulk-output.ts';
 import { coordinatorFormatter } from '../../../src/console/consumer/coordinator-formatter.ts';
-import { encodeMessage } from '../../../src/protocol/codec.ts';
 import type { RecordCursor } from '../../../src/protocol/batch/record.ts';
+import { encodeMessage } from '../../../src/protocol/codec.ts';
 import {
   groupMetadataKey,
   groupMetadataValue,

@@ -1,8 +1,8 @@
 /** What the tools for groups refuse before they ask a broker for anything. */
 import { expect, it } from 'vitest';
+import { consumerGroupsTable } from '../../../src/commands/consumer-groups/options.ts';
 import type { CommandContext } from '../../../src/console/command.ts';
 import { checkGroupsOptions } from '../../../src/console/groups/check-options.ts';
-import { consumerGroupsTable } from '../../../src/commands/consumer-groups/options.ts';
 import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 import { runTool } from '../../support/run-tool.ts';
 

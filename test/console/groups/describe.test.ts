@@ -1,9 +1,9 @@
 /** Descriptions of groups: in the order in which Kafka's tool has them. */
 import { describe, expect, it } from 'vitest';
+import { consumerGroupsTable } from '../../../src/commands/consumer-groups/options.ts';
 import type { CommandContext } from '../../../src/console/command.ts';
 import { describeGroups, describeGroupsText } from '../../../src/console/groups/describe.ts';
 import { resetOffsets } from '../../../src/console/groups/reset.ts';
-import { consumerGroupsTable } from '../../../src/commands/consumer-groups/options.ts';
 import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 import { ParsedOptions } from '../../../src/console/parser/parsed-options.ts';
 import { AdminCluster } from '../../admin/support/admin-cluster.ts';

@@ -1,7 +1,7 @@
 /** Where offsets are reset to, as people and scripts say it. */
 import { expect, it } from 'vitest';
-import { targetOf } from '../../../src/console/groups/reset.ts';
 import { consumerGroupsTable } from '../../../src/commands/consumer-groups/options.ts';
+import { targetOf } from '../../../src/console/groups/reset.ts';
 import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 
 const byDuration = (text: string) => parseJoptsimple(consumerGroupsTable.options, ['--by-duration', text]);

@@ -1,13 +1,13 @@
 /** Help comes from oclif, over a tree made from the option tables: every command and option is there. */
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import type { CommandContext } from '../../../src/console/command.ts';
+import { ALL_TABLES } from '../../../src/commands/all-options.ts';
 import { COMMANDS } from '../../../src/commands/table.ts';
+import type { CommandContext } from '../../../src/console/command.ts';
 import { loadCommandTree } from '../../../src/console/oclif/command-tree.ts';
 import { drawPages } from '../../../src/console/oclif/draw-page.ts';
 import { helpGroups, OTHERS } from '../../../src/console/oclif/help-groups.ts';
 import { showHelp } from '../../../src/console/oclif/show-help.ts';
-import { ALL_TABLES } from '../../../src/commands/all-options.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 
 async function pageOf(...words: string[]): Promise<string> {

@@ -1,8 +1,8 @@
 /** Help in narrow terminals: lines fit, and what people copy is whole. */
 import { describe, expect, it } from 'vitest';
+import { ALL_TABLES } from '../../../src/commands/all-options.ts';
 import { drawPage } from '../../../src/console/oclif/draw-page.ts';
 import { twoColumns, wrapCommand } from '../../../src/console/oclif/lines.ts';
-import { ALL_TABLES } from '../../../src/commands/all-options.ts';
 import { displayWidth } from '../../../src/console/show/width.ts';
 import { wrapWords } from '../../../src/console/show/wrap-words.ts';
 

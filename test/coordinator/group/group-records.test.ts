@@ -3,8 +3,8 @@ import { CONSUMER_RECORDS } from '../../../src/coordinator/group/consumer/consum
 import { decodeRecord, encodeRecord, type GroupRecord } from '../../../src/coordinator/group/group-records.ts';
 import { baseOffsetAt, baseTimestampAt } from '../../../src/protocol/batch/batch.ts';
 import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
-import { ProtocolError } from '../../../src/protocol/kafka-error.ts';
 import { readRecords } from '../../../src/protocol/batch/record.ts';
+import { ProtocolError } from '../../../src/protocol/kafka-error.ts';
 import { kafkaBatches } from './kafka-logs.ts';
 
 function reencoded(batch: Buffer): Buffer {

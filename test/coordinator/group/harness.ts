@@ -4,20 +4,24 @@
  */
 import { SILENT_LOGGER } from '../../../src/base/logger.ts';
 import type { JoinResult, SyncResult } from '../../../src/coordinator/group/classic/classic-member.ts';
+import type { JoinRequest } from '../../../src/coordinator/group/classic/join-group.ts';
 import { DEFAULT_GROUP_CONFIG, type GroupCoordinatorConfig } from '../../../src/coordinator/group/group-config.ts';
 import type { Requester } from '../../../src/coordinator/group/group-context.ts';
 import { GroupCoordinator } from '../../../src/coordinator/group/group-coordinator.ts';
 import { decodeRecord, type GroupRecord } from '../../../src/coordinator/group/group-records.ts';
-import type { JoinRequest } from '../../../src/coordinator/group/classic/join-group.ts';
 import { partitionFor } from '../../../src/coordinator/partition-for.ts';
 import type { AppendedBatch, PartitionLoader, PartitionWriter } from '../../../src/coordinator/partition-writer.ts';
 import { MetadataDelta } from '../../../src/metadata/delta.ts';
 import { EMPTY_IMAGE, type MetadataImage } from '../../../src/metadata/image.ts';
 import { metadataRecord } from '../../../src/metadata/records.ts';
-import { type AppendOrigin, COORDINATOR_ORIGIN, type VerificationGuard } from '../../../src/protocol/batch/append-origin.ts';
+import {
+  type AppendOrigin,
+  COORDINATOR_ORIGIN,
+  type VerificationGuard,
+} from '../../../src/protocol/batch/append-origin.ts';
 import { lastOffsetDeltaAt, patchBaseOffset } from '../../../src/protocol/batch/batch.ts';
-import { KafkaError } from '../../../src/protocol/kafka-error.ts';
 import { forEachRecord } from '../../../src/protocol/batch/record.ts';
+import { KafkaError } from '../../../src/protocol/kafka-error.ts';
 import type { Clock, Random, TimerHandle, Timers } from '../../../src/runtime/runtime.ts';
 import { MemoryPersister } from '../share/memory-persister.ts';
 

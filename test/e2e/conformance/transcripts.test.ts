@@ -9,7 +9,13 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { replay } from '../../commands/replay.ts';
 import { DIFFERENT, EITHER } from '../../commands/transcript-exceptions.ts';
 import { reasonIn, SCENES } from '../../commands/transcript-scenes.ts';
-import { AUTHORIZER, freshAddresses, scratchDirectory, type World, worldValues } from '../../commands/transcript-world.ts';
+import {
+  AUTHORIZER,
+  freshAddresses,
+  scratchDirectory,
+  type World,
+  worldValues,
+} from '../../commands/transcript-world.ts';
 import type { TranscriptCase } from '../../support/transcripts.ts';
 import { makeHome, startNode } from './support/node.ts';
 import { javaArguments, KAFKA_JARS } from './support/tools.ts';

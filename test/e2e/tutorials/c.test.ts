@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { KAFKA_JARS, kafkaOk } from '../conformance/support/tools.ts';
 import { isolation } from '../../support/own-user.ts';
+import { KAFKA_JARS, kafkaOk } from '../conformance/support/tools.ts';
 import { Tutorial } from './tutorial.ts';
 
 const NAMES = ['', '2', '3'];

@@ -1,9 +1,9 @@
 /** A client's end of a connection, under a clock that the test moves. */
 import { expect, it } from 'vitest';
 import { api } from '../../../src/network/api.ts';
-import { apiVersionsRefusal } from '../../../src/network/server/api-versions.ts';
 import { PLAINTEXT } from '../../../src/network/client/channel-security.ts';
 import { ClientLink } from '../../../src/network/client/client-link.ts';
+import { apiVersionsRefusal } from '../../../src/network/server/api-versions.ts';
 import { ApiKey } from '../../../src/protocol/apis.ts';
 import { decodeMessage } from '../../../src/protocol/codec.ts';
 import { decodeRequestHeader, encodeResponseFrame } from '../../../src/protocol/frames.ts';

@@ -4,10 +4,10 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import { createServer as createTlsServer, type TlsOptions } from 'node:tls';
 import { afterEach, describe, expect, it } from 'vitest';
 import { api } from '../../../src/network/api.ts';
-import { FrameReader } from '../../../src/network/frame-reader.ts';
 import { LinkError } from '../../../src/network/client/link.ts';
 import { NetworkClient } from '../../../src/network/client/network-client.ts';
 import { secureChannel } from '../../../src/network/client/secure-channel.ts';
+import { FrameReader } from '../../../src/network/frame-reader.ts';
 import { decodeMessage } from '../../../src/protocol/codec.ts';
 import { decodeRequestHeader, encodeResponseFrame } from '../../../src/protocol/frames.ts';
 import { apiVersionsResponse } from '../../../src/protocol/messages/api-versions.ts';

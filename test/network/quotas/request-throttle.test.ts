@@ -1,8 +1,8 @@
 /** Clients over their quota, through a request server: what they are told, and when their next request is served. */
 import { beforeEach, expect, it } from 'vitest';
-import { type HandlerResult, NO_RESPONSE } from '../../../src/network/server/handler.ts';
 import { ClientQuotas } from '../../../src/network/quotas/client-quotas.ts';
 import { RequestThrottle } from '../../../src/network/quotas/request-throttle.ts';
+import { type HandlerResult, NO_RESPONSE } from '../../../src/network/server/handler.ts';
 import { decodeResponseFrame } from '../../../src/protocol/frames.ts';
 import { produceResponse } from '../../../src/protocol/messages/produce.ts';
 import type { MemoryClient } from '../../support/memory-sockets.ts';

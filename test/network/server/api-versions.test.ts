@@ -1,8 +1,12 @@
 /** What a listener says of its APIs: its own rows, and for forwarded requests no more than the controller takes. */
 import { describe, expect, it } from 'vitest';
-import { apiVersionsAnswer, apiVersionsRefusal, type FeatureVersions } from '../../../src/network/server/api-versions.ts';
-import { type ApiRow, handlerTable } from '../../../src/network/server/handler.ts';
 import type { VersionRange } from '../../../src/network/client/link.ts';
+import {
+  apiVersionsAnswer,
+  apiVersionsRefusal,
+  type FeatureVersions,
+} from '../../../src/network/server/api-versions.ts';
+import { type ApiRow, handlerTable } from '../../../src/network/server/handler.ts';
 import { ApiKey } from '../../../src/protocol/apis.ts';
 
 const row = (apiKey: number, minVersion: number, maxVersion: number) =>

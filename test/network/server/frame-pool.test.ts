@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { FramePool } from '../../../src/network/server/frame-pool.ts';
 import { FrameReader } from '../../../src/network/frame-reader.ts';
+import { FramePool } from '../../../src/network/server/frame-pool.ts';
 
 describe('FramePool', () => {
   it('hands out what was given back, in the size that is asked', () => {

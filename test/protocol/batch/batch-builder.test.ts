@@ -1,8 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { RecordBatch } from '../../../src/protocol/batch/batch.ts';
-import { BatchBuilder, buildBatch, buildControlBatch, type RecordInput } from '../../../src/protocol/batch/batch-builder.ts';
-import { CODEC } from '../../../src/protocol/compression/compression.ts';
+import {
+  BatchBuilder,
+  buildBatch,
+  buildControlBatch,
+  type RecordInput,
+} from '../../../src/protocol/batch/batch-builder.ts';
 import { readRecords } from '../../../src/protocol/batch/record.ts';
+import { CODEC } from '../../../src/protocol/compression/compression.ts';
 import { fc } from '../../support/fast-check.ts';
 
 const bytes = fc.uint8Array({ maxLength: 300 }).map((array) => Buffer.from(array));

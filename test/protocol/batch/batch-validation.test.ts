@@ -23,9 +23,9 @@ import {
   type ProducedBatchRules,
   validateProducedBatch,
 } from '../../../src/protocol/batch/batch-validation.ts';
+import { DEFAULT_MAX_INFLATED_BYTES } from '../../../src/protocol/batch/record.ts';
 import { CODEC, compress } from '../../../src/protocol/compression/compression.ts';
 import { ErrorCode, errorName } from '../../../src/protocol/error-codes.ts';
-import { DEFAULT_MAX_INFLATED_BYTES } from '../../../src/protocol/batch/record.ts';
 
 const NOW = 1_795_276_977_342;
 const RULES: ProducedBatchRules = {

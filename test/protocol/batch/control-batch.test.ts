@@ -1,7 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { isTransactionalAt, NO_SEQUENCE, RecordBatch } from '../../../src/protocol/batch/batch.ts';
 import { buildControlBatch } from '../../../src/protocol/batch/batch-builder.ts';
-import { encodeEndTxnMarker, readEndTxnMarker, type TransactionMarker } from '../../../src/protocol/batch/control-batch.ts';
+import {
+  encodeEndTxnMarker,
+  readEndTxnMarker,
+  type TransactionMarker,
+} from '../../../src/protocol/batch/control-batch.ts';
 
 const marker: TransactionMarker = {
   producerId: 4000,

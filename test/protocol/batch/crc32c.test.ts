@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { nativeCrc } from '../../../src/protocol/compression/native.ts';
 import { crc32c, crc32cOfTables } from '../../../src/protocol/batch/crc32c.ts';
+import { nativeCrc } from '../../../src/protocol/compression/native.ts';
 import { fc } from '../../support/fast-check.ts';
 
 const ascending = Uint8Array.from({ length: 32 }, (_, i) => i);

@@ -1,9 +1,9 @@
 import { crc32 } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { RecordBatch } from '../../../src/protocol/batch/batch.ts';
-import { codecName } from '../../../src/protocol/compression/compression.ts';
 import { upgradeOldMessages } from '../../../src/protocol/batch/old-message-upgrade.ts';
 import { readRecords } from '../../../src/protocol/batch/record.ts';
+import { codecName } from '../../../src/protocol/compression/compression.ts';
 import { batch } from '../../storage/support.ts';
 import { OLD_MESSAGES, type OldMessageCase } from '../old-messages.ts';
 

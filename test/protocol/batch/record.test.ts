@@ -2,9 +2,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { RecordBatch } from '../../../src/protocol/batch/batch.ts';
 import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
+import { forEachRecord, RecordCursor, readRecords } from '../../../src/protocol/batch/record.ts';
 import { CODEC, codecName } from '../../../src/protocol/compression/compression.ts';
 import { ProtocolError } from '../../../src/protocol/kafka-error.ts';
-import { forEachRecord, RecordCursor, readRecords } from '../../../src/protocol/batch/record.ts';
 
 /** Segments that Apache Kafka 4.3.1 wrote: from its console producer (java-*) and from kcat 1.7.1, librdkafka 2.0.2. */
 const FIXTURES = new URL('../../fixtures/batches/', import.meta.url);

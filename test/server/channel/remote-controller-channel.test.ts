@@ -4,8 +4,8 @@ import vm from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../src/base/logger.ts';
 import { PLAINTEXT } from '../../../src/network/client/channel-security.ts';
-import { handlerTable, type RequestContext } from '../../../src/network/server/handler.ts';
 import { type Link, LinkError, type LinkOptions } from '../../../src/network/client/link.ts';
+import { handlerTable, type RequestContext } from '../../../src/network/server/handler.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { encodeResponseFrame } from '../../../src/protocol/frames.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
@@ -16,7 +16,10 @@ import {
 import { createTopicsResponse } from '../../../src/protocol/messages/create-topics.ts';
 import type { EnvelopeRequest } from '../../../src/protocol/messages/envelope.ts';
 import { LocalControllerChannel } from '../../../src/server/channel/local-controller-channel.ts';
-import { type ControllerAddress, RemoteControllerChannel } from '../../../src/server/channel/remote-controller-channel.ts';
+import {
+  type ControllerAddress,
+  RemoteControllerChannel,
+} from '../../../src/server/channel/remote-controller-channel.ts';
 import { ManualTime } from '../../support/manual-time.ts';
 
 v8.setFlagsFromString('--expose-gc');

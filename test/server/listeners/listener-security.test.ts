@@ -2,8 +2,8 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
 import { NetworkClient } from '../../../src/network/client/network-client.ts';
-import { RequestServer } from '../../../src/network/server/request-server.ts';
 import { secureChannel } from '../../../src/network/client/secure-channel.ts';
+import { RequestServer } from '../../../src/network/server/request-server.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import type { ClientTls, Connection } from '../../../src/runtime/runtime.ts';
 import { ListenerSecurity } from '../../../src/server/listeners/listener-security.ts';

@@ -11,8 +11,9 @@ import {
   shareFetchResponse,
 } from '../../../protocol/messages/share-fetch.ts';
 import { EMPTY_BYTES, type Encodable } from '../../../protocol/schema.ts';
-import { answerRoom } from '../../fetch/answer-room.ts';
 import { CurrentLeaders, namesLeader } from '../../current-leaders.ts';
+import { answerRoom } from '../../fetch/answer-room.ts';
+import { maxBytesWithinQuota } from '../../fetch/fetch-quota.ts';
 import type { BrokerServices } from '../../services.ts';
 import { fetchShared, type SharedRecords } from '../../share/share-fetch.ts';
 import type { SharePartition } from '../../share/share-partition.ts';
@@ -24,7 +25,6 @@ import {
   type TopicIdPartition,
   updateSession,
 } from '../../share/share-sessions.ts';
-import { maxBytesWithinQuota } from '../../fetch/fetch-quota.ts';
 import { type AcknowledgementOutcome, acknowledgeAll } from './acknowledgements.ts';
 import { byTopic, LedPartitions, namedPartitions, requesterOf, type ShareRequester } from './share-requests.ts';
 

@@ -5,8 +5,8 @@
 import { dirname, posix } from 'node:path';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { nearestWord } from '../../../base/nearest.ts';
-import type { LocalNode, NodeRoles } from '../layout.ts';
 import { shellWords } from '../../../console/shell-words.ts';
+import type { LocalNode, NodeRoles } from '../layout.ts';
 
 /** The host whose commands run without ssh. */
 export const HERE = 'localhost';

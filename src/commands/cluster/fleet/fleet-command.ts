@@ -2,9 +2,6 @@
 
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import type { ClientSettings } from '../../../client/settings.ts';
-import { pause } from '../../../runtime/deadline.ts';
-import { chosenNodes } from '../layout.ts';
-import { type ClusterStatus, clusterStatus, isReady, showStatus, statusText } from '../local-status.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { usageError } from '../../../console/command-error.ts';
 import { checkProperties } from '../../../console/connect.ts';
@@ -13,6 +10,9 @@ import { readPropertiesFile } from '../../../console/read-properties.ts';
 import { shellQuoted } from '../../../console/shell-words.ts';
 import type { Shown } from '../../../console/show/shown.ts';
 import { parsePeriod } from '../../../console/time.ts';
+import { pause } from '../../../runtime/deadline.ts';
+import { chosenNodes } from '../layout.ts';
+import { type ClusterStatus, clusterStatus, isReady, showStatus, statusText } from '../local-status.ts';
 import type { Fleet, FleetNode } from './cluster-file.ts';
 import { advertisedAddresses, diagnose, type Finding } from './diagnose.ts';
 import {

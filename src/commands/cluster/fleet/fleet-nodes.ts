@@ -1,8 +1,8 @@
 /** Starts and stops the nodes of a cluster on their hosts, several at once, in the order that a quorum needs. */
 import { EXIT } from '../../../base/kts-error.ts';
+import type { CommandContext } from '../../../console/command.ts';
 import { hasBroker, hasController } from '../layout.ts';
 import { stopOrder } from '../local-nodes.ts';
-import type { CommandContext } from '../../../console/command.ts';
 import type { FleetNode } from './cluster-file.ts';
 import { eachOf, runOnHost, unreachedHint } from './host-shell.ts';
 import { pidScript, type StopWords, startScript, stopScript } from './node-scripts.ts';

@@ -3,10 +3,10 @@
  * POSIX sh and comes through the standard input, so that neither the login shell nor quotation marks matter.
  */
 import { EXIT } from '../../../base/kts-error.ts';
-import { runLineProgram } from '../../../runtime/line-program.ts';
-import { programPaths } from '../../../runtime/node/node-children.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { shellQuoted } from '../../../console/shell-words.ts';
+import { runLineProgram } from '../../../runtime/line-program.ts';
+import { programPaths } from '../../../runtime/node/node-children.ts';
 import { type FleetNode, HERE } from './cluster-file.ts';
 
 /** Printed first by every script: what comes before it is the host's greeting, and without it ssh has failed. */

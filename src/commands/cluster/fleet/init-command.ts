@@ -3,11 +3,11 @@
 import { dirname } from 'node:path';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { randomUuid } from '../../../base/uuid.ts';
-import type { NodeRoles } from '../layout.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { usageError } from '../../../console/command-error.ts';
 import type { ParsedOptions } from '../../../console/parser/parsed-options.ts';
 import { parsePairs } from '../../../console/read-properties.ts';
+import type { NodeRoles } from '../layout.ts';
 import { type Fleet, fleetText, parseFleet } from './cluster-file.ts';
 import { type FleetAnswer, parallelOf } from './fleet-command.ts';
 import { eachOf } from './host-shell.ts';

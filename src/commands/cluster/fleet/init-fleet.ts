@@ -4,9 +4,9 @@
  */
 import { posix } from 'node:path';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
-import { hasController, propertiesText } from '../layout.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { shellQuoted } from '../../../console/shell-words.ts';
+import { hasController, propertiesText } from '../layout.ts';
 import type { Fleet, FleetNode } from './cluster-file.ts';
 import { eachOf, runOnHost, unreachedHint } from './host-shell.ts';
 import { fleetProperties, quorumOf } from './plan-fleet.ts';

@@ -1,8 +1,8 @@
 /** A new cluster from a few words: its nodes, their properties, and the words with which their directories are formatted. */
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
-import { initialControllers, type NodeRoles, propertiesOf } from '../layout.ts';
 import { usageError } from '../../../console/command-error.ts';
+import { initialControllers, type NodeRoles, propertiesOf } from '../layout.ts';
 import type { Fleet, FleetNode } from './cluster-file.ts';
 
 /** More voters make writes of metadata slower, and of two voters each can hold the other up for ever. */

@@ -2,11 +2,11 @@
 import { dirname, join, resolve } from 'node:path';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { decodeText } from '../../../base/text-encoding.ts';
-import { nodeProcesses } from '../../../runtime/processes.ts';
-import type { LocalNode } from '../layout.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { profilesPath } from '../../../console/defaults.ts';
 import type { ParsedOptions } from '../../../console/parser/parsed-options.ts';
+import { nodeProcesses } from '../../../runtime/processes.ts';
+import type { LocalNode } from '../layout.ts';
 import { type Fleet, HERE, parseFleet } from './cluster-file.ts';
 
 /** Options that only a cluster on this machine has. */

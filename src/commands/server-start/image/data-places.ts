@@ -3,8 +3,9 @@
  * volumes, which are mounted at that image's path: the node uses the directory with existing data, else the mounted
  * volume.
  */
-import type { Files } from '../../../runtime/runtime.ts';
+
 import { mountPoints } from '../../../console/image/mount-points.ts';
+import type { Files } from '../../../runtime/runtime.ts';
 
 /** The path of our own image, and the only volume that it declares. Any other mount was made on purpose. */
 const OWN = '/var/lib/kts';

@@ -2,9 +2,9 @@
 import { KtsError } from '../../../base/kts-error.ts';
 import { hasCommands, withCommandValues } from '../../../config/sources/container-commands.ts';
 import { type ContainerConfig, containerConfig, masked } from '../../../config/sources/container-environment.ts';
-import { withController } from '../../../zookeeper/era.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { mountedConfig } from '../../../console/image/mounted-config.ts';
+import { withController } from '../../../zookeeper/era.ts';
 
 /** Undefined when the variables do not configure a node. */
 export async function configuredByEnvironment(context: CommandContext): Promise<ContainerConfig | undefined> {

@@ -11,6 +11,9 @@ import { assert } from '../../../base/assert.ts';
 import { inSetOrder } from '../../../base/java/order.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { Deadline } from '../../deadlines.ts';
+import type { Committer, Group } from '../group.ts';
+import type { GroupMetadataValue, GroupRecord } from '../group-records.ts';
+import type { CommittedOffset } from '../offsets/committed-offset.ts';
 import {
   type ClassicMember,
   type JoinedMember,
@@ -21,10 +24,7 @@ import {
   type SyncResult,
   UNKNOWN_MEMBER_ID,
 } from './classic-member.ts';
-import type { CommittedOffset } from '../offsets/committed-offset.ts';
 import { CONSUMER_PROTOCOL_TYPE, subscribedTopics } from './consumer-protocol.ts';
-import type { Committer, Group } from '../group.ts';
-import type { GroupMetadataValue, GroupRecord } from '../group-records.ts';
 
 export type ClassicGroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead';
 

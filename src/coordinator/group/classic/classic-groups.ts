@@ -1,9 +1,9 @@
 /** Replays the records of classic groups, and handles these groups when their partition is loaded or unloaded. */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
-import { ClassicGroup } from './classic-group.ts';
-import { ClassicMember, joinError, syncError } from './classic-member.ts';
 import type { GroupContext } from '../group-context.ts';
 import type { GroupMetadataRecord, GroupMetadataValue } from '../group-records.ts';
+import { ClassicGroup } from './classic-group.ts';
+import { ClassicMember, joinError, syncError } from './classic-member.ts';
 import type { Rebalance } from './rebalance.ts';
 
 export class ClassicGroups {

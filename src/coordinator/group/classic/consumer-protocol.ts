@@ -6,7 +6,10 @@ import type { MetadataImage } from '../../../metadata/image.ts';
 import { int16At } from '../../../protocol/batch/batch.ts';
 import { decodePrefix } from '../../../protocol/codec.ts';
 import { ProtocolError } from '../../../protocol/kafka-error.ts';
-import { consumerProtocolAssignment, consumerProtocolSubscription } from '../../../protocol/messages/consumer-protocol.ts';
+import {
+  consumerProtocolAssignment,
+  consumerProtocolSubscription,
+} from '../../../protocol/messages/consumer-protocol.ts';
 import type { Message } from '../../../protocol/schema.ts';
 import type { ClassicGroup } from './classic-group.ts';
 import type { ClassicMember } from './classic-member.ts';

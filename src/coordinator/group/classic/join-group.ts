@@ -5,6 +5,10 @@
 import { assert } from '../../../base/assert.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { coordinatorError } from '../../coordinator-error.ts';
+import { NEW_MEMBER_JOIN_TIMEOUT_MS } from '../group-config.ts';
+import { type GroupContext, type GroupResult, NOTHING, type Requester } from '../group-context.ts';
+import type { GroupRecord } from '../group-records.ts';
+import { newMemberId } from '../member-id.ts';
 import { ClassicGroup } from './classic-group.ts';
 import {
   ClassicMember,
@@ -18,10 +22,6 @@ import {
   UNKNOWN_MEMBER_ID,
 } from './classic-member.ts';
 import { leavesPartitionsOut } from './consumer-protocol.ts';
-import { NEW_MEMBER_JOIN_TIMEOUT_MS } from '../group-config.ts';
-import { type GroupContext, type GroupResult, NOTHING, type Requester } from '../group-context.ts';
-import type { GroupRecord } from '../group-records.ts';
-import { newMemberId } from '../member-id.ts';
 import type { Rebalance } from './rebalance.ts';
 
 export interface JoinRequest {

@@ -1,9 +1,9 @@
 /** SyncGroup, Heartbeat and LeaveGroup: the requests of a member between two rebalances. */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { coordinatorError } from '../../coordinator-error.ts';
+import { answer, type GroupContext, type GroupResult, NOTHING } from '../group-context.ts';
 import { type ClassicGroup, isCurrent } from './classic-group.ts';
 import { EMPTY_ASSIGNMENT, type Respond, type SyncResult, syncError, UNKNOWN_MEMBER_ID } from './classic-member.ts';
-import { answer, type GroupContext, type GroupResult, NOTHING } from '../group-context.ts';
 import type { Rebalance } from './rebalance.ts';
 
 export interface SyncRequest {

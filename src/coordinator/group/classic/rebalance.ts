@@ -6,9 +6,9 @@
  */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { Deadline } from '../../deadlines.ts';
+import { type GroupContext, type GroupResult, NOTHING } from '../group-context.ts';
 import type { ClassicGroup } from './classic-group.ts';
 import { type ClassicMember, EMPTY_ASSIGNMENT, joinError, syncError } from './classic-member.ts';
-import { type GroupContext, type GroupResult, NOTHING } from '../group-context.ts';
 
 /** Static members hear of a rebalance with their next heartbeat, whatever time they allow for it. */
 const LEAST_WAIT_MS = 1_000;

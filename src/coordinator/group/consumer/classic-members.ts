@@ -5,12 +5,18 @@
 import { randomUuid } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
-import { type JoinResult, joinError, type Respond, type SyncResult, UNKNOWN_MEMBER_ID } from '../classic/classic-member.ts';
+import {
+  type JoinResult,
+  joinError,
+  type Respond,
+  type SyncResult,
+  UNKNOWN_MEMBER_ID,
+} from '../classic/classic-member.ts';
 import { CONSUMER_PROTOCOL_TYPE } from '../classic/consumer-protocol.ts';
-import { answer, type GroupContext, type GroupResult, NOTHING, type Requester } from '../group-context.ts';
-import type { GroupRecord } from '../group-records.ts';
 import type { JoinRequest } from '../classic/join-group.ts';
 import type { HeartbeatRequest, LeavingMember, LeftMember, SyncRequest } from '../classic/membership.ts';
+import { answer, type GroupContext, type GroupResult, NOTHING, type Requester } from '../group-context.ts';
+import type { GroupRecord } from '../group-records.ts';
 import { ConsumerGroup } from './consumer-group.ts';
 import {
   type ConsumerMember,

@@ -8,11 +8,11 @@ import type { Uuid } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ConsumerGroupRegularExpressionValue } from '../../../protocol/records/group.ts';
 import type { View } from '../../timeline.ts';
-import type { CommittedOffset } from '../offsets/committed-offset.ts';
 import { CONSUMER_PROTOCOL_TYPE } from '../classic/consumer-protocol.ts';
 import type { Committer, FetchingMember, Group } from '../group.ts';
 import type { GroupRecord } from '../group-records.ts';
 import { MemberTable } from '../member-order.ts';
+import type { CommittedOffset } from '../offsets/committed-offset.ts';
 import type { Assignment } from './assignment.ts';
 import { type ConsumerMember, isReconciledTo, usesClassicProtocol } from './consumer-member.ts';
 

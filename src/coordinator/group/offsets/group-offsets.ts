@@ -6,11 +6,11 @@ import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { View } from '../../timeline.ts';
-import type { CommittedOffset, OffsetAndMetadata, OffsetKey } from './committed-offset.ts';
+import type { Rebalance } from '../classic/rebalance.ts';
 import { type Committer, commitErrorWithoutMembers, type FetchingMember, type Group } from '../group.ts';
 import { answer, type GroupContext, type GroupResult } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
-import type { Rebalance } from '../classic/rebalance.ts';
+import type { CommittedOffset, OffsetAndMetadata, OffsetKey } from './committed-offset.ts';
 
 export interface CommitRequest extends Committer {
   readonly groupId: string;

@@ -6,10 +6,10 @@
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { StreamsGroupMetadataValue } from '../../../protocol/records/streams-group.ts';
 import type { View } from '../../timeline.ts';
-import type { CommittedOffset } from '../offsets/committed-offset.ts';
 import type { Committer, FetchingMember, Group } from '../group.ts';
 import type { GroupRecord } from '../group-records.ts';
 import { MemberTable } from '../member-order.ts';
+import type { CommittedOffset } from '../offsets/committed-offset.ts';
 import { isReconciledTo, type StreamsMember } from './streams-member.ts';
 import type { TaskOffsets } from './task-offsets.ts';
 import type { Tasks } from './tasks.ts';

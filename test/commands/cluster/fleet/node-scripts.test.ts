@@ -5,10 +5,10 @@ import os from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import type { CommandContext } from '../../../../src/console/command.ts';
 import { type FleetNode, HERE } from '../../../../src/commands/cluster/fleet/cluster-file.ts';
 import { factsOf } from '../../../../src/commands/cluster/fleet/host-facts.ts';
 import { pidScript } from '../../../../src/commands/cluster/fleet/node-scripts.ts';
+import type { CommandContext } from '../../../../src/console/command.ts';
 import { ownProcesses } from '../../../../src/runtime/node/node-children.ts';
 import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
 

@@ -1,9 +1,14 @@
 /** A rolling restart over nodes that exist only here: the order, the waits, and the ends that stop it. */
 import { describe, expect, it } from 'vitest';
-import type { ClusterStatus, NodeStatus } from '../../../../src/commands/cluster/local-status.ts';
 import { type FleetNode, parseFleet } from '../../../../src/commands/cluster/fleet/cluster-file.ts';
 import type { NodeOutcome } from '../../../../src/commands/cluster/fleet/fleet-nodes.ts';
-import { nextNode, type RollingWork, rollingRestart, unrest } from '../../../../src/commands/cluster/fleet/rolling-restart.ts';
+import {
+  nextNode,
+  type RollingWork,
+  rollingRestart,
+  unrest,
+} from '../../../../src/commands/cluster/fleet/rolling-restart.ts';
+import type { ClusterStatus, NodeStatus } from '../../../../src/commands/cluster/local-status.ts';
 
 const { nodes: NODES } = parseFleet(
   `node id=1 host=h1 dir=/a

@@ -5,10 +5,10 @@
  */
 import { decodeRecord } from '../../../../src/coordinator/group/group-records.ts';
 import { batchSizeAt, isControlAt } from '../../../../src/protocol/batch/batch.ts';
+import { forEachRecord } from '../../../../src/protocol/batch/record.ts';
 import { decodeMessage, decodePrefix } from '../../../../src/protocol/codec.ts';
 import { ProtocolError } from '../../../../src/protocol/kafka-error.ts';
 import { consumerProtocolAssignment } from '../../../../src/protocol/messages/consumer-protocol.ts';
-import { forEachRecord } from '../../../../src/protocol/batch/record.ts';
 import type { Message } from '../../../../src/protocol/schema.ts';
 import { MESSAGES } from './messages.ts';
 

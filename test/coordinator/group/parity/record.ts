@@ -12,6 +12,7 @@ import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { decodeRecord, type GroupRecord } from '../../../../src/coordinator/group/group-records.ts';
 import { batchSizeAt } from '../../../../src/protocol/batch/batch.ts';
+import { forEachRecord } from '../../../../src/protocol/batch/record.ts';
 import {
   consumerGroupHeartbeatRequest,
   consumerGroupHeartbeatResponse,
@@ -28,7 +29,6 @@ import { offsetCommitRequest, offsetCommitResponse } from '../../../../src/proto
 import { offsetDeleteRequest, offsetDeleteResponse } from '../../../../src/protocol/messages/offset-delete.ts';
 import { offsetFetchRequest, offsetFetchResponse } from '../../../../src/protocol/messages/offset-fetch.ts';
 import { syncGroupRequest, syncGroupResponse } from '../../../../src/protocol/messages/sync-group.ts';
-import { forEachRecord } from '../../../../src/protocol/batch/record.ts';
 import type { Message } from '../../../../src/protocol/schema.ts';
 import { RawConnection } from '../../../support/raw-connection.ts';
 import { type Answer, API, GAME_COUNT, MemberGame, type Target } from './member-game.ts';

@@ -8,8 +8,13 @@ import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { AuthenticationError, connect, createDelegationToken, expireDelegationToken } from '../../../../src/entry/client.ts';
 import { parseProperties } from '../../../../src/config/sources/properties.ts';
+import {
+  AuthenticationError,
+  connect,
+  createDelegationToken,
+  expireDelegationToken,
+} from '../../../../src/entry/client.ts';
 import { finish } from '../../conformance/support/tools.ts';
 import { type ClusterNode, KTS_BIN, type TestCluster } from './nodes.ts';
 

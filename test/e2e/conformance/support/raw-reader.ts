@@ -1,8 +1,8 @@
 /** Makes topics and reads them back without any of src/client: what judges a drill must not be part of it. */
 import { RecordBatch } from '../../../../src/protocol/batch/batch.ts';
+import { readRecords } from '../../../../src/protocol/batch/record.ts';
 import { createTopicsRequest, createTopicsResponse } from '../../../../src/protocol/messages/create-topics.ts';
 import { fetchRequest, fetchResponse } from '../../../../src/protocol/messages/fetch.ts';
-import { readRecords } from '../../../../src/protocol/batch/record.ts';
 import { RawConnection } from '../../../support/raw-connection.ts';
 
 const FETCH_BYTES = 4 << 20;

@@ -10,6 +10,7 @@ import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { decodeRecord } from '../../../../../src/coordinator/group/group-records.ts';
 import { forEachBatch } from '../../../../../src/protocol/batch/batch.ts';
+import { forEachRecord } from '../../../../../src/protocol/batch/record.ts';
 import {
   findCoordinatorRequest,
   findCoordinatorResponse,
@@ -19,7 +20,6 @@ import {
   shareGroupHeartbeatRequest,
   shareGroupHeartbeatResponse,
 } from '../../../../../src/protocol/messages/share-group-heartbeat.ts';
-import { forEachRecord } from '../../../../../src/protocol/batch/record.ts';
 import { RawConnection } from '../../../../support/raw-connection.ts';
 import { GAME_COUNT, playShareGame, type Target, textOfRecord } from './share-game.ts';
 

@@ -11,6 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { decodeRecord, type GroupRecord } from '../../../../../src/coordinator/group/group-records.ts';
 import { partitionFor } from '../../../../../src/coordinator/partition-for.ts';
 import { forEachBatch, nextOffsetAt } from '../../../../../src/protocol/batch/batch.ts';
+import { forEachRecord } from '../../../../../src/protocol/batch/record.ts';
 import { fetchRequest, fetchResponse } from '../../../../../src/protocol/messages/fetch.ts';
 import {
   findCoordinatorRequest,
@@ -25,7 +26,6 @@ import {
   streamsGroupHeartbeatRequest,
   streamsGroupHeartbeatResponse,
 } from '../../../../../src/protocol/messages/streams-group-heartbeat.ts';
-import { forEachRecord } from '../../../../../src/protocol/batch/record.ts';
 import { RawConnection } from '../../../../support/raw-connection.ts';
 import { GAME_COUNT, type GameTarget, playHeartbeats, TOPICS } from './heartbeat-game.ts';
 
