@@ -75,7 +75,8 @@ const outputsOf = ({ metafile }) =>
 async function drawnPages() {
   process.env.FORCE_COLOR = '1';
   const { drawPages } = await import(path.join(source, 'console', 'oclif', 'draw-page.ts'));
-  return drawPages();
+  const { ALL_TABLES } = await import(path.join(source, 'commands', 'all-options.ts'));
+  return drawPages(ALL_TABLES);
 }
 
 function fillPages(hooks, pages) {

@@ -5,12 +5,12 @@
 export interface KtsErrorDetails {
   /** One sentence on what to do; absent when the message already says it. */
   readonly hint?: string;
-  /** The exit code of the process in the own manner: see EXIT. */
+  /** The exit code of the process in default mode: see EXIT. */
   readonly exitCode?: number;
   readonly cause?: unknown;
 }
 
-/** Exit codes of the own manner (the strict manner knows 0 and 1 only). */
+/** Exit codes of default mode (strict mode knows 0 and 1 only). */
 export const EXIT = { ok: 0, failed: 1, usage: 2, notFound: 3, refused: 4, unreachable: 5, partial: 6 } as const;
 
 export class KtsError extends Error {

@@ -1,6 +1,6 @@
 /**
  * An invalid configuration: Kafka's own message, because people search for it, with a hint of ours. `exception` is the
- * Java class that Kafka throws there, so that the strict manner can print the same line.
+ * Java class that Kafka throws there, so that strict mode can print the same line.
  */
 import { EXIT, KtsError } from '../base/kts-error.ts';
 import { literalHint } from './sources/literal-values.ts';

@@ -1,10 +1,10 @@
 /**
- * A failure of a command, in both manners. The own manner prints the cause and a hint and has distinct exit codes. The
- * strict manner needs Kafka's exact words; the stage determines on which stream and with which exit code each tool
+ * A failure of a command, in both modes. Default mode prints the cause and a hint and has distinct exit codes. The
+ * strict mode needs Kafka's exact words; the stage determines on which stream and with which exit code each tool
  * reports it.
  */
 import { EXIT, KtsError } from '../base/kts-error.ts';
-import { missingRight } from './missing-right.ts';
+import { aclHint } from './errors/acl-hint.ts';
 
 /**
  * `usage`: the arguments are invalid; `start`: the client could not be created; `run`: a broker has refused, or the
@@ -30,7 +30,7 @@ export class CommandError extends KtsError {
   readonly exception: string | undefined;
 
   constructor(message: string, details: CommandErrorDetails) {
-    const hint = details.hint ?? missingRight(details.cause);
+    const hint = details.hint ?? aclHint(details.cause);
     super(message, {
       exitCode: details.exitCode ?? (details.stage === 'usage' ? EXIT.usage : EXIT.failed),
       ...(hint === undefined ? {} : { hint }),

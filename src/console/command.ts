@@ -28,7 +28,7 @@ export interface Terminal {
 
 export interface CommandContext {
   /** `strict` behaves like Kafka's tools: the same streams, messages and exit codes, and no additions. */
-  readonly manner: 'own' | 'strict';
+  readonly mode: 'default' | 'strict';
   readonly env: NodeJS.ProcessEnv;
   readonly output: Output;
   readonly runtime: Runtime;
@@ -36,18 +36,18 @@ export interface CommandContext {
   readonly input: () => Input;
   /** Registers a function that runs when the process is asked to end. The returned function removes it. */
   readonly onStop: (stop: (why: StopReason) => void) => () => void;
-  /** In the own manner: ends the command with this error, even while it is waiting. */
+  /** In default mode: ends the command with this error, even while it is waiting. */
   readonly giveUp?: (error: Error) => void;
   /** The node in this container, for commands without an address; undefined outside of the image. */
-  readonly ownNode?: { readonly address: string; readonly isController: boolean };
+  readonly localNode?: { readonly address: string; readonly isController: boolean };
   /** The terminal; opened only when something is drawn. */
   readonly terminal?: Terminal;
   /** What a command that --watch repeats keeps from one run to the next. */
   readonly memory?: Map<string, unknown>;
 }
 
-/** The report of a failure in the strict manner. */
-export interface StrictAnswer {
+/** The report of a failure in strict mode. */
+export interface StrictFailure {
   readonly out?: string;
   readonly err?: string;
   readonly exitCode: number;
@@ -75,7 +75,7 @@ export abstract class Command<Data = void> {
   show?(data: Data): Promise<Shown | undefined>;
 
   get strict(): boolean {
-    return this.context.manner === 'strict';
+    return this.context.mode === 'strict';
   }
 
   protected print(line: string): void {
@@ -85,15 +85,15 @@ export abstract class Command<Data = void> {
 
 export interface CommandClass {
   readonly table: ToolTable;
-  /** The strict manner's report of a failure. By default it is one line on stderr and exit code 1. */
-  readonly strictAnswer?: (error: CommandError, argv: readonly string[]) => StrictAnswer;
+  /** Strict mode's report of a failure. By default it is one line on stderr and exit code 1. */
+  readonly strictFailure?: (error: CommandError, argv: readonly string[]) => StrictFailure;
   /** Gives the arguments names, where a tool also takes them by their place. */
   readonly withNames?: (argv: readonly string[], context: CommandContext) => readonly string[];
   /** The command handles `--output` itself, because it prints records as they arrive. */
-  readonly ownOutput?: boolean;
+  readonly handlesOutput?: boolean;
   /** The command only looks, so that --watch may repeat it, and its result is a table everywhere unless --output says otherwise. */
-  readonly onlyLooks?: boolean;
-  /** The exit code after every error in the own manner, where the command has the codes of a well-known program. */
+  readonly isReadOnly?: boolean;
+  /** The exit code after every error in default mode, where the command has the codes of a well-known program. */
   readonly errorExitCode?: number;
   new (context: CommandContext, options: ParsedOptions): Command<unknown>;
 }

@@ -6,7 +6,7 @@
 import { oldCommand, ZOOKEEPER_OPTION } from '../zookeeper/era.ts';
 import type { CommandContext } from './command.ts';
 import type { ToolTable } from './options/table.ts';
-import { plainName } from './parser/parsed-options.ts';
+import { type ParsedOptions, plainName } from './parser/parsed-options.ts';
 
 interface Habit {
   readonly arg: boolean;
@@ -15,7 +15,7 @@ interface Habit {
   /** Converts the value. */
   readonly value?: (old: string) => string;
   /**
-   * Whether the strict manner accepts the option too. `with brokers`: only when bootstrap servers are given as well,
+   * Whether strict mode accepts the option too. `with brokers`: only when bootstrap servers are given as well,
    * since it could not work without them.
    */
   readonly strict?: boolean | 'with brokers';
@@ -73,8 +73,8 @@ export function tokenOf(word: string): Token | undefined {
 export interface ModernWords {
   readonly argv: readonly string[];
   readonly hints: readonly string[];
-  /** Additional work that the tool itself no longer does. Returns the line to print. */
-  readonly beside?: (context: CommandContext) => Promise<string>;
+  /** Additional work that the tool itself no longer does. Returns `done` if nothing is left for the tool to do. */
+  readonly beside?: (context: CommandContext, options: ParsedOptions) => Promise<'done' | 'continue'>;
 }
 
 export function knows(table: ToolTable, name: string): boolean {
@@ -112,7 +112,7 @@ export async function todaysWords(
   argv: readonly string[],
   context: CommandContext,
 ): Promise<ModernWords | undefined> {
-  const isStrict = context.manner === 'strict';
+  const isStrict = context.mode === 'strict';
   const old = await oldCommand(argv);
   if (old === undefined) return modernWords(table, argv, isStrict);
   const modern = await old.throughEnsemble(table, argv, context);

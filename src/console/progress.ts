@@ -1,5 +1,5 @@
 /**
- * Shows the progress of long work on stderr, only on a terminal and in the own manner. The spinner (ora) is loaded only
+ * Shows the progress of long work on stderr, only on a terminal and in default mode. The spinner (ora) is loaded only
  * after a moment, so that short commands do not pay for it.
  */
 import type { CommandContext } from './command.ts';
@@ -16,7 +16,7 @@ const NONE: Progress = { stop: () => undefined };
 
 export function canSpin(context: CommandContext): boolean {
   const { env, output } = context;
-  return context.manner === 'own' && output.errIsTerminal && !env['CI'] && env['TERM'] !== 'dumb';
+  return context.mode === 'default' && output.errIsTerminal && !env['CI'] && env['TERM'] !== 'dumb';
 }
 
 class Spinner implements Progress {

@@ -18,13 +18,13 @@ import type { ParsedOptions } from './parser/parsed-options.ts';
 const STRICT_PIPE_EXIT = 141;
 
 async function parse(table: ToolTable, argv: readonly string[], context: CommandContext): Promise<ParsedOptions> {
-  const isStrict = context.manner === 'strict';
+  const isStrict = context.mode === 'strict';
   if (table.parser === 'argparse4j') {
     // No node is started with such words.
     const { parseArgparse4j } = await import('./parser/argparse4j.ts');
-    return parseArgparse4j(isStrict ? withoutOwnRows(table) : table, argv, isStrict);
+    return parseArgparse4j(isStrict ? withoutKtsOptions(table) : table, argv, isStrict);
   }
-  const rows = isStrict ? table.options.filter((row) => row.own !== true) : table.options;
+  const rows = isStrict ? table.options.filter((row) => row.ktsOnly !== true) : table.options;
   return parseJoptsimple(rows, argv, isStrict);
 }
 
@@ -49,10 +49,10 @@ async function parseWords(table: ToolTable, argv: readonly string[], context: Co
   }
 }
 
-function withoutOwnRows(table: ToolTable): ToolTable {
+function withoutKtsOptions(table: ToolTable): ToolTable {
   const subcommands = table.subcommands
-    .filter((command) => command.own !== true)
-    .map((command) => ({ ...command, options: command.options.filter((row) => row.own !== true) }));
+    .filter((command) => command.ktsOnly !== true)
+    .map((command) => ({ ...command, options: command.options.filter((row) => row.ktsOnly !== true) }));
   return { ...table, subcommands };
 }
 
@@ -62,27 +62,27 @@ function withExitCode(error: CommandError, exitCode: number | undefined): Comman
   return new CommandError(error.message, { stage, exitCode, cause, ...(hint === undefined ? {} : { hint }) });
 }
 
-function answerStrictly(
+function reportStrictFailure(
   command: CommandClass,
   error: CommandError,
   context: CommandContext,
   argv: readonly string[],
 ): number {
-  const answer = command.strictAnswer?.(error, argv) ?? { err: `${error.strictText}\n`, exitCode: 1 };
+  const answer = command.strictFailure?.(error, argv) ?? { err: `${error.strictText}\n`, exitCode: 1 };
   if (answer.out !== undefined) context.output.out(answer.out);
   context.output.flush();
   if (answer.err !== undefined) context.output.err(answer.err);
   return answer.exitCode;
 }
 
-/** Prints oclif's help in the own manner. In the strict one it is a plain page, on the same stream as Kafka's. */
+/** Prints oclif's help in default mode. In the strict one it is a plain page, on the same stream as Kafka's. */
 async function printHelp(table: ToolTable, context: CommandContext, subcommand?: string): Promise<number> {
-  if (context.manner === 'own') {
+  if (context.mode === 'default') {
     const { showHelp } = await import('./oclif/show-help.ts');
-    await showHelp(context, subcommand === undefined ? [table.name] : [table.name, subcommand]);
+    await showHelp(context, subcommand === undefined ? [table.name] : [table.name, subcommand], async () => [table]);
     return 0;
   }
-  const { commandHelp } = await import('./help.ts');
+  const { commandHelp } = await import('./strict-help.ts');
   const text = commandHelp(table);
   // Kafka's tools with joptsimple print their usage on stderr and exit with 1; those with argparse4j print it on stdout
   // and exit with 0.
@@ -99,14 +99,14 @@ async function printHelp(table: ToolTable, context: CommandContext, subcommand?:
 const LONG_DASH = /(?:^| )[\u2010-\u2015\u2212]/;
 
 async function withPlainDashes(table: ToolTable, argv: readonly string[], context: CommandContext): Promise<string[]> {
-  const { withoutLongDashes } = await import('./long-dashes.ts');
+  const { withoutLongDashes } = await import('./parser/long-dashes.ts');
   return withoutLongDashes(table, argv, context);
 }
 
 async function runParsed(CommandOf: CommandClass, typed: readonly string[], context: CommandContext): Promise<number> {
   const table = CommandOf.table;
   const argv = LONG_DASH.test(typed.join(' ')) ? await withPlainDashes(table, typed, context) : typed;
-  if (argv.length === 0 && context.manner === 'strict' && !table.worksBare) {
+  if (argv.length === 0 && context.mode === 'strict' && !table.worksBare) {
     if (table.parser === 'joptsimple') return printHelp(table, context);
     if (table.subcommands.length === 0 && !table.takesCommand) {
       await printHelp(table, context);
@@ -118,18 +118,14 @@ async function runParsed(CommandOf: CommandClass, typed: readonly string[], cont
   if (options.has('version')) {
     const { versionText } = await import('./version-text.ts');
     context.output.out(
-      context.manner === 'strict' ? `${KAFKA_VERSION}${table.strictVersionNote ?? ''}\n` : versionText(),
+      context.mode === 'strict' ? `${KAFKA_VERSION}${table.strictVersionNote ?? ''}\n` : versionText(),
     );
     context.output.flush();
     return 0;
   }
-  if (beside !== undefined) {
-    context.output.out(`${await beside(context)}\n`);
-    context.output.flush();
-    if (!options.has('partitions')) return 0;
-  }
-  const isShown = CommandOf.onlyLooks || options.has('output') || options.has('watch') || context.output.outIsTerminal;
-  if (context.manner === 'own' && isShown) {
+  if (beside !== undefined && (await beside(context, options)) === 'done') return 0;
+  const isShown = CommandOf.isReadOnly || options.has('output') || options.has('watch') || context.output.outIsTerminal;
+  if (context.mode === 'default' && isShown) {
     const { runShown } = await import('./show/run-shown.ts');
     return runShown(CommandOf, options, context);
   }
@@ -161,8 +157,8 @@ async function withMeantCommand(
   const known = withExitCode(error, errorExitCode);
   const isOfOption = table.parser === 'joptsimple' && error.cause instanceof OptionError;
   if (error.stage !== 'usage' || argv.length === 0 || isOfOption) return known;
-  const { meantWords } = await import('./meant-command.ts');
-  const meant = meantWords(table, argv);
+  const { suggestArguments } = await import('./errors/suggest-command.ts');
+  const meant = suggestArguments(table, argv);
   const page = `kts ${table.name} --help`;
   const subcommand = table.subcommands.find(({ name }) => name === argv[0])?.name;
   const ownPage = known.hint?.replace(page, `kts ${table.name} ${subcommand} --help`);
@@ -172,7 +168,7 @@ async function withMeantCommand(
 }
 
 /**
- * Returns the exit code. Throws errors that mean a bug, and in the own manner every failure, which the executable
+ * Returns the exit code. Throws errors that mean a bug, and in default mode every failure, which the executable
  * prints.
  */
 export async function runCommand(
@@ -181,17 +177,17 @@ export async function runCommand(
   context: CommandContext,
 ): Promise<number> {
   try {
-    if (context.manner === 'strict') return await runParsed(CommandOf, argv, context);
+    if (context.mode === 'strict') return await runParsed(CommandOf, argv, context);
     const { promise: givenUp, reject: giveUp } = Promise.withResolvers<never>();
     return await Promise.race([runParsed(CommandOf, argv, { ...context, giveUp }), givenUp]);
   } catch (error) {
-    if (isClosedPipe(error)) return context.manner === 'strict' ? STRICT_PIPE_EXIT : EXIT.ok;
-    const { toCommandError } = await import('./to-command-error.ts');
+    if (isClosedPipe(error)) return context.mode === 'strict' ? STRICT_PIPE_EXIT : EXIT.ok;
+    const { toCommandError } = await import('./errors/to-command-error.ts');
     const known = toCommandError(error, CommandOf.table);
     if (known === undefined) throw error;
     context.output.flush();
-    if (context.manner !== 'strict') throw await withMeantCommand(known, CommandOf, argv);
-    const exitCode = answerStrictly(CommandOf, known, context, argv);
+    if (context.mode !== 'strict') throw await withMeantCommand(known, CommandOf, argv);
+    const exitCode = reportStrictFailure(CommandOf, known, context, argv);
     await hintAtToday(CommandOf.table, known, argv, context);
     return exitCode;
   }

@@ -1,4 +1,4 @@
-/** What `--version` prints in the own manner. */
+/** What `--version` prints in default mode. */
 import { KAFKA_VERSION, KTS_VERSION } from '../base/versions.ts';
 
 export function versionText(): string {

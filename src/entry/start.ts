@@ -7,6 +7,7 @@ import { EXIT, KtsError } from '../base/kts-error.ts';
 import { COMMANDS } from '../commands/table.ts';
 import type { CommandContext, StopReason, Terminal } from '../console/command.ts';
 import { type Input, openInput } from '../console/input.ts';
+import type { ToolTable } from '../console/options/table.ts';
 import { DescriptorOutput, isClosedPipe } from '../console/output.ts';
 import { runCommand } from '../console/run-command.ts';
 import { versionText } from '../console/version-text.ts';
@@ -27,12 +28,16 @@ const MAY_BE_SECRET = /=|hmac/;
 /** What a web page makes of two hyphens. */
 const LONG_DASHES = /^[\u2010-\u2015\u2212]+/;
 
+async function allTables(): Promise<readonly ToolTable[]> {
+  return (await import('../commands/all-options.ts')).ALL_TABLES;
+}
+
 async function unknownCommand(words: readonly string[]): Promise<KtsError> {
   const { javaProgram } = await import('../console/java-programs.ts');
   const program = javaProgram(words[0] as string);
   if (program !== undefined) return new KtsError(program.why, { hint: program.instead, exitCode: EXIT.usage });
-  const { meantCommand } = await import('../console/meant-command.ts');
-  const meant = meantCommand(words);
+  const { suggestCommand } = await import('../console/errors/suggest-command.ts');
+  const meant = suggestCommand(await allTables(), words);
   return new KtsError(`there is no command '${words[0]}'`, {
     hint: meant === undefined ? 'kts --help lists the commands' : `did you mean: ${meant}`,
     exitCode: EXIT.usage,
@@ -69,7 +74,7 @@ async function withoutCommand(
   if (word !== undefined && !HELP_WORDS.has(word)) throw await unknownCommand([word, ...rest]);
   await checkHelpWords(rest);
   const { showHelp } = await import('../console/oclif/show-help.ts');
-  await showHelp(context, rest.slice(0, 2));
+  await showHelp(context, rest.slice(0, 2), allTables);
   return EXIT.ok;
 }
 
@@ -117,18 +122,21 @@ async function foreignCommand(typed: string | undefined, behind: readonly string
 }
 
 /** Only where the words name no brokers: looking for the node takes a while. */
-async function ownNodeOf(argv: readonly string[], env: NodeJS.ProcessEnv): Promise<Pick<CommandContext, 'ownNode'>> {
+async function findLocalNode(
+  argv: readonly string[],
+  env: NodeJS.ProcessEnv,
+): Promise<Pick<CommandContext, 'localNode'>> {
   const isAsked = env['KTS_CONTAINER'] && !env['KTS_STRICT'] && argv[0] !== 'server-start';
   if (!isAsked || argv.some((word) => word.startsWith('--bootstrap-'))) return {};
   const { nodeAddress } = await import('../console/image/node-address.ts');
-  return { ownNode: nodeAddress(env, nodeRuntime.files) };
+  return { localNode: nodeAddress(env, nodeRuntime.files) };
 }
 
 /** The exit code; rejects with what the executable prints as one line of cause and one of way out. */
 export async function start(argv: readonly string[], io: StartIo): Promise<number> {
   let input: Input | undefined;
   const context: CommandContext = {
-    manner: io.env['KTS_STRICT'] ? 'strict' : 'own',
+    mode: io.env['KTS_STRICT'] ? 'strict' : 'default',
     env: io.env,
     output: new DescriptorOutput(io.env),
     runtime: nodeRuntime,
@@ -138,11 +146,11 @@ export async function start(argv: readonly string[], io: StartIo): Promise<numbe
     },
     onStop: io.onStop,
     terminal: terminalOf(io),
-    ...(await ownNodeOf(argv, io.env)),
+    ...(await findLocalNode(argv, io.env)),
   };
   if (argv.some((word) => MAY_BE_SECRET.test(word))) {
-    const { hideOwnSecrets } = await import('../console/own-words.ts');
-    hideOwnSecrets(argv);
+    const { redactArgv } = await import('../console/redact-argv.ts');
+    redactArgv(argv);
   }
   const [typed, ...behind] = argv;
   const ended = await foreignCommand(typed, behind, io.env);

@@ -63,9 +63,9 @@ export interface OldCommand {
     argv: readonly string[],
     context: Pick<CommandContext, 'runtime' | 'env'>,
   ): Promise<ModernWords | undefined>;
-  /** The own manner's error when no controller answers. */
+  /** Default mode's error when no controller answers. */
   zookeeperError(table: ToolTable, argv: readonly string[]): Error;
-  /** One line to print after Kafka's own message in the strict manner. */
+  /** One line to print after Kafka's own message in strict mode. */
   zookeeperHint(table: ToolTable, argv: readonly string[]): string;
 }
 

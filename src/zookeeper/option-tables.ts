@@ -9,8 +9,8 @@ export const zookeeperServerStartTable = tool({
   word: { name: 'zookeeper.properties', help: 'dataDir, clientPort and the server.N lines of the ensemble' },
   options: [
     value('--override', 'KEY=VALUE', 'a property that wins over the file; may be repeated', { many: true }),
-    flag('-daemon', 'run in the background', { own: 'wrapper' }),
-    flag('--help', 'print this page', { own: 'wrapper' }),
+    flag('-daemon', 'run in the background', { ktsOnly: 'wrapper' }),
+    flag('--help', 'print this page', { ktsOnly: 'wrapper' }),
     VERSION,
   ],
   examples: [

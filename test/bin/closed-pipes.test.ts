@@ -1,4 +1,4 @@
-/** A reader that has seen enough: the commands end quietly, with 0 in the own manner and 141 in the strict one. */
+/** A reader that has seen enough: the commands end quietly, with 0 in default mode and 141 in the strict one. */
 import { spawn } from 'node:child_process';
 import path from 'node:path';
 import process from 'node:process';

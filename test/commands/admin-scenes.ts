@@ -18,7 +18,7 @@ async function stage(world: World, topics: readonly string[]): Promise<void> {
   for (let tries = 0; tries < MOST_TRIES; tries++) {
     await runTool(['consumer-groups', '--delete', '--all-groups', '--bootstrap-server', bootstrap]);
     const { stdout } = await runTool(['consumer-groups', '--list', '--bootstrap-server', bootstrap], {
-      manner: 'strict',
+      mode: 'strict',
     });
     if (stdout.trim() === '') return;
     await sleep(BETWEEN_TRIES_MS);

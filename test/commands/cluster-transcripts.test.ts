@@ -1,4 +1,4 @@
-/** The recorded runs of kafka-cluster.sh, replayed in the strict manner. */
+/** The recorded runs of kafka-cluster.sh, replayed in strict mode. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

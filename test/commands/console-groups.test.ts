@@ -23,11 +23,11 @@ function run(line: string, options: Parameters<typeof runTool>[1] = {}) {
 }
 
 /** A consumer that runs until `during` is through. */
-async function whileReading(line: string, during: () => Promise<void>, manner: 'strict' | 'own' = 'own') {
+async function whileReading(line: string, during: () => Promise<void>, mode: 'strict' | 'default' = 'default') {
   let stop: (why: StopReason) => void = () => undefined;
   const reading = Promise.withResolvers<void>();
   const ended = run(line, {
-    manner,
+    mode,
     onStart: (given) => {
       stop = given;
     },
@@ -47,7 +47,7 @@ async function until<T>(look: () => Promise<T | undefined>): Promise<T> {
 const describeAll = async () => (await run('consumer-groups --describe --all-groups --output json')).stdout;
 const generated = (text: string) => /console-consumer-\d+(?!-)/.exec(text)?.[0];
 
-describe.each(['own', 'strict'] as const)('without --group, %s', (manner) => {
+describe.each(['default', 'strict'] as const)('without --group, %s', (mode) => {
   it('a group of its own is joined, seen by others, and never committed to', async () => {
     const words = 'console-consumer --topic t --from-beginning';
     let group = '';
@@ -59,11 +59,11 @@ describe.each(['own', 'strict'] as const)('without --group, %s', (manner) => {
           return text.includes('/127.0.0.1') ? generated(text) : undefined;
         });
       },
-      manner,
+      mode,
     );
     expect(ended).toMatchObject({ exitCode: 130, stderr: 'Processed a total of 3 messages\n' });
     expect(ended.stdout.trim().split('\n').sort()).toEqual(['a', 'b', 'c']);
-    const { stdout, stderr } = await run(`consumer-groups --describe --group ${group}`, { manner: 'strict' });
+    const { stdout, stderr } = await run(`consumer-groups --describe --group ${group}`, { mode: 'strict' });
     expect(stdout.trim()).toBe('');
     expect(stderr).toBe(`\nConsumer group '${group}' has no active members.\n`);
     await run(`consumer-groups --delete --group ${group}`);
@@ -83,18 +83,18 @@ describe('a group of the console consumer', () => {
 
   it('and a partition do not go together, wherever the group is named', async () => {
     for (const group of ['--group g', '--command-property group.id=g']) {
-      const { exitCode, stderr } = await run(`console-consumer --topic t --partition 0 ${group}`, { manner: 'strict' });
+      const { exitCode, stderr } = await run(`console-consumer --topic t --partition 0 ${group}`, { mode: 'strict' });
       expect([exitCode, stderr]).toEqual([1, 'Options group and partition cannot be specified together.\n']);
     }
   });
 });
 
-it.each(['own', 'strict'] as const)('a group has the protocol that the properties name, %s', async (manner) => {
-  const words = `console-consumer --topic t --group new-${manner} --from-beginning --max-messages 3`;
-  const read = await run(`${words} --command-property group.protocol=consumer`, { manner });
+it.each(['default', 'strict'] as const)('a group has the protocol that the properties name, %s', async (mode) => {
+  const words = `console-consumer --topic t --group new-${mode} --from-beginning --max-messages 3`;
+  const read = await run(`${words} --command-property group.protocol=consumer`, { mode });
   expect(read.stdout.trim().split('\n').sort()).toEqual(['a', 'b', 'c']);
-  expect((await run('consumer-groups --list --type consumer')).stdout).toMatch(`new-${manner} `);
-  const described = JSON.parse((await run(`consumer-groups --describe --group new-${manner} --output json`)).stdout);
+  expect((await run('consumer-groups --list --type consumer')).stdout).toMatch(`new-${mode} `);
+  const described = JSON.parse((await run(`consumer-groups --describe --group new-${mode} --output json`)).stdout);
   expect(described).toMatchObject([{ offsets: [{ lag: 0 }, { lag: 0 }] }]);
 });
 

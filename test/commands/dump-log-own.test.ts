@@ -1,4 +1,4 @@
-/** dump-log in the own manner: topics, directories and files, records by offset, time and content, in every form. */
+/** dump-log in default mode: topics, directories and files, records by offset, time and content, in every form. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -93,7 +93,7 @@ it('shows a table on a terminal, and lines to search in elsewhere', async () => 
 
 it("prints Kafka's text into a pipe, without taking gaps for damage", async () => {
   const path = put('gaps-0/00000000000000000002.log', batch(2), batch(7));
-  const strict = await runTool(['dump-log', '--files', path, '--print-data-log'], { manner: 'strict' });
+  const strict = await runTool(['dump-log', '--files', path, '--print-data-log'], { mode: 'strict' });
   expect(strict.stderr).toContain('3 is followed by 7');
   expect(await dump([path, '--print-data-log'])).toMatchObject({ stdout: strict.stdout, stderr: '', exitCode: 0 });
 });

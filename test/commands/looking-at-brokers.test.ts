@@ -20,7 +20,7 @@ afterAll(() => home.remove());
 const own = (...words: readonly string[]) => runTool([...words, '--bootstrap-server', bootstrap]);
 const json = async (...words: readonly string[]) => JSON.parse((await own(...words, '--output', 'json')).stdout);
 
-describe('in the own manner', () => {
+describe('in default mode', () => {
   it('get-offsets takes a topic as a word, and names one that is missing', async () => {
     expect((await own('get-offsets', 'invoices')).stdout).toBe('invoices:0:0\ninvoices:1:0\n');
     expect((await json('get-offsets', 'invoices'))[1]).toMatchObject({ topic: 'invoices', partition: 1, offset: 0 });
@@ -34,7 +34,7 @@ describe('in the own manner', () => {
     const partitions = (text: string) => text.match(/(?<=^many:)\d+/gm)?.join(' ');
     const words = ['get-offsets', '--topic', 'many', '--bootstrap-server', bootstrap];
     expect(partitions((await runTool(words)).stdout)).toBe('0 1 2 3 4 5 6 7 8 9 10');
-    expect(partitions((await runTool(words, { manner: 'strict' })).stdout)).toBe('0 1 10 2 3 4 5 6 7 8 9');
+    expect(partitions((await runTool(words, { mode: 'strict' })).stdout)).toBe('0 1 10 2 3 4 5 6 7 8 9');
   });
 
   it('broker-api-versions lists each API', async () => {

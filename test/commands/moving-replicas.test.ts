@@ -1,4 +1,4 @@
-/** `reassign-partitions` and `leader-election` in the own manner, against a broker with two directories. */
+/** `reassign-partitions` and `leader-election` in default mode, against a broker with two directories. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -268,7 +268,7 @@ describe('elections', () => {
 });
 
 describe('words of the ZooKeeper years', () => {
-  const strictly = (words: readonly string[]) => runTool(words, { manner: 'strict' });
+  const strictly = (words: readonly string[]) => runTool(words, { mode: 'strict' });
 
   it('ask the controller in its place, and name brokers as brokers', async () => {
     const file = join(scratch, 'move.json');

@@ -1,4 +1,4 @@
-/** What the own manner adds, against the embedded broker: forms of output, ranges, dry runs, questions, watching. */
+/** What default mode adds, against the embedded broker: forms of output, ranges, dry runs, questions, watching. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -43,7 +43,7 @@ describe('topics --create --config', () => {
     'refuses %s as Kafka does',
     async (pair) => {
       const words = ['topics', '--create', '--topic', 'no', '--config', pair, '--bootstrap-server'];
-      const run = await runTool([...words, broker.bootstrapServers], { manner: 'strict' });
+      const run = await runTool([...words, broker.bootstrapServers], { mode: 'strict' });
       expect(run).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('must be in the format "key=val".') });
     },
   );
@@ -76,7 +76,7 @@ describe('--output', () => {
   it('knows what there is', async () => {
     expect(await kts('topics --list --output xml')).toMatchObject({ exitCode: 2, stdout: '' });
     const strict = await kts(`topics --list --output json --bootstrap-server ${broker.bootstrapServers}`, {
-      manner: 'strict',
+      mode: 'strict',
     });
     expect(strict).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('output is not a recognized option') });
   });
@@ -335,7 +335,7 @@ describe('completion', () => {
   const complete = async (...words: string[]) => {
     const found = await candidates(
       {
-        manner: 'own',
+        mode: 'default',
         env,
         output: undefined as never,
         runtime: nodeRuntime,

@@ -44,7 +44,7 @@ async function prepareNumbers({ bootstrap }: World): Promise<void> {
   await own(bootstrap, ['topics', '--delete', '--if-exists', '--topic', 'vp']);
 }
 
-/** argparse4j guesses what was meant by an unknown option; kts does so in the own manner. */
+/** argparse4j guesses what was meant by an unknown option; kts does so in default mode. */
 function withAnyGuess(test: TranscriptCase): TranscriptCase {
   const guess = test.stderr.indexOf('Did you mean:');
   return guess < 0 ? test : { ...test, stderr: test.stderr.slice(0, guess - 1) };

@@ -78,7 +78,7 @@ describe('consumer-perf-test', () => {
   it('reports nothing while no record comes', async () => {
     const detailed = ['--show-detailed-stats', '--reporting-interval', '1', '--hide-header'];
     const words = ['consumer-perf-test', '--topic', 'load', '--num-records', '1', '--from-latest', '--timeout', '300'];
-    const run = await own([...words, ...detailed], { manner: 'strict' });
+    const run = await own([...words, ...detailed], { mode: 'strict' });
     expect(run.stdout).toMatch(/^WARNING: Exiting before consuming the expected number of records.*\n$/);
   });
 

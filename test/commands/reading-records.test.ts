@@ -58,7 +58,7 @@ describe('records that are deleted while a command is on its way to them', () =>
     for (let i = 0; i < 10; i++) await producer.send({ topic, value: `${i}` });
     await producer.close();
     const onStop = () => () => undefined;
-    const context = { manner: 'own', env, output: new MemoryOutput({}), runtime: nodeRuntime, onStop };
+    const context = { mode: 'default', env, output: new MemoryOutput({}), runtime: nodeRuntime, onStop };
     const command = { context, options: new ParsedOptions([], new Map(), []) } as unknown as Command<unknown>;
     const seen: number[] = [];
     await withReading(command, { words: [topic], clientId: 'test' }, async (reading) => {
@@ -289,7 +289,7 @@ describe('grep', () => {
 });
 
 it('topics are completed behind the pattern', async () => {
-  const context = { env, runtime: nodeRuntime, manner: 'own' } as Parameters<typeof candidates>[0];
+  const context = { env, runtime: nodeRuntime, mode: 'default' } as Parameters<typeof candidates>[0];
   const found = async (words: string[]) => (await candidates(context, words)).map(({ word }) => word);
   expect(await found(['grep', 'ord'])).toEqual([]);
   expect(await found(['grep', 'ord', 'ord'])).toEqual(['orders-eu', 'orders-us']);

@@ -1,4 +1,4 @@
-/** Replays a recorded run of Kafka's tool against a broker, in the strict manner, and says where they differ. */
+/** Replays a recorded run of Kafka's tool against a broker, in strict mode, and says where they differ. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { StopReason } from '../../src/console/command.ts';
@@ -46,12 +46,12 @@ export function play(test: TranscriptCase, values: Substitutions, options: ToolO
   const stdin = Buffer.from(substitute(test.stdin.toString('latin1'), values), 'latin1');
   const argv = test.argv.map((word) => substitute(word, values));
   const signal = /^SIG[A-Z]+/.exec(test.end ?? '')?.[0] as StopReason | undefined;
-  if (signal === undefined) return runTool(argv, { manner: 'strict', stdin, ...options });
+  if (signal === undefined) return runTool(argv, { mode: 'strict', stdin, ...options });
   let stop: (why: StopReason) => void = () => undefined;
   let seen = '';
   const lines = test.stdout.length;
   return runTool(argv, {
-    manner: 'strict',
+    mode: 'strict',
     stdin,
     onStart: (given) => {
       stop = given;

@@ -1,5 +1,5 @@
 /**
- * The recorded runs against three nodes, in the strict manner, against three real processes: all nodes up, node 3 killed,
+ * The recorded runs against three nodes, in strict mode, against three real processes: all nodes up, node 3 killed,
  * node 3 back. Played are the tools that look at replicas and move them.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -51,7 +51,7 @@ afterAll(async () => {
   if (scratch !== undefined) rmSync(scratch, { recursive: true, force: true });
 });
 
-/** One of our commands in the own manner. */
+/** One of our commands in default mode. */
 async function ask(...words: string[]): Promise<string> {
   const run = await runTool([...words, '--bootstrap-server', cluster.node(1).brokerAddress]);
   if (run.exitCode !== 0) throw new Error(`${words.join(' ')}: ${run.stderr}`);
@@ -112,7 +112,7 @@ describe('three nodes', () => {
     expect(await ask('topics', '--describe', '--topic', 'r3')).toMatch(/Partition: 2\tLeader: 3/);
   });
 
-  it('replaces a dead broker under a throttle, in the own manner', async () => {
+  it('replaces a dead broker under a throttle, in default mode', async () => {
     await ask('topics', '--create', '--topic', 'left', '--replica-assignment', '1:3');
     await cluster.node(3).kill();
     await until(async () => !/Isr: [\d,]*3/.test(await ask('topics', '--describe', '--topic', 'left')));
@@ -135,7 +135,7 @@ describe('three nodes', () => {
     expect(await ask('metadata-quorum', ...words)).toBe(`${removed}Unregistered KRaft controller 3\n`);
     // It is no voter any more.
     const tool = ['metadata-quorum', '--bootstrap-server', cluster.node(1).brokerAddress];
-    const again = await runTool([...tool, ...words], { manner: 'strict' });
+    const again = await runTool([...tool, ...words], { mode: 'strict' });
     expect(again).toMatchObject({ exitCode: 1, stdout: '' });
     expect(again.stderr).toMatch(/^Failed to remove KRaft voter 3: Cannot remove voter .* --id 3`\.\n$/);
   });

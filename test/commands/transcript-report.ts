@@ -1,6 +1,6 @@
 /**
- * `npm run transcripts`: all recorded runs of Kafka's tools that kts has, played in both manners; how many agree in the strict one,
- * each difference with its reason, and what the own manner makes of those that fail.
+ * `npm run transcripts`: all recorded runs of Kafka's tools that kts has, played in both modes; how many agree in the strict one,
+ * each difference with its reason, and what default mode makes of those that fail.
  */
 import type { StopReason } from '../../src/console/command.ts';
 import type { ToolRun } from '../support/run-tool.ts';
@@ -10,7 +10,7 @@ import { DIFFERENT, DIFFERENT_BY_BROKER, EITHER, ELSEWHERE } from './transcript-
 import { isPlayed, reasonIn, recordedIn, SCENES, type Scene } from './transcript-scenes.ts';
 import { embeddedWorld, type World } from './transcript-world.ts';
 
-/** What runs longer than this in the own manner would run until somebody stops it. */
+/** What runs longer than this in default mode would run until somebody stops it. */
 const OWN_LIMIT_MS = 3_000;
 const TERMINAL = 'in a terminal: test/e2e/conformance/terminal.test.ts';
 const NEEDS: Readonly<Record<string, string>> = {
@@ -61,7 +61,7 @@ await playAll(async (scene, test, world) => {
 
 await playAll(async (scene, test, world) => {
   const row = rows.get(keyOf(scene, test));
-  // Without a file our own manner starts a broker to try things with.
+  // Without a file default mode starts a broker to try things with.
   if (row === undefined || (scene.file === 'server-start' && test.argv.length === 1)) return;
   let stop: (why: StopReason) => void = () => undefined;
   const timer = setTimeout(() => {
@@ -69,7 +69,7 @@ await playAll(async (scene, test, world) => {
     stop('SIGTERM');
   }, OWN_LIMIT_MS);
   const run = await play({ ...test, end: undefined }, world.values, {
-    manner: 'own',
+    mode: 'default',
     env: { KTS_BOOTSTRAP_SERVER: 'localhost:1' },
     onStart: (given) => {
       stop = given;
@@ -131,7 +131,7 @@ for (const { file, test } of unexpected) print(`- NOT MEANT: ${named(file, test.
 print('\n## Played elsewhere\n');
 for (const line of left) print(line);
 
-print("\n## The failures, in Kafka's manner and in our own\n");
+print("\n## The failures, in Kafka's mode and in our own\n");
 print('| run | Kafka and strict: code | its first line | own: code | what it says |');
 print('|---|---|---|---|---|');
 for (const { file, test, own } of rows.values()) {

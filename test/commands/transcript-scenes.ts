@@ -1,6 +1,6 @@
 /**
  * The recorded runs of Kafka's tools as scenes: runs that share a broker's state, in their order, with what has to be there
- * before them. They are played in the strict manner against kts (npm test) and against Apache Kafka (conformance).
+ * before them. They are played in strict mode against kts (npm test) and against Apache Kafka (conformance).
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -149,7 +149,7 @@ async function untilDescribed(world: World, group: string, isThere: (text: strin
   for (;;) {
     const { stdout } = await runTool(
       ['consumer-groups', '--describe', '--group', group, '--bootstrap-server', world.bootstrap],
-      { manner: 'strict' },
+      { mode: 'strict' },
     );
     if (isThere(stdout)) return;
   }
@@ -222,7 +222,7 @@ async function prepareStorage({ scratch, values }: World): Promise<void> {
   const config = substitute([...plain.values()][0] as string, values).replace('st/plain', 'st/mixed');
   writeFileSync(join(directory, 'other.properties'), config);
   const words = ['format', '-t', values['CLUSTER_ID3'] as string, '-c', join(directory, 'other.properties')];
-  const run = await runTool(['storage', ...words], { manner: 'strict' });
+  const run = await runTool(['storage', ...words], { mode: 'strict' });
   if (run.exitCode !== 0) throw new Error(run.stderr);
 }
 
@@ -296,9 +296,9 @@ const consumer: Scene = {
 async function untilGroupIsMade({ values }: World, { id }: TranscriptCase): Promise<void> {
   const server = ['--bootstrap-server', values['NO_AUTO'] ?? ''];
   const words = ['console-consumer', '--topic', 'nowhere', '--from-beginning', '--timeout-ms', '5000'];
-  const list = () => runTool(['consumer-groups', '--list', ...server], { manner: 'strict' });
+  const list = () => runTool(['consumer-groups', '--list', ...server], { mode: 'strict' });
   while (id === 'group-list-after' && !(await list()).stdout.includes('console-consumer-')) {
-    await runTool([...words, ...server], { manner: 'strict' });
+    await runTool([...words, ...server], { mode: 'strict' });
   }
 }
 

@@ -97,7 +97,7 @@ async function openTransaction(bootstrap: string, transactionalId: string, topic
   return () => client.close();
 }
 
-/** One of our commands in the own manner, which must succeed. */
+/** One of our commands in default mode, which must succeed. */
 export async function own(bootstrap: string, words: readonly string[], stdin = ''): Promise<string> {
   const run = await runTool([...words, '--bootstrap-server', bootstrap], { stdin });
   if (run.exitCode !== 0) throw new Error(`${words.join(' ')}: ${run.stderr}`);

@@ -1,4 +1,4 @@
-/** The recorded runs of Kafka's tools, played in the strict manner against the embedded broker. */
+/** The recorded runs of Kafka's tools, played in strict mode against the embedded broker. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { TranscriptCase } from '../support/transcripts.ts';
 import { replay } from './replay.ts';

@@ -21,7 +21,7 @@ describe('old options', () => {
     expect([matches('a'), matches('b'), matches('c'), matches('ab')]).toEqual([false, false, true, true]);
   });
 
-  it('are two in the strict manner', () => {
+  it('are two in strict mode', () => {
     expect(modernWords(consoleConsumerTable, ['--whitelist', 'a'], true)).toBeUndefined();
     expect(modernWords(topicsTable, ['--list', '--broker-list', 'h:1'], true)?.argv).toEqual([
       '--list',

@@ -26,7 +26,7 @@ const TABLES = ALL_TABLES.filter(({ name }) => name in recorded);
 
 function ourFacts(rows: readonly OptionRow[]) {
   return rows
-    .filter((row) => !row.own)
+    .filter((row) => !row.ktsOnly)
     .map((row) => ({
       names: row.names,
       arg: row.arg,

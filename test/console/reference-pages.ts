@@ -91,11 +91,11 @@ function asKafka(table: ToolTable): string {
   const codes = `Exit codes: ${table.exitCodes ?? EXIT_CODES}.`;
   if (classOfTool(table.name) === undefined) return `## In scripts\n\n${codes}\n`;
   const script = `kafka-${table.name}.sh`.replace('kafka-zookeeper', 'zookeeper');
-  const rows = [...table.options, ...table.subcommands.filter((sub) => !sub.own).flatMap((sub) => sub.options)];
+  const rows = [...table.options, ...table.subcommands.filter((sub) => !sub.ktsOnly).flatMap((sub) => sub.options)];
   // Some are own only behind a subcommand, where Kafka's tool takes them in front of it.
-  const known = new Set(rows.filter((row) => row.own !== true).map((row) => row.names[0] as string));
+  const known = new Set(rows.filter((row) => row.ktsOnly !== true).map((row) => row.names[0] as string));
   const own = [...new Set(rows.map((row) => row.names[0] as string))].filter((name) => !known.has(name));
-  const subcommands = table.subcommands.filter((sub) => sub.own).map((sub) => sub.name);
+  const subcommands = table.subcommands.filter((sub) => sub.ktsOnly).map((sub) => sub.name);
   const hasWord = table.word !== undefined && !table.takesCommand;
   const unknown = [...own, ...subcommands, ...(hasWord ? [table.word?.name as string] : [])];
   const isJoptsimple = table.parser === 'joptsimple';

@@ -35,7 +35,7 @@ beforeAll(async () => {
 });
 afterAll(() => home.remove());
 
-async function list(listener: string, properties: Record<string, string>, manner: 'own' | 'strict' = 'own') {
+async function list(listener: string, properties: Record<string, string>, mode: 'default' | 'strict' = 'default') {
   const file = path.join(home.root, 'client.properties');
   fs.writeFileSync(
     file,
@@ -44,7 +44,7 @@ async function list(listener: string, properties: Record<string, string>, manner
       .join(''),
   );
   const address = addresses.get(listener) ?? '';
-  const run = await runTool(['topics', '--bootstrap-server', address, '--command-config', file, '--list'], { manner });
+  const run = await runTool(['topics', '--bootstrap-server', address, '--command-config', file, '--list'], { mode });
   const text = `${run.stdout}${run.stderr}`;
   expect(text).not.toMatch(new RegExp(`alice-secret|bob-secret|${PASSWORD}`));
   // A busy machine answers late, and the command tells of that.
@@ -86,7 +86,7 @@ it.each([
   expect(run).toMatchObject({ exitCode, text: expect.stringContaining(reason) });
 });
 
-it("Kafka's words in the strict manner", async () => {
+it("Kafka's words in strict mode", async () => {
   const failed = 'Error while executing topic command : ';
   expect((await list('USERS', { ...user('bob-secret'), ...TRUST }, 'strict')).text).toBe(
     `${failed}Authentication failed: Invalid username or password\n`,

@@ -70,11 +70,11 @@ export class FaultyFiles implements Files {
       if (stat === undefined || stat.isDirectory() || stat.size <= synced) continue;
       const keep = synced + random.int(stat.size - synced + 1);
       fs.truncateSync(path, keep);
-      const manner = random.int(3);
-      if (manner === 0 || keep === synced) continue;
+      const mode = random.int(3);
+      if (mode === 0 || keep === synced) continue;
       // A page that never reached the disk reads as zeros, or as what was there before.
       const from = synced + random.int(keep - synced);
-      const bytes = manner === 1 ? new Uint8Array(keep - from) : random.bytes(keep - from);
+      const bytes = mode === 1 ? new Uint8Array(keep - from) : random.bytes(keep - from);
       const fd = fs.openSync(path, 'r+');
       fs.writeSync(fd, bytes, 0, bytes.length, from);
       fs.closeSync(fd);

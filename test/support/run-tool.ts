@@ -86,7 +86,7 @@ export interface ToolRun {
 }
 
 export interface ToolOptions {
-  readonly manner?: 'own' | 'strict';
+  readonly mode?: 'default' | 'strict';
   readonly stdin?: Buffer | string;
   /** The input ends only when the command is asked to stop. */
   readonly isInputOpen?: boolean;
@@ -139,7 +139,7 @@ export async function runTool(argv: readonly string[], options: ToolOptions = {}
   const { terminal } = options;
   const input = new MemoryInput(Buffer.from(options.stdin ?? ''), terminal !== undefined, options.isInputOpen ?? false);
   const context: CommandContext = {
-    manner: options.manner ?? 'own',
+    mode: options.mode ?? 'default',
     env: options.env ?? {},
     output,
     runtime: options.runtime ?? PATIENT,

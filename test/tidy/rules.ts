@@ -87,9 +87,6 @@ export const ZOOKEEPER_LINES: Readonly<Record<string, number>> = {
   'src/storage/directories/meta-properties.ts': 2,
 };
 
-/** The one table of commands names each command's file, and loads none before it is asked for. */
-export const LAZY_TABLES: Readonly<Record<string, string>> = { 'src/commands/table.ts': 'commands' };
-
 /** Files beside the folders: the command path and the public modules. */
 export const TOP_FILES: Readonly<Record<string, readonly string[]>> = {
   'start.ts': [...LOWER, 'console', 'commands'],

@@ -10,7 +10,6 @@ import {
   ENGINE_COMMANDS,
   ENGINE_FOLDERS,
   LAYERS,
-  LAZY_TABLES,
   LONG_FILES,
   MACHINE_TRACES,
   MAX_LINES,
@@ -56,7 +55,6 @@ describe('layers', () => {
         if (target === null) continue;
         const folder = target.startsWith('src/') ? folderOf(target) : target;
         if (kind === 'type' && TYPES_OF[own]?.includes(folder)) continue;
-        if (kind === 'dynamic' && LAZY_TABLES[file.path] === folder) continue;
         if (ZOOKEEPER_DOORS[target]?.includes(file.path)) continue;
         if (folder !== own && !allowed.includes(folder)) {
           wrong.push(`${file.path}:${line} imports ${folder}; ${own} may import: ${allowed.join(', ') || 'nothing'}`);

@@ -50,7 +50,7 @@ async function isConfirmedStrictly(context: CommandContext, rules: ResourceAcls)
   return isYes(await readLine(context));
 }
 
-/** The own manner shows the existing rules. */
+/** Default mode shows the existing rules. */
 async function isConfirmed(context: CommandContext, acls: readonly Acl[]): Promise<boolean> {
   const { output } = context;
   if (!context.input().isTerminal || !output.errIsTerminal) {
@@ -78,7 +78,7 @@ async function isWanted(
   { dryRun, force }: RemoveOptions,
   removed: Acl[],
 ): Promise<boolean> {
-  if (context.manner === 'strict') return force || (await isConfirmedStrictly(context, rules));
+  if (context.mode === 'strict') return force || (await isConfirmedStrictly(context, rules));
   if (force && !dryRun) return true;
   const hit = await findAcls(client, filtersOf(rules));
   if (dryRun) removed.push(...hit);

@@ -1,8 +1,8 @@
 /** Checks which options of `acls` go together, in the same order as Kafka's tool. */
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
-import { oneWord } from '../../console/one-word.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { singleArgument } from '../../console/parser/single-argument.ts';
 
 const ACTIONS = ['add', 'remove', 'list'] as const;
 type AclsAction = (typeof ACTIONS)[number];
@@ -22,7 +22,7 @@ function checkBootstrap(context: CommandContext, options: ParsedOptions): void {
     const text = 'Only one of --bootstrap-server or --bootstrap-controller must be specified';
     throw usageError('brokers or controllers, not both', 'leave one of them out', text);
   }
-  if (context.manner === 'strict' && !servers && !controllers) {
+  if (context.mode === 'strict' && !servers && !controllers) {
     throw usageError('One of --bootstrap-server or --bootstrap-controller must be specified');
   }
 }
@@ -85,7 +85,7 @@ function checkResources(options: ParsedOptions, word: string | undefined): void 
 
 interface AclsTask {
   readonly action: AclsAction;
-  /** The topic that is given as an argument in the own manner. */
+  /** The topic that is given as an argument in default mode. */
   readonly word: string | undefined;
 }
 
@@ -99,9 +99,9 @@ export function checkAclsOptions(context: CommandContext, options: ParsedOptions
     const text = 'The --principal option is only available if --list is set';
     throw usageError('--principal goes with --list', 'who may is --allow-principal', text);
   }
-  const word = context.manner === 'own' ? oneWord(options, options.has('topic')) : undefined;
+  const word = context.mode === 'default' ? singleArgument(options, options.has('topic')) : undefined;
   checkRoles(options, options.has('topic') || word !== undefined);
-  if (context.manner === 'own') {
+  if (context.mode === 'default') {
     checkResources(options, word);
     checkWhose(options, action);
   }

@@ -5,10 +5,10 @@ import { EXIT } from '../../base/kts-error.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { entryText, resourceText, rulesOf, rulesToAdd } from '../../console/acls/acl-words.ts';
-import { openAdmin } from '../../console/admin-client.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
-import { javaText } from '../../console/java-text.ts';
+import { openAdmin } from '../../console/connection/connect-either.ts';
+import { javaText } from '../../console/errors/java-exceptions.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -37,7 +37,7 @@ function reasonOf(error: CommandError): string {
 export default class Acls extends Command<AclsResult> {
   static readonly table = aclsTable;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     if (error.stage === 'usage') return { err: `${error.strictText}\n`, exitCode: 1 };
     return { out: `Error while executing ACL command: ${reasonOf(error)}\n`, exitCode: 1 };
   }

@@ -2,9 +2,9 @@
 import { type BrokerApis, brokerApis } from '../../admin/broker-apis.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { apiLines, shownApis } from '../../console/cluster/api-listing.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
-import { bootstrapOf, connectAdmin } from '../../console/connect.ts';
+import { bootstrapOf, connectAdmin } from '../../console/connection/connect.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { brokerApiVersionsTable } from './options.ts';
@@ -32,7 +32,7 @@ export default class BrokerApiVersions extends Command<readonly BrokerApis[]> {
     }
   }
 
-  static strictAnswer({ strictText }: CommandError): StrictAnswer {
+  static strictFailure({ strictText }: CommandError): StrictFailure {
     return { err: `${strictText}\n`, exitCode: 1 };
   }
 

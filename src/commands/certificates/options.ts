@@ -2,7 +2,7 @@
 import { flag, OUTPUT, tool, value } from '../../console/options/table.ts';
 
 const HELP = flag('--help', 'print this page', { short: '-h' });
-const own = { own: true } as const;
+const KTS_ONLY = { ktsOnly: true } as const;
 
 export const certificatesTable = tool({
   name: 'certificates',
@@ -13,21 +13,21 @@ export const certificatesTable = tool({
     {
       name: 'create',
       summary: 'make an authority, or go on with it; and certificates for a node and for users',
-      own: true,
+      ktsOnly: true,
       word: { name: 'DIRECTORY', help: 'where they go: a folder for the authority, for each node and for each user' },
       options: [
         HELP,
         value('--host', 'NAME…', 'all names and addresses under which clients and nodes reach the node', {
-          ...own,
+          ...KTS_ONLY,
           many: true,
           takesAll: true,
         }),
         value('--user', 'NAME…', 'users to make certificates for (default, with a new authority: client)', {
-          ...own,
+          ...KTS_ONLY,
           many: true,
           takesAll: true,
         }),
-        value('--days', 'DAYS', 'how long they are valid', { ...own, type: 'int32', default: '825' }),
+        value('--days', 'DAYS', 'how long they are valid', { ...KTS_ONLY, type: 'int32', default: '825' }),
         OUTPUT,
       ],
       exclusive: [],
@@ -35,13 +35,13 @@ export const certificatesTable = tool({
     {
       name: 'show',
       summary: 'tell in plain words what a certificate, key store or properties file has, and what is wrong with it',
-      own: true,
+      ktsOnly: true,
       word: { name: 'FILE', help: 'PEM, PKCS12 or JKS; or the properties of a node or client, with their passwords' },
       options: [
         HELP,
-        value('--host', 'NAME', 'say whether it is valid for this name or address', own),
+        value('--host', 'NAME', 'say whether it is valid for this name or address', KTS_ONLY),
         value('--config', 'FILE', 'properties with the password of the store (default: those beside it)', {
-          ...own,
+          ...KTS_ONLY,
           type: 'file',
         }),
         OUTPUT,

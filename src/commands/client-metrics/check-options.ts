@@ -15,9 +15,9 @@ const NOT_WITH: Readonly<Record<MetricsAction, readonly string[]>> = {
   list: ['name', ...SETTINGS],
 };
 
-/** In the own manner the name may be a word. */
-export function nameOf({ manner }: CommandContext, options: ParsedOptions): string | undefined {
-  return options.value('name') ?? (manner === 'own' ? options.words[0] : undefined);
+/** In default mode the name may be a word. */
+export function nameOf({ mode }: CommandContext, options: ParsedOptions): string | undefined {
+  return options.value('name') ?? (mode === 'default' ? options.words[0] : undefined);
 }
 
 function unfit(action: MetricsAction, other: string): CommandError {
@@ -35,7 +35,7 @@ export function checkMetricsOptions(context: CommandContext, options: ParsedOpti
       strictText,
     );
   }
-  if (context.manner === 'strict' && !options.has('bootstrap-server')) {
+  if (context.mode === 'strict' && !options.has('bootstrap-server')) {
     throw usageError('--bootstrap-server must be specified.');
   }
   const other = NOT_WITH[action].find((name) => options.has(name));

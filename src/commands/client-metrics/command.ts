@@ -9,10 +9,10 @@ import {
 } from '../../admin/metrics-subscriptions.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { randomUuid } from '../../base/uuid.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connect.ts';
-import { serviceAnswer } from '../../console/service-answer.ts';
+import { connectAdmin } from '../../console/connection/connect.ts';
+import { adminToolFailure } from '../../console/errors/admin-tool-failure.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { checkMetricsOptions, nameOf } from './check-options.ts';
 import { clientMetricsTable } from './options.ts';
@@ -26,8 +26,8 @@ interface Answer {
 export default class ClientMetrics extends Command<Answer> {
   static readonly table = clientMetricsTable;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
-    return serviceAnswer('client metrics', error);
+  static strictFailure(error: CommandError): StrictFailure {
+    return adminToolFailure('client metrics', error);
   }
 
   async run(): Promise<Answer> {

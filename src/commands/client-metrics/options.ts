@@ -23,7 +23,7 @@ export const clientMetricsTable = tool({
   options: [
     flag('--list', 'print the names of the subscriptions'),
     flag('--describe', 'show what they subscribe to'),
-    flag('--clients', 'show what clients have sent, or with NAME all metrics of a client', { own: true }),
+    flag('--clients', 'show what clients have sent, or with NAME all metrics of a client', { ktsOnly: true }),
     flag('--alter', 'make a subscription, or change it'),
     flag('--delete', 'delete a subscription'),
     value('--name', 'NAME', 'the subscription'),

@@ -4,12 +4,12 @@ import { join, resolve } from 'node:path';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { randomUuid } from '../../base/uuid.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError, withException } from '../../console/command-error.ts';
 import { defaultDataDirectory } from '../../console/data-directory.ts';
+import { parsePairs } from '../../console/files/properties-file.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import { startProgress } from '../../console/progress.ts';
-import { parsePairs } from '../../console/read-properties.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { parsePeriod } from '../../console/time.ts';
 import { errorRow } from '../../protocol/error-codes.ts';
@@ -41,7 +41,7 @@ const DIRECT = new Set(['start', 'stop', 'status']);
 export default class Cluster extends Command<ClusterResult> {
   static readonly table = clusterTable;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     const { cause } = error;
     if (cause instanceof OptionError) return { err: `kafka-cluster: error: ${error.strictText}\n`, exitCode: 1 };
     if (cause instanceof KafkaError) {

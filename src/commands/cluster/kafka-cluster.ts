@@ -10,8 +10,8 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { apiLines, shownApis } from '../../console/cluster/api-listing.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connect.ts';
-import { activeController } from '../../console/connect-either.ts';
+import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connection/connect.ts';
+import { activeController } from '../../console/connection/connect-either.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { addressText } from '../../network/address.ts';
@@ -35,7 +35,7 @@ function configFile(context: CommandContext, options: ParsedOptions): string | u
     throw usageError('--config and --command-config cannot be specified together.', 'give --command-config alone');
   }
   if (old !== undefined) {
-    if (context.manner === 'strict') context.output.out(`${UNREACHED_DEPRECATION}\n`);
+    if (context.mode === 'strict') context.output.out(`${UNREACHED_DEPRECATION}\n`);
     else context.output.err('kts: --config is called --command-config now\n');
   }
   return file ?? old;

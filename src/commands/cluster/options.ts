@@ -23,29 +23,33 @@ const ONE_BOOTSTRAP: Subcommand['exclusive'] = [
   { options: ['--bootstrap-server', '--bootstrap-controller'], oneRequired: true },
 ];
 
-const own = { own: true } as const;
+const own = { ktsOnly: true } as const;
 const DIRECTORY = value('--dir', 'DIRECTORY', 'where its nodes live (default: kts/cluster among your data)', own);
 const FILE = value(
   '--file',
   'FILE',
   'describes a cluster on several hosts (default: kts/cluster.conf among your settings)',
   {
-    own: true,
+    ktsOnly: true,
     type: 'file',
   },
 );
 const PARALLEL = value('--parallel', 'N', 'how many nodes of several hosts to work on at once', {
-  own: true,
+  ktsOnly: true,
   type: 'int32',
   default: '8',
 });
-const NODE_ID = value('--node-id', 'ID', 'only this node; may be repeated', { own: true, type: 'int32', many: true });
-const TIMEOUT = value('--timeout', 'TIME', 'how long to wait at most', { own: true, default: '60s' });
+const NODE_ID = value('--node-id', 'ID', 'only this node; may be repeated', {
+  ktsOnly: true,
+  type: 'int32',
+  many: true,
+});
+const TIMEOUT = value('--timeout', 'TIME', 'how long to wait at most', { ktsOnly: true, default: '60s' });
 
 const INIT: Subcommand = {
   name: 'init',
   summary: 'make a cluster on several hosts through ssh, or go on with what is missing of it',
-  own: true,
+  ktsOnly: true,
   word: { name: 'HOST…', help: 'a host for each node, as ssh knows it: h1, kafka@h2; without them, those of the file' },
   options: [
     HELP,
@@ -57,15 +61,15 @@ const INIT: Subcommand = {
       own,
     ),
     value('--port', 'PORT', 'of the brokers; the next one is for controllers', {
-      own: true,
+      ktsOnly: true,
       type: 'int32',
       default: '9092',
     }),
-    value('--dir', 'DIRECTORY', 'where the nodes live on their hosts', { own: true, default: '~/kts-cluster' }),
+    value('--dir', 'DIRECTORY', 'where the nodes live on their hosts', { ktsOnly: true, default: '~/kts-cluster' }),
     value('--user', 'USER', 'who logs in', own),
     value('--ssh', 'OPTIONS', 'more options for ssh, as in --ssh="-p 2222"', own),
     value('--run', 'PATH', 'kts on the hosts, or the directory of an Apache Kafka (default: what is found)', own),
-    value('--override', 'KEY=VALUE', 'a property of every node; may be repeated', { own: true, many: true }),
+    value('--override', 'KEY=VALUE', 'a property of every node; may be repeated', { ktsOnly: true, many: true }),
     PARALLEL,
     flag('--dry-run', 'only print the file that would describe it', own),
   ],
@@ -75,7 +79,7 @@ const INIT: Subcommand = {
 const RESTART: Subcommand = {
   name: 'restart',
   summary: 'stop all nodes, and start them again',
-  own: true,
+  ktsOnly: true,
   options: [HELP, FILE, DIRECTORY, NODE_ID, TIMEOUT, PARALLEL],
   exclusive: [],
 };
@@ -83,13 +87,13 @@ const RESTART: Subcommand = {
 const ROLLING_RESTART: Subcommand = {
   name: 'rolling-restart',
   summary: 'restart one node after the other, each when all replicas are in sync again',
-  own: true,
+  ktsOnly: true,
   options: [
     HELP,
     FILE,
     DIRECTORY,
     NODE_ID,
-    value('--timeout', 'TIME', 'how long a node may take to be back', { own: true, default: '10m' }),
+    value('--timeout', 'TIME', 'how long a node may take to be back', { ktsOnly: true, default: '10m' }),
     PARALLEL,
   ],
   exclusive: [],
@@ -98,14 +102,14 @@ const ROLLING_RESTART: Subcommand = {
 const LOGS: Subcommand = {
   name: 'logs',
   summary: 'print the ends of the logs, with the host in front of each line',
-  own: true,
+  ktsOnly: true,
   options: [
     HELP,
     FILE,
     DIRECTORY,
     NODE_ID,
-    value('--lines', 'N', 'how many lines of each', { short: '-n', own: true, type: 'int32', default: '20' }),
-    flag('--follow', 'and what comes, until Ctrl-C', { short: '-f', own: true }),
+    value('--lines', 'N', 'how many lines of each', { short: '-n', ktsOnly: true, type: 'int32', default: '20' }),
+    flag('--follow', 'and what comes, until Ctrl-C', { short: '-f', ktsOnly: true }),
     PARALLEL,
   ],
   exclusive: [],
@@ -114,7 +118,7 @@ const LOGS: Subcommand = {
 const EXEC: Subcommand = {
   name: 'exec',
   summary: 'run a command on every host',
-  own: true,
+  ktsOnly: true,
   word: {
     name: 'COMMAND…',
     help: 'the command and its words, or a line for the shell in quotation marks',
@@ -127,7 +131,7 @@ const EXEC: Subcommand = {
 const DOCTOR: Subcommand = {
   name: 'doctor',
   summary: 'look for wrong addresses and ids, clocks apart, full disks, closed ports; say what to do',
-  own: true,
+  ktsOnly: true,
   options: [HELP, FILE, DIRECTORY, NODE_ID, PARALLEL, OUTPUT],
   exclusive: [],
 };
@@ -135,22 +139,22 @@ const DOCTOR: Subcommand = {
 const START: Subcommand = {
   name: 'start',
   summary: 'make a cluster of several nodes on this machine, or start what is stopped of it',
-  own: true,
+  ktsOnly: true,
   options: [
     HELP,
     DIRECTORY,
-    value('--nodes', 'N', 'how many nodes with a broker', { own: true, type: 'int32', default: '3' }),
+    value('--nodes', 'N', 'how many nodes with a broker', { ktsOnly: true, type: 'int32', default: '3' }),
     value('--controllers', 'N', 'so many nodes that are only controllers; the others are then only brokers', {
-      own: true,
+      ktsOnly: true,
       type: 'int32',
     }),
     value('--roles', 'LIST', 'the role of each node instead: both, broker or controller, as in both,both,broker', own),
     value('--port', 'PORT', 'that of the first broker; the next ones follow it (default: free ports)', {
-      own: true,
+      ktsOnly: true,
       type: 'int32',
     }),
     value('--override', 'KEY=VALUE', 'a property of every node of a new cluster; may be repeated', {
-      own: true,
+      ktsOnly: true,
       many: true,
     }),
     FILE,
@@ -168,7 +172,7 @@ const START: Subcommand = {
 const STOP: Subcommand = {
   name: 'stop',
   summary: 'stop it: brokers before controllers',
-  own: true,
+  ktsOnly: true,
   options: [
     HELP,
     DIRECTORY,
@@ -186,7 +190,7 @@ const STOP: Subcommand = {
 const STATUS: Subcommand = {
   name: 'status',
   summary: 'tell of each node whether it runs, what it does, and where it listens',
-  own: true,
+  ktsOnly: true,
   options: [HELP, DIRECTORY, FILE, PARALLEL, OUTPUT, WATCH],
   exclusive: [],
 };

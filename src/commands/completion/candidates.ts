@@ -9,7 +9,7 @@ import { listGroups } from '../../client/admin/groups.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { CommandContext } from '../../console/command.ts';
-import { defaultBootstrap, readProfiles } from '../../console/defaults.ts';
+import { defaultBootstrap, readProfiles } from '../../console/connection/profiles.ts';
 import type { OptionRow, ToolTable } from '../../console/options/table.ts';
 import { plainName } from '../../console/parser/parsed-options.ts';
 import { ALL_TABLES, tableOf } from '../all-options.ts';

@@ -7,7 +7,7 @@ export const completionTable = tool({
   summary: 'print the script that lets a shell complete commands, options, topics and groups',
   word: { name: 'bash|zsh|fish', help: 'the shell' },
   options: [
-    flag('--candidates', 'print what may stand at the last of the words behind --', { own: true }),
+    flag('--candidates', 'print what may stand at the last of the words behind --', { ktsOnly: true }),
     HELP,
     VERSION,
   ],

@@ -8,8 +8,8 @@ import { HIDDEN } from '../../config/keys/secret-keys.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { COMMA, NOT_IN_BRACKETS, shownPairs } from '../../console/configs/secrets.ts';
+import { readPropertiesFile } from '../../console/files/properties-file.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { readPropertiesFile } from '../../console/read-properties.ts';
 
 const EQUALS = new RegExp(`\\s*=\\s*${NOT_IN_BRACKETS}`);
 
@@ -66,7 +66,7 @@ export async function changesOf(context: CommandContext, options: ParsedOptions)
     );
   }
   const removed = options.values('delete-config').flatMap((list) => list.split(',').filter((word) => word !== ''));
-  if (context.manner === 'own' && set.size + removed.length === 0) {
+  if (context.mode === 'default' && set.size + removed.length === 0) {
     throw usageError('what shall be changed?', 'no config is named');
   }
   return { set, removed: removed.map((word) => word.trim()) };

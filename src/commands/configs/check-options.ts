@@ -3,9 +3,9 @@ import { ENTITY_TYPES, type Entities } from '../../admin/config-entities.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { type CommandError, usageError } from '../../console/command-error.ts';
-import { defaultTopic } from '../../console/defaults.ts';
-import { oneWord } from '../../console/one-word.ts';
+import { defaultTopic } from '../../console/connection/profiles.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { singleArgument } from '../../console/parser/single-argument.ts';
 import { isResolvable } from '../../runtime/host-names.ts';
 import { entityNames, entityTypes, hasEntityFlags, isEntityType } from './entities.ts';
 
@@ -37,7 +37,7 @@ function actionOf(options: ParsedOptions): ConfigsAction {
 }
 
 function checkBootstrap(context: CommandContext, options: ParsedOptions): void {
-  if (context.manner === 'own' || options.has('bootstrap-server') || options.has('bootstrap-controller')) return;
+  if (context.mode === 'default' || options.has('bootstrap-server') || options.has('bootstrap-controller')) return;
   throw usageError(MISSING_BOOTSTRAP);
 }
 
@@ -165,12 +165,12 @@ function checkOwnNames(options: ParsedOptions, types: readonly string[], names: 
   }
 }
 
-/** In the own manner an argument is the name, and the type is a topic unless another one is given. */
+/** In default mode an argument is the name, and the type is a topic unless another one is given. */
 function entitiesOf(context: CommandContext, options: ParsedOptions, action: ConfigsAction) {
   const types = entityTypes(options);
   const names = entityNames(options);
-  if (context.manner === 'strict') return { types, names };
-  const word = oneWord(options, names.length > 0);
+  if (context.mode === 'strict') return { types, names };
+  const word = singleArgument(options, names.length > 0);
   checkOwnNames(options, types, names);
   if (names.length === 0 && types.length <= 1 && word !== undefined) {
     return { types: types.length === 0 ? ['topics'] : types, names: [word] };

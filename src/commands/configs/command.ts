@@ -6,11 +6,11 @@ import { AddressError } from '../../base/address-error.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { ConfigError } from '../../config/config-error.ts';
-import { openAdmin } from '../../console/admin-client.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, withException } from '../../console/command-error.ts';
 import { shownValue, shownWords } from '../../console/configs/secrets.ts';
-import { javaText } from '../../console/java-text.ts';
+import { openAdmin } from '../../console/connection/connect-either.ts';
+import { javaText } from '../../console/errors/java-exceptions.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -78,7 +78,7 @@ function whoseText(types: ConfigsTask['types'], names: ConfigsTask['names']): st
 export default class Configs extends Command<ConfigsResult> {
   static readonly table = configsTable;
 
-  static strictAnswer(error: CommandError, argv: readonly string[]): StrictAnswer {
+  static strictFailure(error: CommandError, argv: readonly string[]): StrictFailure {
     const trace = traceOf(error);
     const head = `Error while executing config command with args '${shownWords(argv).join(' ')}'`;
     return { err: trace === undefined ? `${error.strictText}\n` : `${head}\n${trace}\n`, exitCode: 1 };
@@ -106,7 +106,7 @@ export default class Configs extends Command<ConfigsResult> {
     }
   }
 
-  /** In the own manner an entity that does not exist is an error. */
+  /** In default mode an entity that does not exist is an error. */
   #checked(described: DescribeConfigsResult): DescribeConfigsResult {
     const { missing, failure, quotas } = described;
     if (this.strict) return described;

@@ -2,14 +2,14 @@
 import type { StartOffset } from '../../client/consumer/fetcher.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
+import { defaultTopic } from '../../console/connection/profiles.ts';
 import type { Range } from '../../console/consumer/range.ts';
-import { defaultTopic } from '../../console/defaults.ts';
-import { oneWord } from '../../console/one-word.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { singleArgument } from '../../console/parser/single-argument.ts';
 import { patternOf } from '../../console/topics/select.ts';
 
 export interface ConsumePlan {
-  /** In the own manner both this and a pattern may be missing. The topic is then chosen on the terminal. */
+  /** In default mode both this and a pattern may be missing. The topic is then chosen on the terminal. */
   readonly topic: string | undefined;
   readonly include: RegExp | undefined;
   readonly partition: number | undefined;
@@ -33,11 +33,11 @@ function parseOffset(options: ParsedOptions): number | 'earliest' | 'latest' {
 }
 
 export async function planConsume(context: CommandContext, options: ParsedOptions): Promise<ConsumePlan> {
-  const strict = context.manner === 'strict';
+  const strict = context.mode === 'strict';
   const hasPattern = options.has('include');
   const word = strict
     ? undefined
-    : (oneWord(options, options.has('topic')) ?? (hasPattern ? undefined : defaultTopic(context)));
+    : (singleArgument(options, options.has('topic')) ?? (hasPattern ? undefined : defaultTopic(context)));
   const hasTopic = options.has('topic') || word !== undefined;
   if (strict ? hasTopic === hasPattern : hasTopic && hasPattern) {
     throw usageError(

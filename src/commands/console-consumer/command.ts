@@ -4,9 +4,9 @@
  */
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
-import { Command, STOP_MS, type StrictAnswer } from '../../console/command.ts';
+import { Command, STOP_MS, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, withException } from '../../console/command-error.ts';
-import { bootstrapOf, connect } from '../../console/connect.ts';
+import { bootstrapOf, connect } from '../../console/connection/connect.ts';
 import { BulkOutput } from '../../console/consumer/bulk-output.ts';
 import { consumeTo } from '../../console/consumer/consume.ts';
 import { consumerOptionNames, planConsumer } from '../../console/consumer/consumer-settings.ts';
@@ -14,8 +14,8 @@ import { makeFormatter } from '../../console/consumer/formatter.ts';
 import { Printed } from '../../console/consumer/printed.ts';
 import type { RecordFormat } from '../../console/consumer/record-formats.ts';
 import { isClosedPipe } from '../../console/output.ts';
+import { gatherProperties } from '../../console/parser/property-options.ts';
 import { counted, startProgress } from '../../console/progress.ts';
-import { gatherProperties } from '../../console/properties.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { type ConsumePlan, planConsume } from './check-options.ts';
 import { consoleConsumerTable } from './options.ts';
@@ -36,9 +36,9 @@ type Work = Printing & {
 
 export default class ConsoleConsumer extends Command<void> {
   static readonly table = consoleConsumerTable;
-  static readonly ownOutput = true;
+  static readonly handlesOutput = true;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     if (error.stage === 'usage') return { err: `${error.strictText}\n`, exitCode: 1 };
     if (error.exception === NO_FILE)
       return { err: `Exception in thread "main" ${withException(error)}\n`, exitCode: 1 };
@@ -66,7 +66,7 @@ export default class ConsoleConsumer extends Command<void> {
     });
   }
 
-  /** In the own manner the topic may be missing, and is then chosen on the terminal. */
+  /** In default mode the topic may be missing, and is then chosen on the terminal. */
   async #withTopic(cluster: ClusterClient, plan: ConsumePlan): Promise<ConsumePlan> {
     if (plan.topic !== undefined || plan.include !== undefined) return plan;
     try {

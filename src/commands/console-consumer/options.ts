@@ -33,11 +33,16 @@ export const consoleConsumerTable = tool({
     value('--value-deserializer', 'CLASS', 'how values become text'),
     flag('--skip-message-on-error', 'go on behind a record that cannot be printed'),
     value('--from', 'WHERE', 'start there: an offset, -10 (the last ten), 10m (ago), 2026-01-31T12:00, earliest', {
-      own: true,
+      ktsOnly: true,
     }),
-    value('--to', 'WHERE', 'end there, and without --from begin at the beginning: the same, or latest', { own: true }),
-    value('--grep', 'REGEX', 'only records whose key or value matches: text, or /text/i', { own: true }),
-    value('--output', 'FORMAT', 'json (a line per record), yaml, csv, table or text', { own: true, default: 'text' }),
+    value('--to', 'WHERE', 'end there, and without --from begin at the beginning: the same, or latest', {
+      ktsOnly: true,
+    }),
+    value('--grep', 'REGEX', 'only records whose key or value matches: text, or /text/i', { ktsOnly: true }),
+    value('--output', 'FORMAT', 'json (a line per record), yaml, csv, table or text', {
+      ktsOnly: true,
+      default: 'text',
+    }),
     flag('--enable-systest-events', 'print shutdown_complete at the end'),
     BOOTSTRAP,
     value('--command-property', 'KEY=VALUE', 'a property for the client; may be repeated', { many: true }),

@@ -21,7 +21,7 @@ const FOREVER_MS = 2_000_000_000;
 const ASKING_MS = 1_000;
 
 /**
- * The partitions of the topic. The own manner refuses a topic that does not exist; the strict one waits for it, like
+ * The partitions of the topic. Default mode refuses a topic that does not exist; the strict one waits for it, like
  * Kafka.
  */
 async function partitionsOf(
@@ -31,7 +31,7 @@ async function partitionsOf(
   waitMs: number,
 ): Promise<number | 'late'> {
   const { cluster } = consumer;
-  const strict = context.manner === 'strict';
+  const strict = context.mode === 'strict';
   const deadline = cluster.deadline(waitMs < 0 ? FOREVER_MS : waitMs);
   const isBounded = strict && waitMs >= 0;
   const asking = isBounded ? { deadline: cluster.deadline(Math.max(ASKING_MS, waitMs)) } : {};
@@ -63,7 +63,7 @@ async function partitionsOf(
 type EndOffsets = ReadonlyMap<string, number> | undefined;
 
 /**
- * `waitMs` limits the wait for the topic in the strict manner; a negative value waits without limit. Returns `late`
+ * `waitMs` limits the wait for the topic in strict mode; a negative value waits without limit. Returns `late`
  * when it was exceeded. `listener` is told of partitions that the group revokes.
  */
 export async function startConsumer(
@@ -122,7 +122,7 @@ async function startPlainly(
   if (count === 'late') return count;
   if (plan.partition === undefined) consumer.subscribe([topic], listener);
   else {
-    if (context.manner === 'own') checkPartition(topic, plan.partition, count);
+    if (context.mode === 'default') checkPartition(topic, plan.partition, count);
     const start = await startOffset(consumer, topic, plan.partition, plan.offset);
     consumer.assign([start]);
     if (start.offset !== undefined) return undefined;

@@ -5,16 +5,16 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { toKafkaError } from '../../client/error-text.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
-import { Command, type StopReason, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StopReason, type StrictFailure } from '../../console/command.ts';
 import { CommandError, usageError, withException } from '../../console/command-error.ts';
-import { bootstrapOf, connect } from '../../console/connect.ts';
-import { defaultTopic } from '../../console/defaults.ts';
-import { javaText } from '../../console/java-text.ts';
-import { oneWord } from '../../console/one-word.ts';
+import { bootstrapOf, connect } from '../../console/connection/connect.ts';
+import { defaultTopic } from '../../console/connection/profiles.ts';
+import { javaText } from '../../console/errors/java-exceptions.ts';
+import { parsePairs, readPropertiesFile } from '../../console/files/properties-file.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
+import { singleArgument } from '../../console/parser/single-argument.ts';
 import { awaitTopic } from '../../console/producer/await-topic.ts';
 import { planProducer, producerOptionNames } from '../../console/producer/producer-settings.ts';
-import { parsePairs, readPropertiesFile } from '../../console/read-properties.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { linesInBackground } from './background-lines.ts';
@@ -28,14 +28,14 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
   static readonly table = consoleProducerTable;
   #topic = '';
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     const text = error.cause instanceof OptionError ? error.strictText : withException(error);
     return { err: `${text}\n`, exitCode: 1 };
   }
 
   async run(): Promise<Delivery | undefined> {
     const { context, options } = this;
-    const word = this.strict ? undefined : (oneWord(options, options.has('topic')) ?? defaultTopic(context));
+    const word = this.strict ? undefined : (singleArgument(options, options.has('topic')) ?? defaultTopic(context));
     const named = options.value('topic') ?? word;
     if (named === undefined && this.strict) {
       throw usageError(

@@ -103,7 +103,7 @@ export class Delivery {
       parser,
       pieces,
       inBackground,
-      asJava: context.manner === 'strict',
+      asJava: context.mode === 'strict',
       onBeginning: (bytes) => bytesBeforeText(context, bytes),
       prompt: input.isTerminal ? () => context.output.bytes(PROMPT, 0, 1) : () => undefined,
       afterRecord: syncError === undefined ? undefined : () => this.#sync(syncError),
@@ -134,9 +134,9 @@ export class Delivery {
   }
 
   #tellFailure({ message }: Error): void {
-    const { manner, output, runtime } = this.#options.context;
+    const { mode, output, runtime } = this.#options.context;
     // The command has logged it in Kafka's words already.
-    if (manner === 'strict') return;
+    if (mode === 'strict') return;
     const tell = () => output.err(`${lineStart(output)}kts: records are not delivered: ${message}\n`);
     this.#failureTimer = runtime.timers.after(FAILURE_MS, tell, { unref: true });
   }
@@ -155,11 +155,11 @@ export class Delivery {
   }
 
   #tellRest(): void {
-    const { manner, output } = this.#options.context;
+    const { mode, output } = this.#options.context;
     const { undelivered } = this;
     if (undelivered === 0) return;
     const rest = `${counted(undelivered, 'record')} not acknowledged yet; trying for some seconds more`;
-    output.err(`${lineStart(output)}${manner === 'strict' ? 'WARN' : 'kts:'} ${rest}\n`);
+    output.err(`${lineStart(output)}${mode === 'strict' ? 'WARN' : 'kts:'} ${rest}\n`);
   }
 
   /** Fails everything that was not delivered with this error. Returns false when nothing was read yet. */

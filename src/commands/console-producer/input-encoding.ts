@@ -1,7 +1,7 @@
 /**
  * Detects how the input of console-producer was saved. Records are bytes and are sent unchanged, but a byte-order mark
  * is not part of the first record, and UTF-16 is refused before it reaches the topic. Kafka's tool sends both. So does
- * the strict manner, with a warning.
+ * strict mode, with a warning.
  */
 import { EXIT } from '../../base/kts-error.ts';
 import { looksLikeUtf16, textMark } from '../../base/text-encoding.ts';
@@ -18,8 +18,8 @@ function hasLinesOf(encoding: string, bytes: Buffer): boolean {
 const CONVERT = 'convert it first: iconv -f UTF-16 -t UTF-8';
 
 /** How many of the first bytes are not part of the text. */
-export function bytesBeforeText({ manner, output }: CommandContext, bytes: Buffer): number {
-  const isStrict = manner === 'strict';
+export function bytesBeforeText({ mode, output }: CommandContext, bytes: Buffer): number {
+  const isStrict = mode === 'strict';
   const say = (line: string) => output.err(`${isStrict ? 'WARN' : 'kts:'} ${line}\n`);
   const mark = textMark(bytes);
   if (mark === undefined) {

@@ -46,7 +46,7 @@ function checkDistinct(pairs: readonly (readonly [string, string, string, string
 }
 
 /**
- * Kafka's tool takes the separator of headers for a regular expression, so that scripts write `\\|`. In the own manner a
+ * Kafka's tool takes the separator of headers for a regular expression, so that scripts write `\\|`. In default mode a
  * bar means a bar, too.
  */
 function headersSeparatorOf(text: string, asJava: boolean): string | RegExp {

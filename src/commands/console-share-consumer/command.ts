@@ -2,19 +2,19 @@
 import { WakeupError } from '../../client/consumer/consumer.ts';
 import type { AcknowledgeType } from '../../client/share-consumer/acknowledgements.ts';
 import { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
-import { Command, STOP_MS, type StrictAnswer } from '../../console/command.ts';
+import { Command, STOP_MS, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError, withException } from '../../console/command-error.ts';
-import { bootstrapOf, connect } from '../../console/connect.ts';
+import { bootstrapOf, connect } from '../../console/connection/connect.ts';
+import { defaultTopic } from '../../console/connection/profiles.ts';
 import { BulkOutput } from '../../console/consumer/bulk-output.ts';
 import { groupOf } from '../../console/consumer/consumer-settings.ts';
 import { makeFormatter } from '../../console/consumer/formatter.ts';
-import { defaultTopic } from '../../console/defaults.ts';
-import { failureText } from '../../console/java-text.ts';
-import { missingFeature } from '../../console/missing-feature.ts';
-import { oneWord } from '../../console/one-word.ts';
+import { failureText } from '../../console/errors/java-exceptions.ts';
+import { missingFeature } from '../../console/errors/missing-feature.ts';
 import { isClosedPipe } from '../../console/output.ts';
+import { gatherProperties, resolveRenamedOption } from '../../console/parser/property-options.ts';
+import { singleArgument } from '../../console/parser/single-argument.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
-import { gatherProperties, preferNew } from '../../console/properties.ts';
 import { beginGroup } from '../../console/share-consumer/begin-group.ts';
 import { shareConsumerPlan } from '../../console/share-consumer/share-consumer-plan.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -26,9 +26,9 @@ const DEFAULT_GROUP = 'console-share-consumer';
 
 export default class ConsoleShareConsumer extends Command {
   static readonly table = consoleShareConsumerTable;
-  static readonly ownOutput = true;
+  static readonly handlesOutput = true;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     if (error.stage === 'usage') return { err: `${error.strictText}\n`, exitCode: 1 };
     // Kafka's tool exits with 0 when the brokers refuse, and with 1 when it cannot begin or print.
     const refused = error.cause instanceof KafkaError;
@@ -39,7 +39,7 @@ export default class ConsoleShareConsumer extends Command {
   async run(): Promise<void> {
     const { context, options } = this;
     const bootstrap = bootstrapOf(context, options, 'Missing required argument "[bootstrap-server]"');
-    const word = this.strict ? undefined : (oneWord(options, options.has('topic')) ?? defaultTopic(context));
+    const word = this.strict ? undefined : (singleArgument(options, options.has('topic')) ?? defaultTopic(context));
     const topic = options.value('topic') ?? word;
     if (topic === undefined) {
       const strictText = '--topic is a required argument';
@@ -100,7 +100,7 @@ export default class ConsoleShareConsumer extends Command {
     const { context, options } = this;
     const pick = (now: string, old: string) => {
       const warning = `Option --${old} is deprecated and will be removed in a future version. Use --${now} instead.`;
-      return preferNew(context, options, { now, old, first: old, warning });
+      return resolveRenamedOption(context, options, { now, old, first: old, warning });
     };
     return {
       formatter: pick('formatter-property', 'property'),

@@ -10,7 +10,7 @@ export const consoleShareConsumerTable = tool({
     value('--topic', 'NAME', 'the topic to read'),
     value('--group', 'ID', 'the share group (default: console-share-consumer)'),
     flag('--from-beginning', 'have the group begin with the oldest record, which it keeps as its setting', {
-      own: true,
+      ktsOnly: true,
     }),
     value('--max-messages', 'N', 'stop after so many records', { type: 'int32' }),
     value('--timeout-ms', 'MS', 'stop when none came for so long', { type: 'int32' }),
@@ -27,7 +27,10 @@ export const consoleShareConsumerTable = tool({
     value('--property', 'KEY=VALUE', 'old name', { replacedBy: '--formatter-property', many: true }),
     value('--key-deserializer', 'CLASS', 'how keys become text'),
     value('--value-deserializer', 'CLASS', 'how values become text'),
-    value('--output', 'FORMAT', 'json (a line per record), yaml, csv, table or text', { own: true, default: 'text' }),
+    value('--output', 'FORMAT', 'json (a line per record), yaml, csv, table or text', {
+      ktsOnly: true,
+      default: 'text',
+    }),
     flag('--enable-systest-events', 'print shutdown_complete at the end'),
     BOOTSTRAP,
     value('--command-property', 'KEY=VALUE', 'a property for the client; may be repeated', { many: true }),

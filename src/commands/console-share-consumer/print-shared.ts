@@ -72,7 +72,7 @@ function print(options: PrintSharedOptions, record: ShareRecord): AcknowledgeTyp
     if (!(error instanceof CommandError) || !rejectsErrors) throw error;
     progress.count--;
     const where = `offset ${record.offset} of partition ${record.partition}`;
-    if (context.manner === 'own') context.output.err(`kts: rejected ${where}: ${error.message}\n`);
+    if (context.mode === 'default') context.output.err(`kts: rejected ${where}: ${error.message}\n`);
     else context.output.err(`ERROR Error processing message, rejecting this message: ${error.strictText}\n`);
     return 'reject';
   }

@@ -9,17 +9,17 @@ import {
 } from '../../admin/groups.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connect.ts';
+import { connectAdmin } from '../../console/connection/connect.ts';
+import { aclHint } from '../../console/errors/acl-hint.ts';
+import { javaText } from '../../console/errors/java-exceptions.ts';
 import { checkGroupsOptions, groupsOf } from '../../console/groups/check-options.ts';
 import { type DescribeGroupsResult, describeGroups, describeGroupsText } from '../../console/groups/describe.ts';
 import { type ListResult, list, listText } from '../../console/groups/list.ts';
 import { deleteOffsetsText, deleteText } from '../../console/groups/remove.ts';
 import { parseTopicWord, type ResetResult, resetOffsets, resetText } from '../../console/groups/reset.ts';
 import { groupsAnswer } from '../../console/groups/strict-answer.ts';
-import { javaText } from '../../console/java-text.ts';
-import { missingRight } from '../../console/missing-right.ts';
 import { counted, startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { consumerGroupsTable } from './options.ts';
@@ -36,7 +36,7 @@ interface GroupsResult {
 export default class ConsumerGroups extends Command<GroupsResult> {
   static readonly table = consumerGroupsTable;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     const listException = 'java.util.concurrent.ExecutionException: org.apache.kafka.common.KafkaException: ';
     return groupsAnswer({ kind: 'consumer', exitCode: 0, listException }, error);
   }
@@ -74,7 +74,7 @@ export default class ConsumerGroups extends Command<GroupsResult> {
     }
   }
 
-  /** --all-groups, and in the own manner --describe without a group, select every group. */
+  /** --all-groups, and in default mode --describe without a group, select every group. */
   async #groups(client: GroupsClient): Promise<readonly string[]> {
     const named = groupsOf(this.context, this.options);
     return named.length > 0 ? named : (await listConsumerGroups(client)).map((group) => group.id);
@@ -164,14 +164,14 @@ export default class ConsumerGroups extends Command<GroupsResult> {
     return this.#failure(lines, bad.length < deleted.partitions.length, bad[0]?.error);
   }
 
-  /** Failures in the own manner are printed on stderr, and the exit code is not 0. The last line is the error. */
+  /** Failures in default mode are printed on stderr, and the exit code is not 0. The last line is the error. */
   #failure(lines: readonly string[], partly: boolean, cause?: unknown): CommandError | undefined {
     if (lines.length === 0) return undefined;
     for (const line of lines.slice(0, -1)) this.context.output.err(`kts: ${line}\n`);
     return new CommandError(lines.at(-1) as string, {
       stage: 'run',
       exitCode: partly ? EXIT.partial : EXIT.refused,
-      hint: missingRight(cause) ?? 'kts consumer-groups --describe shows the group',
+      hint: aclHint(cause) ?? 'kts consumer-groups --describe shows the group',
       cause,
     });
   }

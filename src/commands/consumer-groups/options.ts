@@ -43,7 +43,7 @@ export const consumerGroupsTable = tool({
     value('--to-datetime', 'TIME', 'reset to a time: 2026-01-31T12:00:00.000'),
     value('--by-duration', 'PERIOD', 'reset to so long ago: 2h, 3d or PT1H30M'),
     value('--from-file', 'CSV', 'reset as the file says', { type: 'file' }),
-    flag('--dry-run', 'only show what a reset would do; in the own manner a deletion too'),
+    flag('--dry-run', 'only show what a reset would do; in default mode a deletion too'),
     flag('--execute', 'do the reset'),
     flag('--export', 'print the result as CSV'),
     value('--timeout', 'MS', 'how long to wait for an answer', { type: 'int64', default: '30000' }),

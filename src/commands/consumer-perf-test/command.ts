@@ -1,12 +1,12 @@
 /** `kts consumer-perf-test`: kafka-consumer-perf-test.sh. */
 import { Consumer } from '../../client/consumer/consumer.ts';
 import type { ConsumerSettings } from '../../client/consumer/settings.ts';
-import type { StrictAnswer } from '../../console/command.ts';
+import type { StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError, withException } from '../../console/command-error.ts';
-import { bootstrapOf, checkProperties, connect } from '../../console/connect.ts';
-import { defaultTopic } from '../../console/defaults.ts';
-import { failureText } from '../../console/java-text.ts';
-import { oneWord } from '../../console/one-word.ts';
+import { bootstrapOf, checkProperties, connect } from '../../console/connection/connect.ts';
+import { defaultTopic } from '../../console/connection/profiles.ts';
+import { failureText } from '../../console/errors/java-exceptions.ts';
+import { singleArgument } from '../../console/parser/single-argument.ts';
 import { clientCounters } from '../../console/perf/client-counters.ts';
 import { MeasuringCommand } from '../../console/perf/measuring-command.ts';
 import { perfProperties } from '../../console/perf/perf-properties.ts';
@@ -22,7 +22,7 @@ import { consumerPerfTestTable } from './options.ts';
 
 const CLIENT_ID = 'perf-consumer-client';
 const GENERATED_GROUPS = 100_000;
-/** Without --num-records the own manner reads until there was no record for so long. */
+/** Without --num-records default mode reads until there was no record for so long. */
 const END_MS = 1_000;
 /** A group may need some seconds for its first assignment. */
 const JOIN_MS = 10_000;
@@ -37,7 +37,7 @@ interface Read {
 export default class ConsumerPerfTest extends MeasuringCommand<Read> {
   static readonly table = consumerPerfTestTable;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     return { err: `${error.exception === undefined ? failureText(error) : withException(error)}\n`, exitCode: 1 };
   }
 
@@ -84,7 +84,7 @@ export default class ConsumerPerfTest extends MeasuringCommand<Read> {
     const { context, options } = this;
     const pattern = options.value('include');
     const isNamed = options.has('topic');
-    const word = this.strict ? undefined : oneWord(options, isNamed);
+    const word = this.strict ? undefined : singleArgument(options, isNamed);
     const usual = this.strict || pattern !== undefined ? undefined : defaultTopic(context);
     const topic = options.value('topic') ?? word ?? usual;
     if ((topic === undefined) === (pattern === undefined)) {

@@ -64,7 +64,7 @@ interface Target {
 
 export default class Copy extends Command<void> {
   static readonly table = copyTable;
-  static readonly ownOutput = true;
+  static readonly handlesOutput = true;
 
   async run(): Promise<void> {
     const names = this.#names();

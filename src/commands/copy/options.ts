@@ -10,11 +10,16 @@ export const copyTable = tool({
   options: [
     FROM,
     TO,
-    flag('--follow', 'go on with the records that come, until Ctrl-C', { short: '-f', own: true }),
-    flag('--again', 'copy everything once more, also what an earlier copy has brought', { own: true }),
-    value('--to-bootstrap-server', 'HOST:PORT,…', 'the brokers of the second topic, if they are others', { own: true }),
-    value('--to-command-config', 'FILE', 'properties for the client of the second topic', { type: 'file', own: true }),
-    value('--to-profile', 'NAME', 'the cluster of the second topic, as kts profile knows it', { own: true }),
+    flag('--follow', 'go on with the records that come, until Ctrl-C', { short: '-f', ktsOnly: true }),
+    flag('--again', 'copy everything once more, also what an earlier copy has brought', { ktsOnly: true }),
+    value('--to-bootstrap-server', 'HOST:PORT,…', 'the brokers of the second topic, if they are others', {
+      ktsOnly: true,
+    }),
+    value('--to-command-config', 'FILE', 'properties for the client of the second topic', {
+      type: 'file',
+      ktsOnly: true,
+    }),
+    value('--to-profile', 'NAME', 'the cluster of the second topic, as kts profile knows it', { ktsOnly: true }),
     BOOTSTRAP,
     COMMAND_CONFIG,
     HELP,

@@ -6,11 +6,11 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { ProducerSettings } from '../../client/producer/settings.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { connect } from '../../console/connect.ts';
-import { type Profile, readProfiles } from '../../console/defaults.ts';
+import { connect } from '../../console/connection/connect.ts';
+import { type Profile, readProfiles } from '../../console/connection/profiles.ts';
+import { readPropertiesFile } from '../../console/files/properties-file.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { producerPlan } from '../../console/producer/producer-settings.ts';
-import { readPropertiesFile } from '../../console/read-properties.ts';
 
 export interface TargetCluster {
   readonly cluster: ClusterClient;

@@ -6,7 +6,7 @@ import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 const ACTIONS = ['create', 'renew', 'expire', 'describe'] as const;
 export type TokenAction = (typeof ACTIONS)[number];
 
-/** Kafka's tool wants the periods as well, for which the own manner has defaults. */
+/** Kafka's tool wants the periods as well, for which default mode has defaults. */
 const NEEDED: Readonly<Record<TokenAction, readonly string[]>> = {
   create: ['max-life-time-period'],
   renew: ['hmac', 'renew-time-period'],
@@ -20,7 +20,7 @@ const NOT_WITH: Readonly<Record<TokenAction, readonly string[]>> = {
   describe: ['max-life-time-period', 'renew-time-period', 'expiry-time-period', 'hmac'],
 };
 
-export function checkTokenOptions({ manner }: CommandContext, options: ParsedOptions): TokenAction {
+export function checkTokenOptions({ mode }: CommandContext, options: ParsedOptions): TokenAction {
   const [action, second] = ACTIONS.filter((one) => options.has(one));
   if (action === undefined || second !== undefined) {
     const strictText = 'Command must include exactly one action: --create, --renew, --expire or --describe';
@@ -30,7 +30,7 @@ export function checkTokenOptions({ manner }: CommandContext, options: ParsedOpt
       strictText,
     );
   }
-  const isStrict = manner === 'strict';
+  const isStrict = mode === 'strict';
   const needed = isStrict
     ? ['bootstrap-server', 'command-config', ...NEEDED[action]]
     : NEEDED[action].filter((name) => name === 'hmac');

@@ -1,8 +1,8 @@
 /** `kts delegation-tokens`: kafka-delegation-tokens.sh. */
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import type { CommandError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connect.ts';
-import { failureText } from '../../console/java-text.ts';
+import { connectAdmin } from '../../console/connection/connect.ts';
+import { failureText } from '../../console/errors/java-exceptions.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { checkTokenOptions } from './check-options.ts';
 import { delegationTokensTable } from './options.ts';
@@ -16,7 +16,7 @@ interface Answer extends TokenAnswer {
 export default class DelegationTokens extends Command<Answer> {
   static readonly table = delegationTokensTable;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     return { err: `${failureText(error)}\n`, exitCode: 1 };
   }
 

@@ -84,7 +84,7 @@ function prolong(kind: 'renew' | 'expire', options: ParsedOptions, isStrict: boo
   };
 }
 
-/** Kafka's tool repeats the secret of a token, and so does the strict manner. */
+/** Kafka's tool repeats the secret of a token, and so does strict mode. */
 export function tokenWork(action: TokenAction, options: ParsedOptions, isStrict: boolean): TokenWork {
   if (action === 'create') return create(options);
   return action === 'describe' ? describe(options) : prolong(action, options, isStrict);

@@ -8,9 +8,9 @@ import { toKafkaError } from '../../client/error-text.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { Command } from '../../console/command.ts';
 import { type CommandError, usageError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connect.ts';
-import { javaText } from '../../console/java-text.ts';
-import { notDone } from '../../console/not-done.ts';
+import { connectAdmin } from '../../console/connection/connect.ts';
+import { javaText } from '../../console/errors/java-exceptions.ts';
+import { partialFailure } from '../../console/errors/partial-failure.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { checkOffsets, offsetOfWord, readOffsetsToDelete } from './offsets-to-delete.ts';
@@ -94,6 +94,6 @@ export default class DeleteRecords extends Command<readonly DeletedRecords[]> {
     );
     const hint = 'kts get-offsets tells how far partitions reach, and with --time earliest where they begin';
     const cause = outcomes.find(({ error }) => error !== null)?.error;
-    return notDone(this.context, lines, { of: outcomes.length, hint, cause });
+    return partialFailure(this.context, lines, { of: outcomes.length, hint, cause });
   }
 }

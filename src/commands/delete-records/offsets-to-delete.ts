@@ -1,4 +1,4 @@
-/** Up to which offsets `delete-records` deletes: Kafka's JSON, and in the own manner what `get-offsets` prints. */
+/** Up to which offsets `delete-records` deletes: Kafka's JSON, and in default mode what `get-offsets` prints. */
 import { eachOnce, partitionText } from '../../admin/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import type { RecordsToDelete } from '../../client/admin/partitions.ts';
@@ -14,8 +14,8 @@ import {
   fileError,
   inFile,
   parseJson,
-} from '../../console/json-file.ts';
-import { readText } from '../../console/text-file.ts';
+} from '../../console/files/json-file.ts';
+import { readText } from '../../console/files/text-file.ts';
 
 const VERSION = 1;
 const LINE = /^(?<topic>[^:\s]+):(?<partition>\d+):(?<offset>-?\d+)$/;
@@ -54,7 +54,7 @@ export function checkOffsets(offsets: readonly RecordsToDelete[]): readonly Reco
 export async function readOffsetsToDelete(context: CommandContext, path: string): Promise<RecordsToDelete[]> {
   const text = await readText(context, path);
   const lines = text.split('\n').flatMap((line) => (line.trim() === '' ? [] : [line.trim()]));
-  const isListed = context.manner === 'own' && lines.length > 0 && lines.every((line) => LINE.test(line));
+  const isListed = context.mode === 'default' && lines.length > 0 && lines.every((line) => LINE.test(line));
   if (isListed) return lines.map(offsetOfWord);
   const json = parseJson(context, text, path, 'The input string is not a valid JSON');
   return inFile(path, () => offsetsOfJson(asObject(json)));

@@ -10,7 +10,7 @@ export const deleteRecordsTable = tool({
     value(
       '--offset-json-file',
       'FILE',
-      'the offsets instead: {"partitions":[{"topic":"a","partition":0,"offset":5}],"version":1}, or in the own manner lines as get-offsets prints them; - is stdin',
+      'the offsets instead: {"partitions":[{"topic":"a","partition":0,"offset":5}],"version":1}, or in default mode lines as get-offsets prints them; - is stdin',
       { required: true },
     ),
     DRY_RUN,

@@ -1,6 +1,6 @@
 /** `kts dump-log` prints the content of log directories, as kafka-dump-log.sh does. It needs no broker. */
 import { EXIT } from '../../base/kts-error.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError } from '../../console/command-error.ts';
 import { defaultDataDirectory } from '../../console/data-directory.ts';
 import { uncaught } from '../../console/dump/java-error.ts';
@@ -17,9 +17,9 @@ const OF_RECORDS = ['from', 'to', 'grep'];
 
 export default class DumpLog extends Command<void> {
   static readonly table = dumpLogTable;
-  static readonly ownOutput = true;
+  static readonly handlesOutput = true;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     return { err: error.strictText === MISSING ? `${MISSING}\n` : uncaught(error), exitCode: 1 };
   }
 

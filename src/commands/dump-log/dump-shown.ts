@@ -1,4 +1,4 @@
-/** Shows files in the own manner: the records of logs and snapshots, and the entries of all other files as rows. */
+/** Shows files in default mode: the records of logs and snapshots, and the entries of all other files as rows. */
 import type { CommandContext } from '../../console/command.ts';
 import { BulkOutput } from '../../console/consumer/bulk-output.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';

@@ -2,7 +2,7 @@
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { javaError } from '../../console/dump/java-error.ts';
 
-/** Calls `read`, and converts its errors to errors that have words for both manners. */
+/** Calls `read`, and converts its errors to errors that have words for both modes. */
 export function readable<T>(path: string, read: () => T): T {
   try {
     return read();

@@ -7,10 +7,10 @@ import { Consumer } from '../../client/consumer/consumer.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connect.ts';
-import { defaultTopic } from '../../console/defaults.ts';
-import { javaText } from '../../console/java-text.ts';
-import { oneWord } from '../../console/one-word.ts';
+import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connection/connect.ts';
+import { defaultTopic } from '../../console/connection/profiles.ts';
+import { javaText } from '../../console/errors/java-exceptions.ts';
+import { singleArgument } from '../../console/parser/single-argument.ts';
 import { Latencies } from '../../console/perf/latencies.ts';
 import { MeasuringCommand } from '../../console/perf/measuring-command.ts';
 import { RandomNumbers } from '../../console/perf/random-numbers.ts';
@@ -44,8 +44,8 @@ export default class E2eLatency extends MeasuringCommand<Latencies> {
   static readonly table = e2eLatencyTable;
 
   /** Puts the names in front of values that are given by their place. */
-  static withNames(argv: readonly string[], { manner, output }: CommandContext): readonly string[] {
-    const isStrict = manner === 'strict';
+  static withNames(argv: readonly string[], { mode, output }: CommandContext): readonly string[] {
+    const isStrict = mode === 'strict';
     const hasNames = argv.some((word) => (isStrict ? (PLACES as readonly string[]).includes(word) : /^-./.test(word)));
     if (hasNames || (!isStrict && argv.length < PLACES.length)) return argv;
     if (argv.length === PLACES.length || argv.length === PLACES.length + 1) {
@@ -107,7 +107,7 @@ export default class E2eLatency extends MeasuringCommand<Latencies> {
 
   #plan(): Plan {
     const { context, options } = this;
-    const word = this.strict ? undefined : (oneWord(options, options.has('topic')) ?? defaultTopic(context));
+    const word = this.strict ? undefined : (singleArgument(options, options.has('topic')) ?? defaultTopic(context));
     for (const name of ['topic', 'num-records', 'producer-acks', 'record-size']) {
       if (this.strict && !options.has(name)) throw usageError(missing(name));
     }

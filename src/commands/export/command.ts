@@ -12,7 +12,7 @@ const PLAIN = { paint: (_: unknown, text: string) => text, columns: undefined };
 
 export default class Export extends Command<void> {
   static readonly table = exportTable;
-  static readonly ownOutput = true;
+  static readonly handlesOutput = true;
 
   async run(): Promise<void> {
     const words = topicWords(this.context, this.options.words, 'kts export TOPIC > FILE');

@@ -4,10 +4,10 @@ import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { FeatureUpdate } from '../../client/admin/cluster.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { connectEither } from '../../console/connect-either.ts';
-import { javaText } from '../../console/java-text.ts';
+import { connectEither } from '../../console/connection/connect-either.ts';
+import { javaText } from '../../console/errors/java-exceptions.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import {
@@ -39,7 +39,7 @@ function levelText({ name }: FeatureLevel, level: number): string {
 export default class Features extends Command<Answer> {
   static readonly table = featuresTable;
 
-  static strictAnswer({ cause, strictText }: CommandError): StrictAnswer {
+  static strictFailure({ cause, strictText }: CommandError): StrictFailure {
     if (cause instanceof OptionError || strictText === MISSING) {
       return { err: `Command line error: ${strictText}. Type --help for help.`, exitCode: 1 };
     }

@@ -1,11 +1,11 @@
 /** `features`: the options of kafka-features.sh. */
-import { IN_FRONT, ONE_BOOTSTRAP, SHORT_HELP, withConnection } from '../../console/options/in-front.ts';
+import { IN_FRONT, ONE_BOOTSTRAP, SHORT_HELP, withConnection } from '../../console/options/global-options.ts';
 import { DRY_RUN, flag, OUTPUT, tool, value } from '../../console/options/table.ts';
 
 const FEATURE = value('--feature', 'NAME=LEVEL', 'a feature and its level; may be repeated', { many: true });
 const METADATA = value('--metadata', 'VERSION', 'the level of metadata.version, as 4.3-IV0', { deprecated: true });
 const RELEASE = value('--release-version', 'VERSION', 'every feature as that release of Kafka has it, as 4.3');
-const REHEARSE = { ...DRY_RUN, own: false };
+const REHEARSE = { ...DRY_RUN, ktsOnly: false };
 const UNSAFE = flag('--unsafe', 'even where metadata is lost');
 
 export const featuresTable = tool({

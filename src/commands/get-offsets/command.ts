@@ -9,11 +9,11 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { errorText, toKafkaError } from '../../client/error-text.ts';
 import { OffsetSpec } from '../../client/offsets.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connect.ts';
-import { javaText } from '../../console/java-text.ts';
-import { oneWord } from '../../console/one-word.ts';
+import { connectAdmin } from '../../console/connection/connect.ts';
+import { javaText } from '../../console/errors/java-exceptions.ts';
+import { singleArgument } from '../../console/parser/single-argument.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { getOffsetsTable } from './options.ts';
@@ -38,7 +38,7 @@ function inTextOrder(offsets: readonly TopicOffset[]): TopicOffset[] {
 export default class GetOffsets extends Command<readonly TopicOffset[]> {
   static readonly table = getOffsetsTable;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     const { cause, strictText } = error;
     if (strictText === MISSING) return { err: `${MISSING}\n`, exitCode: 1 };
     const isTimeout = cause instanceof UnreachableError;
@@ -50,7 +50,7 @@ export default class GetOffsets extends Command<readonly TopicOffset[]> {
   async run(): Promise<readonly TopicOffset[]> {
     const { context, options } = this;
     const named = options.value('topic');
-    const topic = named ?? (this.strict ? undefined : oneWord(options, false));
+    const topic = named ?? (this.strict ? undefined : singleArgument(options, false));
     const cluster = await connectAdmin(context, options, MISSING);
     try {
       const isMeant = partitionFilter(options, await this.#asNamed(cluster, topic));

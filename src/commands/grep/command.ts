@@ -22,7 +22,7 @@ type Accepts = (record: ShownRecord, partition: number, topic: string) => boolea
 
 export default class Grep extends Command<Found> {
   static readonly table = grepTable;
-  static readonly ownOutput = true;
+  static readonly handlesOutput = true;
   /** grep ends with 2 after any error. */
   static readonly errorExitCode = 2;
 

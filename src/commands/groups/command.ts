@@ -2,11 +2,11 @@
 import { type AnyGroupFilter, GROUP_TYPES, type GroupType, listAllGroups } from '../../admin/all-groups.ts';
 import { inSetOrder } from '../../base/java/order.ts';
 import type { ListedGroup } from '../../client/admin/groups.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connect.ts';
-import { longest } from '../../console/longest.ts';
-import { serviceAnswer } from '../../console/service-answer.ts';
+import { connectAdmin } from '../../console/connection/connect.ts';
+import { adminToolFailure } from '../../console/errors/admin-tool-failure.ts';
+import { longest } from '../../console/show/longest.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { groupsTable } from './options.ts';
 
@@ -23,8 +23,8 @@ const EXCLUSIVE: readonly (readonly [string, readonly string[]])[] = [
 export default class Groups extends Command<readonly ListedGroup[]> {
   static readonly table = groupsTable;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
-    return serviceAnswer('groups', error);
+  static strictFailure(error: CommandError): StrictFailure {
+    return adminToolFailure('groups', error);
   }
 
   async run(): Promise<readonly ListedGroup[]> {

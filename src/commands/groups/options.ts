@@ -17,7 +17,7 @@ export const groupsTable = tool({
   summary: 'list groups of every kind: of consumers, share groups, Kafka Streams, Kafka Connect',
   worksBare: true,
   options: [
-    flag('--list', 'the one thing it does (own manner: may be left out)'),
+    flag('--list', 'the one thing it does (default mode: may be left out)'),
     flag('--consumer', 'only groups of consumers, of either type'),
     flag('--share', 'only share groups'),
     flag('--streams', 'only groups of Kafka Streams'),

@@ -4,7 +4,7 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { bootstrapOf, clientProperties, connect } from '../../console/connect.ts';
+import { bootstrapOf, clientProperties, connect } from '../../console/connection/connect.ts';
 import { importTable } from '../../console/options/record-files.ts';
 import { producerPlan } from '../../console/producer/producer-settings.ts';
 import { counted, startProgress } from '../../console/progress.ts';
@@ -21,7 +21,7 @@ interface Source {
 
 export default class Import extends Command<Importing> {
   static readonly table = importTable;
-  static readonly ownOutput = true;
+  static readonly handlesOutput = true;
   #isStopped = false;
 
   async run(): Promise<Importing> {

@@ -6,7 +6,7 @@ import { EXIT } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connect.ts';
+import { connectAdmin } from '../../console/connection/connect.ts';
 import { countText, growthText, spanText } from '../../console/show/quantity.ts';
 import type { Cell, Column, Mark, Sheet, Shown } from '../../console/show/shown.ts';
 import { parseSpan } from '../../console/time.ts';
@@ -32,7 +32,7 @@ function amountsOf({ lag, behindMs, growth }: Pick<PartitionDelay, 'lag' | 'behi
 
 export default class Lag extends Command<readonly GroupDelay[]> {
   static readonly table = lagTable;
-  static readonly onlyLooks = true;
+  static readonly isReadOnly = true;
 
   /** A word that names no group, beside others that do. */
   #missing: CommandError | undefined;

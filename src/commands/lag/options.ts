@@ -18,13 +18,13 @@ export const lagTable = tool({
   word: { name: 'GROUP', help: "names, or patterns in quotes: 'billing-*'; without any all groups" },
   exitCodes: '0 fine, 1 a group is further behind than --max, 2 usage, 3 not found, 4 refused, 5 unreachable',
   options: [
-    flag('--partitions', 'show each partition; so it is for a single group', { own: true }),
+    flag('--partitions', 'show each partition; so it is for a single group', { ktsOnly: true }),
     value(
       '--max',
       'LAG',
       'end with 1 when a group is further behind: 1000 (records), or 30s; with --watch wait until none is',
       {
-        own: true,
+        ktsOnly: true,
       },
     ),
     WATCH,

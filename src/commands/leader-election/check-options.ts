@@ -60,7 +60,7 @@ function kindOf(options: ParsedOptions): ElectionKind {
 }
 
 export function checkElectionOptions(context: CommandContext, options: ParsedOptions): ElectionKind {
-  if (context.manner === 'strict') checkStrictly(options);
+  if (context.mode === 'strict') checkStrictly(options);
   else checkOwn(options);
   return kindOf(options);
 }

@@ -8,10 +8,10 @@ import { describeTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
-import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connect.ts';
-import { javaText } from '../../console/java-text.ts';
+import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connection/connect.ts';
+import { javaText } from '../../console/errors/java-exceptions.ts';
 import { startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -29,7 +29,7 @@ const API_TIMEOUT_MS = 30_000;
 export default class LeaderElection extends Command<ShownElections> {
   static readonly table = leaderElectionTable;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     const { cause } = error;
     const both = (text: string) => ({ out: `${text}\n`, err: `${text}\n`, exitCode: 1 });
     if (cause instanceof UnreachableError) return both(TIMED_OUT);
@@ -86,7 +86,7 @@ export default class LeaderElection extends Command<ShownElections> {
     return connect(context, { bootstrap, clientId: 'adminclient-1', checked });
   }
 
-  /** Null selects all partitions. In the own manner a topic without a partition selects all of its partitions. */
+  /** Null selects all partitions. In default mode a topic without a partition selects all of its partitions. */
   async #named(cluster: ClusterClient): Promise<readonly TopicPartition[] | null> {
     const { options } = this;
     const topic = options.value('topic') ?? (this.strict ? undefined : options.words[0]);

@@ -14,9 +14,9 @@ import {
   fileError,
   inFile,
   parseJson,
-} from '../../console/json-file.ts';
+} from '../../console/files/json-file.ts';
+import { readText } from '../../console/files/text-file.ts';
 import type { Sheet, Shown } from '../../console/show/shown.ts';
-import { readText } from '../../console/text-file.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 

@@ -20,10 +20,10 @@ export const leaderElectionTable = tool({
     value(
       '--election-type',
       'TYPE',
-      'preferred: the first replica, if it is in sync; unclean: any replica, where there is no leader, and records may be lost (own manner: preferred by default)',
+      'preferred: the first replica, if it is in sync; unclean: any replica, where there is no leader, and records may be lost (default mode: preferred by default)',
     ),
     flag('--all-topic-partitions', 'every partition that needs it'),
-    value('--topic', 'TOPIC', 'a partition of this topic; in the own manner all of them without --partition'),
+    value('--topic', 'TOPIC', 'a partition of this topic; in default mode all of them without --partition'),
     value('--partition', 'N', 'which partition of the topic', { type: 'int32' }),
     value('--path-to-json-file', 'FILE', 'these: {"partitions":[{"topic":"a","partition":0}]}; - is stdin', {
       type: 'file',

@@ -4,10 +4,10 @@ import { numbersInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connect.ts';
-import { failureText } from '../../console/java-text.ts';
+import { connectAdmin } from '../../console/connection/connect.ts';
+import { failureText } from '../../console/errors/java-exceptions.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { noSuchTopic } from '../../console/topics/select.ts';
 import { logDirsTable } from './options.ts';
@@ -28,7 +28,7 @@ const NO_ACTION = 'Missing required argument "[describe]"';
 export default class LogDirs extends Command<LogDirectories> {
   static readonly table = logDirsTable;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     return { err: `${failureText(error)}\n`, exitCode: 1 };
   }
 

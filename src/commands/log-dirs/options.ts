@@ -7,7 +7,7 @@ export const logDirsTable = tool({
   summary: 'tell which directories of the brokers hold which partitions, and how large they are',
   word: { name: 'TOPIC', help: 'a topic, beside those of --topic-list; may be repeated' },
   options: [
-    flag('--describe', 'the one thing it does (own manner: may be left out)'),
+    flag('--describe', 'the one thing it does (default mode: may be left out)'),
     value('--topic-list', 'TOPIC,…', 'only these topics (default: all)', { default: '' }),
     value('--broker-list', 'ID,…', 'only these brokers (default: all)', { default: '' }),
     OUTPUT,

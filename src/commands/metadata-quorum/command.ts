@@ -5,10 +5,10 @@ import { isUuid } from '../../base/uuid.ts';
 import { addVoter, removeVoter, unregisterController } from '../../client/admin/nodes.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { connectEither } from '../../console/connect-either.ts';
-import { javaText } from '../../console/java-text.ts';
+import { connectEither } from '../../console/connection/connect-either.ts';
+import { javaText } from '../../console/errors/java-exceptions.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -46,7 +46,7 @@ function notUnregistered(id: number, error: Error): CommandError {
 export default class MetadataQuorum extends Command<QuorumAnswer> {
   static readonly table = metadataQuorumTable;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     const { cause, strictText } = error;
     if (cause instanceof OptionError) return { err: `kafka-metadata-quorum: error: ${strictText}\n`, exitCode: 1 };
     if (cause instanceof KafkaError) return { err: `${javaText(cause)}\n`, exitCode: 1 };

@@ -7,7 +7,7 @@ import { BrokerConfig, resolveEndpoint } from '../../config/broker-config.ts';
 import { parseProperties } from '../../config/sources/properties.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
-import { readPropertiesFile } from '../../console/read-properties.ts';
+import { readPropertiesFile } from '../../console/files/properties-file.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
 
 export interface ControllerOfFile {

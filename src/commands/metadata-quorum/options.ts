@@ -1,5 +1,5 @@
 /** `metadata-quorum`: the options of kafka-metadata-quorum.sh. */
-import { IN_FRONT, ONE_BOOTSTRAP, SHORT_HELP, withConnection } from '../../console/options/in-front.ts';
+import { IN_FRONT, ONE_BOOTSTRAP, SHORT_HELP, withConnection } from '../../console/options/global-options.ts';
 import { DRY_RUN, flag, OUTPUT, tool, value, WATCH } from '../../console/options/table.ts';
 
 export const metadataQuorumTable = tool({
@@ -14,7 +14,7 @@ export const metadataQuorumTable = tool({
       summary: 'tell who leads, and how far the others have followed',
       options: [
         SHORT_HELP,
-        flag('--status', 'the quorum as a whole (own manner: the default)'),
+        flag('--status', 'the quorum as a whole (default mode: the default)'),
         flag('--replication', 'each controller and each broker that follows'),
         flag('--human-readable', 'times as they are ago, with --replication'),
         OUTPUT,
@@ -24,7 +24,7 @@ export const metadataQuorumTable = tool({
     withConnection({
       name: 'add-controller',
       summary: 'let a controller vote; --command-config names its server.properties',
-      options: [SHORT_HELP, { ...DRY_RUN, own: false }],
+      options: [SHORT_HELP, { ...DRY_RUN, ktsOnly: false }],
     }),
     withConnection({
       name: 'remove-controller',
@@ -36,7 +36,7 @@ export const metadataQuorumTable = tool({
           short: '-d',
           required: true,
         }),
-        { ...DRY_RUN, own: false },
+        { ...DRY_RUN, ktsOnly: false },
         flag('--unregister', 'and take it off the list of controllers'),
       ],
     }),

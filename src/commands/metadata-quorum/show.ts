@@ -4,7 +4,7 @@ import { addressText } from '../../base/address-text.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import type { CommandError } from '../../console/command-error.ts';
 import type { Shown } from '../../console/show/shown.ts';
-import { tabbedTable } from '../../console/tabbed-table.ts';
+import { tabbedTable } from '../../console/show/tabbed-table.ts';
 
 export interface QuorumAnswer {
   readonly lines: readonly string[];

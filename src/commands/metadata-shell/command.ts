@@ -1,6 +1,6 @@
 /** `kts metadata-shell`: kafka-metadata-shell.sh. It reads files, or asks a running quorum. */
 import { EXIT } from '../../base/kts-error.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError } from '../../console/command-error.ts';
 import { defaultDataDirectory } from '../../console/data-directory.ts';
 import { inputLines } from '../../console/input-lines.ts';
@@ -17,9 +17,9 @@ const FORMATS: readonly Format[] = ['text', 'json', 'yaml'];
 
 export default class MetadataShellCommand extends Command<void> {
   static readonly table = metadataShellTable;
-  static readonly ownOutput = true;
+  static readonly handlesOutput = true;
 
-  static strictAnswer({ stage, exception, strictText }: CommandError): StrictAnswer {
+  static strictFailure({ stage, exception, strictText }: CommandError): StrictFailure {
     if (stage === 'usage') return { err: `kafka-metadata-shell: error: ${strictText}\n`, exitCode: 1 };
     const text = exception === undefined ? strictText : `${exception}: ${strictText}`;
     return { err: `Unexpected error: ${text}\n`, exitCode: 1 };
@@ -62,7 +62,7 @@ export default class MetadataShellCommand extends Command<void> {
     if (options.has('snapshot'))
       throw usageError('files or a running cluster?', 'leave out --snapshot, or the address');
     const { fetchImage } = await import('./fetch-image.ts');
-    const { connectController } = await import('../../console/connect-either.ts');
+    const { connectController } = await import('../../console/connection/connect-either.ts');
     const leader = await connectController(context, options);
     try {
       return await fetchImage(leader);

@@ -1,5 +1,5 @@
 /** `metadata-shell`: the options of kafka-metadata-shell.sh. */
-import { SHORT_HELP } from '../../console/options/in-front.ts';
+import { SHORT_HELP } from '../../console/options/global-options.ts';
 import { tool, value } from '../../console/options/table.ts';
 
 export const metadataShellTable = tool({
@@ -19,10 +19,10 @@ export const metadataShellTable = tool({
         required: true,
       },
     ),
-    value('--output', 'FORMAT', 'json, yaml or text, with a command', { own: true, default: 'text' }),
-    value('--bootstrap-controller', 'HOST:PORT,…', 'controllers to ask instead of reading files', { own: true }),
-    value('--bootstrap-server', 'HOST:PORT,…', 'brokers that know the controllers', { own: true }),
-    value('--command-config', 'FILE', 'properties for the client', { type: 'file', own: true }),
+    value('--output', 'FORMAT', 'json, yaml or text, with a command', { ktsOnly: true, default: 'text' }),
+    value('--bootstrap-controller', 'HOST:PORT,…', 'controllers to ask instead of reading files', { ktsOnly: true }),
+    value('--bootstrap-server', 'HOST:PORT,…', 'brokers that know the controllers', { ktsOnly: true }),
+    value('--command-config', 'FILE', 'properties for the client', { type: 'file', ktsOnly: true }),
     SHORT_HELP,
   ],
   examples: [

@@ -3,13 +3,13 @@ import { EXIT } from '../../base/kts-error.ts';
 import { randomUuid } from '../../base/uuid.ts';
 import type { Waiter } from '../../client/producer/accumulator.ts';
 import { Producer } from '../../client/producer/producer.ts';
-import type { StrictAnswer } from '../../console/command.ts';
+import type { StrictFailure } from '../../console/command.ts';
 import { CommandError, usageError, withException } from '../../console/command-error.ts';
-import { connect } from '../../console/connect.ts';
-import { defaultTopic } from '../../console/defaults.ts';
-import { failureText, javaText } from '../../console/java-text.ts';
-import { oneWord } from '../../console/one-word.ts';
+import { connect } from '../../console/connection/connect.ts';
+import { defaultTopic } from '../../console/connection/profiles.ts';
+import { failureText, javaText } from '../../console/errors/java-exceptions.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
+import { singleArgument } from '../../console/parser/single-argument.ts';
 import { clientCounters } from '../../console/perf/client-counters.ts';
 import { MeasuringCommand } from '../../console/perf/measuring-command.ts';
 import { bootstrapAmong, perfProperties } from '../../console/perf/perf-properties.ts';
@@ -56,7 +56,7 @@ export default class ProducerPerfTest extends MeasuringCommand<Measured> {
   #failed = 0;
   #firstError: Error | undefined;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     if (error.stage === 'usage' || error.cause instanceof OptionError) {
       return { err: `kafka-producer-perf-test: error: ${error.strictText}\n`, exitCode: 1 };
     }
@@ -66,7 +66,7 @@ export default class ProducerPerfTest extends MeasuringCommand<Measured> {
 
   async run(): Promise<Measured> {
     const { context, options } = this;
-    const word = this.strict ? undefined : (oneWord(options, options.has('topic')) ?? defaultTopic(context));
+    const word = this.strict ? undefined : (singleArgument(options, options.has('topic')) ?? defaultTopic(context));
     const topic = options.value('topic') ?? word;
     if (topic === undefined) throw usageError('which topic shall the records go to?', 'kts producer-perf-test TOPIC');
     const properties = await perfProperties(context, options, 'producer');

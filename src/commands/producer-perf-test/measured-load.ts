@@ -73,7 +73,7 @@ function valuesOf(context: CommandContext, options: ParsedOptions, size: number,
   if (options.has('payload-monotonic')) return numbers();
   const path = options.value('payload-file');
   if (path === undefined) return lettersOf(size, random);
-  const isStrict = context.manner === 'strict';
+  const isStrict = context.mode === 'strict';
   if (isStrict) context.output.out(`Reading payloads from: ${path}\n`);
   const values = readValues(context, path, options.valueOrDefault('payload-delimiter') as string);
   if (isStrict) context.output.out(`Number of records read: ${values.length}\n`);

@@ -5,7 +5,7 @@ import { nearestWord } from '../../base/nearest.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { shownValue } from '../../console/configs/secrets.ts';
-import { type Profile, type ProfilesFile, profilesPath, readProfiles } from '../../console/defaults.ts';
+import { type Profile, type ProfilesFile, profilesPath, readProfiles } from '../../console/connection/profiles.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { writePrivateFile } from '../../runtime/private-files.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';

@@ -1,7 +1,7 @@
 /** `profile`: named sets of defaults. kts's own. */
 import { DRY_RUN, HELP, OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
 
-const own = { own: true } as const;
+const own = { ktsOnly: true } as const;
 
 export const profileTable = tool({
   name: 'profile',
@@ -11,7 +11,7 @@ export const profileTable = tool({
   options: [
     value('--bootstrap-server', 'HOST:PORT,…', 'set: the brokers to ask first', own),
     value('--topic', 'NAME', 'set: the topic that is meant when none is named', own),
-    value('--client-config', 'FILE', 'set: properties for the client', { own: true, type: 'file' }),
+    value('--client-config', 'FILE', 'set: properties for the client', { ktsOnly: true, type: 'file' }),
     DRY_RUN,
     OUTPUT,
     HELP,

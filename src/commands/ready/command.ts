@@ -2,7 +2,7 @@
 import { EXIT } from '../../base/kts-error.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connect.ts';
+import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connection/connect.ts';
 import { readyTable } from '../../console/options/server.ts';
 import { startProgress } from '../../console/progress.ts';
 import { parsePeriod } from '../../console/time.ts';
@@ -26,12 +26,12 @@ export default class Ready extends Command<void> {
     if (/^\d+$/.test(text) && timeoutMs > 0 && timeoutMs < SHORT_MS) {
       context.output.err(`kts: --timeout ${text} is ${text} ms; ${text}s are seconds\n`);
     }
-    const { ownNode } = context;
+    const { localNode } = context;
     const properties = await clientProperties(context, options.value('command-config'));
     const checked = await checkProperties(context, 'admin', properties);
-    if (ownNode?.isController && !options.has('bootstrap-server')) {
+    if (localNode?.isController && !options.has('bootstrap-server')) {
       const security = await checked?.settings.security?.(context.runtime);
-      return this.#untilQuorum(ownNode.address, timeoutMs, security);
+      return this.#untilQuorum(localNode.address, timeoutMs, security);
     }
     const bootstrap = bootstrapOf(context, options, '--bootstrap-server must be specified');
     const cluster = connect(context, {

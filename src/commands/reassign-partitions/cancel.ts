@@ -37,7 +37,7 @@ function sayPartitions({ say }: Session, partitions: readonly TopicPartition[], 
 
 function sayMoves({ context, say }: Session, moves: readonly ReplicaMove[], dryRun: boolean): void {
   // Kafka's tool does not end this line.
-  const end = context.manner === 'own' ? '\n' : '';
+  const end = context.mode === 'default' ? '\n' : '';
   if (moves.length === 0) say(`None of the specified partition moves are active.${end}`);
   for (const { topic, partition, brokerId } of dryRun ? moves : []) {
     say(`Would cancel the move of ${topic}-${partition} with broker ${brokerId}\n`);

@@ -45,7 +45,7 @@ function checkAddresses(context: CommandContext, options: ParsedOptions): void {
     const text = "Please don't specify both --bootstrap-server and --bootstrap-controller";
     throw usageError('--bootstrap-server and --bootstrap-controller do not go together', 'give one of them', text);
   }
-  if (context.manner === 'strict' && !options.has(SERVER) && !options.has(CONTROLLER)) {
+  if (context.mode === 'strict' && !options.has(SERVER) && !options.has(CONTROLLER)) {
     throw usageError('', undefined, 'Please specify either --bootstrap-server or --bootstrap-controller');
   }
 }
@@ -60,7 +60,7 @@ function checkValues(options: ParsedOptions): void {
 
 /** For Kafka's tool a negative number means no throttle. */
 function checkThrottles(context: CommandContext, options: ParsedOptions): void {
-  if (context.manner === 'strict') return;
+  if (context.mode === 'strict') return;
   for (const name of ['throttle', 'replica-alter-log-dirs-throttle']) {
     if ((options.integer(name) ?? 0) >= 0) continue;
     throw usageError(`--${name} takes bytes a second, not ${options.value(name)}`, 'leave it out for no throttle');
@@ -75,14 +75,14 @@ const HINTS: Readonly<Record<string, string>> = {
 function checkRequired(context: CommandContext, options: ParsedOptions, action: ReassignAction): void {
   for (const name of RULES[action].required) {
     if (options.has(name)) continue;
-    if (context.manner === 'own') {
+    if (context.mode === 'default') {
       // Without a list all brokers are used, and topics may be given as arguments.
       if (name === 'broker-list' || (name === TOPICS && options.words.length > 0)) continue;
       throw usageError(action === 'generate' ? 'which topics?' : 'which plan?', HINTS[name]);
     }
     throw usageError('', undefined, `Missing required argument "[${name}]"`);
   }
-  if (context.manner === 'own' && options.has(TOPICS) && options.words.length > 0) {
+  if (context.mode === 'default' && options.has(TOPICS) && options.words.length > 0) {
     throw usageError(`--${TOPICS} and topics as words do not go together`, 'give one of them');
   }
 }
@@ -91,7 +91,7 @@ function checkPermitted(context: CommandContext, options: ParsedOptions, action:
   const { required, permitted, own, ofControllers } = RULES[action];
   const address = ofControllers && options.has(CONTROLLER) ? CONTROLLER : SERVER;
   const fine = new Set([action, address, 'command-config', ...required, ...permitted]);
-  if (context.manner === 'own') for (const name of [...own, 'output']) fine.add(name);
+  if (context.mode === 'default') for (const name of [...own, 'output']) fine.add(name);
   const wrong = options.names().find((name) => !fine.has(name));
   if (wrong === undefined) return;
   const text = `Option "[${wrong}]" can't be used with action "[${action}]"`;
@@ -114,7 +114,7 @@ export function checkReassignOptions(context: CommandContext, options: ParsedOpt
   checkPermitted(context, options, action);
   checkValues(options);
   checkThrottles(context, options);
-  if (action !== 'generate' && context.manner === 'own' && options.words.length > 0) {
+  if (action !== 'generate' && context.mode === 'default' && options.words.length > 0) {
     throw usageError(`unexpected argument '${options.words[0]}'`, 'topics go with --generate only');
   }
   const isRead = [PLAN, TOPICS].some((name) => options.value(name) === '-');

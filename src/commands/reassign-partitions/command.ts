@@ -6,10 +6,10 @@ import { AddressError } from '../../base/address-error.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { OngoingReassignment } from '../../client/admin/partitions.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
-import { openAdmin } from '../../console/admin-client.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, withException } from '../../console/command-error.ts';
-import { javaText } from '../../console/java-text.ts';
+import { openAdmin } from '../../console/connection/connect-either.ts';
+import { javaText } from '../../console/errors/java-exceptions.ts';
 import { startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -45,7 +45,7 @@ export default class ReassignPartitions extends Command<ReassignResult> {
   static readonly table = reassignPartitionsTable;
 
   /** Every failure of the work is printed on stdout. */
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     const { cause } = error;
     if (error.stage === 'usage') {
       const text = error.exception ? `Exception in thread "main" ${withException(error)}` : error.strictText;

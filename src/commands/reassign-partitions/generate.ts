@@ -14,7 +14,7 @@ export interface FiledProposal {
 
 /** Kafka's tool silently leaves out brokers that do not exist. */
 function tellOfUnknown({ context }: Session, proposal: Proposal): void {
-  if (proposal.outcome === 'unknown topics' || context.manner === 'strict') return;
+  if (proposal.outcome === 'unknown topics' || context.mode === 'strict') return;
   const { unknownBrokers, live } = proposal;
   if (unknownBrokers.length === 0) return;
   const brokers = `broker${plural(unknownBrokers.length)} ${unknownBrokers.join(', ')}`;

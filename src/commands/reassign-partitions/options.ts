@@ -26,7 +26,7 @@ export const reassignPartitionsTable = tool({
     value('--topics-to-move-json-file', 'FILE', 'the topics: {"topics":[{"topic":"a"}],"version":1}; - is stdin', {
       type: 'file',
     }),
-    value('--broker-list', 'IDS', 'the brokers that shall have the partitions: 1,2,3 (own manner: all by default)'),
+    value('--broker-list', 'IDS', 'the brokers that shall have the partitions: 1,2,3 (default mode: all by default)'),
     flag('--disable-rack-aware', 'pay no heed to racks'),
     value('--reassignment-json-file', 'FILE', 'the plan, as --generate prints one; - is stdin', { type: 'file' }),
     value('--throttle', 'BYTES', 'bytes a second that brokers may spend on it, each way', {

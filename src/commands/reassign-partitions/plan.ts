@@ -24,8 +24,8 @@ import {
   fileError,
   inFile,
   parseJson,
-} from '../../console/json-file.ts';
-import { readText } from '../../console/text-file.ts';
+} from '../../console/files/json-file.ts';
+import { readText } from '../../console/files/text-file.ts';
 
 function checkVersion(object: Readonly<Record<string, unknown>>): void {
   if (!Object.hasOwn(object, 'version')) return;

@@ -97,7 +97,7 @@ function tell({ context, say, doing }: Session, step: ReassignmentStep): void {
 /** `also` handles the steps that only this action reports. */
 export function stepOptions(session: Session, also: (step: ReassignmentStep) => void = () => undefined): StepOptions {
   return {
-    isStrict: session.context.manner === 'strict',
+    isStrict: session.context.mode === 'strict',
     onStep: (step) => {
       tell(session, step);
       also(step);

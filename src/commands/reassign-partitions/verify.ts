@@ -58,7 +58,7 @@ export async function verify(session: Session, told: (verification: Verification
   const plan = await readPlan(context, options.value('reassignment-json-file') as string);
   const steps = stepOptions(session, (step) => {
     if (step.step !== 'partitions looked at') return;
-    if (context.manner === 'strict') checkIndexes(step.partitions);
+    if (context.mode === 'strict') checkIndexes(step.partitions);
     say(`Status of partition reassignment:\n${step.partitions.map(partitionLine).join('')}`);
   });
   const progress = await reassignmentProgress(client, plan, steps);

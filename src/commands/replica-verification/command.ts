@@ -3,10 +3,10 @@ import { partitionText } from '../../admin/partition-list.ts';
 import { ReplicaVerification, type Round } from '../../admin/replica-verification.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { OffsetSpec } from '../../client/offsets.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
-import { bootstrapOf, connect } from '../../console/connect.ts';
-import { failureText } from '../../console/java-text.ts';
+import { bootstrapOf, connect } from '../../console/connection/connect.ts';
+import { failureText } from '../../console/errors/java-exceptions.ts';
 import { counted } from '../../console/progress.ts';
 import { patternOf } from '../../console/topics/select.ts';
 import { replicaVerificationTable } from './options.ts';
@@ -29,7 +29,7 @@ function timeText(ms: number): string {
 export default class ReplicaVerificationCommand extends Command {
   static readonly table = replicaVerificationTable;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     return { err: `${failureText(error)}\n`, exitCode: 1 };
   }
 

@@ -11,7 +11,7 @@ export const replicaVerificationTable = tool({
       type: 'int64',
       default: '-1',
     }),
-    flag('--once', 'begin with the oldest record, and end once all that there is has been compared', { own: true }),
+    flag('--once', 'begin with the oldest record, and end once all that there is has been compared', { ktsOnly: true }),
     value('--report-interval-ms', 'MS', 'how often it tells how far it is', { type: 'int64', default: '30000' }),
     value('--fetch-size', 'BYTES', 'how much of a partition is asked for at a time', {
       type: 'int32',
@@ -19,7 +19,7 @@ export const replicaVerificationTable = tool({
     }),
     value('--max-wait-ms', 'MS', 'how long brokers wait for new records', { type: 'int32', default: '1000' }),
     value('--broker-list', 'HOST:PORT,…', 'the brokers to ask first', { required: true }),
-    { ...BROKERS, own: true },
+    { ...BROKERS, ktsOnly: true },
     HELP,
     VERSION,
   ],

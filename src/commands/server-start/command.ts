@@ -11,13 +11,13 @@ import { resolveProviders } from '../../config/sources/config-providers.ts';
 import type { ContainerConfig } from '../../config/sources/container-environment.ts';
 import { systemProperties } from '../../config/sources/java-options.ts';
 import { formatProperties } from '../../config/sources/properties.ts';
-import { Command, type StopReason, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StopReason, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError } from '../../console/command-error.ts';
 import { defaultDataDirectory, logDirectory } from '../../console/data-directory.ts';
+import { parsePairs, readProperties, readPropertiesFile } from '../../console/files/properties-file.ts';
 import { NODE_CLASS } from '../../console/java-classes.ts';
 import { serverStartTable } from '../../console/options/server.ts';
 import type { ToolTable } from '../../console/options/table.ts';
-import { parsePairs, readProperties, readPropertiesFile } from '../../console/read-properties.ts';
 import type { Listener } from '../../network/server/request-server.ts';
 import { LogFile } from '../../runtime/log-file.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
@@ -50,7 +50,7 @@ export default class ServerStart extends Command<void> {
   #log: LogOutput | undefined;
 
   /** Kafka's log goes to stdout, and so do its errors. */
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     if (error.stage === 'usage' && error.cause === undefined) return { err: `${error.strictText}\n`, exitCode: 1 };
     const text = `${error.exception ?? 'java.lang.RuntimeException'}: ${error.strictText}`;
     return { out: `ERROR Exiting Kafka due to fatal exception\n${text}\n`, exitCode: 1 };
@@ -107,7 +107,7 @@ export default class ServerStart extends Command<void> {
         startNode({ config, runtime, logger, hostname, onFatal, whenAskedToStop, systemProperties: ofJava }),
       );
     } catch (error) {
-      // The manner determines where the error is printed. The log always contains it.
+      // The mode determines where the error is printed. The log always contains it.
       this.#logger('INFO', (line) => log?.write(line)).error('Exiting Kafka due to fatal exception', error);
       throw error;
     } finally {

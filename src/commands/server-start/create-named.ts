@@ -2,7 +2,7 @@
 import { Admin } from '../../client/admin/admin.ts';
 import type { TopicToCreate } from '../../config/sources/container-environment.ts';
 import type { CommandContext } from '../../console/command.ts';
-import { connect } from '../../console/connect.ts';
+import { connect } from '../../console/connection/connect.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 

@@ -6,11 +6,11 @@
 import { resolve } from 'node:path';
 import { EXIT } from '../../base/kts-error.ts';
 import { parseProperties } from '../../config/sources/properties.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
+import { parsePairs } from '../../console/files/properties-file.ts';
 import { type KtsProcess, ktsNodes } from '../../console/nodes/kts-processes.ts';
 import { serverStopTable } from '../../console/options/server.ts';
-import { parsePairs } from '../../console/read-properties.ts';
 import { ownProcesses, terminate, workingDirectoryOf } from '../../runtime/node/node-children.ts';
 
 /** The older name of the id, since the newer one counts for more. */
@@ -22,7 +22,7 @@ const DEFAULTS = [
 export default class ServerStop extends Command<readonly number[]> {
   static readonly table = serverStopTable;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     return { out: `${error.strictText}\n`, exitCode: 1 };
   }
 

@@ -2,13 +2,13 @@
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { WakeupError } from '../../client/consumer/consumer.ts';
 import { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
-import type { StrictAnswer } from '../../console/command.ts';
+import type { StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError, withException } from '../../console/command-error.ts';
-import { bootstrapOf, connect } from '../../console/connect.ts';
-import { defaultTopic } from '../../console/defaults.ts';
-import { failureText } from '../../console/java-text.ts';
-import { missingFeature } from '../../console/missing-feature.ts';
-import { oneWord } from '../../console/one-word.ts';
+import { bootstrapOf, connect } from '../../console/connection/connect.ts';
+import { defaultTopic } from '../../console/connection/profiles.ts';
+import { failureText } from '../../console/errors/java-exceptions.ts';
+import { missingFeature } from '../../console/errors/missing-feature.ts';
+import { singleArgument } from '../../console/parser/single-argument.ts';
 import { clientCounters } from '../../console/perf/client-counters.ts';
 import { MeasuringCommand } from '../../console/perf/measuring-command.ts';
 import { perfProperties } from '../../console/perf/perf-properties.ts';
@@ -30,7 +30,7 @@ interface Measured extends SharedRead {
 export default class ShareConsumerPerfTest extends MeasuringCommand<Measured> {
   static readonly table = shareConsumerPerfTestTable;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     const isPlain = error.exception === undefined || error.stage === 'usage';
     return { err: `${isPlain ? failureText(error) : withException(error)}\n`, exitCode: 1 };
   }
@@ -80,7 +80,7 @@ export default class ShareConsumerPerfTest extends MeasuringCommand<Measured> {
 
   #plan(): SharedPlan {
     const { context, options } = this;
-    const word = this.strict ? undefined : (oneWord(options, options.has('topic')) ?? defaultTopic(context));
+    const word = this.strict ? undefined : (singleArgument(options, options.has('topic')) ?? defaultTopic(context));
     const topic = options.value('topic') ?? word;
     if (topic === undefined) {
       throw usageError(

@@ -16,7 +16,7 @@ export const shareConsumerPerfTestTable = tool({
     value('--threads', 'N', 'how many members read', { ...BYTES, default: '1' }),
     value('--group', 'GROUP', 'the share group that reads', { default: 'perf-share-consumer' }),
     flag('--from-beginning', 'have the group begin with the oldest record, which it keeps as its setting', {
-      own: true,
+      ktsOnly: true,
     }),
     maybe('--timeout', 'MS', 'the longest wait for the next record', { type: 'int64', default: '10000' }),
     value('--fetch-size', 'BYTES', 'has no meaning in a share group', { ...BYTES, default: '1048576' }),

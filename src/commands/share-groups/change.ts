@@ -4,13 +4,13 @@ import { deleteShareGroups, resetShareGroup, SHARE_GROUPS } from '../../admin/sh
 import { deleteShareGroupOffsets } from '../../client/admin/share-groups.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
+import { partialFailure } from '../../console/errors/partial-failure.ts';
 import type { GroupsAnswer } from '../../console/groups/answer.ts';
 import { groupsOf } from '../../console/groups/check-options.ts';
 import { columns } from '../../console/groups/columns.ts';
 import { deleteText } from '../../console/groups/remove.ts';
 import { resetOffsets, resetText } from '../../console/groups/reset.ts';
 import { showReset } from '../../console/groups/show.ts';
-import { notDone } from '../../console/not-done.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 
 const HINT = 'kts share-groups --describe shows the group';
@@ -28,11 +28,11 @@ export async function resetShareGroups(
   const group = oneGroup(context, options);
   const kind = { keeper: SHARE_GROUPS, commit: resetShareGroup };
   const result = await resetOffsets(client, context, options, [group], kind);
-  if (context.manner === 'strict' && result.refused.length > 0) {
+  if (context.mode === 'strict' && result.refused.length > 0) {
     // Kafka's tool ends at once, as it does when the words are wrong.
     throw new CommandError(`Share group '${group}' is not empty.`, { stage: 'usage' });
   }
-  const failure = notDone(context, result.refused, { of: result.groups, hint: HINT });
+  const failure = partialFailure(context, result.refused, { of: result.groups, hint: HINT });
   const isNothing = result.offsets.length === 0 && !result.export;
   return {
     texts: [{ out: isNothing ? '\n' : resetText({ ...result, refused: [] }) }],
@@ -49,9 +49,9 @@ export async function removeShareGroups(
   const isAll = options.has('all-groups');
   const result = await deleteShareGroups(client, isAll ? undefined : groupsOf(context, options));
   const { deleted, failed } = result;
-  if (context.manner === 'strict' || failed.length === 0) return { texts: [{ out: deleteText(result, 'share') }] };
+  if (context.mode === 'strict' || failed.length === 0) return { texts: [{ out: deleteText(result, 'share') }] };
   const lines = failed.map(({ group, error }) => `group '${group}' was not deleted: ${error.message}`);
-  const failure = notDone(context, lines, {
+  const failure = partialFailure(context, lines, {
     of: deleted.length + failed.length,
     hint: HINT,
     cause: failed[0]?.error,
@@ -75,6 +75,6 @@ export async function removeShareOffsets(
   return {
     texts: [{ out: `${head}\n${columns([['TOPIC', 'STATUS'], ...rows], [15, 0])}` }],
     failure:
-      context.manner === 'strict' ? undefined : notDone(context, lines, { of: topics.length, hint: HINT, cause }),
+      context.mode === 'strict' ? undefined : partialFailure(context, lines, { of: topics.length, hint: HINT, cause }),
   };
 }

@@ -79,7 +79,7 @@ function checkPairs(options: ParsedOptions): void {
 }
 
 export function checkShareGroupsOptions(context: CommandContext, options: ParsedOptions): ShareGroupsAction {
-  const isStrict = context.manner === 'strict';
+  const isStrict = context.mode === 'strict';
   if (isStrict && !options.has('bootstrap-server')) throw usageError(MISSING);
   const hasGroup = groupsOf(context, options).length > 0;
   if (options.has('describe')) checkDescribe(options, hasGroup || options.has('all-groups'), isStrict);

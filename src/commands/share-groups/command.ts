@@ -5,16 +5,16 @@ import { compareNames } from '../../admin/partition-list.ts';
 import { shareGroup } from '../../admin/share-groups.ts';
 import { inSetOrder } from '../../base/java/order.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import type { CommandError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connect.ts';
+import { connectAdmin } from '../../console/connection/connect.ts';
+import { missingFeature } from '../../console/errors/missing-feature.ts';
 import { type GroupsAnswer, printAnswer } from '../../console/groups/answer.ts';
 import { groupsOf } from '../../console/groups/check-options.ts';
 import { coordinatorText } from '../../console/groups/describe.ts';
 import { listKind } from '../../console/groups/list-kind.ts';
 import { missingGroup } from '../../console/groups/missing-group.ts';
 import { groupsAnswer } from '../../console/groups/strict-answer.ts';
-import { missingFeature } from '../../console/missing-feature.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { removeShareGroups, removeShareOffsets, resetShareGroups } from './change.ts';
 import { checkShareGroupsOptions, type ShareGroupsAction } from './check-options.ts';
@@ -26,7 +26,7 @@ const STATES = ['Dead', 'Stable', 'Empty'];
 export default class ShareGroups extends Command<GroupsAnswer> {
   static readonly table = shareGroupsTable;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     return groupsAnswer({ kind: 'share', exitCode: 0 }, error);
   }
 

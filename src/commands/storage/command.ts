@@ -2,10 +2,10 @@
 
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { randomUuid } from '../../base/uuid.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, usageError, withException } from '../../console/command-error.ts';
+import { readProperties, warnAboutLiterals } from '../../console/files/properties-file.ts';
 import { startProgress } from '../../console/progress.ts';
-import { readProperties, sayLiterals } from '../../console/read-properties.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { storageTable } from './options.ts';
@@ -30,7 +30,7 @@ function readOnly(files: Files): Files {
 export default class Storage extends Command<StorageResult> {
   static readonly table = storageTable;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     if (error.stage === 'usage') return { err: `kafka-storage: error: ${error.strictText}\n`, exitCode: 1 };
     const text =
       error.exception === undefined ? error.strictText : `Exception in thread "main" ${withException(error)}`;
@@ -65,7 +65,7 @@ export default class Storage extends Command<StorageResult> {
     const properties = await readProperties(this.context, path);
     // A refused configuration is reported with its error.
     const config = BrokerConfig.from(resolveProviders(properties, { env, files: runtime.files }));
-    await sayLiterals(this.context, path, properties);
+    await warnAboutLiterals(this.context, path, properties);
     return config;
   }
 

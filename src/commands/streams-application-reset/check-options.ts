@@ -1,15 +1,15 @@
 /** Which options of `streams-application-reset` go together, in the order in which Kafka's tool finds fault. */
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
-import { oneWord } from '../../console/one-word.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { singleArgument } from '../../console/parser/single-argument.ts';
 
 const TARGETS = ['to-offset', 'to-datetime', 'by-duration', 'to-earliest', 'to-latest', 'from-file', 'shift-by'];
 
 /** Returns the application's id. */
-export function checkResetOptions({ manner }: CommandContext, options: ParsedOptions): string {
-  const isStrict = manner === 'strict';
-  const id = options.value('application-id') ?? (isStrict ? undefined : oneWord(options, false));
+export function checkResetOptions({ mode }: CommandContext, options: ParsedOptions): string {
+  const isStrict = mode === 'strict';
+  const id = options.value('application-id') ?? (isStrict ? undefined : singleArgument(options, false));
   if (id === undefined) {
     throw usageError('which application?', 'name its application.id', 'Missing required option(s) [application-id]');
   }

@@ -2,10 +2,10 @@
 import { EXIT } from '../../base/kts-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import type { CommandError } from '../../console/command-error.ts';
-import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connect.ts';
-import { failureText } from '../../console/java-text.ts';
+import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connection/connect.ts';
+import { failureText } from '../../console/errors/java-exceptions.ts';
 import { checkResetOptions } from './check-options.ts';
 import { streamsApplicationResetTable } from './options.ts';
 import { checkMembers, deleteInternalTopics, resetTopics, topicNames } from './reset.ts';
@@ -23,7 +23,7 @@ interface Answer {
 export default class StreamsApplicationReset extends Command<Answer> {
   static readonly table = streamsApplicationResetTable;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     if (error.stage === 'usage') return { err: `${error.strictText}\n`, exitCode: 1 };
     const isOfDuration = error.strictText.endsWith('to a Duration');
     const text = `${isOfDuration ? 'java.time.format.DateTimeParseException: ' : ''}${failureText(error)}`;

@@ -57,7 +57,7 @@ export async function checkMembers({ client, options, id, say }: StreamsResettin
 }
 
 function targetOrStart({ context, options }: StreamsResetting): ResetTarget {
-  const target = targetOf(options, context.manner);
+  const target = targetOf(options, context.mode);
   return target === 'current' ? 'earliest' : target;
 }
 
@@ -157,7 +157,7 @@ async function topicsOfOthers(
   { client, context, id }: StreamsResetting,
   inferred: readonly string[],
 ): Promise<string[]> {
-  if (context.manner === 'strict' || inferred.length === 0) return [];
+  if (context.mode === 'strict' || inferred.length === 0) return [];
   const groups = (await listGroups(client.cluster)).map((group) => group.id);
   return inferred.filter((topic) => isTopicOfOther(id, topic, groups));
 }

@@ -15,14 +15,14 @@ import { EXIT } from '../../base/kts-error.ts';
 import { commitOffsets } from '../../client/admin/groups.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
+import { javaText } from '../../console/errors/java-exceptions.ts';
+import { partialFailure } from '../../console/errors/partial-failure.ts';
 import type { GroupsAnswer } from '../../console/groups/answer.ts';
 import { columns } from '../../console/groups/columns.ts';
 import { type NewOffset, readOffsetsFile } from '../../console/groups/offsets-file.ts';
 import { deleteOffsetsText, deleteText } from '../../console/groups/remove.ts';
 import { parseTopicWord, targetOf } from '../../console/groups/reset.ts';
 import { showReset } from '../../console/groups/show.ts';
-import { javaText } from '../../console/java-text.ts';
-import { notDone } from '../../console/not-done.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 
 const HINT = 'kts streams-groups --describe shows the group';
@@ -45,7 +45,7 @@ function selectionsOf(options: ParsedOptions): readonly TopicSelection[] | undef
 }
 
 function scenarioOf({ context, options }: StreamsChange): ResetTarget {
-  const target = targetOf(options, context.manner);
+  const target = targetOf(options, context.mode);
   if (target !== 'current' || options.has('to-current')) return target;
   const strictText = `Option '[reset-offsets]' requires one of the following scenarios: ${SCENARIOS}`;
   throw usageError('where shall the offsets go?', 'for example --to-earliest', strictText);
@@ -98,12 +98,12 @@ async function commit(
   const outcomes = await commitOffsets(client.coordinators, group, planned);
   const refused = [...outcomes.values()].find(({ error }) => error !== null);
   if (refused === undefined || refused.error === null) return undefined;
-  if (context.manner === 'strict') throw refused.error;
+  if (context.mode === 'strict') throw refused.error;
   return `group '${group}': ${partitionText(refused.partition)} was not reset: ${refused.error.message}`;
 }
 
 function keptText({ context }: StreamsChange, group: string, { topic, error }: KeptTopic): string {
-  if (context.manner !== 'strict')
+  if (context.mode !== 'strict')
     return `internal topic '${topic}' of group '${group}' was not deleted: ${error.message}`;
   return `Deleting internal topics for group '${group}' failed due to ${javaText(error)}`;
 }
@@ -125,10 +125,10 @@ export async function resetStreamsGroups(change: StreamsChange): Promise<GroupsA
   }
   const reset = plans.map(({ group }) => group);
   const { byGroup, known, unknown } = await topicsToDelete(change, reset);
-  if (unknown.length > 0 && context.manner !== 'strict') {
+  if (unknown.length > 0 && context.mode !== 'strict') {
     const lines = unknown.map((topic) => `'${topic}' is no internal topic of ${reset.join(', ')}: nothing was reset`);
     const hint = known.length === 0 ? HINT : `there are ${known.join(', ')}`;
-    throw notDone(context, [...refused, ...lines], { of: 0, hint });
+    throw partialFailure(context, [...refused, ...lines], { of: 0, hint });
   }
   for (const { group, planned } of plans) {
     if (options.has('execute')) {
@@ -146,11 +146,11 @@ export async function resetStreamsGroups(change: StreamsChange): Promise<GroupsA
       offsets.push({ group, topic, partition, offset });
     }
   }
-  const errors = context.manner === 'strict' ? refused.map((why) => `\nError: ${why}\n`).join('') : '';
+  const errors = context.mode === 'strict' ? refused.map((why) => `\nError: ${why}\n`).join('') : '';
   const failure =
-    context.manner === 'strict'
+    context.mode === 'strict'
       ? undefined
-      : notDone(context, refused, { of: refused.length + offsets.length, hint: HINT });
+      : partialFailure(context, refused, { of: refused.length + offsets.length, hint: HINT });
   const text = options.has('export') ? exportText(offsets, groups.length > 1) : resetTable(offsets);
   return {
     texts: [{ out: `${errors}${text}` }],
@@ -174,13 +174,12 @@ export async function removeStreamsGroups(change: StreamsChange): Promise<Groups
   const withTopics = options.has('delete-all-internal-topics');
   const result = await deleteStreamsGroups(client, groups, { withTopics });
   const { deleted, failed, kept } = result;
-  if (context.manner === 'strict' || failed.length + kept.length === 0)
-    return { texts: [{ out: deletedText(result) }] };
+  if (context.mode === 'strict' || failed.length + kept.length === 0) return { texts: [{ out: deletedText(result) }] };
   const lines = [
     ...failed.map(({ group, error }) => `group '${group}' was not deleted: ${error.message}`),
     ...kept.map((one) => keptText(change, one.group, one)),
   ];
-  const failure = notDone(context, lines, {
+  const failure = partialFailure(context, lines, {
     of: lines.length + deleted.length,
     hint: HINT,
     cause: failed[0]?.error,
@@ -219,8 +218,8 @@ export async function removeStreamsOffsets({ client, context, options, groups }:
   const lines = result.partitions.flatMap(({ topic, error }) => (error === null ? [] : [`${topic}: ${error.message}`]));
   const cause = result.partitions.find(({ error }) => error !== null)?.error;
   const failure =
-    context.manner === 'strict'
+    context.mode === 'strict'
       ? undefined
-      : notDone(context, lines, { of: result.partitions.length, hint: HINT, cause });
+      : partialFailure(context, lines, { of: result.partitions.length, hint: HINT, cause });
   return { texts: [{ out: deleteOffsetsText(result) }], failure };
 }

@@ -63,7 +63,7 @@ function checkInternalTopics(options: ParsedOptions): void {
 }
 
 export function checkStreamsGroupsOptions(context: CommandContext, options: ParsedOptions): StreamsGroupsAction {
-  const isStrict = context.manner === 'strict';
+  const isStrict = context.mode === 'strict';
   if (isStrict && !options.has('bootstrap-server')) throw usageError(MISSING);
   const hasGroup = groupsOf(context, options).length > 0;
   const isNamed = hasGroup || options.has('all-groups');

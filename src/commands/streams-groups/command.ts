@@ -5,16 +5,16 @@ import { streamsLag } from '../../admin/streams-groups.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { describeStreamsGroup } from '../../client/admin/streams-groups.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connect.ts';
+import { connectAdmin } from '../../console/connection/connect.ts';
+import { missingFeature } from '../../console/errors/missing-feature.ts';
 import { type GroupsAnswer, printAnswer } from '../../console/groups/answer.ts';
 import { groupsOf } from '../../console/groups/check-options.ts';
 import { coordinatorText } from '../../console/groups/describe.ts';
 import { listKind } from '../../console/groups/list-kind.ts';
 import { missingGroup } from '../../console/groups/missing-group.ts';
 import { groupsAnswer } from '../../console/groups/strict-answer.ts';
-import { missingFeature } from '../../console/missing-feature.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { removeStreamsGroups, removeStreamsOffsets, resetStreamsGroups } from './change.ts';
@@ -29,7 +29,7 @@ const LIST_EXCEPTION = 'java.util.concurrent.ExecutionException: org.apache.kafk
 export default class StreamsGroups extends Command<GroupsAnswer> {
   static readonly table = streamsGroupsTable;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     if (error.cause instanceof OptionError) return { err: `${error.strictText}\n`, exitCode: 1 };
     return groupsAnswer({ kind: 'streams', exitCode: 1, listException: LIST_EXCEPTION }, error);
   }

@@ -13,7 +13,7 @@ type Offsets = ReadonlyMap<string, OffsetAnswer>;
 
 export default class Tail extends Command<void> {
   static readonly table = tailTable;
-  static readonly ownOutput = true;
+  static readonly handlesOutput = true;
 
   async run(): Promise<void> {
     const { context, options } = this;

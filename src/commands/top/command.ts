@@ -3,7 +3,7 @@ import { ActivityWatch, type ClusterActivity } from '../../admin/cluster-activit
 import { isCopyGroup } from '../../admin/copy-progress.ts';
 import { Command } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
-import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connect.ts';
+import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connection/connect.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { pause } from '../../runtime/deadline.ts';
 import { topTable } from './options.ts';
@@ -17,7 +17,7 @@ const PATIENCE_MS = 5_000;
 /** Undefined after a live view, which has shown everything. */
 export default class Top extends Command<ClusterActivity | undefined> {
   static readonly table = topTable;
-  static readonly onlyLooks = true;
+  static readonly isReadOnly = true;
 
   async run(): Promise<ClusterActivity | undefined> {
     const { context, options } = this;

@@ -8,7 +8,7 @@ export const topTable = tool({
   options: [
     value('--interval', 'SECONDS', 'how long between two looks (default: 2; for a table 1)', {
       short: '-d',
-      own: true,
+      ktsOnly: true,
     }),
     { ...OUTPUT, help: 'table, json, yaml or csv: one look, as without a terminal' },
     BOOTSTRAP,

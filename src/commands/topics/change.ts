@@ -6,7 +6,7 @@ import { createTopics, deleteTopics, type NewTopic, type Outcomes } from '../../
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
-import { notDone } from '../../console/not-done.ts';
+import { partialFailure } from '../../console/errors/partial-failure.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
@@ -44,10 +44,10 @@ function checkOutcomes(outcomes: Outcomes, { context, what, hints }: Changed): v
   const failed = [...outcomes].flatMap(([name, error]) => (error === null ? [] : [{ name, error }]));
   const [first] = failed;
   if (first === undefined) return;
-  if (context.manner === 'strict' || outcomes.size === 1) throw refused(first.error, hints);
+  if (context.mode === 'strict' || outcomes.size === 1) throw refused(first.error, hints);
   const lines = failed.map(({ name, error }) => `topic ${name} was not ${what}: ${error.message}`);
   const hint = hints[first.error.code] ?? 'kts topics --describe shows what there is now';
-  throw notDone(context, lines, { of: outcomes.size, hint, cause: first.error });
+  throw partialFailure(context, lines, { of: outcomes.size, hint, cause: first.error });
 }
 
 /** Parses the broker ids of each partition: `1:2,2:3`. */

@@ -1,9 +1,9 @@
 /** Checks which options of `topics` go together, in the same order as Kafka's tool. */
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
-import { defaultTopic } from '../../console/defaults.ts';
-import { oneWord } from '../../console/one-word.ts';
+import { defaultTopic } from '../../console/connection/profiles.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { singleArgument } from '../../console/parser/single-argument.ts';
 
 const ACTIONS = ['list', 'describe', 'create', 'alter', 'delete'] as const;
 export type TopicsAction = (typeof ACTIONS)[number];
@@ -30,13 +30,13 @@ function required(name: string, own: string, hint: string): never {
 }
 
 /**
- * The topic from --topic, or in the own manner from an argument; for creating and altering also from KTS_TOPIC or the
+ * The topic from --topic, or in default mode from an argument; for creating and altering also from KTS_TOPIC or the
  * profile. Deleting always needs an explicit name, and a list or description without a name stays one of all topics.
  */
 export function topicOf(context: CommandContext, options: ParsedOptions, action: TopicsAction): string | undefined {
   const named = options.value('topic');
-  if (context.manner === 'strict') return named;
-  const word = oneWord(options, named !== undefined);
+  if (context.mode === 'strict') return named;
+  const word = singleArgument(options, named !== undefined);
   return named ?? word ?? (action === 'create' || action === 'alter' ? defaultTopic(context) : undefined);
 }
 
@@ -50,15 +50,14 @@ export function checkTopicsOptions(context: CommandContext, options: ParsedOptio
       'Command must include exactly one action: --list, --describe, --create, --alter or --delete',
     );
   }
-  if (context.manner === 'strict' && options.has('delete-config')) {
+  if (context.mode === 'strict' && options.has('delete-config')) {
     context.output.err(
       'delete-config option is no longer supported and deprecated since version 4.0. The config will be fully removed in future releases.\n',
     );
   }
   const changes = action === 'create' || action === 'alter' || action === 'delete';
-  // The own manner asks for the topic later, once it can list the existing ones.
-  if (changes && context.manner === 'strict' && !options.has('topic'))
-    required('topic', 'which topic?', '--topic NAME');
+  // Default mode asks for the topic later, once it can list the existing ones.
+  if (changes && context.mode === 'strict' && !options.has('topic')) required('topic', 'which topic?', '--topic NAME');
   if (action === 'alter') checkAlter(context, options);
   onlyWith(options, 'config', ['create', 'alter']);
   onlyWith(options, 'delete-config', ['alter']);

@@ -4,9 +4,9 @@ import { AddressError } from '../../base/address-error.ts';
 import { type ListedTopic, listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import type { CommandError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connect.ts';
+import { connectAdmin } from '../../console/connection/connect.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { matching, selectTopics } from '../../console/topics/select.ts';
 import { hasCollisionChars } from '../../protocol/topic-name.ts';
@@ -37,7 +37,7 @@ function listedRow(cluster: ClusterClient, topic: ListedTopic): ListedRow {
 export default class Topics extends Command<TopicsResult> {
   static readonly table = topicsTable;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     if (error.cause instanceof AddressError) return { err: 'Failed to create new KafkaAdminClient\n', exitCode: 1 };
     if (error.stage !== 'run') return { err: `${error.strictText}\n`, exitCode: 1 };
     const text =
@@ -73,7 +73,7 @@ export default class Topics extends Command<TopicsResult> {
     return this.options.has('dry-run');
   }
 
-  /** Only used in the own manner: the strict one has refused missing names before. */
+  /** Only used in default mode: the strict one has refused missing names before. */
   async #ask(cluster: ClusterClient, action: 'create' | 'alter' | 'delete'): Promise<string> {
     const { askForNewTopic, askForTopic } = await import('../../console/topics/ask.ts');
     const question = `which topic shall be ${action === 'alter' ? 'altered' : `${action}d`}?`;

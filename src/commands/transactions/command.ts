@@ -1,8 +1,8 @@
 /** `kts transactions`: kafka-transactions.sh. */
 import { Coordinators } from '../../client/cluster/coordinator.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import type { CommandError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connect.ts';
+import { connectAdmin } from '../../console/connection/connect.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { end } from './end.ts';
@@ -18,7 +18,7 @@ interface Answer {
 export default class Transactions extends Command<Answer> {
   static readonly table = transactionsTable;
 
-  static strictAnswer({ cause, strictText, exception }: CommandError): StrictAnswer {
+  static strictFailure({ cause, strictText, exception }: CommandError): StrictFailure {
     if (cause instanceof OptionError) return { err: `kafka-transactions.sh: error: ${strictText}\n`, exitCode: 1 };
     const isFile = exception === 'java.nio.file.NoSuchFileException';
     const text = `Failed to load admin client properties: ${strictText}. Enable debug logging for additional detail.`;
@@ -32,8 +32,8 @@ export default class Transactions extends Command<Answer> {
     try {
       const table = await look(client, options);
       if (table !== undefined) return { table, lines: tableLines(table) };
-      const manner = { isStrict: this.strict, isRehearsal: !this.strict && options.has('dry-run') };
-      return { lines: await end(client, options, manner) };
+      const mode = { isStrict: this.strict, isRehearsal: !this.strict && options.has('dry-run') };
+      return { lines: await end(client, options, mode) };
     } finally {
       cluster.close();
     }

@@ -11,7 +11,7 @@ import { partitionOf, transactionOf } from './look.ts';
 const UNIDENTIFIED =
   'The transaction to abort must be identified either with --start-offset (for brokers on 3.0 or above) or with --producer-id, --producer-epoch, and --coordinator-epoch (for older brokers)';
 
-interface Manner {
+interface Mode {
   readonly isStrict: boolean;
   /** Nothing is changed: the lines tell what would be. */
   readonly isRehearsal: boolean;
@@ -60,7 +60,7 @@ async function abort(client: TransactionsClient, options: ParsedOptions, isRehea
 }
 
 /** Kafka's tool takes an id that is not there as well, and leaves it behind. */
-async function terminate(client: TransactionsClient, id: string, { isStrict, isRehearsal }: Manner): Promise<string[]> {
+async function terminate(client: TransactionsClient, id: string, { isStrict, isRehearsal }: Mode): Promise<string[]> {
   const known = isStrict ? undefined : await transactionOf(client, id);
   if (isRehearsal && known !== undefined) {
     return [`Would fence producer ${known.producerId} of ${id}, whose transaction is in the state ${known.state}.`];
@@ -71,7 +71,7 @@ async function terminate(client: TransactionsClient, id: string, { isStrict, isR
   return [];
 }
 
-export function end(client: TransactionsClient, options: ParsedOptions, manner: Manner): Promise<string[]> {
-  if (options.subcommand === 'abort') return abort(client, options, manner.isRehearsal);
-  return terminate(client, options.value('transactionalId') ?? options.value('transactional-id') ?? '', manner);
+export function end(client: TransactionsClient, options: ParsedOptions, mode: Mode): Promise<string[]> {
+  if (options.subcommand === 'abort') return abort(client, options, mode.isRehearsal);
+  return terminate(client, options.value('transactionalId') ?? options.value('transactional-id') ?? '', mode);
 }

@@ -2,7 +2,7 @@
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { CommandError } from '../../console/command-error.ts';
-import { missingFeature } from '../../console/missing-feature.ts';
+import { missingFeature } from '../../console/errors/missing-feature.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 

@@ -1,6 +1,6 @@
 /** `transactions`: the options of kafka-transactions.sh. */
 import { KAFKA_COMMIT } from '../../base/versions.ts';
-import { SHORT_HELP } from '../../console/options/in-front.ts';
+import { SHORT_HELP } from '../../console/options/global-options.ts';
 import {
   BROKERS,
   COMMAND_CONFIG,
@@ -20,9 +20,9 @@ const TOPIC = value('--topic', 'TOPIC', 'the topic', { required: true });
 const PARTITION = value('--partition', 'N', 'the partition', { type: 'int32', required: true });
 const number = (name: string, type: 'int16' | 'int32' | 'int64', help: string) => value(name, 'N', help, { type });
 
-/** In the own manner the connection stands anywhere. */
+/** In default mode the connection stands anywhere. */
 function command(name: string, summary: string, options: readonly OptionRow[]): Subcommand {
-  const anywhere = CONNECTION.map((row) => ({ ...row, own: true }));
+  const anywhere = CONNECTION.map((row) => ({ ...row, ktsOnly: true }));
   return { name, summary, options: [SHORT_HELP, ...options, ...anywhere], exclusive: [] };
 }
 
@@ -81,7 +81,7 @@ export const transactionsTable = tool({
         value('--transactional-id', 'ID', ID, { required: true }),
         DRY_RUN,
       ]),
-      own: true,
+      ktsOnly: true,
     },
   ],
   examples: [

@@ -3,7 +3,7 @@ import { partitionText } from '../../admin/partition-list.ts';
 import type { OpenTransaction } from '../../admin/transactions.ts';
 import type { ListedTransaction, ProducerState, TransactionDescription } from '../../client/admin/transactions.ts';
 import type { Cell, Shown } from '../../console/show/shown.ts';
-import { tabbedTable } from '../../console/tabbed-table.ts';
+import { tabbedTable } from '../../console/show/tabbed-table.ts';
 
 const MINUTE_MS = 60_000;
 

@@ -1,10 +1,10 @@
 /** `kts verifiable-consumer`: kafka-verifiable-consumer.sh. Programs read its lines. */
 import { Consumer } from '../../client/consumer/consumer.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { bootstrapOf, checkProperties, connect } from '../../console/connect.ts';
-import { defaultTopic } from '../../console/defaults.ts';
-import { oneWord } from '../../console/one-word.ts';
+import { bootstrapOf, checkProperties, connect } from '../../console/connection/connect.ts';
+import { defaultTopic } from '../../console/connection/profiles.ts';
+import { singleArgument } from '../../console/parser/single-argument.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { type ReadEventsPlan, readEvents } from '../../console/verifiable/consume-events.ts';
 import { Events, verifiableAnswer, verifiableProperties } from '../../console/verifiable/events.ts';
@@ -15,9 +15,9 @@ const remoteAssignor = (name: string): [string, string] => ['group.remote.assign
 
 export default class VerifiableConsumer extends Command {
   static readonly table = verifiableConsumerTable;
-  static readonly ownOutput = true;
+  static readonly handlesOutput = true;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     return verifiableAnswer('verifiable-consumer', error);
   }
 
@@ -87,7 +87,7 @@ export default class VerifiableConsumer extends Command {
 
   #plan(): ReadEventsPlan {
     const { context, options } = this;
-    const word = this.strict ? undefined : (oneWord(options, options.has('topic')) ?? defaultTopic(context));
+    const word = this.strict ? undefined : (singleArgument(options, options.has('topic')) ?? defaultTopic(context));
     const topic = options.value('topic') ?? word;
     if (topic === undefined) throw usageError('which topic shall be read?', 'kts verifiable-consumer TOPIC');
     const count = options.integerOrDefault('max-messages');

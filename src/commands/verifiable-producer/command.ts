@@ -3,11 +3,11 @@
 import { javaDoubleText } from '../../base/java/double.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { Producer } from '../../client/producer/producer.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError } from '../../console/command-error.ts';
-import { bootstrapOf, connect } from '../../console/connect.ts';
-import { defaultTopic } from '../../console/defaults.ts';
-import { oneWord } from '../../console/one-word.ts';
+import { bootstrapOf, connect } from '../../console/connection/connect.ts';
+import { defaultTopic } from '../../console/connection/profiles.ts';
+import { singleArgument } from '../../console/parser/single-argument.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { producerPlan } from '../../console/producer/producer-settings.ts';
 import { Events, verifiableAnswer, verifiableProperties } from '../../console/verifiable/events.ts';
@@ -20,9 +20,9 @@ const LAST_ANSWERS_MS = 5_000;
 
 export default class VerifiableProducer extends Command {
   static readonly table = verifiableProducerTable;
-  static readonly ownOutput = true;
+  static readonly handlesOutput = true;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     return verifiableAnswer('verifiable-producer', error);
   }
 
@@ -62,7 +62,7 @@ export default class VerifiableProducer extends Command {
 
   #plan(): NumbersPlan {
     const { context, options } = this;
-    const word = this.strict ? undefined : (oneWord(options, options.has('topic')) ?? defaultTopic(context));
+    const word = this.strict ? undefined : (singleArgument(options, options.has('topic')) ?? defaultTopic(context));
     const topic = options.value('topic') ?? word;
     if (topic === undefined) throw usageError('which topic shall the numbers go to?', 'kts verifiable-producer TOPIC');
     const count = options.integerOrDefault('max-messages');

@@ -1,5 +1,5 @@
 /** `verifiable-producer`: the options of kafka-verifiable-producer.sh (argparse4j, without subcommands). */
-import { SHORT_HELP } from '../../console/options/in-front.ts';
+import { SHORT_HELP } from '../../console/options/global-options.ts';
 import { tool, value } from '../../console/options/table.ts';
 
 const NUMBER = { type: 'int32' } as const;

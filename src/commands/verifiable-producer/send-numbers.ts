@@ -1,6 +1,6 @@
 /** Sends increasing numbers and prints what became of each. */
 import type { Producer } from '../../client/producer/producer.ts';
-import { javaClass } from '../../console/java-text.ts';
+import { javaClass } from '../../console/errors/java-exceptions.ts';
 import type { StopRequest } from '../../console/perf/stop-request.ts';
 import type { Events } from '../../console/verifiable/events.ts';
 

@@ -2,11 +2,11 @@
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { AcknowledgeType } from '../../client/share-consumer/acknowledgements.ts';
 import { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { bootstrapOf, clientProperties, connect } from '../../console/connect.ts';
-import { defaultTopic } from '../../console/defaults.ts';
-import { oneWord } from '../../console/one-word.ts';
+import { bootstrapOf, clientProperties, connect } from '../../console/connection/connect.ts';
+import { defaultTopic } from '../../console/connection/profiles.ts';
+import { singleArgument } from '../../console/parser/single-argument.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { beginGroup } from '../../console/share-consumer/begin-group.ts';
 import { shareConsumerPlan } from '../../console/share-consumer/share-consumer-plan.ts';
@@ -19,9 +19,9 @@ const TYPES: readonly string[] = ['accept', 'release', 'reject', 'renew'] satisf
 
 export default class VerifiableShareConsumer extends Command {
   static readonly table = verifiableShareConsumerTable;
-  static readonly ownOutput = true;
+  static readonly handlesOutput = true;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     return verifiableAnswer('verifiable-share-consumer', error);
   }
 
@@ -76,7 +76,7 @@ export default class VerifiableShareConsumer extends Command {
 
   #plan(): ShareEventsPlan {
     const { context, options } = this;
-    const word = this.strict ? undefined : (oneWord(options, options.has('topic')) ?? defaultTopic(context));
+    const word = this.strict ? undefined : (singleArgument(options, options.has('topic')) ?? defaultTopic(context));
     const topic = options.value('topic') ?? word;
     if (topic === undefined) throw usageError('which topic shall be read?', 'kts verifiable-share-consumer TOPIC');
     const mode = (options.valueOrDefault('acknowledgement-mode') as string).toLowerCase();

@@ -1,5 +1,5 @@
 /** `verifiable-share-consumer`: the options of kafka-verifiable-share-consumer.sh (argparse4j, without subcommands). */
-import { SHORT_HELP } from '../../console/options/in-front.ts';
+import { SHORT_HELP } from '../../console/options/global-options.ts';
 import { flag, tool, value } from '../../console/options/table.ts';
 
 export const verifiableShareConsumerTable = tool({

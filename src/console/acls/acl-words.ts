@@ -96,7 +96,7 @@ function entriesOf(options: ParsedOptions, operations: readonly AclOperation[]):
   return [...of('ALLOW', 'allow-principal', 'allow-host'), ...of('DENY', 'deny-principal', 'deny-host')];
 }
 
-/** The named resources, which are filters for listing and removing. `word` is the topic of the own manner. */
+/** The named resources, which are filters for listing and removing. `word` is the topic of default mode. */
 export function resourcesOf(options: ParsedOptions, word: string | undefined): AclResource[] {
   const pattern = patternOf(options);
   const resources: AclResource[] = [];

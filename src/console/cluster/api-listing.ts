@@ -1,7 +1,7 @@
 /** Prints the APIs that the nodes of a cluster support, as Kafka's tools do and as tables. */
 import type { BrokerApi, BrokerApis } from '../../admin/broker-apis.ts';
 import { addressText } from '../../network/address.ts';
-import { javaText } from '../java-text.ts';
+import { javaText } from '../errors/java-exceptions.ts';
 import type { Shown } from '../show/shown.ts';
 
 function rangeText({ range }: BrokerApi): string {

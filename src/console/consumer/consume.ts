@@ -146,7 +146,7 @@ function print(options: ConsumeOptions, record: Parameters<FormatRecord>[0], par
       options.progress.count++;
       throw error;
     }
-    if (options.context.manner === 'strict') return;
+    if (options.context.mode === 'strict') return;
     options.context.output.err(
       `kts: passed over offset ${record.offset} of partition ${partition}: ${error.message}\n`,
     );

@@ -3,9 +3,9 @@ import { EXIT } from '../../base/kts-error.ts';
 import type { ConsumerSettings } from '../../client/consumer/settings.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { type CheckedProperties, checkProperties } from '../connect.ts';
+import { type CheckedProperties, checkProperties } from '../connection/connect.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
-import { gatherProperties, preferNew } from '../properties.ts';
+import { gatherProperties, resolveRenamedOption } from '../parser/property-options.ts';
 
 function warning(old: string, now: string): string {
   return `Option --${old} is deprecated and will be removed in a future version. Use --${now} instead.`;
@@ -13,19 +13,19 @@ function warning(old: string, now: string): string {
 
 /** The name under which each option was given: its current one or its old one. */
 export function consumerOptionNames(context: CommandContext, options: ParsedOptions) {
-  const formatter = preferNew(context, options, {
+  const formatter = resolveRenamedOption(context, options, {
     now: 'formatter-property',
     old: 'property',
     first: 'property',
     warning: warning('property', 'formatter-property'),
   });
-  const pairs = preferNew(context, options, {
+  const pairs = resolveRenamedOption(context, options, {
     now: 'command-property',
     old: 'consumer-property',
     first: 'consumer-property',
     warning: warning('consumer-property', 'command-property'),
   });
-  const file = preferNew(context, options, {
+  const file = resolveRenamedOption(context, options, {
     now: 'command-config',
     old: 'consumer.config',
     first: 'consumer.config',

@@ -20,17 +20,17 @@ export const RESET_SCENARIOS = [
 const DRY_RUN_WARNING =
   'WARN: No action will be performed as the --execute option is missing. In version 5.0, this command will require either --dry-run or --execute to be specified. You should add the --dry-run option explicitly if you are scripting this command and want to keep the current default behavior without prompting.';
 
-/** The groups that were given with --group, or in the own manner as arguments. */
+/** The groups that were given with --group, or in default mode as arguments. */
 export function groupsOf(context: CommandContext, options: ParsedOptions): readonly string[] {
   const named = options.values('group');
-  if (named.length > 0 || context.manner === 'strict') return named;
+  if (named.length > 0 || context.mode === 'strict') return named;
   return options.words;
 }
 
 /** Kafka's tool passes over such words. `single` are the changes that take one group. */
 export function checkNoneLeftOut(context: CommandContext, options: ParsedOptions, single: readonly string[]): void {
   const change = ['delete', 'reset-offsets', 'delete-offsets'].find((name) => options.has(name));
-  if (context.manner === 'strict' || change === undefined) return;
+  if (context.mode === 'strict' || change === undefined) return;
   const isSingle = single.includes(change);
   const isNamed = options.has('group') || options.has('all-groups');
   const extra = (isNamed ? options.words[0] : undefined) ?? (isSingle ? groupsOf(context, options)[1] : undefined);
@@ -66,7 +66,7 @@ function checkReset(context: CommandContext, options: ParsedOptions, hasGroup: b
     );
   }
   if (!options.has('dry-run') && !options.has('execute')) {
-    if (context.manner === 'strict') context.output.err(`${DRY_RUN_WARNING}\n`);
+    if (context.mode === 'strict') context.output.err(`${DRY_RUN_WARNING}\n`);
     else context.output.err('kts: nothing is changed without --execute\n');
   }
   if (!hasGroup && !options.has('all-groups')) {
@@ -108,7 +108,7 @@ function checkPairs(options: ParsedOptions): void {
 }
 
 export function checkGroupsOptions(context: CommandContext, options: ParsedOptions): GroupsAction {
-  const strict = context.manner === 'strict';
+  const strict = context.mode === 'strict';
   const hasGroup = groupsOf(context, options).length > 0;
   const actions = ACTIONS.filter((action) => options.has(action));
   if (options.has('describe')) checkDescribe(options, hasGroup, strict);

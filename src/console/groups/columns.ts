@@ -1,5 +1,5 @@
 /** The tables of Kafka's tools for groups. */
-import { longest } from '../longest.ts';
+import { longest } from '../show/longest.ts';
 
 /** Aligns columns with at least the given widths. The last one is padded only when it has a width. */
 export function columns(rows: readonly (readonly string[])[], least: readonly number[]): string {

@@ -6,7 +6,7 @@ import { type GroupDescription, isOfConsumers } from '../../client/admin/groups.
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { CommandError } from '../command-error.ts';
-import { javaText } from '../java-text.ts';
+import { javaText } from '../errors/java-exceptions.ts';
 
 /** Suggests the most similar name when the group does not exist. Other errors are returned unchanged. */
 export async function groupError(client: GroupsClient, group: string, error: unknown): Promise<unknown> {

@@ -3,8 +3,8 @@ import { type GroupType, listAllGroups } from '../../admin/all-groups.ts';
 import { inSetOrder } from '../../base/java/order.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { usageError } from '../command-error.ts';
-import { longest } from '../longest.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
+import { longest } from '../show/longest.ts';
 import type { GroupsAnswer } from './answer.ts';
 
 const LEAST_WIDTH = 15;

@@ -2,8 +2,8 @@
 import { type GroupsClient, listConsumerGroups } from '../../admin/groups.ts';
 import type { ListedGroup } from '../../client/admin/groups.ts';
 import { usageError } from '../command-error.ts';
-import { longest } from '../longest.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
+import { longest } from '../show/longest.ts';
 
 const STATES = ['PreparingRebalance', 'Stable', 'Reconciling', 'Dead', 'Assigning', 'CompletingRebalance', 'Empty'];
 const TYPES = ['Consumer', 'Classic'];

@@ -3,8 +3,8 @@ import { EXIT } from '../../base/kts-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { CommandError } from '../command-error.ts';
-import { javaText } from '../java-text.ts';
-import { missingRight } from '../missing-right.ts';
+import { aclHint } from '../errors/acl-hint.ts';
+import { javaText } from '../errors/java-exceptions.ts';
 
 /** `kind` is `share` or `streams`. Other errors are returned as they are. */
 export function missingGroup(kind: string, group: string, error: unknown): unknown {
@@ -14,7 +14,7 @@ export function missingGroup(kind: string, group: string, error: unknown): unkno
     stage: 'run',
     exitCode: isMissing ? EXIT.notFound : EXIT.refused,
     strictText: javaText(error),
-    hint: missingRight(error) ?? `kts ${kind}-groups --list shows what there is`,
+    hint: aclHint(error) ?? `kts ${kind}-groups --list shows what there is`,
     cause: error,
   });
 }

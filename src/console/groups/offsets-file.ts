@@ -1,14 +1,14 @@
 /**
  * The file of `consumer-groups --reset-offsets --from-file`: topic, partition and offset by line, with the group in front when
- * several are meant. Kafka's tool reads commas and nothing else; the own manner also takes what spreadsheets write, and what
+ * several are meant. Kafka's tool reads commas and nothing else; default mode also takes what spreadsheets write, and what
  * `--output csv` has printed, by the names in its first row.
  */
 import { EXIT } from '../../base/kts-error.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
-import { type CsvRow, parseCsv } from '../csv-table.ts';
-import { readText } from '../text-file.ts';
+import { type CsvRow, parseCsv } from '../files/csv-parser.ts';
+import { readText } from '../files/text-file.ts';
 
 export interface NewOffset extends TopicPartition {
   readonly group: string;
@@ -73,7 +73,7 @@ export async function readOffsetsFile(
   path: string,
   groups: readonly string[],
 ): Promise<NewOffset[]> {
-  const isStrict = context.manner === 'strict';
+  const isStrict = context.mode === 'strict';
   const text = await readText(context, path, `java.io.IOException: Unable to read file ${path}`);
   const rows = parseCsv(text, isStrict ? ',' : undefined);
   const [first] = rows;

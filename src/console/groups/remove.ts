@@ -1,7 +1,7 @@
 /** The output of `consumer-groups --delete` and `--delete-offsets`, in Kafka's words. */
 import type { DeletedGroups, DeletedOffsets } from '../../admin/groups.ts';
-import { javaText } from '../java-text.ts';
-import { longest } from '../longest.ts';
+import { javaText } from '../errors/java-exceptions.ts';
+import { longest } from '../show/longest.ts';
 
 function quoted(groups: readonly string[]): string {
   return groups.map((group) => `'${group}'`).join(', ');

@@ -16,9 +16,9 @@ import { listTopics } from '../../client/admin/topics.ts';
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { javaText } from '../java-text.ts';
-import { longest } from '../longest.ts';
+import { javaText } from '../errors/java-exceptions.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
+import { longest } from '../show/longest.ts';
 import { parseDuration, parseSpan } from '../time.ts';
 import { noSuchTopic } from '../topics/select.ts';
 import { checkOfConsumers } from './group-error.ts';
@@ -101,8 +101,8 @@ function parseDateTime(text: string): number {
 }
 
 /** People say `2h`, which Kafka's tool refuses. */
-function durationOf(text: string, manner: CommandContext['manner']): number {
-  const ms = manner === 'strict' ? parseDuration(text) : parseSpan(text);
+function durationOf(text: string, mode: CommandContext['mode']): number {
+  const ms = mode === 'strict' ? parseDuration(text) : parseSpan(text);
   if (ms !== undefined) return ms;
   throw new CommandError(`'${text}' is not a duration`, {
     stage: 'run',
@@ -112,13 +112,13 @@ function durationOf(text: string, manner: CommandContext['manner']): number {
   });
 }
 
-export function targetOf(options: ParsedOptions, manner: CommandContext['manner']): ResetTarget {
+export function targetOf(options: ParsedOptions, mode: CommandContext['mode']): ResetTarget {
   if (options.has('to-earliest')) return 'earliest';
   if (options.has('to-latest')) return 'latest';
   const offset = options.integer('to-offset');
   if (offset !== undefined) return { offset };
   if (options.has('to-datetime')) return { timestamp: parseDateTime(options.value('to-datetime') ?? '') };
-  if (options.has('by-duration')) return { durationMs: durationOf(options.value('by-duration') ?? '', manner) };
+  if (options.has('by-duration')) return { durationMs: durationOf(options.value('by-duration') ?? '', mode) };
   const shiftBy = options.integer('shift-by');
   return shiftBy === undefined ? 'current' : { shiftBy };
 }
@@ -132,12 +132,12 @@ interface Asked {
  * Kafka's tool reports an invalid value only after everything that it checks before is valid, so that the plan is made
  * up to that point.
  */
-function askedOf(options: ParsedOptions, manner: CommandContext['manner']): Asked {
+function askedOf(options: ParsedOptions, mode: CommandContext['mode']): Asked {
   let how: ResetOptions = { offsets: [] };
   try {
     const topics = options.has('all-topics') ? undefined : options.values('topic').map(parseTopicWord);
     how = { to: 'latest', topics };
-    return { how: { to: targetOf(options, manner), topics } };
+    return { how: { to: targetOf(options, mode), topics } };
   } catch (fault) {
     if (fault instanceof CommandError) return { how, fault };
     throw fault;
@@ -145,11 +145,11 @@ function askedOf(options: ParsedOptions, manner: CommandContext['manner']): Aske
 }
 
 /** Reports offsets that differ from the requested ones. */
-function tellOfChanges({ manner, output }: CommandContext, offsets: readonly PlannedOffset[]): void {
+function tellOfChanges({ mode, output }: CommandContext, offsets: readonly PlannedOffset[]): void {
   for (const { topic, partition, requested } of offsets) {
     if (requested !== null) continue;
     const text = `\nWarn: Partition ${partition} from topic ${topic} is empty. Falling back to latest known offset.\n`;
-    if (manner === 'strict') output.out(text);
+    if (mode === 'strict') output.out(text);
     else output.err(text);
   }
   for (const { topic, partition, offset, requested } of offsets) {
@@ -193,9 +193,9 @@ export async function resetOffsets(
 ): Promise<ResetResult> {
   const file = options.value('from-file');
   const rows = file === undefined ? undefined : await readOffsetsFile(context, file, groups);
-  const { how, fault }: Partial<Asked> = rows === undefined ? askedOf(options, context.manner) : {};
+  const { how, fault }: Partial<Asked> = rows === undefined ? askedOf(options, context.mode) : {};
   const refused: string[] = [];
-  const isStrict = context.manner === 'strict';
+  const isStrict = context.mode === 'strict';
   const plans: { group: string; planned: readonly PlannedOffset[] }[] = [];
   // All groups are planned before one is reset: a --shift-by that ends halfway would shift the first ones again.
   for (const group of isStrict ? inSetOrder(groups, (id) => id) : groups) {

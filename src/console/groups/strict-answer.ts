@@ -1,6 +1,6 @@
 /** What Kafka's tools for groups say when something fails: on stdout, and mostly with 0. */
 import { UnreachableError } from '../../client/unreachable-error.ts';
-import type { StrictAnswer } from '../command.ts';
+import type { StrictFailure } from '../command.ts';
 import { type CommandError, withException } from '../command-error.ts';
 
 export interface GroupsTool {
@@ -11,7 +11,7 @@ export interface GroupsTool {
   readonly listException?: string;
 }
 
-export function groupsAnswer({ kind, exitCode, listException = '' }: GroupsTool, error: CommandError): StrictAnswer {
+export function groupsAnswer({ kind, exitCode, listException = '' }: GroupsTool, error: CommandError): StrictFailure {
   if (error.stage === 'usage') {
     const text = error.exception ? `Exception in thread "main" ${withException(error)}` : error.strictText;
     return { err: `${text}\n`, exitCode: 1 };

@@ -6,14 +6,14 @@
 import type { Interfaces } from '@oclif/core';
 import { Config } from '@oclif/core/config';
 import { KTS_VERSION } from '../../base/versions.ts';
-import { ALL_TABLES } from '../../commands/all-options.ts';
+import type { ToolTable } from '../options/table.ts';
 import { type RunTool, toolCommand } from './tool-command.ts';
 
 /** This path is never read, because the plugin is passed in memory. */
 const ROOT = '/';
 
-function plugin(run: RunTool): Interfaces.Plugin {
-  const commands = ALL_TABLES.flatMap((table) => [
+function plugin(tables: readonly ToolTable[], run: RunTool): Interfaces.Plugin {
+  const commands = tables.flatMap((table) => [
     toolCommand(table, run),
     ...table.subcommands.map((sub) => toolCommand(table, run, sub)),
   ]);
@@ -42,7 +42,7 @@ function plugin(run: RunTool): Interfaces.Plugin {
   };
 }
 
-export async function loadCommandTree(run: RunTool): Promise<Config> {
-  const own = plugin(run);
+export async function loadCommandTree(tables: readonly ToolTable[], run: RunTool): Promise<Config> {
+  const own = plugin(tables, run);
   return Config.load({ root: ROOT, plugins: new Map([[own.name, own]]), userPlugins: false, devPlugins: false });
 }

@@ -2,17 +2,18 @@
  * Draws a help page with oclif. Loading oclif is slow, so that the build draws the pages for ordinary terminals in
  * advance.
  */
-import { ALL_TABLES } from '../../commands/all-options.ts';
+import type { ToolTable } from '../options/table.ts';
 import { loadCommandTree } from './command-tree.ts';
 import { type HelpSettings, KtsHelp } from './help.ts';
 import { PAGE_COLUMNS, pageName } from './pages.ts';
 
 export async function drawPage(
+  tables: readonly ToolTable[],
   words: readonly string[],
   settings: Pick<HelpSettings, 'columns' | 'colour'>,
 ): Promise<string> {
   let page = '';
-  const tree = await loadCommandTree(async () => undefined);
+  const tree = await loadCommandTree(tables, async () => undefined);
   const print = (text: string) => {
     page += text;
   };
@@ -21,15 +22,12 @@ export async function drawPage(
 }
 
 /** All pages of one width, which the build writes into pages.ts. */
-export async function drawPages(): Promise<Record<string, string>> {
+export async function drawPages(tables: readonly ToolTable[]): Promise<Record<string, string>> {
   const pages: Record<string, string> = {};
-  const commands = ALL_TABLES.flatMap(({ name, subcommands }) => [
-    [name],
-    ...subcommands.map((sub) => [name, sub.name]),
-  ]);
+  const commands = tables.flatMap(({ name, subcommands }) => [[name], ...subcommands.map((sub) => [name, sub.name])]);
   for (const words of [[], ...commands]) {
     for (const colour of [false, true]) {
-      pages[pageName(words, colour)] = await drawPage(words, { columns: PAGE_COLUMNS, colour });
+      pages[pageName(words, colour)] = await drawPage(tables, words, { columns: PAGE_COLUMNS, colour });
     }
   }
   return pages;

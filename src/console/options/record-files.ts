@@ -8,7 +8,10 @@ export const exportTable = tool({
   summary: 'write the records of topics as lines of JSON, for kts import',
   word: { name: 'TOPIC…', help: "names, or patterns in quotes: 'orders-*'" },
   options: [
-    value('--file', 'FILE', 'write there; compressed when the name ends with .gz or .zst', { type: 'file', own: true }),
+    value('--file', 'FILE', 'write there; compressed when the name ends with .gz or .zst', {
+      type: 'file',
+      ktsOnly: true,
+    }),
     FROM,
     TO,
     PARTITION,
@@ -30,8 +33,11 @@ export const importTable = tool({
   summary: 'send the records of kts export, or other lines of JSON, to their topics',
   word: { name: 'FILE…', help: 'files, compressed or not; without any the standard input' },
   options: [
-    value('--topic', 'NAME', 'the topic of all records, in place of those that they name', { own: true }),
-    value('--partitions', 'N', 'how many partitions a topic gets that is not there yet', { type: 'int32', own: true }),
+    value('--topic', 'NAME', 'the topic of all records, in place of those that they name', { ktsOnly: true }),
+    value('--partitions', 'N', 'how many partitions a topic gets that is not there yet', {
+      type: 'int32',
+      ktsOnly: true,
+    }),
     BOOTSTRAP,
     COMMAND_CONFIG,
     HELP,

@@ -3,13 +3,16 @@ import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, tool, VERSION, value } from './t
 
 const TIMES = '10m or "10 minutes ago", 2026-01-31T12:00, yesterday, an offset, -10 (the last ten), earliest';
 
-export const FROM = value('--from', 'WHERE', `start there: ${TIMES}`, { own: true });
-export const TO = value('--to', 'WHERE', 'end there: the same, or latest', { own: true });
-export const PARTITION = value('--partition', 'N', 'only this partition of each topic', { type: 'int32', own: true });
-const FOLLOW = flag('--follow', 'go on with the records that come, until Ctrl-C', { short: '-f', own: true });
-const VALUES = flag('--values', 'print the values alone, as they are', { own: true });
+export const FROM = value('--from', 'WHERE', `start there: ${TIMES}`, { ktsOnly: true });
+export const TO = value('--to', 'WHERE', 'end there: the same, or latest', { ktsOnly: true });
+export const PARTITION = value('--partition', 'N', 'only this partition of each topic', {
+  type: 'int32',
+  ktsOnly: true,
+});
+const FOLLOW = flag('--follow', 'go on with the records that come, until Ctrl-C', { short: '-f', ktsOnly: true });
+const VALUES = flag('--values', 'print the values alone, as they are', { ktsOnly: true });
 const OUTPUT = value('--output', 'FORMAT', 'text, json (a line for each record), yaml, csv or table', {
-  own: true,
+  ktsOnly: true,
   default: 'text',
 });
 const TOPICS = "names, or patterns in quotes: 'orders-*'";
@@ -24,7 +27,7 @@ export const tailTable = tool({
       short: '-n',
       type: 'int32',
       default: '10',
-      own: true,
+      ktsOnly: true,
     }),
     FOLLOW,
     { ...FROM, help: `everything since then, in place of -n: ${TIMES}` },
@@ -51,23 +54,23 @@ export const grepTable = tool({
   summary: 'search the records of topics',
   word: { name: 'PATTERN TOPIC…', help: `a regular expression, and ${TOPICS}` },
   options: [
-    flag('--ignore-case', 'capitals and small letters are the same', { short: '-i', own: true }),
-    flag('--invert-match', 'print the records that do not match', { short: '-v', own: true }),
-    value('--in', 'PART,…', 'search only there: key, value, headers', { own: true }),
+    flag('--ignore-case', 'capitals and small letters are the same', { short: '-i', ktsOnly: true }),
+    flag('--invert-match', 'print the records that do not match', { short: '-v', ktsOnly: true }),
+    value('--in', 'PART,…', 'search only there: key, value, headers', { ktsOnly: true }),
     FROM,
     TO,
     FOLLOW,
     PARTITION,
-    flag('--count', 'print only how many match in each topic', { short: '-c', own: true }),
-    value('--max-count', 'N', 'stop after so many', { short: '-m', type: 'int32', own: true }),
-    flag('--quiet', 'print nothing, and stop at the first; the exit code tells', { short: '-q', own: true }),
+    flag('--count', 'print only how many match in each topic', { short: '-c', ktsOnly: true }),
+    value('--max-count', 'N', 'stop after so many', { short: '-m', type: 'int32', ktsOnly: true }),
+    flag('--quiet', 'print nothing, and stop at the first; the exit code tells', { short: '-q', ktsOnly: true }),
     value('--before-context', 'N', 'print so many records of the partition before each match', {
       short: '-B',
       type: 'int32',
-      own: true,
+      ktsOnly: true,
     }),
-    value('--after-context', 'N', 'print so many behind each match', { short: '-A', type: 'int32', own: true }),
-    value('--context', 'N', 'print so many on both sides', { short: '-C', type: 'int32', own: true }),
+    value('--after-context', 'N', 'print so many behind each match', { short: '-A', type: 'int32', ktsOnly: true }),
+    value('--context', 'N', 'print so many on both sides', { short: '-C', type: 'int32', ktsOnly: true }),
     VALUES,
     OUTPUT,
     BOOTSTRAP,

@@ -11,13 +11,13 @@ export const serverStartTable = tool({
   },
   options: [
     value('--override', 'KEY=VALUE', 'a property that wins over the file; may be repeated', { many: true }),
-    flag('-daemon', 'run in the background', { own: 'wrapper' }),
-    value('--port', 'PORT', 'of the node without a file (default: 9092)', { own: true, type: 'int32' }),
-    value('--data-dir', 'DIRECTORY', 'where the node without a file keeps its data', { own: true }),
+    flag('-daemon', 'run in the background', { ktsOnly: 'wrapper' }),
+    value('--port', 'PORT', 'of the node without a file (default: 9092)', { ktsOnly: true, type: 'int32' }),
+    value('--data-dir', 'DIRECTORY', 'where the node without a file keeps its data', { ktsOnly: true }),
     flag('--show-config', 'print what the node would run with, as a properties file without its secrets, and end', {
-      own: true,
+      ktsOnly: true,
     }),
-    flag('--help', 'print this page', { own: 'wrapper' }),
+    flag('--help', 'print this page', { ktsOnly: 'wrapper' }),
     VERSION,
   ],
   examples: [
@@ -48,8 +48,12 @@ export const readyTable = tool({
   parser: 'joptsimple',
   summary: 'wait until a broker answers; for scripts and health checks',
   options: [
-    value('--timeout', 'TIME', 'how long to wait at most: 5s, 500ms, 1m', { default: '30s', own: true }),
-    value('--brokers', 'COUNT', 'how many brokers the cluster must have', { type: 'int32', default: '1', own: true }),
+    value('--timeout', 'TIME', 'how long to wait at most: 5s, 500ms, 1m', { default: '30s', ktsOnly: true }),
+    value('--brokers', 'COUNT', 'how many brokers the cluster must have', {
+      type: 'int32',
+      default: '1',
+      ktsOnly: true,
+    }),
     BOOTSTRAP,
     COMMAND_CONFIG,
     HELP,

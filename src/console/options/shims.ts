@@ -6,7 +6,7 @@ export const shimsTable = tool({
   parser: 'joptsimple',
   summary: 'write kafka-topics.sh and all the other scripts, so that what was written for Kafka runs unchanged',
   word: { name: 'DIRECTORY', help: 'where the scripts go; made when it is not there' },
-  options: [flag('--force', 'replace scripts that kts did not write', { own: 'wrapper' }), HELP, VERSION],
+  options: [flag('--force', 'replace scripts that kts did not write', { ktsOnly: 'wrapper' }), HELP, VERSION],
   examples: [
     { what: 'beside the config folder, as Kafka has it', line: 'kts shims /opt/kafka/bin' },
     { what: 'for this user', line: 'kts shims ~/.local/bin' },

@@ -1,6 +1,6 @@
 /**
  * The option table: one row per option of a tool. Parsing, help, completion and the reference derive from it. Names, arity,
- * types and defaults are Kafka's facts; the words are ours. `own` rows exist in the own manner only.
+ * types and defaults are Kafka's facts; the words are ours. `ktsOnly` rows exist in default mode only.
  */
 export type OptionType = 'string' | 'int16' | 'int32' | 'int64' | 'double' | 'boolean' | 'file';
 
@@ -19,8 +19,8 @@ export interface OptionRow {
   /** The option that has replaced this one. */
   readonly replacedBy: string | undefined;
   readonly deprecated: boolean;
-  /** kts's own addition: unknown in the strict manner. `wrapper`: taken by the script around Kafka's tool, so known in both. */
-  readonly own: boolean | 'wrapper';
+  /** kts's own addition: unknown in strict mode. `wrapper`: taken by the script around Kafka's tool, so known in both. */
+  readonly ktsOnly: boolean | 'wrapper';
   /** The option may be given several times. */
   readonly many: boolean;
   /** The option takes all arguments up to the next option. */
@@ -41,8 +41,8 @@ export interface Subcommand {
   readonly exclusive: readonly Exclusive[];
   /** Its arguments without dashes. With `isCommand`, all that stands behind the first one belongs to it. */
   readonly word?: { readonly name: string; readonly help: string; readonly isCommand?: boolean };
-  /** kts's own addition: unknown in the strict manner. */
-  readonly own?: boolean;
+  /** kts's own addition: unknown in strict mode. */
+  readonly ktsOnly?: boolean;
 }
 
 export interface Example {
@@ -58,10 +58,10 @@ export interface ToolTable {
   readonly subcommands: readonly Subcommand[];
   /** Exclusive options among those that stand before a subcommand. */
   readonly exclusive?: readonly Exclusive[];
-  /** The argument without dashes that the own manner accepts. */
+  /** The argument without dashes that default mode accepts. */
   readonly word: { readonly name: string; readonly help: string } | undefined;
   readonly examples: readonly Example[];
-  /** Arguments without an option are a command of the tool's own, in both manners. */
+  /** Arguments without an option are a command of the tool's own, in both modes. */
   readonly takesCommand?: boolean;
   /** Kafka's script works without any argument, whereas others print their usage then. */
   readonly worksBare?: boolean;
@@ -82,7 +82,7 @@ interface RowOptions {
   readonly default?: string;
   readonly deprecated?: boolean;
   readonly replacedBy?: string;
-  readonly own?: boolean | 'wrapper';
+  readonly ktsOnly?: boolean | 'wrapper';
   readonly many?: boolean;
   readonly takesAll?: boolean;
   readonly onlyWith?: readonly string[];
@@ -99,7 +99,7 @@ function row(name: string, arg: OptionRow['arg'], metavar: string, help: string,
     default: options.default,
     replacedBy: options.replacedBy,
     deprecated: options.deprecated ?? options.replacedBy !== undefined,
-    own: options.own ?? false,
+    ktsOnly: options.ktsOnly ?? false,
     many: options.many ?? false,
     takesAll: options.takesAll ?? false,
     onlyWith: options.onlyWith ?? [],
@@ -143,8 +143,10 @@ export const OUTPUT = value(
   'FORMAT',
   'table, json, yaml, csv or text (default: a table on a terminal, else text)',
   {
-    own: true,
+    ktsOnly: true,
   },
 );
-export const WATCH = maybe('--watch', 'SECONDS', 'ask again every so many seconds (2 without a number)', { own: true });
-export const DRY_RUN = flag('--dry-run', 'only tell what would be done', { own: true });
+export const WATCH = maybe('--watch', 'SECONDS', 'ask again every so many seconds (2 without a number)', {
+  ktsOnly: true,
+});
+export const DRY_RUN = flag('--dry-run', 'only tell what would be done', { ktsOnly: true });

@@ -54,7 +54,7 @@ class ArgparseParse {
   readonly #given = new Map<string, string[]>();
   readonly #command: Subcommand;
   readonly #isStrict: boolean;
-  /** Arguments without an option. The own manner accepts them in all tools without subcommands, the strict one in few. */
+  /** Arguments without an option. Default mode accepts them in all tools without subcommands, the strict one in few. */
   readonly #words: string[] | undefined;
   #next: number;
 
@@ -113,7 +113,7 @@ class ArgparseParse {
       return;
     }
     const value = attached ?? this.#argv[this.#next];
-    // In the own manner, what has a blank is a value: `--ssh '-p 2222'`.
+    // In default mode, what has a blank is a value: `--ssh '-p 2222'`.
     const isOption = value !== undefined && /^-(?!\d+$)./s.test(value) && (this.#isStrict || !/\s/.test(value));
     if (value === undefined || (attached === undefined && isOption)) {
       throw usage(`argument ${both(row)}: expected one argument`);
@@ -149,7 +149,7 @@ class ArgparseParse {
 
   #check(): void {
     if (this.#given.has('help')) return;
-    // In a tool without subcommands the own manner has defaults, and the command decides.
+    // In a tool without subcommands default mode has defaults, and the command decides.
     if (this.#words !== undefined && !this.#isStrict) return;
     for (const row of this.#rows) {
       if (row.required && !this.#given.has(plainName(row.names[0] as string))) {
@@ -159,7 +159,7 @@ class ArgparseParse {
     if (this.#isStrict) for (const group of this.#command.exclusive) this.#checkOneGiven(group);
   }
 
-  /** The own manner has a default instead of requiring one of the options. */
+  /** Default mode has a default instead of requiring one of the options. */
   #checkOneGiven({ options, oneRequired }: Subcommand['exclusive'][number]): void {
     if (!oneRequired || options.some((name) => this.#given.has(plainName(name)))) return;
     const rows = options.map((name) => this.#rows.find((row) => row.names.includes(name)) as OptionRow);
@@ -185,7 +185,7 @@ function countInFront(table: ToolTable, argv: readonly string[]): number | Parse
   return at;
 }
 
-/** Adds the tool's own options. The strict manner accepts them only before the subcommand, the own one anywhere. */
+/** Adds the tool's own options. Strict mode accepts them only before the subcommand, the own one anywhere. */
 function withToolOptions(table: ToolTable, command: Subcommand): Subcommand {
   const known = new Set(command.options.map((row) => row.names[0]));
   return {
@@ -214,7 +214,7 @@ export function parseArgparse4j(table: ToolTable, argv: readonly string[], isStr
 
 /** A tool without subcommands. Help ends the parsing at once, as a wrong value before it does. */
 function parseFlat(table: ToolTable, argv: readonly string[], isStrict: boolean): ParsedOptions {
-  const rows = table.options.filter((row) => !isStrict || row.own !== true);
+  const rows = table.options.filter((row) => !isStrict || row.ktsOnly !== true);
   const command = { name: '', summary: table.summary, options: rows, exclusive: table.exclusive ?? [] };
   return new ArgparseParse(command, ['', ...argv], isStrict, isStrict && !table.takesCommand ? undefined : []).run();
 }

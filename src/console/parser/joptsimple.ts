@@ -13,7 +13,7 @@ function isOption(token: string): boolean {
 
 /**
  * Whether a word is the value of an option that may stand alone. To an option with a number -1 is a value as well. Kafka's
- * tools pass over any other word behind it, and use the default; the own manner takes the word, and refuses it later.
+ * tools pass over any other word behind it, and use the default; default mode takes the word, and refuses it later.
  */
 function canFollow({ type }: OptionRow, word: string, isStrict: boolean): boolean {
   const isNumber = /^[+-]?\d+$/.test(word);

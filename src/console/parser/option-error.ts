@@ -1,4 +1,4 @@
-/** An error of a parser. The command converts it to the message and the exit code of its manner. */
+/** An error of a parser. The command converts it to the message and the exit code of its mode. */
 export type OptionErrorKind =
   | 'unknown'
   | 'missing-argument'

@@ -1,9 +1,9 @@
 /** The client's properties of a measuring tool, from its options of today or their old names. */
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { bootstrapOf } from '../connect.ts';
+import { bootstrapOf } from '../connection/connect.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
-import { gatherProperties } from '../properties.ts';
+import { gatherProperties } from '../parser/property-options.ts';
 
 type Kind = 'producer' | 'consumer';
 
@@ -16,7 +16,7 @@ const WARNINGS: Readonly<Record<Kind, (old: string) => string>> = {
 function nameOf(context: CommandContext, options: ParsedOptions, kind: Kind, [now, old]: readonly [string, string]) {
   if (!options.has(old)) return now;
   if (options.has(now)) throw usageError(`--${now} and --${old} cannot be specified together.`);
-  if (context.manner === 'own') context.output.err(`kts: --${old} is the old name of --${now}\n`);
+  if (context.mode === 'default') context.output.err(`kts: --${old} is the old name of --${now}\n`);
   else context.output.out(`${WARNINGS[kind](old)} Use --${now} instead.\n`);
   return old;
 }
@@ -40,7 +40,7 @@ export async function perfProperties(
   return gatherProperties(context, options, { file, pairs, ofClient: true });
 }
 
-/** The brokers of the option, else of the properties, else in the own manner the usual ones. */
+/** The brokers of the option, else of the properties, else in default mode the usual ones. */
 export function bootstrapAmong(
   context: CommandContext,
   options: ParsedOptions,

@@ -96,9 +96,9 @@ function difference(now: ReadSpan, before: ReadSpan): ReadSpan {
   };
 }
 
-/** The number of --num-records, or of its old name; in the own manner without limit when none is given. */
+/** The number of --num-records, or of its old name; in default mode without limit when none is given. */
 export function wantedRecords(context: CommandContext, options: ParsedOptions): number {
-  const isStrict = context.manner === 'strict';
+  const isStrict = context.mode === 'strict';
   const hasOld = options.has('messages');
   if (hasOld === options.has('num-records') && (isStrict || hasOld)) {
     throw usageError(

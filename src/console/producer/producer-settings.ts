@@ -5,9 +5,9 @@
 import type { ProducerSettings } from '../../client/producer/settings.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
-import { type CheckedProperties, checkProperties } from '../connect.ts';
+import { type CheckedProperties, checkProperties } from '../connection/connect.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
-import { gatherProperties, preferNew } from '../properties.ts';
+import { gatherProperties, resolveRenamedOption } from '../parser/property-options.ts';
 
 const OPTION_OF_PROPERTY: readonly (readonly [string, string])[] = [
   ['request-required-acks', 'acks'],
@@ -32,25 +32,25 @@ function warning(old: string, now: string): string {
 
 /** The name under which each option was given: its current one or its old one. */
 export function producerOptionNames(context: CommandContext, options: ParsedOptions) {
-  const pairs = preferNew(context, options, {
+  const pairs = resolveRenamedOption(context, options, {
     now: 'command-property',
     old: 'producer-property',
     first: 'command-property',
     warning: warning('producer-property', 'command-property'),
   });
-  const file = preferNew(context, options, {
+  const file = resolveRenamedOption(context, options, {
     now: 'command-config',
     old: 'producer.config',
     first: 'command-config',
     warning: warning('producer.config', 'command-config'),
   });
-  const reader = preferNew(context, options, {
+  const reader = resolveRenamedOption(context, options, {
     now: 'reader-property',
     old: 'property',
     first: 'reader-property',
     warning: warning('property', 'reader-property'),
   });
-  if (options.has('max-partition-memory-bytes') && context.manner === 'strict') {
+  if (options.has('max-partition-memory-bytes') && context.mode === 'strict') {
     context.output.out(
       'Warning: --max-partition-memory-bytes is deprecated and will be removed in Apache Kafka 5.0. Use --batch-size instead.\n',
     );

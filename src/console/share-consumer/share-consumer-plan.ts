@@ -1,7 +1,7 @@
 /** The settings of a share consumer from properties, checked as Kafka's client checks them. */
 import type { ShareConsumerSettings } from '../../client/share-consumer/settings.ts';
 import type { CommandContext } from '../command.ts';
-import { type CheckedProperties, checkProperties } from '../connect.ts';
+import { type CheckedProperties, checkProperties } from '../connection/connect.ts';
 
 export interface ShareConsumerPlan {
   readonly checked: CheckedProperties | undefined;

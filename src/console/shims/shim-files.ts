@@ -1,5 +1,5 @@
 /**
- * Scripts with the names of Kafka's, which run kts in the strict manner. They use only shell built-ins and absolute
+ * Scripts with the names of Kafka's, which run kts in strict mode. They use only shell built-ins and absolute
  * paths, because programs call them over ssh with an empty PATH.
  */
 import { NODE_CLASS, PREFERRED_ELECTION_CLASS } from '../java-classes.ts';
@@ -13,7 +13,7 @@ export interface ShimPaths {
   readonly script: string;
   /** A link to `node` whose name ends in `java`, because programs that look for a broker look for java. */
   readonly java: string;
-  /** Variables that the scripts set in addition to the manner. */
+  /** Variables that the scripts set in addition to the mode. */
   readonly env: Readonly<Record<string, string>>;
 }
 

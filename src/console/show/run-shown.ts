@@ -10,13 +10,13 @@ export async function runShown(
   options: ParsedOptions,
   context: CommandContext,
 ): Promise<number> {
-  if (CommandOf.ownOutput) return runPlain(CommandOf, options, context);
-  const asked = CommandOf.onlyLooks && !options.has('output') ? 'table' : formatOf(context, options);
+  if (CommandOf.handlesOutput) return runPlain(CommandOf, options, context);
+  const asked = CommandOf.isReadOnly && !options.has('output') ? 'table' : formatOf(context, options);
   // What Kafka has no tool for has no text of Kafka's either.
-  const format = CommandOf.onlyLooks && asked === 'text' ? 'table' : asked;
+  const format = CommandOf.isReadOnly && asked === 'text' ? 'table' : asked;
   if (options.has('watch')) {
     const looks =
-      CommandOf.onlyLooks || ['list', 'describe', 'verify', 'clients'].some((action) => options.has(action));
+      CommandOf.isReadOnly || ['list', 'describe', 'verify', 'clients'].some((action) => options.has(action));
     if (!looks && options.subcommand === undefined) {
       throw usageError('--watch goes with what only looks, as --list', 'leave it out');
     }

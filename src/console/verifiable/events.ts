@@ -1,11 +1,11 @@
 /** The output of the verifiable tools: one JSON object a line, with its time and its name first. */
-import type { CommandContext, StrictAnswer } from '../command.ts';
+import type { CommandContext, StrictFailure } from '../command.ts';
 import { type CommandError, usageError, withException } from '../command-error.ts';
-import { clientProperties } from '../connect.ts';
-import { failureText } from '../java-text.ts';
+import { clientProperties } from '../connection/connect.ts';
+import { failureText } from '../errors/java-exceptions.ts';
 import { OptionError } from '../parser/option-error.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
-import { preferNew } from '../properties.ts';
+import { resolveRenamedOption } from '../parser/property-options.ts';
 
 export class Events {
   readonly #context: CommandContext;
@@ -31,7 +31,7 @@ export class Events {
 }
 
 /** How the verifiable tools of Kafka report a failure. */
-export function verifiableAnswer(tool: string, error: CommandError): StrictAnswer {
+export function verifiableAnswer(tool: string, error: CommandError): StrictFailure {
   if (error.stage === 'usage' || error.cause instanceof OptionError) {
     return { err: `${tool}: error: ${error.strictText}\n`, exitCode: 1 };
   }
@@ -53,6 +53,6 @@ export function verifiableProperties(
     );
   }
   const warning = `Option --${old} has been deprecated and will be removed in a future version. Use --command-config instead.`;
-  const name = preferNew(context, options, { now: 'command-config', old, first: old, warning });
+  const name = resolveRenamedOption(context, options, { now: 'command-config', old, first: old, warning });
   return clientProperties(context, options.value(name));
 }

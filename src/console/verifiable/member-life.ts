@@ -1,8 +1,8 @@
 /** What both verifiable consumers say from their start to their end, in the order that programs wait for. */
 import { WakeupError } from '../../client/consumer/consumer.ts';
 import type { Command } from '../command.ts';
-import { javaText } from '../java-text.ts';
-import { missingFeature } from '../missing-feature.ts';
+import { javaText } from '../errors/java-exceptions.ts';
+import { missingFeature } from '../errors/missing-feature.ts';
 import type { StopRequest } from '../perf/stop-request.ts';
 import type { Events } from './events.ts';
 

@@ -3,7 +3,7 @@ import { Admin } from '../../client/admin/admin.ts';
 import { type ConfigChange, ResourceType } from '../../client/admin/configs.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
-import { connect } from '../../console/connect.ts';
+import { connect } from '../../console/connection/connect.ts';
 
 export interface TopicConfigs {
   readonly bootstrap: string;

@@ -4,7 +4,7 @@ import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { Admin } from '../../client/admin/admin.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { connect } from '../../console/connect.ts';
+import { connect } from '../../console/connection/connect.ts';
 import { inputLines } from '../../console/input-lines.ts';
 import type { Address } from '../../network/address.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -22,7 +22,7 @@ const QUIT: ReadonlySet<string> = new Set(['quit', 'close', 'exit']);
 
 export class ZkCli extends Command<void> {
   static readonly table = zkCliTable;
-  static readonly strictAnswer = answerWithHint;
+  static readonly strictFailure = answerWithHint;
   #servers: readonly Address[] = [];
   #admin: Admin | null = null;
   readonly #history: string[] = [];

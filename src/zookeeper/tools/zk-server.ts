@@ -16,7 +16,7 @@ const USAGE = `Usage: zkServer.sh [--config <conf-dir>] {${ACTIONS.join('|')}} [
 
 export class ZkServer extends Command<void> {
   static readonly table = zkServerTable;
-  static readonly strictAnswer = answerWithHint;
+  static readonly strictFailure = answerWithHint;
 
   async run(): Promise<void> {
     const [action = '', file, extra] = this.options.words;

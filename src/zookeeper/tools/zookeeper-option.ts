@@ -72,9 +72,14 @@ async function throughEnsemble(
   const { configs, argv: rest } = isAltered ? cutConfigs(modern.argv) : { configs: undefined, argv: modern.argv };
   if (configs !== undefined)
     hints.push('topics --alter --config is kafka-configs.sh --alter --entity-type topics today');
-  const beside =
+  const beside: ModernWords['beside'] =
     configs &&
-    (async (whole: CommandContext) => (await import('./topic-configs.ts')).changeTopicConfigs(whole, configs));
+    (async (commandContext, options) => {
+      const { changeTopicConfigs } = await import('./topic-configs.ts');
+      commandContext.output.out(`${await changeTopicConfigs(commandContext, configs)}\n`);
+      commandContext.output.flush();
+      return options.has('partitions') ? 'continue' : 'done';
+    });
   return { argv: rest, hints: [...hints, ...modern.hints], ...(beside === undefined ? {} : { beside }) };
 }
 
@@ -135,7 +140,7 @@ export function hasZookeeper(argv: readonly string[]): boolean {
   });
 }
 
-/** The own manner's error when no controller answers. In the strict one it is Kafka's line and a hint. */
+/** Default mode's error when no controller answers. In the strict one it is Kafka's line and a hint. */
 function zookeeperError(table: ToolTable, argv: readonly string[]): Error {
   return usageError(
     'there is no ZooKeeper any more, and no controller answers there: ask the brokers',

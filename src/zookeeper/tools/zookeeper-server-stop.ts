@@ -1,6 +1,6 @@
 /** zookeeper-server-stop.sh: stops all controllers in ZooKeeper's place that this user runs here. */
 import { EXIT } from '../../base/kts-error.ts';
-import { Command, type StrictAnswer } from '../../console/command.ts';
+import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { ownProcesses, terminate } from '../../runtime/node/node-children.ts';
 import { zookeeperServerStopTable } from '../option-tables.ts';
@@ -9,7 +9,7 @@ import { ensembleMembers } from './ensemble-processes.ts';
 export class ZookeeperServerStop extends Command<readonly number[]> {
   static readonly table = zookeeperServerStopTable;
 
-  static strictAnswer(error: CommandError): StrictAnswer {
+  static strictFailure(error: CommandError): StrictFailure {
     return { out: `${error.strictText}\n`, exitCode: 1 };
   }
 

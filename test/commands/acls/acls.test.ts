@@ -191,7 +191,7 @@ describe('what is half done', () => {
   it('is told when they are removed, also what went behind the refusal', async () => {
     await add('--allow-principal User:b --operation Read --topic t');
     const force = { dryRun: false, force: true };
-    const context = { manner: 'own' } as unknown as CommandContext;
+    const context = { mode: 'default' } as unknown as CommandContext;
     const toRemove = rulesOf(options(`--remove ${both}`), undefined);
     const { removed, failure } = await removeRules(context, rules.client, toRemove, force);
     expect(failure).toMatchObject({ message: 'no' });
@@ -199,7 +199,7 @@ describe('what is half done', () => {
   });
 });
 
-describe('the words of the own manner', () => {
+describe('the words of default mode', () => {
   it.each([
     ['--remove --topic t --operation Read', 'whose? --operation goes with a principal'],
     ['--remove --topic t --producer', 'whose? --producer goes with a principal'],
@@ -212,20 +212,20 @@ describe('the words of the own manner', () => {
     ['--remove t u', "unexpected argument 'u'"],
     ['--remove u --topic t', "unexpected argument 'u'"],
   ])('%s is refused: it would do more, or less, than it says', (line, message) => {
-    const own = { manner: 'own' } as unknown as CommandContext;
+    const own = { mode: 'default' } as unknown as CommandContext;
     expect(() => checkAclsOptions(own, options(line))).toThrow(message);
-    const strict = { manner: 'strict' } as unknown as CommandContext;
+    const strict = { mode: 'strict' } as unknown as CommandContext;
     expect(checkAclsOptions(strict, options(`${line} --bootstrap-server b:1`)).word).toBeUndefined();
   });
 
   it('may mean all rules of a resource', () => {
-    const own = { manner: 'own' } as unknown as CommandContext;
+    const own = { mode: 'default' } as unknown as CommandContext;
     expect(checkAclsOptions(own, options('--remove t'))).toEqual({ action: 'remove', word: 't' });
   });
 });
 
 describe('--list and --remove', () => {
-  const context = (answer: string | undefined, manner: 'own' | 'strict' = 'own') => {
+  const context = (answer: string | undefined, mode: 'default' | 'strict' = 'default') => {
     const printed = { out: '', err: '' };
     const bytes = Buffer.from(answer ?? '');
     const input = { isTerminal: answer !== undefined, read: (target: Buffer, at: number) => bytes.copy(target, at) };
@@ -241,7 +241,7 @@ describe('--list and --remove', () => {
       outIsTerminal: isTerminal,
       errIsTerminal: isTerminal,
     };
-    return { printed, context: { manner, output, input: () => input } as unknown as CommandContext };
+    return { printed, context: { mode, output, input: () => input } as unknown as CommandContext };
   };
   const remove = (line: string, given: ReturnType<typeof context>, force = false) =>
     removeRules(given.context, rules.client, rulesOf(options(`--remove ${line}`), undefined), { dryRun: false, force });

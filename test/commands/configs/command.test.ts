@@ -1,4 +1,4 @@
-/** `kts configs` against the embedded broker: the own manner, what Kafka says of a whole broker, secrets, controllers. */
+/** `kts configs` against the embedded broker: default mode, what Kafka says of a whole broker, secrets, controllers. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,7 +18,7 @@ let scratch: string;
 let env: Record<string, string>;
 
 const kts = (line: string, options: ToolOptions = {}) => runTool(line.split(' '), { env, ...options });
-const strict = (line: string) => runTool(line.split(' '), { manner: 'strict' });
+const strict = (line: string) => runTool(line.split(' '), { mode: 'strict' });
 const json = async (line: string) => JSON.parse((await kts(`${line} --output json`)).stdout);
 
 beforeAll(async () => {
@@ -154,7 +154,7 @@ describe('quotas', () => {
   });
 });
 
-describe('the strict manner', () => {
+describe('strict mode', () => {
   it.each(['--describe --entity-type brokers', '--alter --add-config a=b --entity-type ips'])(
     'takes one name for %s',
     async (words) => {
@@ -259,7 +259,7 @@ describe('the recorded configs of a whole broker', () => {
 
 describe('the Tab key', () => {
   const complete = async (line: string) => {
-    const context = { env, manner: 'own', runtime: nodeRuntime } as unknown as Parameters<typeof candidates>[0];
+    const context = { env, mode: 'default', runtime: nodeRuntime } as unknown as Parameters<typeof candidates>[0];
     return (await candidates(context, line.split(' '))).map(({ word }) => word);
   };
 

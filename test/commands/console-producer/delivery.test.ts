@@ -31,7 +31,7 @@ function waiting(...chunks: string[]): Input {
 }
 
 /** Takes `room` records. */
-function delivery(input: Input, { room = 100, manner = 'own' } = {}): Delivery {
+function delivery(input: Input, { room = 100, mode = 'default' } = {}): Delivery {
   let aborted: Error | undefined;
   const value = () => room-- > 0;
   const bulk: BulkWriter = {
@@ -57,7 +57,7 @@ function delivery(input: Input, { room = 100, manner = 'own' } = {}): Delivery {
     },
   } as unknown as Producer;
   const runtime = { clock: time, timers: time };
-  const context = { manner, output, runtime, input: () => input, env: {} } as unknown as CommandContext;
+  const context = { mode, output, runtime, input: () => input, env: {} } as unknown as CommandContext;
   return new Delivery({
     context,
     producer,
@@ -96,7 +96,7 @@ describe('a producer that is stopped', () => {
   });
 
   it('counts lines that were read and found no room', async () => {
-    const given = delivery(waiting('one\ntwo\nthree\nfour\n'), { room: 1, manner: 'strict' });
+    const given = delivery(waiting('one\ntwo\nthree\nfour\n'), { room: 1, mode: 'strict' });
     const running = given.run();
     await settled();
     given.stop();

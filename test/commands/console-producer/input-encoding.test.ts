@@ -9,16 +9,16 @@ beforeEach(() => {
   output = new MemoryOutput({});
 });
 
-const skipped = (manner: 'own' | 'strict', text: string, encoding: BufferEncoding = 'utf8') =>
-  bytesBeforeText({ manner, output } as unknown as CommandContext, Buffer.from(text, encoding));
+const skipped = (mode: 'default' | 'strict', text: string, encoding: BufferEncoding = 'utf8') =>
+  bytesBeforeText({ mode, output } as unknown as CommandContext, Buffer.from(text, encoding));
 
 describe('a byte-order mark', () => {
   it('is no text', () => {
-    expect([skipped('own', '\uFEFFone\n'), skipped('own', 'one\n')]).toEqual([3, 0]);
+    expect([skipped('default', '\uFEFFone\n'), skipped('default', 'one\n')]).toEqual([3, 0]);
     expect(output.errors).toBe('');
   });
 
-  it("is sent in the strict manner, as Kafka's tool does, and told", () => {
+  it("is sent in strict mode, as Kafka's tool does, and told", () => {
     expect(skipped('strict', '\uFEFFone\n')).toBe(0);
     expect(output.errors).toMatch(/^WARN the input begins with a byte-order mark/);
   });
@@ -26,7 +26,7 @@ describe('a byte-order mark', () => {
 
 describe('UTF-16', () => {
   it.each(['one\n', 'ж\n'])('is named, with the way to convert it: %j', (text) => {
-    expect(() => skipped('own', `\uFEFF${text}`, 'utf16le')).toThrow(
+    expect(() => skipped('default', `\uFEFF${text}`, 'utf16le')).toThrow(
       expect.objectContaining({
         message: 'the input is UTF-16LE, and records would be sent as they are',
         hint: expect.stringContaining('iconv -f UTF-16 -t UTF-8'),
@@ -34,8 +34,8 @@ describe('UTF-16', () => {
     );
   });
 
-  it('is only told where nothing marks it, and in the strict manner', () => {
-    expect([skipped('own', 'one\n', 'utf16le'), skipped('strict', '\uFEFFone\n', 'utf16le')]).toEqual([0, 0]);
+  it('is only told where nothing marks it, and in strict mode', () => {
+    expect([skipped('default', 'one\n', 'utf16le'), skipped('strict', '\uFEFFone\n', 'utf16le')]).toEqual([0, 0]);
     expect(output.errors.split('\n')).toEqual([
       expect.stringMatching(/^kts: the input looks like UTF-16LE/),
       expect.stringMatching(/^WARN the input is UTF-16LE/),
@@ -44,7 +44,7 @@ describe('UTF-16', () => {
   });
 
   it('is not what binary records with the same first bytes are', () => {
-    expect(skipped('own', '\xff\xfe\x00\xc3\x28\n\x80\n', 'latin1')).toBe(0);
+    expect(skipped('default', '\xff\xfe\x00\xc3\x28\n\x80\n', 'latin1')).toBe(0);
     expect(output.errors).toBe('');
   });
 });

@@ -30,7 +30,7 @@ function put(name: string, ...parts: readonly Uint8Array[]): string {
   return path;
 }
 
-const dump = (...argv: readonly string[]) => runTool(['dump-log', '--files', ...argv], { manner: 'strict' });
+const dump = (...argv: readonly string[]) => runTool(['dump-log', '--files', ...argv], { mode: 'strict' });
 
 /** What is printed behind the title. */
 async function linesOf(...argv: readonly string[]): Promise<string[]> {

@@ -100,7 +100,7 @@ describe('lag', () => {
   ])('does not call a group caught up when its lag is uncertain: %s', async (isUncertain, exitCode) => {
     const output = new MemoryOutput({});
     const group = { group: 'billing', state: 'Empty', lag: 0, isUncertain, partitions: [] };
-    const context = { manner: 'own', env, output, runtime: nodeRuntime, onStop: () => () => undefined };
+    const context = { mode: 'default', env, output, runtime: nodeRuntime, onStop: () => () => undefined };
     const memory = new Map([['delays', { look: async () => [group] }]]);
     const options = new ParsedOptions([], new Map([['max', ['100']]]), []);
     const command = new Lag({ ...context, memory } as unknown as CommandContext, options);

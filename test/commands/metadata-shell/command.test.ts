@@ -107,8 +107,8 @@ describe('metadata-shell', () => {
     expect(exitCode).toBe(1);
   });
 
-  it('ends as Kafka does in the strict manner', async () => {
-    const strict = (...words: readonly string[]) => runTool(['metadata-shell', ...words], { manner: 'strict' });
+  it('ends as Kafka does in strict mode', async () => {
+    const strict = (...words: readonly string[]) => runTool(['metadata-shell', ...words], { mode: 'strict' });
     expect(await strict('ls')).toMatchObject({
       stderr: 'kafka-metadata-shell: error: argument --snapshot/-s is required\n',
       exitCode: 1,

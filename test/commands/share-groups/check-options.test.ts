@@ -7,7 +7,7 @@ import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 
 const check = (line: string) =>
   checkShareGroupsOptions(
-    { manner: 'own' } as CommandContext,
+    { mode: 'default' } as CommandContext,
     parseJoptsimple(shareGroupsTable.options, line.split(' ')),
   );
 

@@ -25,10 +25,10 @@ vi.mock('../../../src/admin/streams-groups.ts', () => ({
   deleteStreamsGroups: () => removed(),
 }));
 
-function resetWith(words: readonly string[], manner: CommandContext['manner'] = 'own', groups = ['a', 'b']) {
+function resetWith(words: readonly string[], mode: CommandContext['mode'] = 'default', groups = ['a', 'b']) {
   const files = { readFileSync: () => Buffer.from('a,clicks,0,5\nb,clicks,0,70\n') };
   const output = new MemoryOutput({});
-  const context = { manner, output, runtime: { files } } as unknown as CommandContext;
+  const context = { mode, output, runtime: { files } } as unknown as CommandContext;
   const options = parseJoptsimple(streamsGroupsTable.options, ['--from-file', 'plan.csv', ...words]);
   return resetStreamsGroups({ client: {} as never, context, options, groups });
 }
@@ -47,11 +47,11 @@ it('nothing is reset where an internal topic is misspelt that is to be deleted',
 });
 
 it('no internal topic counts as misspelt where no group can be reset', async () => {
-  const { failure } = await resetWith(['--execute', '--delete-internal-topic', 'c-counts-changelog'], 'own', ['c']);
+  const { failure } = await resetWith(['--execute', '--delete-internal-topic', 'c-counts-changelog'], 'default', ['c']);
   expect(failure).toMatchObject({ message: 'No reset plan for group c found.' });
 });
 
-it('in the strict manner a misspelt internal topic is told in the words of Kafka', async () => {
+it('in strict mode a misspelt internal topic is told in the words of Kafka', async () => {
   const { texts } = await resetWith(['--execute', '--delete-internal-topic', 'x'], 'strict');
   expect(texts[0]?.out).toContain(
     "\nError: Deleting internal topics for group 'a' failed because the topics do not exist.\n",
@@ -61,7 +61,7 @@ it('in the strict manner a misspelt internal topic is told in the words of Kafka
 it('a group is reset as its own rows say', async () => {
   const files = { readFileSync: () => Buffer.from('a,clicks,0,5\nb,clicks,0,70\n') };
   const output = new MemoryOutput({});
-  const context = { manner: 'own', output, runtime: { files } } as unknown as CommandContext;
+  const context = { mode: 'default', output, runtime: { files } } as unknown as CommandContext;
   const options = parseJoptsimple(streamsGroupsTable.options, ['--from-file', 'plan.csv', '--export']);
   const change = { client: {} as never, context, options, groups: ['a', 'b', 'c'] };
   const { texts, failure } = await resetStreamsGroups(change);
@@ -87,18 +87,18 @@ it('an internal topic that stays does not hide that offsets were reset', async (
   expect(failure).toMatchObject({ message, exitCode: 6 });
 });
 
-it.each(['own', 'strict'] as const)('deleted groups whose internal topics stay are told of (%s)', async (manner) => {
+it.each(['default', 'strict'] as const)('deleted groups whose internal topics stay are told of (%s)', async (mode) => {
   const kept = [{ group: 'a', topic: 'a-x-changelog', error: denied }];
   removed.mockResolvedValueOnce({ deleted: ['a', 'b'], failed: [], cleaned: ['b'], kept });
   const options = parseJoptsimple(streamsGroupsTable.options, ['--delete', '--delete-all-internal-topics']);
-  const context = { manner, output: new MemoryOutput({}) } as unknown as CommandContext;
+  const context = { mode, output: new MemoryOutput({}) } as unknown as CommandContext;
   const answer = await removeStreamsGroups({ client: {} as never, context, options, groups: ['a', 'b'] });
   const why = "* Internal topics of the streams group 'a' could not be deleted due to: ";
   const exception = 'org.apache.kafka.common.errors.TopicAuthorizationException: no right';
   const told = `Deletion of some associated internal topics failed:\n${why}${exception}\n`;
   const done = "Deletion of requested streams groups ('a', 'b') was successful.\n";
-  expect(answer.texts).toEqual([{ out: manner === 'own' ? done : `${done}${told}` }]);
+  expect(answer.texts).toEqual([{ out: mode === 'default' ? done : `${done}${told}` }]);
   const message = "internal topic 'a-x-changelog' of group 'a' was not deleted: no right";
-  if (manner === 'own') expect(answer.failure).toMatchObject({ message, exitCode: 6 });
+  if (mode === 'default') expect(answer.failure).toMatchObject({ message, exitCode: 6 });
   else expect(answer.failure).toBeUndefined();
 });

@@ -19,7 +19,7 @@ it.each([
     if (!isOver) setImmediate(press, stop);
   };
   const argv = ['console-consumer', '--bootstrap-server', '127.0.0.1:1', '--topic', 'x'];
-  const run = await runTool(argv, { manner: 'strict', onStart: (stop) => setImmediate(press, stop) });
+  const run = await runTool(argv, { mode: 'strict', onStart: (stop) => setImmediate(press, stop) });
   isOver = true;
   expect(run).toMatchObject({ stdout: '', exitCode, stderr: expect.stringContaining('Processed a total of 0') });
 });

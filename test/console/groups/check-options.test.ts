@@ -6,8 +6,8 @@ import { checkGroupsOptions } from '../../../src/console/groups/check-options.ts
 import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 import { runTool } from '../../support/run-tool.ts';
 
-const check = (line: string, manner: 'own' | 'strict' = 'own') =>
-  checkGroupsOptions({ manner } as CommandContext, parseJoptsimple(consumerGroupsTable.options, line.split(' ')));
+const check = (line: string, mode: 'default' | 'strict' = 'default') =>
+  checkGroupsOptions({ mode } as CommandContext, parseJoptsimple(consumerGroupsTable.options, line.split(' ')));
 
 it.each([
   ['--delete --group a b', 'b'],

@@ -62,7 +62,7 @@ describe('a group of workers of Connect', () => {
 
   it.each(['g', 'stopped'])('has no offsets to reset: %s', async (group) => {
     const options = parseJoptsimple(consumerGroupsTable.options, ['--to-earliest', '--topic', 'a']);
-    const reset = resetOffsets(cluster.admin, { manner: 'own' } as CommandContext, options, [group]);
+    const reset = resetOffsets(cluster.admin, { mode: 'default' } as CommandContext, options, [group]);
     await expect(cluster.until(reset)).rejects.toMatchObject(refusal(group));
   });
 });

@@ -11,16 +11,16 @@ import { MemoryOutput } from '../../support/run-tool.ts';
 const WORDS = ['--reset-offsets', '--group', 'g', '--group', 'gx', '--all-topics', '--to-current', '--export'];
 
 it.each([
-  ['own', 'g,tt,0,5\ng,tt,1,6\ngx,tt,0,7\n\n'],
+  ['default', 'g,tt,0,5\ng,tt,1,6\ngx,tt,0,7\n\n'],
   ['strict', 'gx,tt,0,7\ng,tt,1,6\ng,tt,0,5\n\n'],
-] as const)('offsets are reset in the order of Java for scripts only (%s)', async (manner, text) => {
+] as const)('offsets are reset in the order of Java for scripts only (%s)', async (mode, text) => {
   const cluster = new AdminCluster();
   cluster.place('tt', [{ replicas: [1] }, { replicas: [1] }]);
   for (const { log } of cluster.topics.get('tt')?.partitions ?? []) log.write(Array.from({ length: 9 }, () => 'x'));
   const committed = [['tt', 0, 5] as const, ['tt', 1, 6] as const];
   cluster.groups.set('g', { state: 'Empty', committed });
   cluster.groups.set('gx', { state: 'Empty', committed: [['tt', 0, 7]] });
-  const context = { manner, output: new MemoryOutput({}) } as unknown as CommandContext;
+  const context = { mode, output: new MemoryOutput({}) } as unknown as CommandContext;
   const options = parseJoptsimple(consumerGroupsTable.options, WORDS);
   const reset = await cluster.until(resetOffsets(cluster.admin, context, options, ['g', 'gx']));
   expect(resetText(reset)).toBe(text);

@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest';
 import type { CommandContext } from '../../../src/console/command.ts';
 import { readOffsetsFile } from '../../../src/console/groups/offsets-file.ts';
 
-function offsets(content: string | Buffer, manner: 'own' | 'strict' = 'own') {
+function offsets(content: string | Buffer, mode: 'default' | 'strict' = 'default') {
   const files = { readFileSync: () => Buffer.from(content as string) };
-  const context = { manner, runtime: { files } } as unknown as CommandContext;
+  const context = { mode, runtime: { files } } as unknown as CommandContext;
   return readOffsetsFile(context, 'offsets.csv', ['ledger', 'other']);
 }
 
@@ -15,10 +15,10 @@ const INVOICES = [
 ];
 
 describe('offsets', () => {
-  it.each(['own', 'strict'] as const)('are read with and without quotation marks (%s)', async (manner) => {
-    expect(await offsets('"invoices",0,3\n"invoices",1,0\n', manner)).toEqual(INVOICES);
-    expect(await offsets('invoices,0,3\r\ninvoices,1,0', manner)).toEqual(INVOICES);
-    expect(await offsets('\uFEFF"ledger","invoices","0","3"\n"ledger","invoices","1","0"\n', manner)).toEqual(INVOICES);
+  it.each(['default', 'strict'] as const)('are read with and without quotation marks (%s)', async (mode) => {
+    expect(await offsets('"invoices",0,3\n"invoices",1,0\n', mode)).toEqual(INVOICES);
+    expect(await offsets('invoices,0,3\r\ninvoices,1,0', mode)).toEqual(INVOICES);
+    expect(await offsets('\uFEFF"ledger","invoices","0","3"\n"ledger","invoices","1","0"\n', mode)).toEqual(INVOICES);
   });
 
   it('may come from a spreadsheet', async () => {

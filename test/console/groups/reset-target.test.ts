@@ -11,7 +11,7 @@ it.each([
   ['1d12h', 129_600_000],
   ['PT1H30M', 5_400_000],
 ])('%s is a duration', (text, durationMs) => {
-  expect(targetOf(byDuration(text), 'own')).toEqual({ durationMs });
+  expect(targetOf(byDuration(text), 'default')).toEqual({ durationMs });
 });
 
 it("scripts are told of the durations that Kafka's tool refuses", () => {

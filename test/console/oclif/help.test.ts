@@ -25,7 +25,7 @@ async function pageOf(...words: string[]): Promise<string> {
     isAbandoned: () => false,
   };
   const context: CommandContext = {
-    manner: 'own',
+    mode: 'default',
     env: {},
     output,
     runtime: nodeRuntime,
@@ -34,13 +34,13 @@ async function pageOf(...words: string[]): Promise<string> {
     },
     onStop: () => () => undefined,
   };
-  await showHelp(context, words);
+  await showHelp(context, words, async () => ALL_TABLES);
   return text;
 }
 
 describe('the tree', () => {
   it('has every command, and each of them a table', async () => {
-    const tree = await loadCommandTree(async () => undefined);
+    const tree = await loadCommandTree(ALL_TABLES, async () => undefined);
     const names = tree.commandIDs.filter((id) => !id.includes(':'));
     expect(names.sort(), 'a command of command-table.ts has its options in src/commands/all-options.ts').toEqual(
       Object.keys(COMMANDS).sort(),
@@ -50,7 +50,7 @@ describe('the tree', () => {
 
   it('runs a command with the words as they are', async () => {
     const ran: unknown[] = [];
-    const tree = await loadCommandTree(async (name, argv) => ran.push([name, argv]));
+    const tree = await loadCommandTree(ALL_TABLES, async (name, argv) => ran.push([name, argv]));
     await tree.runCommand('server-start', ['-daemon', 'file', '--override', 'a=b']);
     await tree.runCommand('storage:format', ['-t', 'x']);
     expect(ran).toEqual([
@@ -62,7 +62,7 @@ describe('the tree', () => {
 
 describe('the pages that the build draws', () => {
   it('are those that are drawn without it, and in colour the same words', async () => {
-    const pages = await drawPages();
+    const pages = await drawPages(ALL_TABLES);
     expect(Object.keys(pages)).toEqual(expect.arrayContaining(['', '*', ...Object.keys(COMMANDS), 'storage format *']));
     expect(pages['topics']).toBe(await pageOf('topics'));
     expect(pages['']).toBe(await pageOf());

@@ -36,7 +36,7 @@ describe.each([60, 80])('%d columns', (columns) => {
 
   it('have every page of help, with its options in one piece', async () => {
     for (const words of [[], ...pages]) {
-      const page = await drawPage(words, { columns, colour: false });
+      const page = await drawPage(ALL_TABLES, words, { columns, colour: false });
       const long = page.split('\n').filter((line) => displayWidth(line) > columns && line.trim().includes(' '));
       expect(long, words.join(' ')).toEqual([]);
       const [name, sub] = words;

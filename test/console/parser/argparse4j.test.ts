@@ -24,7 +24,7 @@ describe('parseArgparse4j', () => {
     expect(parsed.values('feature')).toEqual(['x=1', 'y=2']);
   });
 
-  it('refuses a no that would be a yes, except in the strict manner', () => {
+  it('refuses a no that would be a yes, except in strict mode', () => {
     const argv = ['format', '-t', 'i', '-c', 'f', '--standalone=false'];
     expect(() => storage(...argv)).toThrow('--standalone=false would set --standalone: leave it out');
     expect(parseArgparse4j(storageTable, argv, true).has('standalone')).toBe(true);

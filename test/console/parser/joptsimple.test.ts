@@ -22,7 +22,7 @@ describe('parseJoptsimple', () => {
     expect(topics('-topic', 'a').value('topic')).toBe('a');
   });
 
-  it('refuses a no that would be a yes, which the strict manner takes for one as Kafka does', () => {
+  it('refuses a no that would be a yes, which strict mode takes for one as Kafka does', () => {
     expect(() => topics('--delete=false')).toThrow('--delete=false would set --delete: leave it out');
     expect(topics('--delete=true').has('delete')).toBe(true);
     expect(parseJoptsimple(topicsTable.options, ['--delete=false'], true).has('delete')).toBe(true);
@@ -62,7 +62,7 @@ describe('parseJoptsimple', () => {
     expect(codec('--compression-codec', '').value('compression-codec')).toBe('');
   });
 
-  it('passes over what is no number, as Kafka does; the own manner refuses it', () => {
+  it('passes over what is no number, as Kafka does; default mode refuses it', () => {
     const words = ['--create', '--max-life-time-period', '1h'];
     const strict = parseJoptsimple(delegationTokensTable.options, words, true);
     expect(strict.integer('max-life-time-period')).toBeUndefined();

@@ -95,7 +95,7 @@ describe.skipIf(KAFKA_JARS === undefined)('the directory', () => {
     const args = [option, '--files', filesOf(kind).join(',')];
     const { stdout, stderr, code } = await kafka('dump-log', args);
     expect(stdout).toContain('baseOffset: ');
-    expect(await runTool(['dump-log', ...args], { manner: 'strict' })).toMatchObject({
+    expect(await runTool(['dump-log', ...args], { mode: 'strict' })).toMatchObject({
       stdout,
       stderr,
       exitCode: code,

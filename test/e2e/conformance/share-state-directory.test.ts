@@ -155,7 +155,7 @@ describe.skipIf(KAFKA_JARS === undefined)('the state of share partitions in a di
   it('is printed alike by both', async () => {
     const log = path.join(home.logDirectory, '__share_group_state-0/00000000000000000000.log');
     const words = ['--share-group-state-decoder', '--files', log];
-    const { stdout } = await runTool(['dump-log', ...words], { manner: 'strict' });
+    const { stdout } = await runTool(['dump-log', ...words], { mode: 'strict' });
     expect(stdout.split('\n').length).toBeGreaterThan(3 * WRITES);
     expect(stdout).toBe(await kafkaOk('dump-log', words));
   });

@@ -1,5 +1,5 @@
 /**
- * Commands in a real terminal (tmux): Kafka's recorded ones in the strict manner, and what the own manner adds where somebody
+ * Commands in a real terminal (tmux): Kafka's recorded ones in strict mode, and what default mode adds where somebody
  * looks on: questions, tables, colours, a resize, Ctrl-C, completion by a real shell.
  */
 import { execFileSync, spawnSync } from 'node:child_process';

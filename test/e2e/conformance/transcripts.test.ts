@@ -1,5 +1,5 @@
 /**
- * The recorded runs of Kafka's tools, played by our commands in the strict manner against Apache Kafka as the broker: with
+ * The recorded runs of Kafka's tools, played by our commands in strict mode against Apache Kafka as the broker: with
  * the groups of the consumer protocol, which only it has.
  */
 import { spawn } from 'node:child_process';

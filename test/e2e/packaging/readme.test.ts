@@ -123,7 +123,7 @@ async function type(
 }
 
 /** The README's `server.properties`, at ports of this test. */
-async function ownNode(): Promise<{ readonly places: Places; readonly properties: string }> {
+async function localNode(): Promise<{ readonly places: Places; readonly properties: string }> {
   const places = [
     ['localhost:9092', `localhost:${await freePort()}`],
     ['localhost:9093', `localhost:${await freePort()}`],
@@ -144,7 +144,7 @@ describe.skipIf(process.platform === 'win32').concurrent('typed in the order giv
     const broker = await startBroker();
     closers.push(() => broker.stop());
     const shell = newShell(broker.bootstrapServers);
-    const own = await ownNode();
+    const own = await localNode();
     fs.writeFileSync(path.join(shell.folder, 'server.properties'), own.properties);
     const soon = "SOON='--override group.initial.rebalance.delay.ms=0'";
     const told = await type(shell, README, own.places, soon);
@@ -155,7 +155,7 @@ describe.skipIf(process.platform === 'win32').concurrent('typed in the order giv
     expect(told.get('kts consumer-groups --list')).toBe('readers\n');
     expect(told.get('kts server-start server.properties')).toMatch(/works\n$/);
 
-    const another = await ownNode();
+    const another = await localNode();
     fs.mkdirSync(path.join(shell.folder, 'kafka/config'), { recursive: true });
     const file = moved(another.properties, [['log.dirs=data', 'log.dirs=data2']]);
     fs.writeFileSync(path.join(shell.folder, 'kafka/config/server.properties'), file);

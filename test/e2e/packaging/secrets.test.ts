@@ -53,12 +53,12 @@ async function configure(admin: string): Promise<void> {
     '--add-config',
     `listener.name.other.ssl.keystore.password=${run.secret('the password of a broker')}`,
   );
-  for (const manner of ['own', 'strict'] as const) {
+  for (const mode of ['default', 'strict'] as const) {
     for (const whose of [
       ['--entity-type', 'users'],
       ['--entity-type', 'brokers', '--entity-name', '1', '--all'],
     ]) {
-      await run.kts(['configs', '--describe', ...whose], { as: admin, manner });
+      await run.kts(['configs', '--describe', ...whose], { as: admin, mode });
     }
   }
   await run.kts(['configs', '--describe', '--broker', '1', '--all', '--output', 'json'], { as: admin });
@@ -84,8 +84,8 @@ async function logIn(adminPassword: string): Promise<void> {
     run.withToken(run.token('an expired token', -1)),
   ];
   for (const as of refused) {
-    for (const manner of ['own', 'strict'] as const) {
-      expect((await run.kts(['topics', '--list'], { as, manner })).exitCode).toBe(manner === 'own' ? REFUSED : 1);
+    for (const mode of ['default', 'strict'] as const) {
+      expect((await run.kts(['topics', '--list'], { as, mode })).exitCode).toBe(mode === 'default' ? REFUSED : 1);
     }
   }
   await failBeforeLogIn();

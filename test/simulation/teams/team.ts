@@ -26,12 +26,12 @@ export interface TeamResult {
   readonly counts: Readonly<Record<string, number | string>>;
 }
 
-interface Manner {
+interface Mode {
   readonly protocol: 'classic' | 'consumer';
   readonly assignors: readonly string[];
 }
 
-const MANNERS: readonly Manner[] = [
+const MODES: readonly Mode[] = [
   { protocol: 'classic', assignors: ['range', 'cooperative-sticky'] },
   { protocol: 'classic', assignors: ['range'] },
   { protocol: 'classic', assignors: ['cooperative-sticky'] },
@@ -39,7 +39,7 @@ const MANNERS: readonly Manner[] = [
   { protocol: 'consumer', assignors: ['range'] },
 ];
 
-const CALM = ['roll', 'roll', 'up', 'down', 'partitions', 'topic', 'manner'] as const;
+const CALM = ['roll', 'roll', 'up', 'down', 'partitions', 'topic', 'mode'] as const;
 const ROUGH = [...CALM, 'kill', 'kill', 'hold', 'brokers', 'brokers', 'delete'] as const;
 
 class Team {
@@ -56,7 +56,7 @@ class Team {
   readonly #workMs: number;
   readonly #nodes: readonly SimNode[];
   readonly #slowShare: number;
-  #manner: Manner;
+  #mode: Mode;
   #isWriting = true;
   isSettled = false;
   isOver = false;
@@ -81,7 +81,7 @@ class Team {
     this.isStatic = this.random.chance(0.3);
     this.#hasPattern = this.random.chance(0.3);
     this.#workMs = this.random.pick([0, 5, 20]);
-    this.#manner = this.random.pick(MANNERS);
+    this.#mode = this.random.pick(MODES);
   }
 
   say(text: string): void {
@@ -182,11 +182,11 @@ class Team {
       if (error) this.world.fail(String(error));
       this.#topics.set(topic, count);
     } else if (what === 'topic' && this.#hasPattern) await this.#makeTopic(admin, `orders-${this.#topicCount++}`);
-    else if (what === 'manner' && !this.isStatic) {
+    else if (what === 'mode' && !this.isStatic) {
       // Those are what a deployment may change one instance at a time.
-      const isClassic = this.#manner.protocol === 'classic';
-      const next = isClassic ? MANNERS.find(({ protocol }) => protocol === 'consumer') : MANNERS[0];
-      this.#manner = next as Manner;
+      const isClassic = this.#mode.protocol === 'classic';
+      const next = isClassic ? MODES.find(({ protocol }) => protocol === 'consumer') : MODES[0];
+      this.#mode = next as Mode;
       await this.#roll(wait);
     } else if (what === 'roll') await this.#roll(wait);
     else if (what === 'kill') await this.#kill(random.int(this.#seats.length), wait);
@@ -257,7 +257,7 @@ class Team {
     const host = this.#seats[seat]?.host ?? this.#network.host(`s${seat}`);
     const one = this.#seats[seat] ?? { host, instance: null };
     this.#seats[seat] = one;
-    const { protocol, assignors } = this.#manner;
+    const { protocol, assignors } = this.#mode;
     const settings: Partial<ConsumerSettings> = { groupProtocol: protocol, assignors };
     const style: Style = this.random.pick(STYLES);
     return new Promise((resolve) => {

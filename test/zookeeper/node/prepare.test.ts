@@ -145,7 +145,7 @@ describe('a zoo.cfg', () => {
   it("of one answers ZooKeeper's shell before there is a broker", async () => {
     const stdin = 'ls /brokers/ids\nls /brokers/topics\nget /own\ncreate /own x\nls /zookeeper\n';
     const words = ['zk-cli', '--', '-server', `127.0.0.1:${await startEnsemble()}`];
-    const { stdout, stderr } = await runTool(words, { manner: 'strict', stdin });
+    const { stdout, stderr } = await runTool(words, { mode: 'strict', stdin });
     expect(stdout).toBe('[]\n[config, quota]\n');
     expect(stderr.match(/no broker runs that could tell/g)).toHaveLength(3);
   });

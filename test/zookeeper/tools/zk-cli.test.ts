@@ -25,7 +25,7 @@ afterAll(() => home.remove());
 /** One command, as its words. */
 async function zk(...words: readonly string[]) {
   const { stdout, stderr, exitCode } = await runTool(['zk-cli', '--', '-server', server, ...words], {
-    manner: 'strict',
+    mode: 'strict',
   });
   return { lines: stdout.trimEnd().split('\n'), said: stderr.trimEnd().split('\n').slice(2), exitCode };
 }
@@ -33,7 +33,7 @@ async function zk(...words: readonly string[]) {
 /** Several lines, as they are typed. */
 async function typed(...lines: readonly string[]) {
   const stdin = `${lines.join('\n')}\n`;
-  const { stdout, stderr, exitCode } = await runTool(['zk-cli', '--', '-server', server], { manner: 'strict', stdin });
+  const { stdout, stderr, exitCode } = await runTool(['zk-cli', '--', '-server', server], { mode: 'strict', stdin });
   return { lines: stdout.trimEnd().split('\n'), said: stderr.trimEnd().split('\n').slice(2), exitCode };
 }
 
@@ -50,7 +50,7 @@ describe("ZooKeeper's shell", () => {
   });
 
   it('says what it is in one line, wherever its output goes', async () => {
-    const { stderr } = await runTool(['zk-cli', '--', '-server', server, 'ls', '/'], { manner: 'strict' });
+    const { stderr } = await runTool(['zk-cli', '--', '-server', server, 'ls', '/'], { mode: 'strict' });
     expect(stderr.match(/there is no ZooKeeper any more/g)).toHaveLength(1);
   });
 
@@ -124,7 +124,7 @@ describe("ZooKeeper's shell", () => {
   });
 
   it('says how to get an answer where nobody gives one', async () => {
-    const nobody = await runTool(['zk-cli', '--', '-server', '127.0.0.1:1', 'ls', '/'], { manner: 'strict' });
+    const nobody = await runTool(['zk-cli', '--', '-server', '127.0.0.1:1', 'ls', '/'], { mode: 'strict' });
     expect(nobody.stderr).toContain('no controller answers at 127.0.0.1:1\nzkServer.sh start runs one');
     expect(nobody.exitCode).toBe(1);
   });

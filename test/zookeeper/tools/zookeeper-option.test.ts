@@ -22,7 +22,7 @@ afterAll(() => home.remove());
 
 /** The words of kafka-topics.sh, behind --zookeeper. */
 function strict(words: readonly string[], env: Readonly<Record<string, string>> = {}, host = '127.0.0.1') {
-  return runTool(['topics', '--zookeeper', `${host}:${port}/kafka`, ...words], { manner: 'strict', env });
+  return runTool(['topics', '--zookeeper', `${host}:${port}/kafka`, ...words], { mode: 'strict', env });
 }
 
 const describeTopic = async () => (await strict(['--describe', '--topic', 't'])).stdout.split('\n')[0];

@@ -3,7 +3,7 @@ import { dirname, join, resolve } from 'node:path';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { decodeText } from '../../../base/text-encoding.ts';
 import type { CommandContext } from '../../../console/command.ts';
-import { profilesPath } from '../../../console/defaults.ts';
+import { profilesPath } from '../../../console/connection/profiles.ts';
 import type { ParsedOptions } from '../../../console/parser/parsed-options.ts';
 import { nodeProcesses } from '../../../runtime/processes.ts';
 import type { LocalNode } from '../layout.ts';

@@ -51,7 +51,7 @@ async function askShell([option = '', snapshot = '', ...words]: readonly string[
 }
 
 async function compare(words: readonly string[]): Promise<void> {
-  const ours = await runTool(words, { manner: 'strict' });
+  const ours = await runTool(words, { mode: 'strict' });
   for (let left = words[0] === 'metadata-shell' ? MOST_TRIES : 1; left > 0; left--) {
     if (await isSame(words, ours, left === 1)) break;
   }
@@ -107,7 +107,7 @@ async function compareTree(snapshot: string): Promise<void> {
   const ask = (...words: string[]) => compare(['metadata-shell', '--snapshot', snapshot, ...words]);
   await ask('tree', '/');
   await ask('find', '/');
-  const { stdout } = await runTool(['metadata-shell', '--snapshot', snapshot, 'find', '/'], { manner: 'strict' });
+  const { stdout } = await runTool(['metadata-shell', '--snapshot', snapshot, 'find', '/'], { mode: 'strict' });
   const nodes = stdout.split('\n').filter((node) => node.startsWith('/'));
   await ask('ls', ...nodes);
   await ask('cat', ...nodes);

@@ -75,6 +75,6 @@ function rowsOf(options: readonly OptionRow[]): Record<string, string> {
   return Object.fromEntries(options.flatMap((row) => row.names.map((name) => [name, takes(row)])));
 }
 
-function takes({ arg, many, own }: OptionRow): string {
-  return `${arg}${many ? ' many' : ''}${own === true ? ' own' : ''}`;
+function takes({ arg, many, ktsOnly }: OptionRow): string {
+  return `${arg}${many ? ' many' : ''}${ktsOnly === true ? ' own' : ''}`;
 }

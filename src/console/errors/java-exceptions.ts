@@ -1,0 +1,32 @@
+/** Prints exceptions like Java. */
+import { UnreachableError } from '../../client/unreachable-error.ts';
+import { AuthenticationError } from '../../protocol/authentication-error.ts';
+import { errorRow } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import type { CommandError } from '../command-error.ts';
+
+/** The class of the exception that Kafka's client would throw. */
+export function javaClass(error: unknown): string {
+  if (error instanceof AuthenticationError) return `org.apache.kafka.common.errors.${error.exception}`;
+  // The client names the unknown topic or address, whereas Java's producer reports a timeout.
+  const isTimeout =
+    error instanceof UnreachableError ||
+    (error instanceof KafkaError && /not present in metadata after \d+ ms/.test(error.message));
+  if (!isTimeout && !(error instanceof KafkaError)) return 'org.apache.kafka.common.KafkaException';
+  return `org.apache.kafka.common.errors.${isTimeout ? 'TimeoutException' : errorRow((error as KafkaError).code).exception}`;
+}
+
+/** The form is `org.apache.kafka.common.errors.X: message`. */
+export function javaText(error: unknown): string {
+  if (!(error instanceof KafkaError)) return error instanceof Error ? error.message : String(error);
+  return `${javaClass(error)}: ${error instanceof AuthenticationError ? error.kafkaMessage : error.message}`;
+}
+
+/** What Kafka's tools say of a request that came to nothing: the cause's class and words. Other failures in their own words. */
+export function failureText({ cause, strictText }: Pick<CommandError, 'cause' | 'strictText'>): string {
+  if (cause instanceof UnreachableError) {
+    const text = `Timed out waiting for a node assignment. Call: ${cause.doing}`;
+    return `org.apache.kafka.common.errors.TimeoutException: ${text}`;
+  }
+  return cause instanceof KafkaError && strictText === cause.message ? javaText(cause) : strictText;
+}

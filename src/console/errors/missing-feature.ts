@@ -1,0 +1,17 @@
+/** Brokers that lack a whole feature refuse single requests of it: this says what that means. */
+import { EXIT } from '../../base/kts-error.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { CommandError } from '../command-error.ts';
+
+/** Returns every other error as it is. */
+export function missingFeature(feature: string, error: unknown): unknown {
+  if (!(error instanceof KafkaError) || error.code !== ErrorCode.UNSUPPORTED_VERSION) return error;
+  return new CommandError(`these brokers have no ${feature}`, {
+    stage: 'run',
+    exitCode: EXIT.refused,
+    hint: 'they are too old, or it is turned off: kts features describe shows the levels, kts features upgrade raises them',
+    strictText: error.message,
+    cause: error,
+  });
+}

@@ -1,0 +1,143 @@
+/**
+ * The whole command that mistaken words probably mean: names of Kafka's scripts, verbs where kts has a noun, and actions
+ * without their dashes. It is only said, never run.
+ */
+import { nearestWord } from '../../base/nearest.ts';
+import type { ToolTable } from '../options/table.ts';
+import { plainName } from '../parser/parsed-options.ts';
+import { shellQuoted } from '../shell-words.ts';
+
+/** What people call an action, by the name of the option. */
+const ACTIONS: Readonly<Record<string, readonly string[]>> = {
+  list: ['ls', 'show', 'get'],
+  describe: ['desc', 'show', 'get', 'info', 'status', 'lag'],
+  create: ['add', 'new', 'make'],
+  add: ['create', 'new', 'grant', 'allow'],
+  alter: ['set', 'edit', 'update', 'change', 'modify'],
+  delete: ['rm', 'remove', 'del', 'drop'],
+  remove: ['rm', 'delete', 'del', 'revoke'],
+  'reset-offsets': ['reset', 'seek', 'rewind'],
+  generate: ['plan'],
+  execute: ['run', 'apply', 'start'],
+  verify: ['check', 'status'],
+  cancel: ['stop', 'abort'],
+};
+
+/** Commands by what people call them, with the words that they imply. */
+const COMMANDS: Readonly<Record<string, readonly [string, ...string[]]>> = {
+  produce: ['console-producer'],
+  producer: ['console-producer'],
+  send: ['console-producer'],
+  publish: ['console-producer'],
+  pub: ['console-producer'],
+  write: ['console-producer'],
+  consume: ['console-consumer'],
+  consumer: ['console-consumer'],
+  read: ['console-consumer'],
+  subscribe: ['console-consumer'],
+  sub: ['console-consumer'],
+  start: ['server-start'],
+  run: ['server-start'],
+  serve: ['server-start'],
+  server: ['server-start'],
+  broker: ['server-start'],
+  up: ['server-start'],
+  stop: ['server-stop'],
+  down: ['server-stop'],
+  format: ['storage', 'format'],
+  status: ['cluster', 'status'],
+  topic: ['topics'],
+  group: ['consumer-groups'],
+  'consumer-group': ['consumer-groups'],
+  config: ['configs'],
+  acl: ['acls'],
+  offset: ['get-offsets'],
+  offsets: ['get-offsets'],
+  quorum: ['metadata-quorum', 'describe'],
+  controllers: ['metadata-quorum', 'describe'],
+  brokers: ['cluster', 'list-endpoints'],
+  nodes: ['cluster', 'list-endpoints'],
+  reassign: ['reassign-partitions'],
+  elect: ['leader-election'],
+  perf: ['producer-perf-test'],
+};
+
+function optionNamed(table: ToolTable, name: string): boolean {
+  return table.options.some((row) => row.arg !== 'required' && plainName(row.names[0] as string) === name);
+}
+
+/** The option of the tool that a word without dashes means. */
+function actionOf(table: ToolTable, word: string): string | undefined {
+  if (Object.hasOwn(ACTIONS, word) && optionNamed(table, word)) return word;
+  return Object.keys(ACTIONS).find((name) => ACTIONS[name]?.includes(word) && optionNamed(table, name));
+}
+
+function line(words: readonly string[]): string {
+  return `kts ${words.map(shellQuoted).join(' ')}`;
+}
+
+/** `create x` for `--create x`; and `--describe` for the subcommand `describe`. */
+function wordsWithAction(table: ToolTable, argv: readonly string[]): readonly string[] | undefined {
+  const [first = '', ...rest] = argv;
+  if (table.subcommands.length > 0) {
+    const name = first.replace(/^--/, '');
+    const isSubcommand = name !== first && table.subcommands.some((sub) => sub.name === name);
+    return isSubcommand ? [name, ...rest] : undefined;
+  }
+  if (first.startsWith('-') || table.takesCommand) return undefined;
+  const action = actionOf(table, first);
+  if (action !== undefined) return [`--${action}`, ...rest];
+  const isGiven = argv.some((word) => word.startsWith('--') && Object.hasOwn(ACTIONS, plainName(word)));
+  return first !== '' && !isGiven && optionNamed(table, 'describe') ? ['--describe', ...argv] : undefined;
+}
+
+/** `argv` are the words after the command's name. */
+export function suggestArguments(table: ToolTable, argv: readonly string[]): string | undefined {
+  const words = wordsWithAction(table, argv);
+  return words === undefined ? undefined : line([table.name, ...words]);
+}
+
+function tableOf(tables: readonly ToolTable[], name: string): ToolTable | undefined {
+  return tables.find((table) => table.name === name);
+}
+
+function commandOf(tables: readonly ToolTable[], word: string): readonly [string, ...string[]] | undefined {
+  const name = word.replace(/\.(?:sh|bat)$/, '').replace(/^kafka-/, '');
+  if (tableOf(tables, name) !== undefined) return [name];
+  const lower = name.toLowerCase();
+  if (Object.hasOwn(COMMANDS, lower)) return COMMANDS[lower];
+  if (/\.properties$/.test(word)) return ['server-start', word];
+  const near = nearestWord(lower, [...tables.map((table) => table.name), ...Object.keys(COMMANDS)]);
+  return near === undefined ? undefined : (COMMANDS[near] ?? [near]);
+}
+
+function isAction(word: string): boolean {
+  return Object.hasOwn(ACTIONS, word) || Object.values(ACTIONS).some((others) => others.includes(word));
+}
+
+/** What an action without a noun is about: `create topic x`, `list groups`, and topics where nothing is said. */
+function withNoun(tables: readonly ToolTable[], verb: string, rest: readonly string[]): readonly string[] | undefined {
+  const [noun = '', ...more] = rest;
+  const [named] = noun.startsWith('-') || noun === '' ? [] : (commandOf(tables, noun) ?? []);
+  const table = named === undefined ? undefined : tableOf(tables, named);
+  const action = table === undefined ? undefined : actionOf(table, verb);
+  if (table !== undefined && action !== undefined) return [table.name, `--${action}`, ...more];
+  const topics = tableOf(tables, 'topics') as ToolTable;
+  const ofTopics = actionOf(topics, verb);
+  return ofTopics === undefined ? undefined : ['topics', `--${ofTopics}`, ...rest];
+}
+
+/** `typed` are all words after `kts`, where the first one is no command. */
+export function suggestCommand(tables: readonly ToolTable[], typed: readonly string[]): string | undefined {
+  const [word = '', ...rest] = typed;
+  const verb = word.toLowerCase();
+  const words = Object.hasOwn(COMMANDS, verb) || !isAction(verb) ? undefined : withNoun(tables, verb, rest);
+  if (words !== undefined) return line(words);
+  const found = commandOf(tables, word);
+  const table = found === undefined ? undefined : tableOf(tables, found[0]);
+  if (found === undefined || table === undefined) return undefined;
+  if (found.length > 1 || rest.length === 0) return line([...found, ...rest]);
+  const [first = ''] = rest;
+  const isMistaken = !first.startsWith('-') && isAction(first);
+  return (isMistaken ? suggestArguments(table, rest) : undefined) ?? line([...found, ...rest]);
+}

@@ -1,0 +1,114 @@
+/** Makes of any expected error one that has messages for both modes. Only what fails loads it. */
+import { AddressError } from '../../base/address-error.ts';
+import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { nearestWord } from '../../base/nearest.ts';
+import { UnreachableError } from '../../client/unreachable-error.ts';
+import { CONFIG_EXCEPTION, ConfigError } from '../../config/config-error.ts';
+import { AuthenticationError } from '../../protocol/authentication-error.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { CommandError } from '../command-error.ts';
+import type { ToolTable } from '../options/table.ts';
+import { OptionError, type OptionErrorKind } from '../parser/option-error.ts';
+import { optionNames } from '../parser/parsed-options.ts';
+
+/** The exceptions of joptsimple, which some tools print. */
+const JAVA_CLASS: Readonly<Record<OptionErrorKind, string>> = {
+  unknown: 'joptsimple.UnrecognizedOptionException',
+  'missing-argument': 'joptsimple.OptionMissingRequiredArgumentException',
+  multiple: 'joptsimple.MultipleArgumentsForOptionException',
+  conversion: 'joptsimple.OptionArgumentConversionException',
+  unavailable: 'joptsimple.UnavailableOptionException',
+  usage: '',
+  choice: '',
+};
+
+/** Our message for an error of the parser. */
+function describeOptionError(error: OptionError, table: ToolTable): CommandError {
+  const help = `kts ${table.name} --help lists the options`;
+  const say = (message: string, hint = help) =>
+    new CommandError(message, {
+      stage: error.kind === 'multiple' || error.kind === 'conversion' ? 'run' : 'usage',
+      exitCode: EXIT.usage,
+      strictText: error.message,
+      exception: JAVA_CLASS[error.kind],
+      hint,
+      cause: error,
+    });
+  switch (error.kind) {
+    case 'unknown': {
+      const { option } = error;
+      const names = optionNames(table);
+      const longer = names.filter((name) => name.startsWith(option));
+      const near = nearestWord(option, names) ?? (longer.length === 1 ? longer[0] : undefined);
+      const typed = option.length === 1 ? `-${option}` : `--${option}`;
+      return say(`unknown option ${typed}`, near === undefined ? help : `did you mean --${near}?`);
+    }
+    case 'missing-argument':
+      return say(`--${error.option} needs a value`);
+    case 'multiple':
+      return say(`--${error.option} was given more than once`, 'give it once');
+    case 'conversion': {
+      const value = /'(.*)'/s.exec(error.message)?.[1] ?? '';
+      return say(`--${error.option} takes a number, not '${value}'`);
+    }
+    case 'choice': {
+      const names = table.subcommands.map((command) => command.name);
+      const near = nearestWord(error.option, names);
+      return say(`${table.name} has no '${error.option}'`, near === undefined ? help : `did you mean ${near}?`);
+    }
+    case 'unavailable':
+      return say(`--${error.option} does not go with these options`);
+    case 'usage':
+      if (error.message !== 'too few arguments' || table.subcommands.length === 0) return say(error.message);
+      return say(`${table.name} needs a subcommand`, `one of ${table.subcommands.map(({ name }) => name).join(', ')}`);
+  }
+}
+
+/** Converts any error to one with messages for both modes. Errors that mean a bug are returned unchanged. */
+export function toCommandError(error: unknown, table: ToolTable): CommandError | undefined {
+  if (error instanceof CommandError) return error;
+  if (error instanceof OptionError) return describeOptionError(error, table);
+  if (error instanceof AuthenticationError) {
+    return new CommandError(error.message, {
+      stage: 'run',
+      exitCode: EXIT.refused,
+      strictText: error.kafkaMessage,
+      cause: error.ofKafka,
+      hint: error.hint,
+    });
+  }
+  if (error instanceof KafkaError) {
+    const silent = error.cause instanceof UnreachableError ? error.cause : null;
+    const exitCode = silent?.exitCode ?? EXIT.refused;
+    return new CommandError(error.message, { stage: 'run', exitCode, cause: error, hint: silent?.hint });
+  }
+  if (error instanceof ConfigError) {
+    return new CommandError(error.message, {
+      stage: 'start',
+      exitCode: error.exitCode,
+      strictText: error.kafkaMessage,
+      exception: error.exception,
+      cause: error,
+      hint: error.hint,
+    });
+  }
+  if (error instanceof AddressError) {
+    return new CommandError(error.message, {
+      stage: 'start',
+      exitCode: error.exitCode,
+      strictText: error.strictText,
+      exception: CONFIG_EXCEPTION,
+      cause: error,
+      hint: error.hint,
+    });
+  }
+  if (error instanceof KtsError) {
+    return new CommandError(error.message, {
+      stage: error.exitCode === EXIT.unreachable ? 'run' : 'start',
+      exitCode: error.exitCode,
+      cause: error,
+      hint: error.hint,
+    });
+  }
+  return undefined;
+}

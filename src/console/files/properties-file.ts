@@ -1,0 +1,55 @@
+/** Properties as the command line and files give them: `key=value`. */
+import { EXIT } from '../../base/kts-error.ts';
+import type { CommandContext } from '../command.ts';
+import { CommandError } from '../command-error.ts';
+
+/** As in Kafka's tools, an argument without `=` is a key with an empty value. */
+export function parsePairs(words: readonly string[]): Map<string, string> {
+  const pairs = new Map<string, string>();
+  for (const word of words) {
+    const equals = word.indexOf('=');
+    if (equals < 0) pairs.set(word, '');
+    else pairs.set(word.slice(0, equals), word.slice(equals + 1));
+  }
+  return pairs;
+}
+
+/** Reads a properties file, and warns of values that Java reads differently than intended. */
+export async function readPropertiesFile(context: CommandContext, path: string): Promise<Map<string, string>> {
+  const properties = await readProperties(context, path);
+  await warnAboutLiterals(context, path, properties);
+  return properties;
+}
+
+export async function warnAboutLiterals(
+  { mode, output }: CommandContext,
+  path: string,
+  properties: ReadonlyMap<string, string>,
+): Promise<void> {
+  const { literalValues } = await import('../../config/sources/literal-values.ts');
+  const start = mode === 'default' ? 'kts:' : 'WARN';
+  for (const line of literalValues(properties)) output.err(`${start} ${path}: ${line}\n`);
+}
+
+/** Like readPropertiesFile, but the caller reports the errors. */
+export async function readProperties(context: CommandContext, path: string): Promise<Map<string, string>> {
+  const { parseProperties } = await import('../../config/sources/properties.ts');
+  let content: Buffer;
+  try {
+    content = context.runtime.files.readFileSync(path);
+  } catch (error) {
+    const absent = (error as NodeJS.ErrnoException).code === 'ENOENT';
+    throw new CommandError(
+      absent ? `there is no file ${path}` : `${path} cannot be read: ${(error as Error).message}`,
+      {
+        stage: 'start',
+        strictText: path,
+        exception: 'java.nio.file.NoSuchFileException',
+        hint: 'name a file of key=value lines',
+        ...(absent ? { exitCode: EXIT.notFound } : {}),
+        cause: error,
+      },
+    );
+  }
+  return parseProperties(content);
+}

@@ -1,0 +1,26 @@
+/**
+ * Options that Kafka's tools with subcommands accept only before the subcommand. Default mode accepts them anywhere.
+ */
+import {
+  BROKERS,
+  COMMAND_CONFIG,
+  CONTROLLERS,
+  type Exclusive,
+  flag,
+  type OptionRow,
+  type Subcommand,
+} from './table.ts';
+
+export const SHORT_HELP = flag('--help', 'print this page', { short: '-h' });
+const CONNECTION: readonly OptionRow[] = [BROKERS, CONTROLLERS, COMMAND_CONFIG];
+export const IN_FRONT: readonly OptionRow[] = [SHORT_HELP, ...CONNECTION];
+export const ONE_BOOTSTRAP: Exclusive = {
+  options: ['--bootstrap-server', '--bootstrap-controller'],
+  oneRequired: false,
+};
+
+/** A subcommand that connects to a cluster. */
+export function withConnection(command: Omit<Subcommand, 'exclusive'>): Subcommand {
+  const anywhere = CONNECTION.map((row) => ({ ...row, ktsOnly: true }));
+  return { ...command, options: [...command.options, ...anywhere], exclusive: [] };
+}

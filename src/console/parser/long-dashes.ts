@@ -1,0 +1,26 @@
+/**
+ * Web pages and word processors replace two hyphens by one long dash, and people copy commands from there. Where the
+ * name of an option follows such a dash, it is read as that option.
+ */
+import type { CommandContext } from '../command.ts';
+import { isOldOption } from '../old-habits.ts';
+import type { ToolTable } from '../options/table.ts';
+import { optionNames } from './parsed-options.ts';
+
+const DASHES = /^[\u2010-\u2015\u2212]+(?=[a-zA-Z])/;
+
+/** The arguments with their long dashes replaced. The replacement is reported. */
+export function withoutLongDashes(table: ToolTable, argv: readonly string[], { output }: CommandContext): string[] {
+  const names = new Set(['help', 'version', ...optionNames(table)]);
+  const read: string[] = [];
+  const words = argv.map((word) => {
+    const rest = word.replace(DASHES, '');
+    const name = rest.replace(/=.*$/s, '');
+    if (rest === word || !(names.has(name) || isOldOption(name))) return word;
+    const meant = `${name.length === 1 ? '-' : '--'}${rest}`;
+    read.push(meant);
+    return meant;
+  });
+  if (read.length > 0) output.err(`kts: long dashes are read as hyphens: ${read.join(' ')}\n`);
+  return words;
+}

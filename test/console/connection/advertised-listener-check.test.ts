@@ -1,0 +1,90 @@
+/** An address that a broker names and that nobody can reach is given up on; a broker that is away is not. */
+import { beforeEach, describe, expect, it } from 'vitest';
+import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
+import type { CommandContext } from '../../../src/console/command.ts';
+import { AdvertisedListenerCheck } from '../../../src/console/connection/advertised-listener-check.ts';
+import { LinkError } from '../../../src/network/client/link.ts';
+import { ManualTime } from '../../support/manual-time.ts';
+
+let time: ManualTime;
+let given: Error[];
+
+beforeEach(() => {
+  time = new ManualTime();
+  given = [];
+});
+
+function watchOf(bootstrap: string, named: readonly string[], reachable: readonly string[], code: string) {
+  const context = { runtime: { clock: time } } as unknown as CommandContext;
+  const watch = new AdvertisedListenerCheck(context, bootstrap, (error) => given.push(error));
+  const address = (text: string) => ({ host: text.replace(/:\d+$/, ''), port: Number(/\d+$/.exec(text)?.[0]) });
+  watch.cluster = {
+    metadata: { brokers: named.map((text, id) => ({ id, rack: null, ...address(text) })) },
+  } as unknown as ClusterClient;
+  return (text: string, sleepMs = 0, speaks?: string) => {
+    time.sleep(sleepMs);
+    const failure =
+      speaks === undefined
+        ? Object.assign(new Error(code), { code })
+        : new LinkError(`it speaks ${speaks}`, { speaks });
+    const error = reachable.includes(text) ? null : failure;
+    watch.heard({ address: address(text), error });
+  };
+}
+
+describe('an address that a broker names', () => {
+  it('is given up on soon when nobody knows the host', () => {
+    const connect = watchOf('127.0.0.1:1', ['inside:2'], ['127.0.0.1:1'], 'ENOTFOUND');
+    connect('127.0.0.1:1');
+    connect('inside:2');
+    expect(given).toEqual([]);
+    connect('inside:2', 1_000);
+    expect(given[0]?.message).toBe(
+      '127.0.0.1:1 answers, but says that clients shall use inside:2, which cannot be reached from here: unknown host',
+    );
+    expect(given[0]).toMatchObject({ exitCode: 5, hint: expect.stringContaining('advertised.listeners') });
+  });
+
+  it('gets longer when it refuses: it may be starting', () => {
+    const connect = watchOf('10.0.0.1:1', ['127.0.0.1:2'], ['10.0.0.1:1'], 'ECONNREFUSED');
+    connect('10.0.0.1:1');
+    connect('127.0.0.1:2');
+    connect('127.0.0.1:2', 2_000);
+    expect(given).toEqual([]);
+    connect('127.0.0.1:2', 3_000);
+    expect(given[0]).toMatchObject({ hint: expect.stringContaining('its own machine') });
+  });
+
+  it.each([
+    ['another named address works', '127.0.0.1:1', ['a:1', 'b:1'], ['127.0.0.1:1', 'a:1'], ['127.0.0.1:1', 'a:1']],
+    ['the bootstrap address is a named one', 'a:1', ['a:1', 'b:1'], ['a:1'], ['a:1']],
+    ['nobody has answered at all', '127.0.0.1:1', ['b:1'], [], ['127.0.0.1:1']],
+    ['it is no longer named', '127.0.0.1:1', ['a:1'], ['127.0.0.1:1'], ['127.0.0.1:1']],
+  ])('is not given up on when %s', (_, bootstrap, named, reachable, first) => {
+    const connect = watchOf(bootstrap, named, reachable, 'ENOTFOUND');
+    for (const address of first) connect(address);
+    connect('b:1');
+    connect('b:1', 60_000);
+    expect(given).toEqual([]);
+  });
+});
+
+describe('an address where something else is spoken', () => {
+  it('is given up on at once, with the protocol named', () => {
+    const connect = watchOf('a:1', [], [], '');
+    connect('a:1', 0, 'TLS');
+    expect(given[0]).toMatchObject({
+      message: 'a:1 is no plain listener of a broker: it speaks TLS',
+      exitCode: 5,
+      hint: expect.stringContaining('security.protocol=SSL'),
+    });
+  });
+
+  it('is passed over while another one may answer', () => {
+    const connect = watchOf('a:1,b:1', [], ['b:1'], '');
+    connect('a:1', 0, 'TLS');
+    connect('b:1');
+    connect('a:1', 60_000, 'TLS');
+    expect(given).toEqual([]);
+  });
+});

@@ -1,0 +1,21 @@
+/** Which controllers a command knows once it is connected. */
+import { expect, it } from 'vitest';
+import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
+import { Metadata } from '../../../src/client/cluster/metadata.ts';
+import type { CommandContext } from '../../../src/console/command.ts';
+import { activeController } from '../../../src/console/connection/connect-either.ts';
+
+it('knows each controller while there is no active one, since each tells its own configs and log levels', async () => {
+  const metadata = new Metadata();
+  const brokers = [1, 2].map((brokerId) => ({
+    brokerId,
+    host: `c${brokerId}`,
+    port: 9093,
+    rack: null,
+    isFenced: false,
+  }));
+  const call = async () => ({ errorCode: 0, clusterId: 'c', controllerId: -1, brokers });
+  const any = { metadata, call } as unknown as ClusterClient;
+  expect(await activeController({} as CommandContext, any)).toBe(any);
+  expect(metadata.broker(2)).toMatchObject({ host: 'c2', port: 9093 });
+});

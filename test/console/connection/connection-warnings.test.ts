@@ -1,0 +1,58 @@
+/** The lines on stderr about addresses that cannot be reached: one when it begins, one when it is over. */
+import { beforeEach, expect, it } from 'vitest';
+import type { CommandContext } from '../../../src/console/command.ts';
+import { ConnectionWarnings } from '../../../src/console/connection/connection-warnings.ts';
+import { ManualTime } from '../../support/manual-time.ts';
+import { MemoryOutput } from '../../support/run-tool.ts';
+
+const address = { host: 'queue', port: 9092 };
+const refused = Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' });
+let time: ManualTime;
+let output: MemoryOutput;
+let isClosed: boolean;
+
+beforeEach(() => {
+  time = new ManualTime();
+  output = new MemoryOutput({});
+  isClosed = false;
+});
+
+function newsIn(mode: 'default' | 'strict'): ConnectionWarnings {
+  const context = { mode, output, runtime: { timers: time } } as unknown as CommandContext;
+  return new ConnectionWarnings(context, () => isClosed);
+}
+
+it('names the address and the reason within a second, and tells when it works again', () => {
+  const news = newsIn('default');
+  news.heard({ address, error: refused });
+  time.advance(800);
+  expect(output.errors).toBe('kts: queue:9092 cannot be reached: connection refused; trying again\n');
+  news.heard({ address, error: refused });
+  news.heard({ address, error: null });
+  time.advance(5_000);
+  expect(output.errors.split('\n').slice(1)).toEqual(['kts: queue:9092 works again', '']);
+});
+
+it("writes as Kafka's log does in strict mode", () => {
+  newsIn('strict').heard({ address, error: refused });
+  time.advance(800);
+  expect(output.errors).toBe(
+    'WARN Connection to node queue:9092 could not be established. Node may not be available. (connection refused)\n',
+  );
+});
+
+it.each([
+  ['it was over within a moment', (news: ConnectionWarnings) => news.heard({ address, error: null })],
+  [
+    'the client was closed',
+    () => {
+      isClosed = true;
+    },
+  ],
+])('says nothing when %s', (_, then) => {
+  const news = newsIn('default');
+  news.heard({ address, error: refused });
+  then(news);
+  time.advance(5_000);
+  expect(output.errors).toBe('');
+});

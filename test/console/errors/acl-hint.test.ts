@@ -1,0 +1,48 @@
+/** Who may not do something, or whose brokers lack a feature, is told the way out. */
+import { expect, it } from 'vitest';
+import { tableOf } from '../../../src/commands/all-options.ts';
+import type { CommandContext } from '../../../src/console/command.ts';
+import { CommandError } from '../../../src/console/command-error.ts';
+import { aclHint } from '../../../src/console/errors/acl-hint.ts';
+import { missingFeature } from '../../../src/console/errors/missing-feature.ts';
+import { partialFailure } from '../../../src/console/errors/partial-failure.ts';
+import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { KafkaError } from '../../../src/protocol/kafka-error.ts';
+import { MemoryOutput } from '../../support/run-tool.ts';
+
+it.each([
+  ['TOPIC_AUTHORIZATION_FAILED', 'topic'],
+  ['GROUP_AUTHORIZATION_FAILED', 'group'],
+  ['CLUSTER_AUTHORIZATION_FAILED', 'cluster'],
+  ['TRANSACTIONAL_ID_AUTHORIZATION_FAILED', 'transactional-id'],
+] as const)('%s names a command that kts has', (name, option) => {
+  const [, words = ''] = aclHint(new KafkaError(ErrorCode[name], ''))?.split('kts acls ') ?? [];
+  expect(parseJoptsimple(tableOf('acls')?.options ?? [], words.split(' ')).has(option)).toBe(true);
+});
+
+it('is silent about other errors', () => {
+  expect(aclHint(new KafkaError(ErrorCode.INVALID_TOPIC_EXCEPTION, ''))).toBeUndefined();
+});
+
+it('is told also where a command has its own words for the refusal', () => {
+  const cause = new KafkaError(ErrorCode.GROUP_AUTHORIZATION_FAILED, '');
+  expect(new CommandError('no offsets', { stage: 'run', cause }).hint).toContain('kts acls --add');
+  expect(new CommandError('no offsets', { stage: 'run', cause, hint: 'see the log' }).hint).toBe('see the log');
+});
+
+it('counts more than a look at what was not done', () => {
+  const context = { output: new MemoryOutput({}) } as unknown as CommandContext;
+  const hintFor = (code: number) =>
+    partialFailure(context, ['g was not deleted'], { of: 1, hint: 'see the group', cause: new KafkaError(code, '') })
+      ?.hint;
+  expect(hintFor(ErrorCode.GROUP_AUTHORIZATION_FAILED)).toContain('kts acls --add');
+  expect(hintFor(ErrorCode.NON_EMPTY_GROUP)).toBe('see the group');
+});
+
+it('a feature may be turned off, in the brokers of kts as in those of Kafka', () => {
+  expect(missingFeature('share groups', new KafkaError(ErrorCode.UNSUPPORTED_VERSION, 'not here'))).toMatchObject({
+    message: 'these brokers have no share groups',
+    hint: expect.stringContaining('kts features upgrade'),
+  });
+});

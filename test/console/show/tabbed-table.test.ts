@@ -1,0 +1,9 @@
+import { expect, it } from 'vitest';
+import { columns } from '../../../src/console/groups/columns.ts';
+import { tabbedTable } from '../../../src/console/show/tabbed-table.ts';
+
+it('Kafka’s tables have as many rows as a cluster gives them', () => {
+  const rows = new Array<string[]>(600_000).fill(['group']);
+  expect(tabbedTable(rows).at(-1)).toBe('group\t');
+  expect(columns(rows, [6]).slice(-7)).toBe('group \n');
+});
