@@ -5,9 +5,6 @@ import { describe, expect, it } from 'vitest';
 import type { PromisedFields } from './promised/fields.ts';
 import { type Surface, surface } from './promised/surface.ts';
 
-const promised = JSON.parse(
-  fs.readFileSync(path.join(import.meta.dirname, 'promised', 'd51729f.json'), 'utf8'),
-) as Surface;
 const today = await surface();
 
 /** Every path of `old` that `now` lacks or has with another value. */
@@ -20,7 +17,11 @@ function missing(old: unknown, now: unknown, at = ''): readonly string[] {
   );
 }
 
-describe('programs and scripts that worked with commit d51729f', () => {
+describe.each(['d51729f', '7f3471f5'])('programs and scripts that worked with commit %s', (commit) => {
+  const promised = JSON.parse(
+    fs.readFileSync(path.join(import.meta.dirname, 'promised', `${commit}.json`), 'utf8'),
+  ) as Surface;
+
   it('find every export with its members', () => {
     expect(missing(promised.exports, today.exports)).toEqual([]);
     expect(missing(promised.objects, today.objects)).toEqual([]);

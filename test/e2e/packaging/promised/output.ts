@@ -43,6 +43,49 @@ const LINES = [
   'storage version-mapping --output json',
   'storage feature-dependencies --feature transaction.version=2 --output json',
   'topics --delete orders --output json',
+  'topics --create payments --partitions 2 --output json',
+  'console-producer payments --reader-property parse.key=true --reader-property key.separator=:',
+  'console-consumer payments --group billing --from-beginning --max-messages 2',
+  'lag --output json',
+  'lag --output csv',
+  'lag billing --output json',
+  'lag billing --output csv',
+  'groups --output json',
+  'groups --output csv',
+  'get-offsets payments --output json',
+  'get-offsets payments --output csv',
+  'tail payments --output json',
+  'tail payments --output csv',
+  'grep 1 payments --output json',
+  'grep 1 payments --output csv',
+  'log-dirs --describe --output json',
+  'log-dirs --describe --output csv',
+  'features describe --output json',
+  'features describe --output csv',
+  'metadata-quorum describe --status --output json',
+  'metadata-quorum describe --status --output csv',
+  'metadata-quorum describe --replication --output json',
+  'metadata-quorum describe --replication --output csv',
+  'broker-api-versions --output json',
+  'broker-api-versions --output csv',
+  'transactions list --output json',
+  'transactions list --output csv',
+  'transactions describe-producers --topic payments --partition 0 --output json',
+  'transactions describe-producers --topic payments --partition 0 --output csv',
+  'share-groups --list --output json',
+  'share-groups --list --output csv',
+  'streams-groups --list --output json',
+  'streams-groups --list --output csv',
+  'client-metrics --list --output json',
+  'client-metrics --list --output csv',
+  'lag billing --max 0',
+  'grep -q absent payments',
+  'export payments',
+  'copy payments payments-copy --output json',
+  'ready --output json',
+  'top --output json',
+  'client-metrics --alter --name all --interval 1000',
+  'client-metrics --describe --output json',
 ];
 
 export type PrintedData = Readonly<Record<string, readonly string[]>>;
@@ -62,9 +105,11 @@ export async function printedData(
 
 function partsOf(line: string, stdout: string): readonly string[] {
   if (line.endsWith('csv')) return (stdout.split('\n')[0] ?? '').split(',').map((name, at) => `column ${at}: ${name}`);
-  if (!line.endsWith('json') || stdout === '') return [];
+  if (!/^export|json$/.test(line) || stdout === '') return [];
   // Records are a line each.
-  const text = line.startsWith('console-consumer') ? `[${stdout.trimEnd().split('\n').join(',')}]` : stdout;
+  const text = /^(console-consumer|tail|grep|export) /.test(line)
+    ? `[${stdout.trimEnd().split('\n').join(',')}]`
+    : stdout;
   return [...new Set(pathsOf(JSON.parse(text)))].sort();
 }
 

@@ -57,6 +57,7 @@ async function objects(): Promise<Record<string, readonly string[]>> {
     admin: connected.admin,
     producer: connected.producer(),
     consumer: connected.consumer(),
+    shareConsumer: connected.shareConsumer({ groupId: 'workers' }),
   };
   const members = Object.fromEntries(Object.entries(given).map(([name, value]) => [name, membersOf(value)]));
   await connected.close();
