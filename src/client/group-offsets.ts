@@ -1,25 +1,41 @@
 /** The committed offsets of many groups, with two requests to each broker, however many groups there are. */
 import { api } from '../network/api.ts';
+import { ErrorCode } from '../protocol/error-codes.ts';
+import {
+  describeShareGroupOffsetsRequest,
+  describeShareGroupOffsetsResponse,
+} from '../protocol/messages/describe-share-group-offsets.ts';
 import { offsetFetchRequest, offsetFetchResponse } from '../protocol/messages/offset-fetch.ts';
 import { type AllBrokersOptions, askAllBrokers } from './admin/all-brokers.ts';
-import { type CommittedOffset, fetchOffsets, type ListedGroup, listGroupsOf } from './admin/groups.ts';
+import { fetchOffsets, type ListedGroup, listGroupsOf } from './admin/groups.ts';
 import type { CallOptions, ClusterClient } from './cluster/cluster-client.ts';
 import { Coordinators } from './cluster/coordinator.ts';
 import { toKafkaError } from './error-text.ts';
+import type { TopicPartition } from './offsets.ts';
 
 const OFFSET_FETCH = api(offsetFetchRequest, offsetFetchResponse);
+const DESCRIBE_SHARE_OFFSETS = api(describeShareGroupOffsetsRequest, describeShareGroupOffsetsResponse);
 /** Before it a request is about one group, and after it topics have ids in place of names. */
 const FIRST_VERSION_OF_MANY = 8;
 const LAST_VERSION_WITH_NAMES = 9;
 /** An answer has every partition of each group, so that it must not be about too many of them. */
 const GROUPS_TOGETHER = 200;
 
-export interface GroupOffsets {
-  readonly group: ListedGroup;
-  readonly offsets: readonly CommittedOffset[];
+export interface GroupPosition extends TopicPartition {
+  /** The committed offset, or the start offset of a share group. */
+  readonly offset: number;
+  /** The lag that the broker reports for a share group. It excludes records that were acknowledged out of order. */
+  readonly lag?: number | undefined;
 }
 
-/** Share groups have no committed offsets, and are left out. */
+export interface GroupOffsets {
+  readonly group: ListedGroup;
+  readonly offsets: readonly GroupPosition[];
+  /** Some start offsets of a share group could not be read. */
+  readonly isIncomplete?: boolean;
+}
+
+/** Returns the positions of all selected groups. Partitions that a group has not started to read are omitted. */
 export async function offsetsOfGroups(
   cluster: ClusterClient,
   isMeant: (group: ListedGroup) => boolean = () => true,
@@ -29,10 +45,14 @@ export async function offsetsOfGroups(
   const doing = 'listConsumerGroupOffsets';
   await cluster.refresh([], { deadline, doing });
   const ofBrokers = await askAllBrokers(cluster, { ...silence, deadline, doing }, async (options) => {
-    const groups = (await listGroupsOf(cluster, {}, options)).filter((one) => one.type !== 'Share' && isMeant(one));
+    const groups = (await listGroupsOf(cluster, {}, options)).filter(isMeant);
     const found: GroupOffsets[] = [];
-    for (let at = 0; at < groups.length; at += GROUPS_TOGETHER) {
-      found.push(...(await offsetsTogether(cluster, groups.slice(at, at + GROUPS_TOGETHER), options)));
+    for (const [fetch, list] of Map.groupBy(groups, ({ type }) =>
+      type === 'Share' ? startOffsets : offsetsTogether,
+    )) {
+      for (let at = 0; at < list.length; at += GROUPS_TOGETHER) {
+        found.push(...(await fetch(cluster, list.slice(at, at + GROUPS_TOGETHER), options)));
+      }
     }
     return found;
   });
@@ -56,12 +76,31 @@ async function offsetsTogether(
     const offsets = (answer?.topics ?? []).flatMap(({ name: topic, partitions }) =>
       partitions
         .filter(({ committedOffset, errorCode }) => committedOffset >= 0 && errorCode === 0)
-        .map(({ partitionIndex, committedOffset, committedLeaderEpoch, metadata }) => {
-          const place = { topic, partition: partitionIndex };
-          return { ...place, offset: committedOffset, leaderEpoch: committedLeaderEpoch, metadata: metadata ?? '' };
-        }),
+        .map(({ partitionIndex, committedOffset }) => ({ topic, partition: partitionIndex, offset: committedOffset })),
     );
     return { group, offsets };
+  });
+}
+
+/** Share state is kept by other brokers than the group, so an error marks the group as incomplete instead of failing. */
+async function startOffsets(
+  cluster: ClusterClient,
+  groups: readonly ListedGroup[],
+  options: CallOptions,
+): Promise<GroupOffsets[]> {
+  const request = { groups: groups.map(({ id }) => ({ groupId: id, topics: null })) };
+  const response = await cluster.call(DESCRIBE_SHARE_OFFSETS, request, options);
+  const results = new Map(response.groups.map((result) => [result.groupId, result]));
+  return groups.map((group) => {
+    const { errorCode = ErrorCode.UNKNOWN_SERVER_ERROR, topics = [] } = results.get(group.id) ?? {};
+    const rows = topics.flatMap(({ topicName: topic, partitions }) => partitions.map((row) => ({ ...row, topic })));
+    const offsets = rows
+      .filter((row) => row.errorCode === 0 && row.startOffset >= 0)
+      .map(({ topic, partitionIndex, startOffset, lag }) => {
+        return { topic, partition: partitionIndex, offset: startOffset, lag: lag < 0 ? undefined : lag };
+      });
+    const hasFailed = errorCode !== 0 && errorCode !== ErrorCode.GROUP_ID_NOT_FOUND;
+    return { group, offsets, isIncomplete: hasFailed || rows.some((row) => row.errorCode !== 0) };
   });
 }
 

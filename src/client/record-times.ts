@@ -20,6 +20,11 @@ export interface RecordPlace extends TopicPartition {
   readonly offset: number;
 }
 
+/** The offsets from `offset` up to, but not including, `end`. */
+export interface RecordRange extends RecordPlace {
+  readonly end: number;
+}
+
 /** A broker sends no part of a batch, so that larger ones need a second request. */
 const SIZES = [1 << 14, 1 << 20, 1 << 27];
 
@@ -46,67 +51,94 @@ export function timeIn(records: Buffer, offset: number): number | null | undefin
   }
 }
 
-/** A request can ask for one offset of each partition. */
-function inRounds(places: readonly RecordPlace[]): RecordPlace[][] {
-  const rounds: RecordPlace[][] = [];
-  const counts = new Map<string, number>();
-  for (const place of new Map(places.map((one) => [placeKey(one), one])).values()) {
-    const key = partitionKey(place.topic, place.partition);
-    const round = counts.get(key) ?? 0;
-    counts.set(key, round + 1);
-    const list = rounds[round];
-    if (list === undefined) rounds.push([place]);
-    else list.push(place);
-  }
-  return rounds;
+/** The offset after the last batch of `records`, which must hold complete batches only. */
+function offsetAfter(records: Buffer): number {
+  let last = 0;
+  for (let at = 0; at < records.length; at += wholeBatchSize(records, at, records.length)) last = at;
+  return lastOffsetAt(records, last) + 1;
+}
+
+/** The search for the first record of a range. `offset` advances past transaction markers and deleted records. */
+interface Search extends TopicPartition {
+  readonly key: string;
+  readonly end: number;
+  offset: number;
+  /** An index into `SIZES`. */
+  attempt: number;
 }
 
 type Times = Map<string, number | null>;
 
-async function ask(cluster: ClusterClient, places: readonly RecordPlace[], found: Times): Promise<void> {
-  for (const round of inRounds(places)) {
-    let open: readonly RecordPlace[] = round;
-    for (const maxBytes of SIZES) {
-      const byLeader = Map.groupBy(open, (one) => cluster.metadata.partition(one.topic, one.partition)?.leader ?? -1);
-      byLeader.delete(-1);
-      await Promise.all(
-        [...byLeader].map(async ([node, list]) => {
-          const answers = await fetchReplicas(cluster, list, { node, maxBytes, maxWaitMs: 0 });
-          for (const one of list) {
-            const records = answers.get(partitionKey(one.topic, one.partition))?.records ?? new Uint8Array();
-            const bytes = Buffer.from(records.buffer, records.byteOffset, records.length);
-            const time = timeIn(bytes, one.offset);
-            if (time !== undefined) found.set(placeKey(one), time);
-          }
+/** Fetches once for each search, and returns the searches that need another fetch. */
+async function fetchOnce(
+  cluster: ClusterClient,
+  node: number,
+  searches: readonly Search[],
+  found: Times,
+): Promise<Search[]> {
+  const maxBytes = SIZES[searches[0]?.attempt ?? 0] as number;
+  const responses = await fetchReplicas(cluster, searches, { node, maxBytes, maxWaitMs: 0 });
+  return searches.filter((search) => {
+    const records = responses.get(partitionKey(search.topic, search.partition))?.records ?? new Uint8Array();
+    const bytes = Buffer.from(records.buffer, records.byteOffset, records.length);
+    const time = timeIn(bytes, search.offset);
+    // A response can end after a marker although records follow: in the next segment, or in a batch that did not fit.
+    const next = time === null ? offsetAfter(bytes) : search.offset;
+    if (typeof time === 'number' || next >= search.end) {
+      found.set(search.key, time ?? null);
+      return false;
+    }
+    if (next > search.offset) search.offset = next;
+    else search.attempt++;
+    return search.attempt < SIZES.length;
+  });
+}
+
+/** A fetch request can name each partition only once, so searches in the same partition take turns. */
+function inRounds(searches: readonly Search[]): Search[][] {
+  const rounds: Search[][] = [];
+  for (const list of Map.groupBy(searches, ({ topic, partition }) => partitionKey(topic, partition)).values()) {
+    list.forEach((search, round) => {
+      rounds[round] ??= [];
+      rounds[round].push(search);
+    });
+  }
+  return rounds;
+}
+
+async function runSearches(cluster: ClusterClient, searches: readonly Search[], found: Times): Promise<void> {
+  const leaderOf = ({ topic, partition }: Search) => cluster.metadata.partition(topic, partition)?.leader ?? -1;
+  for (let open of inRounds(searches)) {
+    while (open.length > 0) {
+      const requests = Map.groupBy(open, (search) => `${leaderOf(search)} ${search.attempt}`).values();
+      const remaining = await Promise.all(
+        requests.map((list) => {
+          const leader = leaderOf(list[0] as Search);
+          return leader < 0 ? [] : fetchOnce(cluster, leader, list, found);
         }),
       );
-      open = open.filter((one) => !found.has(placeKey(one)));
-      if (open.length === 0) break;
+      open = remaining.flat();
     }
   }
 }
 
 /**
- * The time of the first record from each place on, by `placeKey`; null where there is none. Where records were deleted
- * it is that of the oldest one that is left.
+ * Returns the timestamp of the first record in each range, by `placeKey`. If the start of a range was deleted, this is
+ * the oldest remaining record. The value is null if the range holds no record, and missing if it could not be read.
  */
-export async function timesOfRecords(cluster: ClusterClient, places: readonly RecordPlace[]): Promise<Times> {
+export async function timesOfRecords(cluster: ClusterClient, ranges: readonly RecordRange[]): Promise<Times> {
   const found: Times = new Map();
-  await ask(cluster, places, found);
-  const open = places.filter((one) => !found.has(placeKey(one)));
+  const unique = new Map(ranges.map((range) => [placeKey(range), range]));
+  const searches = [...unique].map(([key, range]): Search => ({ ...range, key, attempt: 0 }));
+  await runSearches(cluster, searches, found);
+  const open = searches.filter(({ key }) => !found.has(key));
   if (open.length === 0) return found;
   const queries = open.map(({ topic, partition }) => ({ topic, partition, timestamp: OffsetSpec.earliest }));
-  const begins = await listOffsets(cluster, queries, { failFast: true });
-  const moved = open.flatMap((one) => {
-    const begin = begins.get(partitionKey(one.topic, one.partition))?.offset ?? -1;
-    return begin > one.offset ? [{ one, first: { ...one, offset: begin } }] : [];
+  const starts = await listOffsets(cluster, queries, { failFast: true });
+  const truncated = open.flatMap((search) => {
+    const offset = starts.get(partitionKey(search.topic, search.partition))?.offset ?? -1;
+    return offset > search.offset ? [{ ...search, offset, attempt: 0 }] : [];
   });
-  const later: Times = new Map();
-  await ask(
-    cluster,
-    moved.map(({ first }) => first),
-    later,
-  );
-  for (const { one, first } of moved) found.set(placeKey(one), later.get(placeKey(first)) ?? null);
+  await runSearches(cluster, truncated, found);
   return found;
 }

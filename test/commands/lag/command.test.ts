@@ -131,3 +131,44 @@ it('the next record is found behind deleted ones, and where two groups read the 
   ]);
   for (const { behindMs } of groups) expect(behindMs).toBeLessThan(60_000);
 });
+
+describe('transaction markers', () => {
+  async function writeTransaction(topic: string, value: string): Promise<void> {
+    await using producer = client.producer({ transactionalId: topic });
+    await producer.transaction(() => producer.send({ topic, value }));
+  }
+  const lagOf = async (group: string) => JSON.parse((await kts(`lag ${group} --output json`)).stdout)[0];
+  const waitForEnd = (group: string, end: number) =>
+    expect.poll(async () => (await lagOf(group)).partitions[0].end, { timeout: 30_000 }).toBe(end);
+
+  it('counts a marker as lag only if a record follows it', async () => {
+    await client.createTopics([{ name: 'ledger', partitions: 1 }]);
+    await writeTransaction('ledger', 'first');
+    await commit('books', 'ledger', 1);
+    await waitForEnd('books', 2);
+    expect(await lagOf('books')).toMatchObject({ lag: 0, behindMs: null });
+    expect((await kts('lag books --max 0')).exitCode).toBe(0);
+
+    // This batch does not fit into the first fetch, so that response ends with the marker.
+    await writeTransaction('ledger', 'x'.repeat(100_000));
+    await waitForEnd('books', 4);
+    expect(await lagOf('books')).toMatchObject({ lag: 3, behindMs: expect.any(Number) });
+    expect((await kts('lag books --max 0')).exitCode).toBe(1);
+
+    await client.admin.deleteRecords([{ topic: 'ledger', partition: 0, beforeOffset: 4 }]);
+    expect(await lagOf('books')).toMatchObject({ lag: 0 });
+  });
+});
+
+it('shows the lag of a share group', async () => {
+  const reset = (target: string) =>
+    kts(`share-groups --reset-offsets --group workers --topic orders ${target} --execute`);
+  expect(await reset('--to-earliest')).toMatchObject({ exitCode: 0 });
+  const [group] = JSON.parse((await kts('lag workers --output json')).stdout);
+  expect(group.partitions).toMatchObject([{ topic: 'orders', committed: 0, end: 10, lag: 10 }]);
+  expect(group.behindMs).toBeGreaterThanOrEqual(2 * HOUR_MS);
+  expect((await kts('lag')).stdout).toMatch(/^workers +10 /m);
+  expect((await kts('lag workers --max 0')).exitCode).toBe(1);
+  await reset('--to-latest');
+  expect((await kts('lag workers --max 0')).exitCode).toBe(0);
+});
