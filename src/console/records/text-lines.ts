@@ -5,6 +5,7 @@
 import { isUtf8 } from 'node:buffer';
 import { createGunzip, createZstdDecompress } from 'node:zlib';
 import { looksLikeUtf16, textMark } from '../../base/text-encoding.ts';
+import { splitZstdFrames, startsWithZstdFrame } from '../../protocol/compression/zstd.ts';
 
 export type Chunks = AsyncIterable<Buffer>;
 
@@ -60,9 +61,9 @@ async function* inflated(chunks: Chunks, inflate: ReturnType<typeof createGunzip
 async function* decompressed(chunks: Chunks): Chunks {
   const { head, all } = await begun(chunks);
   if (head[0] === 0x1f && head[1] === 0x8b) yield* inflated(all, createGunzip());
-  else if (head.length >= MAGIC_BYTES && head.readUInt32LE(0) === 0xfd2fb528)
-    yield* inflated(all, createZstdDecompress());
-  else yield* all;
+  else if (startsWithZstdFrame(head)) {
+    for await (const frame of splitZstdFrames(all)) yield* inflated(frame, createZstdDecompress());
+  } else yield* all;
 }
 
 /** As UTF-8, without a mark. Bytes that claim to be UTF-8 are left as they are. */

@@ -6,8 +6,10 @@
  */
 import { zlibModule } from '../../runtime/builtin-modules.ts';
 import { ProtocolError } from '../kafka-error.ts';
+import { decompressGzip } from './gzip.ts';
 import { deflateLz4, inflateLz4 } from './lz4.ts';
 import { deflateSnappy, inflateSnappy } from './snappy.ts';
+import { compressZstd, decompressZstd } from './zstd.ts';
 
 /** The numbers in a batch's attributes. */
 export const CODEC = { none: 0, gzip: 1, snappy: 2, lz4: 3, zstd: 4 } as const;
@@ -43,9 +45,7 @@ export function compress(codec: number, level: number | undefined, bytes: Uint8A
     case CODEC.lz4:
       return deflateLz4(bytes);
     case CODEC.zstd:
-      return zlibModule().zstdCompressSync(bytes, {
-        params: { [zlibModule().constants.ZSTD_c_compressionLevel]: level ?? DEFAULT_ZSTD_LEVEL },
-      });
+      return compressZstd(bytes, level ?? DEFAULT_ZSTD_LEVEL);
     default:
       throw new ProtocolError(`unknown compression type id ${codec}`);
   }
@@ -60,42 +60,16 @@ export function decompress(codec: number, bytes: Uint8Array, maxBytes: number, i
     new InflatedTooLargeError(`${codecName(codec)} data that inflates to more than ${maxBytes} bytes`);
   switch (codec) {
     case CODEC.gzip:
-      return guarded(codec, tooLarge, () => inflateGzip(bytes, maxBytes));
+      return guarded(codec, tooLarge, () => decompressGzip(bytes, maxBytes));
     case CODEC.snappy:
       return inflateSnappy(bytes, { maxBytes, tooLarge });
     case CODEC.lz4:
       return inflateLz4(bytes, { maxBytes, tooLarge, into });
     case CODEC.zstd:
-      return guarded(codec, tooLarge, () => inflateZstd(bytes, maxBytes));
+      return guarded(codec, tooLarge, () => decompressZstd(bytes, maxBytes));
     default:
       throw new ProtocolError(`unknown compression type id ${codec}`);
   }
-}
-
-const MIN_CHUNK = 1024;
-const MAX_CHUNK = 1 << 20;
-
-/** Node collects chunks and joins them: one chunk that holds everything is quickest. gzip ends with its inflated size. */
-function inflateGzip(bytes: Uint8Array, maxBytes: number): Buffer {
-  const end = bytes.length;
-  const claimed = end < 4 ? 0 : (bytes[end - 4]! | (bytes[end - 3]! << 8) | (bytes[end - 2]! << 16)) + 1;
-  const chunkSize = Math.min(Math.max(claimed, MIN_CHUNK), MAX_CHUNK);
-  return zlibModule().gunzipSync(bytes, { maxOutputLength: maxBytes, chunkSize });
-}
-
-/** Node ignores bytes behind the last frame; a Java consumer fails on them. */
-function inflateZstd(bytes: Uint8Array, maxBytes: number): Buffer {
-  const chunkSize = Math.min(Math.max(bytes.length * 4, MIN_CHUNK), MAX_CHUNK);
-  const options = { maxOutputLength: maxBytes, chunkSize, info: true };
-  const { buffer, engine } = zlibModule().zstdDecompressSync(bytes, options) as unknown as InflatedInfo;
-  if (engine.bytesWritten !== bytes.length) throw new Error('bytes behind the last frame');
-  return buffer;
-}
-
-/** What Node's zlib answers with the documented option `info`, which its types leave out. */
-interface InflatedInfo {
-  readonly buffer: Buffer;
-  readonly engine: { readonly bytesWritten: number };
 }
 
 function guarded(codec: number, tooLarge: () => Error, inflate: () => Buffer): Buffer {
