@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { CODEC, compress, InflatedTooLargeError } from '../../../src/protocol/compression/compression.ts';
 import { ProtocolError } from '../../../src/protocol/kafka-error.ts';
 import { pushedPoints } from '../../../src/protocol/otlp/reader.ts';
+import { fc } from '../../support/fast-check.ts';
 import { metricsData, nested, number } from '../../support/otlp.ts';
 
 const METRICS = metricsData(
@@ -82,5 +83,42 @@ describe('metrics of clients', () => {
     expect(() => read(CODEC.none, Buffer.of(0x0b))).toThrow('corrupt metrics: there is no wire type 3');
     const huge = compress(CODEC.zstd, undefined, Buffer.alloc(17 * 1024 * 1024));
     expect(() => read(CODEC.zstd, huge)).toThrow(InflatedTooLargeError);
+  });
+});
+
+describe.each(Object.entries(CODEC))('corrupt metrics with compression %s', (_name, codec) => {
+  const encode = (bytes: Buffer): Buffer => (codec === CODEC.none ? bytes : compress(codec, undefined, bytes));
+  const edit = fc.record({ at: fc.nat(), removed: fc.nat(3), inserted: fc.uint8Array({ maxLength: 11 }) });
+
+  function expectPointsOrProtocolError(bytes: Buffer): void {
+    let points: ReturnType<typeof read>;
+    try {
+      points = read(codec, bytes);
+    } catch (error) {
+      expect(error).toBeInstanceOf(ProtocolError);
+      return;
+    }
+    expect(points.every(({ name, value }) => typeof name === 'string' && Number.isFinite(value))).toBe(true);
+  }
+
+  it('yield valid points or a ProtocolError after any truncation', () => {
+    const bytes = encode(Buffer.concat([METRICS, METRICS]));
+    for (let length = 0; length < bytes.length; length++) expectPointsOrProtocolError(bytes.subarray(0, length));
+  });
+
+  it('yield valid points or a ProtocolError after random edits, before or after compression', () => {
+    fc.assert(
+      fc.property(fc.array(edit, { minLength: 1, maxLength: 4 }), fc.boolean(), (edits, keepsLength) => {
+        const mutate = (original: Buffer): Buffer =>
+          edits.reduce((bytes, { at, removed, inserted }) => {
+            const start = at % bytes.length;
+            const end = start + (keepsLength ? inserted.length : removed);
+            return Buffer.concat([bytes.subarray(0, start), inserted, bytes.subarray(end)]);
+          }, original);
+        expectPointsOrProtocolError(encode(mutate(METRICS)));
+        expectPointsOrProtocolError(mutate(encode(METRICS)));
+      }),
+      { numRuns: codec === CODEC.none ? 1000 : 100 },
+    );
   });
 });
