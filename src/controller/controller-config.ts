@@ -30,6 +30,8 @@ export interface ControllerConfig {
   readonly defaultNumPartitions: number;
   /** default.replication.factor */
   readonly defaultReplicationFactor: number;
+  /** Set if this node's log directories ignore case, so that topic names must differ in more than case. */
+  readonly hasCaseInsensitiveDisk?: boolean;
   /** delete.topic.enable */
   readonly deleteTopicEnable: boolean;
   /** min.insync.replicas of the node's own configuration. */

@@ -91,6 +91,8 @@ export interface Files {
   freeBytesSync(path: string): { readonly totalBytes: number; readonly usableBytes: number };
   /** The lock that Kafka takes on `.lock` of a log directory, or null when another process holds it. */
   lockSync(path: string): FileLock | null;
+  /** Returns the process's limit on open files and sockets, or null if there is none. The first call may be slow. */
+  openFileLimit?(): number | null;
 }
 
 /** What both ends of TLS have, in Node's terms. One object stands for one context, which is made once and kept. */

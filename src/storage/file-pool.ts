@@ -8,6 +8,14 @@
  */
 import type { FileHandle, Files, OpenMode } from '../runtime/runtime.ts';
 
+const MIN_POOL_SIZE = 16;
+const MAX_POOL_SIZE = 2000;
+/** Descriptors that Node itself, the listeners, the locks and the metadata log need. */
+const RESERVED_DESCRIPTORS = 64;
+/** One flush for each thread of Node's default thread pool. */
+const MIN_CONCURRENT_FLUSHES = 4;
+const POOLED_FILES_PER_FLUSH = 8;
+
 export class PooledFile {
   #path: string;
   readonly #pool: FilePool;
@@ -64,13 +72,16 @@ export class PooledFile {
 
 export class FilePool {
   readonly files: Files;
-  readonly #limit: number;
+  #limit: number | undefined;
   readonly #open: PooledFile[] = [];
   #hand = 0;
+  #runningFlushes = 0;
+  readonly #queuedFlushes: (() => void)[] = [];
 
-  constructor(files: Files, limit = 2000) {
+  /** Without a `limit`, the pool takes half of the process's spare descriptors and leaves the rest for connections. */
+  constructor(files: Files, limit?: number) {
     this.files = files;
-    this.#limit = Math.max(1, limit);
+    this.#limit = limit === undefined ? undefined : Math.max(1, limit);
   }
 
   get openCount(): number {
@@ -82,7 +93,7 @@ export class FilePool {
   }
 
   open(file: PooledFile): FileHandle {
-    while (this.#open.length >= this.#limit) this.#evictOne();
+    while (this.#open.length >= (this.#limit ?? MIN_POOL_SIZE) && this.#open.length >= this.#size()) this.#evictOne();
     let handle: FileHandle;
     try {
       handle = this.files.openSync(file.path, file.mode);
@@ -110,6 +121,32 @@ export class FilePool {
     file.handle = null;
     file.slot = -1;
     handle.close();
+  }
+
+  /**
+   * Runs `flush` now, or after earlier flushes if too many are in progress. A running fsync holds its descriptor even
+   * after the pool has evicted the file, so flushing every partition at once could exceed the process's limit.
+   */
+  async runFlush(flush: () => Promise<void>): Promise<void> {
+    const running = this.#runningFlushes;
+    if (running < MIN_CONCURRENT_FLUSHES || running < this.#size() / POOLED_FILES_PER_FLUSH) this.#runningFlushes++;
+    else await new Promise<void>((start) => this.#queuedFlushes.push(start));
+    try {
+      await flush();
+    } finally {
+      const next = this.#queuedFlushes.shift();
+      if (next === undefined) this.#runningFlushes--;
+      else next();
+    }
+  }
+
+  /** Computed on first use, because reading the process's limit can be slow and a small node never needs it. */
+  #size(): number {
+    if (this.#limit === undefined) {
+      const spare = (this.files.openFileLimit?.() ?? Number.POSITIVE_INFINITY) - RESERVED_DESCRIPTORS;
+      this.#limit = Math.min(Math.max(Math.floor(spare / 2), MIN_POOL_SIZE), MAX_POOL_SIZE);
+    }
+    return this.#limit;
   }
 
   #evictOne(): void {

@@ -1,27 +1,24 @@
 /** Syncs files and directories that were written without waiting, through the pool. */
-import type { FileHandle, Files } from '../runtime/runtime.ts';
+import type { Files, OpenMode } from '../runtime/runtime.ts';
 
 /** Makes new, renamed and removed entries of a directory durable. */
 export async function syncDirectory(files: Files, path: string): Promise<void> {
-  let handle: FileHandle;
   try {
-    handle = files.openSync(path, 'r');
+    await syncPath(files, path, 'r');
   } catch (error) {
-    // Windows cannot open directories, and keeps their entries without a sync.
+    // Windows rejects either the open or the sync of a directory. NTFS journals directory entries without one.
     const { code } = error as { code?: string };
-    if (code === 'EISDIR' || code === 'EPERM') return;
-    throw error;
-  }
-  try {
-    await handle.sync();
-  } finally {
-    handle.close();
+    if (code !== 'EISDIR' && code !== 'EPERM') throw error;
   }
 }
 
 /** Makes the content of a closed file durable. */
-export async function syncFile(files: Files, path: string): Promise<void> {
-  const handle = files.openSync(path, 'rw');
+export function syncFile(files: Files, path: string): Promise<void> {
+  return syncPath(files, path, 'rw');
+}
+
+async function syncPath(files: Files, path: string, mode: OpenMode): Promise<void> {
+  const handle = files.openSync(path, mode);
   try {
     await handle.sync();
   } finally {

@@ -190,6 +190,20 @@ describe('creating a topic', () => {
   });
 });
 
+describe('topic names that differ only in case', () => {
+  it.each([
+    [false, ['NONE', 'NONE', 'NONE']],
+    [true, ['INVALID_TOPIC_EXCEPTION', 'NONE', 'INVALID_TOPIC_EXCEPTION']],
+  ])('with a case-insensitive disk (%s) result in %j', async (hasCaseInsensitiveDisk, expected) => {
+    const harness = await Harness.started({ config: { hasCaseInsensitiveDisk } });
+    await harness.join(1);
+    await create(harness, [topic('Orders')]);
+    const created = await create(harness, [topic('orders'), topic('new'), topic('NEW')]);
+    expect(created.map((one) => errorName(one.errorCode))).toEqual(expected);
+    expect(await errorOf(harness, topic('Orders'))).toContain('TOPIC_ALREADY_EXISTS');
+  });
+});
+
 describe('names', () => {
   it.each([
     ['', 'the empty string is not allowed'],

@@ -73,6 +73,20 @@ function collidingNames(context: OperationContext, request: CreateTopicsRequest)
   return names;
 }
 
+function namesByLowerCase(context: OperationContext): Map<string, string> {
+  return new Map([...context.image.topics.names()].map((name) => [name.toLowerCase(), name]));
+}
+
+/** On a case-insensitive disk, two topics whose names differ only in case would share their partition directories. */
+function checkCaseCollision(name: string, byLowerCase: ReadonlyMap<string, string> | null): void {
+  const other = byLowerCase?.get(name.toLowerCase());
+  if (other === undefined) return;
+  fail(
+    ErrorCode.INVALID_TOPIC_EXCEPTION,
+    `Topic '${name}' collides with existing topic: ${other}. The log directory is on a case-insensitive file system; choose a name that differs in more than case.`,
+  );
+}
+
 function assignedPartitions(context: OperationContext, topic: CreatableTopic): PartitionImage[] {
   const { image } = context;
   if (topic.replicationFactor !== -1) {
@@ -249,13 +263,16 @@ export function createTopics(
 ): OperationResult<CreatedTopic[]> {
   checkPartitionCount(context, request.topics);
   const normalized = collidingNames(context, request);
+  const byLowerCase = context.config.hasCaseInsensitiveDisk ? namesByLowerCase(context) : null;
   const records: MetadataRecord[] = [];
   const response = request.topics.map((topic): CreatedTopic => {
     try {
       checkNewName(context, topic.name, normalized);
+      checkCaseCollision(topic.name, byLowerCase);
       const one = createTopic(context, topic, count);
       records.push(...one.records);
       if (hasCollisionChars(topic.name)) normalized.set(unifyCollisionChars(topic.name), topic.name);
+      byLowerCase?.set(topic.name.toLowerCase(), topic.name);
       return one.created;
     } catch (error) {
       if (error instanceof KafkaError) return failedTopic(topic.name, error);

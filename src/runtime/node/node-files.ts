@@ -183,7 +183,34 @@ function lockThroughSqlite(path: string): FileLock | null {
 const SQLITE_BUSY = 5;
 const SQLITE_LOCKED = 6;
 
+/** Node raises the soft limit to the hard limit at start-up, so this is the limit that applies. */
+function readOpenFileLimit(): number | null {
+  if (process.platform === 'win32') return null;
+  let limit: unknown;
+  try {
+    limit = /^Max open files +(\S+)/m.exec(fs.readFileSync('/proc/self/limits', 'latin1'))?.[1];
+  } catch {
+    limit = reportedOpenFileLimit();
+  }
+  return Number(limit) > 0 ? Number(limit) : null;
+}
+
+/** Without /proc, as on macOS, the diagnostic report is Node's only access to getrlimit. */
+function reportedOpenFileLimit(): unknown {
+  const report = process.report as typeof process.report & { excludeNetwork: boolean };
+  const { excludeNetwork } = report;
+  // Otherwise the report does a blocking reverse DNS lookup for every open socket.
+  report.excludeNetwork = true;
+  try {
+    return (report.getReport() as { userLimits?: { open_files?: { soft?: unknown } } }).userLimits?.open_files?.soft;
+  } finally {
+    report.excludeNetwork = excludeNetwork;
+  }
+}
+
 class NodeFiles implements Files {
+  #openFileLimit: number | null | undefined;
+
   openSync(path: string, mode: OpenMode): FileHandle {
     return new NodeFileHandle(path, fs.openSync(path, FLAGS[mode], 0o644));
   }
@@ -281,6 +308,11 @@ class NodeFiles implements Files {
 
   lockSync(path: string): FileLock | null {
     return lockThroughSqlite(path);
+  }
+
+  openFileLimit(): number | null {
+    if (this.#openFileLimit === undefined) this.#openFileLimit = readOpenFileLimit();
+    return this.#openFileLimit;
   }
 }
 

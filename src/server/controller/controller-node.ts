@@ -16,6 +16,7 @@ import type { ApiRow } from '../../network/server/handler.ts';
 import type { VoterEndpoint } from '../../raft/voters.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { Authorization } from '../../security/authorizer/authorization.ts';
+import { ignoresCase } from '../../storage/directories/case-collisions.ts';
 import type { ListenerDeps } from '../listeners/listener-kind.ts';
 import { readBootstrap } from '../quorum/bootstrap-metadata.ts';
 import type { QuorumNode } from '../quorum/quorum-node.ts';
@@ -126,6 +127,7 @@ export class ControllerNode {
 
 function controllerConfig(options: ControllerNodeOptions): ControllerConfig {
   const { config, clusterId, brokerIncarnationId } = options;
+  const directories = config.isBroker ? config.logDirs : [config.metadataLogDir];
   const rebalances = config['auto.leader.rebalance.enable'];
   return {
     nodeId: config.nodeId,
@@ -137,6 +139,7 @@ function controllerConfig(options: ControllerNodeOptions): ControllerConfig {
     uncleanElectionCheckIntervalMs: config['unclean.leader.election.interval.ms'],
     defaultNumPartitions: config.numPartitions,
     defaultReplicationFactor: config.defaultReplicationFactor,
+    hasCaseInsensitiveDisk: directories.some((directory) => ignoresCase(options.runtime.files, directory)),
     deleteTopicEnable: config.deleteTopicEnable,
     staticMinInsyncReplicas: config.minInsyncReplicas,
     staticUncleanLeaderElection: config.uncleanLeaderElectionEnable,

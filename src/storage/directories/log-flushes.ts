@@ -28,7 +28,7 @@ export class LogFlushes {
   readonly #context: LogContext;
   readonly #local: LocalLog;
   readonly #options: LogFlushesOptions;
-  readonly #runs = new GroupCommit(() => this.#flushNow());
+  readonly #runs = new GroupCommit(() => this.#context.pool.runFlush(() => this.#flushNow()));
 
   constructor(context: LogContext, local: LocalLog, options: LogFlushesOptions) {
     this.#context = context;

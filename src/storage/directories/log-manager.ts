@@ -28,6 +28,7 @@ import {
   openPromoted,
 } from '../recovery/log-directory-loader.ts';
 import { writeIndexMark } from '../recovery/transaction-index-mark.ts';
+import { checkNoCaseCollision } from './case-collisions.ts';
 import { removeCleanShutdownFile, UNKNOWN_BROKER_EPOCH, writeCleanShutdownFile } from './clean-shutdown-file.ts';
 import { FutureLogs } from './future-logs.ts';
 import { LogDirectory } from './log-directory.ts';
@@ -145,6 +146,7 @@ export class LogManager {
       }
       this.#renameToStray(existing);
     }
+    for (const { path } of this.liveDirectories) checkNoCaseCollision(this.#options.files, path, name);
     const unusable = this.#unusable.get(name);
     const isOfTopic = unusable !== undefined && (unusable.topicId ?? request.topicId) === request.topicId;
     if (isOfTopic && !this.#removal.setAside(this.liveDirectories, request)) {

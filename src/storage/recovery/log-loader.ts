@@ -10,6 +10,7 @@ import { baseOffsetAt, batchIntegrity, lastOffsetAt, lastOffsetDeltaAt } from '.
 import { isEndTxnAt } from '../../protocol/batch/control-batch.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import type { Files } from '../../runtime/runtime.ts';
 import { CorruptCheckpointError, readEpochCheckpoint } from '../directories/checkpoint-file.ts';
 import {
   INDEX_SUFFIX,
@@ -190,8 +191,14 @@ function loadTopicId(context: LogContext, options: OpenLogOptions): Uuid {
   const stored = readPartitionMetadata(context.files, path, options.clean);
   const { topicId } = options;
   if (topicId === null) return stored ?? ZERO_UUID;
-  // A disk may have refused the first segment of another topic's log, which was deleted since.
   if (stored === topicId) return topicId;
+  // An empty directory can be reused: a disk error may have interrupted the creation of a topic that was later deleted.
+  if (stored !== null && hasRecords(context.files, options.path)) {
+    throw new KafkaError(
+      ErrorCode.INCONSISTENT_TOPIC_ID,
+      `${options.path} contains records of the topic with id ${stored}, not of ${options.topic} (id ${topicId})`,
+    );
+  }
   try {
     // The log's first flush syncs the file; until then the log holds nothing that could be lost.
     context.files.writeFileSync(path, encodePartitionMetadata(topicId));
@@ -201,6 +208,11 @@ function loadTopicId(context: LogContext, options: OpenLogOptions): Uuid {
     throw error;
   }
   return topicId;
+}
+
+function hasRecords(files: Files, directory: string): boolean {
+  const segments = files.listSync(directory).filter((name) => name.endsWith(LOG_SUFFIX));
+  return segments.some((name) => (files.statSync(join(directory, name))?.size ?? 0) > 0);
 }
 
 function loadEpochs(

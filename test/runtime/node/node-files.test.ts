@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { execSync, spawn } from 'node:child_process';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,6 +14,11 @@ afterEach(() => fs.rmSync(directory, { recursive: true, force: true }));
 const path = (name: string) => join(directory, name);
 
 describe('nodeFiles', () => {
+  it.skipIf(process.platform === 'win32')('reports the limit on open files that a child process inherits', () => {
+    const inherited = Number(execSync('ulimit -n').toString());
+    expect(nodeFiles.openFileLimit?.()).toBe(Number.isNaN(inherited) ? null : inherited);
+  });
+
   it('reads and writes at positions, and says where a file ends', async () => {
     const file = nodeFiles.openSync(path('f'), 'create');
     file.writeSync(Buffer.from('-hello-'), 1, 5, 0);

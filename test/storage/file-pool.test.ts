@@ -1,0 +1,39 @@
+import { describe, expect, it } from 'vitest';
+import type { FileHandle, Files } from '../../src/runtime/runtime.ts';
+import { FilePool } from '../../src/storage/file-pool.ts';
+
+function poolWithProcessLimit(limit: number | null): FilePool {
+  const files = { openFileLimit: () => limit, openSync: () => ({ close() {} }) as FileHandle };
+  return new FilePool(files as Partial<Files> as Files);
+}
+
+describe('FilePool', () => {
+  it.each([
+    [64, 16],
+    [256, 96],
+    [1024, 480],
+    [1_048_576, 2000],
+    [null, 2000],
+  ])('under a process limit of %s keeps %i files open', (limit, expected) => {
+    const pool = poolWithProcessLimit(limit);
+    for (let i = 0; i < 3000; i++) pool.file(`${i}.log`).get();
+    expect(pool.openCount).toBe(expected);
+  });
+
+  it('bounds the number of concurrent flushes, including after failures', async () => {
+    const pool = poolWithProcessLimit(256);
+    let running = 0;
+    let peak = 0;
+    const flush = async (): Promise<void> => {
+      peak = Math.max(peak, ++running);
+      await Promise.resolve();
+      running--;
+      throw new Error('EIO');
+    };
+    for (let round = 0; round < 2; round++) {
+      const results = await Promise.allSettled(Array.from({ length: 300 }, () => pool.runFlush(flush)));
+      expect(results.filter(({ status }) => status === 'rejected')).toHaveLength(300);
+    }
+    expect(peak).toBe(12);
+  });
+});
