@@ -145,6 +145,7 @@ check('the embedded broker in jest', () => {
 
 check('plain jest, where `require` is all there is', () => {
   example('jest-commonjs.cjs', 'jest-commonjs.test.cjs');
+  example('fake-timers.cjs');
   const settings = JSON.stringify({ testMatch: ['**/jest-commonjs.test.cjs'], testTimeout: 30_000 });
   run(process.execPath, [path.join('node_modules', 'jest', 'bin', 'jest.js'), '--config', settings], app);
 });

@@ -2,7 +2,9 @@
  * Does something once for all that a turn of the event loop asks for, when the events that were ready are handled. A process that
  * ends before that does it first.
  */
+
 import process from 'node:process';
+import { nodeTimers } from './node/node-timers.ts';
 
 export class EndOfTurn {
   readonly #run: () => void;
@@ -19,7 +21,7 @@ export class EndOfTurn {
     if (this.#isAsked) return;
     this.#isAsked = true;
     process.once('exit', this.#end);
-    setImmediate(this.#end);
+    nodeTimers.soon(this.#end);
   }
 
   /** Does it without waiting, whether or not it was asked for. */

@@ -1,4 +1,5 @@
 /** Resolves names and addresses with the machine's resolver. Nothing here rejects. */
+import { nodeTimers } from './node/node-timers.ts';
 
 /** Whether a name is an address or leads to one. */
 export async function isResolvable(host: string): Promise<boolean> {
@@ -32,7 +33,7 @@ export async function canonicalHostName(hostname: string): Promise<string> {
   const [address] = await addressesOf(hostname);
   if (address === undefined) return hostname;
   const late = Promise.withResolvers<string>();
-  const timer = setTimeout(() => late.resolve(address), NAME_TIMEOUT_MS);
+  const timer = nodeTimers.after(NAME_TIMEOUT_MS, () => late.resolve(address));
   try {
     const named = promises.lookupService(address, 0).then(
       async (found) => ((await addressesOf(found.hostname)).includes(address) ? found.hostname : address),
@@ -40,6 +41,6 @@ export async function canonicalHostName(hostname: string): Promise<string> {
     );
     return await Promise.race([named, late.promise]);
   } finally {
-    clearTimeout(timer);
+    timer.cancel();
   }
 }

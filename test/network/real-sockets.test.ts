@@ -8,7 +8,8 @@ import { RequestServer } from '../../src/network/server/request-server.ts';
 import { decodeResponseFrame, encodeRequestFrame } from '../../src/protocol/frames.ts';
 import { produceRequest, produceResponse } from '../../src/protocol/messages/produce.ts';
 import { nodeSockets } from '../../src/runtime/node/node-sockets.ts';
-import { nodeClock, nodeTimers } from '../../src/runtime/node/node-time.ts';
+import { nodeClock } from '../../src/runtime/node/node-time.ts';
+import { nodeTimers } from '../../src/runtime/node/node-timers.ts';
 
 /** What came, told as an error message: a digest of the records as the handler saw them when it answered. */
 const digest = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex');

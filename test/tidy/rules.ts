@@ -171,9 +171,11 @@ export const BANS: readonly Ban[] = [
   },
   {
     pattern: /(?<![.\w#])(?:setTimeout|setInterval|setImmediate)\s*\(/,
-    instead: 'Timers of the runtime',
-    home: ['runtime/'],
+    instead: 'Timers of the runtime (nodeTimers within src/runtime), which also work under fake timers',
+    // Only commands start child processes, never the library.
+    home: ['runtime/node/node-timers.ts', 'runtime/line-program.ts'],
   },
+  { pattern: /\bqueueMicrotask\s*\(/, instead: 'src/base/microtask.ts, which also works under fake timers', home: [] },
   {
     pattern: /\bMath\.random\b|^import\b.*\brandom(?:Bytes|UUID|FillSync|Fill|Int)\b|\bcrypto\.(?:random|getRandom)/,
     instead: 'Random of the runtime',

@@ -3,6 +3,7 @@
  * pieces (`nextPiece`, without an object per record). Records count as consumed with the next poll, so that a commit
  * never runs ahead of the application. Each step of a `for await` loop is a poll.
  */
+
 import { KtsError } from '../../base/kts-error.ts';
 import type { CommittedOffset } from '../admin/groups.ts';
 import { atMost } from '../at-most.ts';
@@ -20,6 +21,7 @@ import {
 } from '../offsets.ts';
 import { checkList } from '../options/option.ts';
 import { checkedPartitions, checkTopics } from './check-partitions.ts';
+import { CLOSE_TIMEOUT_MS, drainTimeoutMs } from './close-timeouts.ts';
 import { type CommitRight, Commits, notAMember } from './commits.ts';
 import { type FetchedPartition, recordsIn } from './fetched.ts';
 import { Fetcher, NO_RECORD, type StartOffset } from './fetcher.ts';
@@ -39,11 +41,6 @@ import type { TopicPartitionState } from './topic-partition-state.ts';
 const LOOK_MS = 1_000;
 /** Steps of a loop within this time share one check for due work. */
 const STEP_MS = 10;
-const CLOSE_TIMEOUT_MS = 30_000;
-/** How long `close` waits at least for the loop's current record, unless it is given a timeout. */
-const IN_HAND_MS = 500;
-/** The part of `close`'s timeout that is reserved for the last commit; half of the timeout if that is less. */
-const LEAVE_MS = 5_000;
 /** How long `close` waits for commits that the application has begun. */
 const COMMITS_MS = 2_000;
 const LEAVE_REASON = 'the consumer is being closed';
@@ -362,6 +359,11 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
 
   /** The common part of all ways of reading: rebalances, due commits, and waiting. */
   async #polling<T>(timeoutMs: number, take: () => T | undefined): Promise<T | undefined> {
+    if (this.#closing !== undefined && !this.#fetcher.isClosed) {
+      // Throwing now could end the process before the final commit is sent. The caller of `close` gets its error.
+      await this.#closing.catch(() => undefined);
+      return undefined;
+    }
     this.#checkOpen();
     if (this.#isPolling) throw new KtsError('another poll of this consumer is still running');
     this.#isPolling = true;
@@ -515,6 +517,11 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
 
   // ---- ends ----
 
+  /** Whether `close` or `abort` was called. Use it as the condition of a poll loop. */
+  get isClosed(): boolean {
+    return this.#closed;
+  }
+
   /** Closes at once: nothing is committed, and the group notices when the session ends. */
   abort(): void {
     this.#closed = true;
@@ -542,8 +549,9 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.#wake();
     const late = Promise.withResolvers<void>();
     const timer = this.cluster.runtime.timers.after(timeoutMs, late.resolve);
+    const drainMs = drainTimeoutMs(options.timeoutMs, this.#handed.longestMs);
     const left = this.#handed.isInHand
-      ? this.#finishInHand(options.timeoutMs).then(() => this.#leave(leaveGroup))
+      ? atMost(this.cluster.runtime.timers, drainMs, this.#handed.whenEmpty()).then(() => this.#leave(leaveGroup))
       : this.#leave(leaveGroup);
     const goodbye = late.promise.then(() => this.#subscription?.sayGoodbye(LEAVE_REASON, leaveGroup));
     await Promise.race([left, goodbye]).finally(() => timer.cancel());
@@ -551,15 +559,6 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.#subscription?.stop();
     this.#onClose();
     if (this.#failure !== undefined) throw this.#failure;
-  }
-
-  /** The wait is limited, because the loop's body itself may be waiting for `close`. */
-  async #finishInHand(givenMs: number | undefined): Promise<void> {
-    const patienceMs =
-      givenMs === undefined
-        ? Math.min(CLOSE_TIMEOUT_MS / 2, Math.max(IN_HAND_MS, 2 * this.#handed.longestMs))
-        : Math.max(givenMs / 2, givenMs - LEAVE_MS);
-    await atMost(this.cluster.runtime.timers, patienceMs, this.#handed.whenEmpty());
   }
 
   async #leave(evenStatic: boolean): Promise<void> {

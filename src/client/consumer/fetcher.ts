@@ -3,7 +3,9 @@
  * the answer is decoded, with offsets from the batches' headers. The amount of unread data is bounded, so that a slow
  * reader pauses the fetching. Positions move only when records are returned, by `seek`, or when a log was truncated.
  */
+
 import { asError } from '../../base/as-error.ts';
+import { microtask } from '../../base/microtask.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { BATCH_INCOMPLETE, wholeBatchSize } from '../../protocol/batch/batch.ts';
 import { inTodaysFormat } from '../../protocol/batch/fetched-formats.ts';
@@ -137,7 +139,7 @@ export class Fetcher {
   #pumpOnce(): void {
     if (this.#willPump) return;
     this.#willPump = true;
-    queueMicrotask(() => {
+    microtask(() => {
       this.#willPump = false;
       this.#pump();
     });

@@ -29,6 +29,8 @@ export class Handed {
   readonly #hands: Hand[] = [];
   /** The longest time that a loop took for a record. */
   longestMs = 0;
+  /** The number of running transactions that will commit the consumer's offsets. */
+  #transactions = 0;
   #onEmpty: (() => void) | undefined;
 
   constructor(isTracked: boolean) {
@@ -121,11 +123,21 @@ export class Handed {
     return { state, offset };
   }
 
-  get isInHand(): boolean {
-    return this.#hands.length > 0;
+  /** Makes `close` wait for a transaction until `transactionEnded` is called. */
+  transactionStarted(): void {
+    this.#transactions++;
   }
 
-  /** Resolves when no loop is processing a record. */
+  transactionEnded(): void {
+    this.#transactions--;
+    if (!this.isInHand) this.#onEmpty?.();
+  }
+
+  get isInHand(): boolean {
+    return this.#hands.length > 0 || this.#transactions > 0;
+  }
+
+  /** Resolves when no loop or transaction is processing a record. */
   whenEmpty(): Promise<void> {
     if (!this.isInHand) return Promise.resolve();
     return new Promise((resolve) => {

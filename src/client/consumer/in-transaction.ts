@@ -61,6 +61,15 @@ export class ConsumerInTransaction {
     return this.#options.fetcher.isClosed;
   }
 
+  /** Keeps a closing consumer in its group until `release`, so that the transaction can still commit its offsets. */
+  retain(): void {
+    this.#options.handed.transactionStarted();
+  }
+
+  release(): void {
+    this.#options.handed.transactionEnded();
+  }
+
   /** Throws for a consumer that commits by itself, outside of transactions. */
   checkManual(): void {
     if (!this.#options.settings.autoCommit) return;

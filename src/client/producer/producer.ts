@@ -3,11 +3,14 @@
  * so that the records of a topic keep their order. `send` returns a promise for each record, `sendAll` one for many;
  * `bulk` does the same without promises and objects per record.
  */
+
 import { KtsError } from '../../base/kts-error.ts';
 import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
 import type { Deadline } from '../../runtime/deadline.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
+import { atMost } from '../at-most.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
+import { timeBeforeLeaveMs } from '../consumer/close-timeouts.ts';
 import { ConsumerInTransaction, type GroupMetadata } from '../consumer/in-transaction.ts';
 import type { OffsetToCommit } from '../consumer/record.ts';
 import { toKafkaError } from '../error-text.ts';
@@ -335,6 +338,7 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
   transaction<T>(work: (transaction: Transaction<K, V>) => Promise<T> | T): Promise<T> {
     if (this.#runner === undefined) return Promise.reject(withoutTransactions());
     if (this.#closed !== undefined) return Promise.reject(this.#closed);
+    if (this.#closing !== undefined) return Promise.reject(producerClosed());
     return this.#runner.run(work);
   }
 
@@ -429,6 +433,7 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
 
   /**
    * Refuses new records, delivers the remaining ones, and closes. Records that are not delivered within the time fail.
+   * With `timeoutMs`, a running `transaction` may finish first; otherwise it is aborted.
    */
   close(options: { readonly timeoutMs?: number } = {}): Promise<void> {
     this.#closing ??= this.#close(options.timeoutMs);
@@ -437,9 +442,13 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
 
   async #close(timeoutMs: number | undefined): Promise<void> {
     if (this.#closed !== undefined) return;
-    this.#closed = new KtsError('the producer is closed');
+    const { timers } = this.cluster.runtime;
     const late = Promise.withResolvers<void>();
-    const timer = timeoutMs === undefined ? undefined : this.cluster.runtime.timers.after(timeoutMs, late.resolve);
+    const timer = timeoutMs === undefined ? undefined : timers.after(timeoutMs, late.resolve);
+    // Only with a timeout, because the transaction's function may itself be awaiting `close`.
+    const transaction = this.#runner?.finished;
+    if (transaction !== undefined && timeoutMs) await atMost(timers, timeBeforeLeaveMs(timeoutMs), transaction);
+    this.#closed ??= producerClosed();
     const deliver = () => this.#transactions?.close() ?? this.flush();
     if (timeoutMs !== 0) await Promise.race([deliver(), late.promise]);
     timer?.cancel();
@@ -465,6 +474,10 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
 }
 
 const EMPTY: Buffer = Buffer.alloc(0);
+
+function producerClosed(): KtsError {
+  return new KtsError('the producer is closed');
+}
 
 function withoutTransactions(): KtsError {
   return new KtsError('the producer has no transactions', { hint: 'create it with a transactionalId' });

@@ -31,6 +31,9 @@ export interface Transaction<K, V> {
   sendOffsets(from: OffsetSource | GroupMetadata, offsets?: readonly OffsetToCommit[]): Promise<void>;
 }
 
+/** Makes a consumer part of the running transaction. */
+type Retain = (consumer: ConsumerInTransaction) => void;
+
 interface Sends<K, V> {
   send(record: ProducerRecord<K, V>): Promise<RecordMetadata>;
   sendAll(topic: string, records: readonly TopicRecord<K, V>[]): Promise<StoredRange[]>;
@@ -44,7 +47,7 @@ export class TransactionRunner<K, V> {
   readonly #consumers = new Set<ConsumerInTransaction>();
   /** The offsets in a commit to which there was no answer. */
   #unanswered: readonly TakenOffsets[] = [];
-  #isRunning = false;
+  #finished: Promise<void> | undefined;
 
   constructor(manager: TransactionManager, producer: Sends<K, V>) {
     this.#manager = manager;
@@ -52,22 +55,39 @@ export class TransactionRunner<K, V> {
   }
 
   async run<T>(work: (transaction: Transaction<K, V>) => Promise<T> | T): Promise<T> {
-    if (this.#isRunning) throw new KtsError('a transaction is open', { hint: 'a producer has one at a time' });
-    this.#isRunning = true;
+    if (this.#finished !== undefined)
+      throw new KtsError('a transaction is open', { hint: 'a producer has one at a time' });
+    const finished = Promise.withResolvers<void>();
+    this.#finished = finished.promise;
+    const retained = new Set<ConsumerInTransaction>();
+    const retain = (consumer: ConsumerInTransaction) => {
+      this.#consumers.add(consumer);
+      if (!retained.has(consumer)) consumer.retain();
+      retained.add(consumer);
+    };
     try {
-      return await this.#run(work);
+      return await this.#run(work, retain);
     } finally {
-      this.#isRunning = false;
+      this.#finished = undefined;
+      for (const consumer of retained) consumer.release();
+      finished.resolve();
     }
   }
 
-  async #run<T>(work: (transaction: Transaction<K, V>) => Promise<T> | T): Promise<T> {
+  /** Resolves when the running transaction has been committed or aborted; undefined if none is running. */
+  get finished(): Promise<void> | undefined {
+    return this.#finished;
+  }
+
+  async #run<T>(work: (transaction: Transaction<K, V>) => Promise<T> | T, retain: Retain): Promise<T> {
     const manager = this.#manager;
     for (const consumer of this.#consumers) if (consumer.isClosed) this.#consumers.delete(consumer);
+    // One of them may be closed before the function has called `sendOffsets`.
+    for (const consumer of this.#consumers) retain(consumer);
     if (manager.isNew) await manager.initialize();
     await this.#finishFormer();
     manager.begin();
-    const running = new RunningTransaction(manager, this.#producer, this.#consumers);
+    const running = new RunningTransaction(manager, this.#producer, retain);
     try {
       const result = await work(running);
       running.isCommitting = true;
@@ -146,17 +166,17 @@ function isUnknown(error: unknown): boolean {
 class RunningTransaction<K, V> implements Transaction<K, V> {
   readonly #manager: TransactionManager;
   readonly #producer: Sends<K, V>;
-  readonly #consumers: Set<ConsumerInTransaction>;
+  readonly #retain: Retain;
   /** The consumers whose progress is committed at the end. */
   readonly followed = new Set<ConsumerInTransaction>();
   isOver = false;
   /** The commit may succeed: it does not tell of what is refused now. */
   isCommitting = false;
 
-  constructor(manager: TransactionManager, producer: Sends<K, V>, consumers: Set<ConsumerInTransaction>) {
+  constructor(manager: TransactionManager, producer: Sends<K, V>, retain: Retain) {
     this.#manager = manager;
     this.#producer = producer;
-    this.#consumers = consumers;
+    this.#retain = retain;
   }
 
   send(record: ProducerRecord<K, V>): Promise<RecordMetadata> {
@@ -187,7 +207,7 @@ class RunningTransaction<K, V> implements Transaction<K, V> {
   async #sendOffsets(from: OffsetSource | GroupMetadata, offsets?: readonly OffsetToCommit[]): Promise<void> {
     this.#check();
     const consumer = ConsumerInTransaction.of(from);
-    if (consumer !== undefined) this.#consumers.add(consumer);
+    if (consumer !== undefined) this.#retain(consumer);
     if (offsets !== undefined) {
       await this.#manager.sendOffsets(consumer?.group ?? groupOf(from), offsets);
       return;

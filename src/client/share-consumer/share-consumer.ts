@@ -2,12 +2,14 @@
  * A consumer of a share group (KIP-932): the members of the group share the records of a partition, and each record is
  * locked for one of them until it is acknowledged. Reading begins where the group is, and no offsets are committed.
  */
+
 import { KtsError } from '../../base/kts-error.ts';
 import { errorRow } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { ShareFetchResponse } from '../../protocol/messages/share-fetch.ts';
 import { atMost } from '../at-most.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
+import { CLOSE_TIMEOUT_MS, drainTimeoutMs, timeBeforeLeaveMs } from '../consumer/close-timeouts.ts';
 import { WakeupError } from '../consumer/consumer.ts';
 import { PollTimes } from '../consumer/poll-times.ts';
 import { Signal } from '../consumer/signal.ts';
@@ -31,9 +33,6 @@ import { ShareMember } from './share-member.ts';
 /** How often a waiting poll looks for leaders that can be asked again. */
 const LOOK_MS = 1_000;
 const NO_LEADER = -1;
-const CLOSE_TIMEOUT_MS = 30_000;
-/** The part of `close`'s timeout that is reserved for leaving the group; half of the timeout if that is less. */
-const LEAVE_MS = 5_000;
 
 /** By `topic-partition`: null, or why the acknowledgements of that partition did not count. */
 export type AcknowledgeOutcomes = Map<string, KafkaError | null>;
@@ -61,6 +60,12 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   #isWoken = false;
   #lockTimeoutMs: number | undefined;
   #closing: Promise<void> | undefined;
+  /** Set while `close` waits for the application to acknowledge the records of the last poll. */
+  #drained: PromiseWithResolvers<void> | undefined;
+  #isStopped = false;
+  /** When the application last received or acknowledged a record. */
+  #lastProgressMs = 0;
+  #longestRecordMs = 0;
 
   constructor(
     cluster: ClusterClient,
@@ -123,6 +128,12 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
    * end with their acknowledgement, or after the time that the group's `share.record.lock.duration.ms` gives.
    */
   async poll(timeoutMs: number): Promise<ShareRecord<K, V>[]> {
+    if (this.#closing !== undefined && !this.#isStopped) {
+      // Throwing now could end the process before the last acknowledgements are sent.
+      this.#drained?.resolve();
+      await this.#closing;
+      return [];
+    }
     this.#checkOpen();
     if (this.#isPolling) throw new KtsError('another poll of this consumer is still running');
     this.#isPolling = true;
@@ -132,11 +143,12 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
       await this.#renew();
       const deadline = this.cluster.deadline(timeoutMs);
       for (;;) {
+        if (this.#closing !== undefined) return [];
         this.#member.polled();
         this.#throwFailure();
         const records = this.#take();
-        if (this.#closing !== undefined) return records;
         if (records.length > 0) {
+          this.#lastProgressMs = this.cluster.runtime.clock.monotonicMs();
           // No fetch takes the acknowledgements along, and the locks may end before the next poll.
           for (const leader of this.#leaders.values()) this.#sendAcknowledgements(leader);
           return records;
@@ -160,23 +172,39 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.#signal.set();
   }
 
-  /** Says what became of a record of the last poll. Until it is sent, the last call counts. */
+  /**
+   * Acknowledges a record of the last poll. A later call for the same record replaces this one until it is sent. Once
+   * `close` has stopped waiting, the call has no effect, and the group delivers the record again.
+   */
   acknowledge(
     { topic, partition, offset }: Pick<ShareRecord, 'topic' | 'partition' | 'offset'>,
     type: AcknowledgeType = 'accept',
   ): void {
-    this.#checkOpen();
     if (this.settings.acknowledgement === 'implicit') {
       throw new KtsError('records are acknowledged by the next poll', { hint: "set acknowledgement: 'explicit'" });
     }
     const isOf = ({ where }: Delivery) => where.topic === topic && where.partition === partition;
     const isDone = this.#handed.some((one) => isOf(one) && one.acknowledge(offset, type));
     if (!isDone) throw notDelivered({ topic, partition }, offset);
+    const nowMs = this.cluster.runtime.clock.monotonicMs();
+    this.#longestRecordMs = Math.max(this.#longestRecordMs, nowMs - this.#lastProgressMs);
+    this.#lastProgressMs = nowMs;
+    if (this.#drained !== undefined) {
+      if (!this.#hasUnacknowledged) this.#drained.resolve();
+    } else if (this.#closing !== undefined) {
+      const record = `${partitionKey(topic, partition)} at offset ${offset}`;
+      this.cluster.reporter.log('warn', () => `${record} was acknowledged after close, and will be delivered again`);
+    }
   }
 
   /** Sends the acknowledgements now instead of with the next poll, and resolves with their outcomes. */
   async commit(): Promise<AcknowledgeOutcomes> {
-    this.#checkOpen();
+    if (this.#drained === undefined && this.#closing !== undefined) {
+      await this.#closing;
+      // The commit has succeeded if `close` sent an acknowledgement for every record, and released none.
+      if (this.#handed.length > 0) this.#checkOpen();
+      return this.#outcomes;
+    }
     if (this.settings.acknowledgement === 'implicit') for (const one of this.#handed) one.acceptOpen();
     this.#outcomes = new Map();
     this.#handOver();
@@ -185,20 +213,39 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     return this.#outcomes;
   }
 
+  /** Whether `close` or `abort` was called. Use it as the condition of a poll loop. */
+  get isClosed(): boolean {
+    return this.#closing !== undefined;
+  }
+
   /**
-   * Sends the acknowledgements, releases all other records, and leaves the group. Without a poll or a commit after them,
-   * the records of the last poll are among those that others get.
+   * Sends pending acknowledgements, releases all other records, and leaves the group.
+   *
+   * With explicit acknowledgement, `close` first waits for the records of the last poll to be acknowledged: for most of
+   * `timeoutMs`, or without it for twice as long as the slowest record took (at least 0.5 s). Pass `drain: false` to
+   * release them at once. With implicit acknowledgement they are released unless `commit` was called.
    */
-  close({ timeoutMs = CLOSE_TIMEOUT_MS }: { readonly timeoutMs?: number } = {}): Promise<void> {
-    this.#closing ??= this.#close(timeoutMs);
+  close(options: { readonly timeoutMs?: number; readonly drain?: boolean } = {}): Promise<void> {
+    this.#closing ??= this.#close(options.timeoutMs, options.drain ?? true);
     return this.#closing;
   }
 
-  async #close(timeoutMs: number): Promise<void> {
-    const patienceMs = Math.max(timeoutMs / 2, timeoutMs - LEAVE_MS);
-    const released = this.#release(() => this.#member.leave(), patienceMs);
-    await atMost(this.cluster.runtime.timers, timeoutMs, released);
+  async #close(givenMs: number | undefined, drain: boolean): Promise<void> {
+    const { timers } = this.cluster.runtime;
+    const deadline = this.cluster.deadline(givenMs ?? CLOSE_TIMEOUT_MS);
+    if (drain && this.settings.acknowledgement === 'explicit' && this.#hasUnacknowledged) {
+      this.#drained = Promise.withResolvers();
+      await atMost(timers, drainTimeoutMs(givenMs, this.#longestRecordMs), this.#drained.promise);
+      this.#drained = undefined;
+    }
+    if (this.#isStopped) return;
+    const released = this.#release(() => this.#member.leave(), timeBeforeLeaveMs(deadline.leftMs));
+    await atMost(timers, deadline.leftMs, released);
     this.abort();
+  }
+
+  get #hasUnacknowledged(): boolean {
+    return this.#handed.some(({ hasOpen }) => hasOpen);
   }
 
   /** A leader that does not answer must not keep the member in its group, where it would get partitions that nothing reads. */
@@ -213,6 +260,8 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   /** Closes at once: the locks end by themselves. */
   abort(): void {
     this.#closing ??= Promise.resolve();
+    this.#isStopped = true;
+    this.#drained?.resolve();
     this.#member.stop();
     for (const leader of this.#leaders.values()) leader.stop();
     this.#signal.set();
@@ -245,7 +294,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
 
   #acknowledgeHanded(): void {
     if (this.settings.acknowledgement === 'implicit') for (const one of this.#handed) one.acceptOpen();
-    else if (this.#handed.some(({ hasOpen }) => hasOpen)) {
+    else if (this.#hasUnacknowledged) {
       throw new KtsError('the last poll has records that are not acknowledged', {
         hint: 'call acknowledge for each record before the next poll',
       });

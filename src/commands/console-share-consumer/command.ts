@@ -62,7 +62,7 @@ export default class ConsoleShareConsumer extends Command {
       progress.stopped = true;
       consumer.wakeup();
     });
-    const close = () => consumer.close(progress.stopped ? { timeoutMs: STOP_MS } : {});
+    const close = () => consumer.close({ drain: false, ...(progress.stopped && { timeoutMs: STOP_MS }) });
     try {
       const limits = {
         maxMessages: options.integer('max-messages') ?? -1,

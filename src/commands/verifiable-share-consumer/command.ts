@@ -49,7 +49,7 @@ export default class VerifiableShareConsumer extends Command {
           await this.#begin(cluster, groupId, events);
           await shareEvents.read(consumer, stop);
         },
-        close: () => consumer.close(),
+        close: () => consumer.close({ drain: false }),
       });
       this.exitCode = stop.exitCode;
     } finally {

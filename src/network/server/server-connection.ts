@@ -6,7 +6,9 @@
  * bytes, per connection and over all; beyond a bound the socket is paused. A peer that does not read its answers is not
  * read either. Handlers that answer at once cost neither a promise nor a closure.
  */
+
 import { causeText } from '../../base/logger.ts';
+import { microtask } from '../../base/microtask.ts';
 import { ApiKey } from '../../protocol/apis.ts';
 import { int16At } from '../../protocol/batch/batch.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
@@ -166,7 +168,7 @@ export class ServerConnection implements DispatchOrigin {
 
   whenClosed(run: () => void): () => void {
     if (this.#closed) {
-      queueMicrotask(run);
+      microtask(run);
       return () => {};
     }
     this.#whenClosed.add(run);
@@ -445,7 +447,7 @@ export class ServerConnection implements DispatchOrigin {
   #proceedTogether(): void {
     if (this.#isDue) return;
     this.#isDue = true;
-    queueMicrotask(() => {
+    microtask(() => {
       this.#isDue = false;
       this.#proceed();
     });

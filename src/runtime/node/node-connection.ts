@@ -1,6 +1,9 @@
 /** A connection over a socket of Node, which is plain TCP or TLS. See node-sockets.ts. */
+
 import type { Socket } from 'node:net';
+import { microtask } from '../../base/microtask.ts';
 import type { Connection } from '../runtime.ts';
+import { nodeTimers } from './node-timers.ts';
 
 const LINGER_MS = 250;
 /** Of a longer answer over TLS the peer gets the first part while the next one is encrypted. Smaller parts cost more CPU. */
@@ -35,7 +38,7 @@ export class ReadPath {
   give(target: () => Uint8Array, took: (bytes: Uint8Array) => void): void {
     this.target = target;
     this.took = took;
-    if (this.#early.length > 0) queueMicrotask(() => this.#giveEarly(target, took));
+    if (this.#early.length > 0) microtask(() => this.#giveEarly(target, took));
   }
 
   #giveEarly(target: () => Uint8Array, took: (bytes: Uint8Array) => void): void {
@@ -121,7 +124,7 @@ export class NodeConnection implements Connection {
   }
 
   onClose(closed: (error?: Error) => void): void {
-    if (this.#socket.closed) queueMicrotask(() => closed(this.#failure));
+    if (this.#socket.closed) microtask(() => closed(this.#failure));
     else this.#socket.on('close', () => closed(this.#failure));
   }
 
@@ -131,7 +134,7 @@ export class NodeConnection implements Connection {
 
   write(bytes: Uint8Array, written?: () => void): void {
     if (this.#ended || this.#socket.destroyed) {
-      if (written !== undefined) queueMicrotask(written);
+      if (written !== undefined) microtask(written);
       return;
     }
     if (bytes.length > LAST_TLS_PART_BYTES && this.isEncrypted) this.#writeInParts(bytes, written);
@@ -168,7 +171,7 @@ export class NodeConnection implements Connection {
     // its input is dropped until it closes its side too, though not for long.
     this.#socket.resume();
     this.#socket.end(() => {
-      setTimeout(() => this.#socket.destroy(), LINGER_MS).unref();
+      nodeTimers.after(LINGER_MS, () => this.#socket.destroy(), { unref: true });
     });
   }
 }

@@ -5,7 +5,8 @@
 import type { Runtime } from '../runtime.ts';
 import { nodeFiles } from './node-files.ts';
 import { nodeSockets } from './node-sockets.ts';
-import { nodeClock, nodeRandom, nodeTimers } from './node-time.ts';
+import { nodeClock, nodeRandom } from './node-time.ts';
+import { nodeTimers } from './node-timers.ts';
 
 export const nodeRuntime: Runtime = {
   clock: nodeClock,

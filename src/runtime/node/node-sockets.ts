@@ -4,11 +4,13 @@
  * Sockets read into memory of their owner (`onRead`); `onData` copies out of a shared buffer, so that what it hands over is
  * the receiver's own. The kernel's window is the only queue in front, which is what makes `pause` push back on the peer.
  */
+
 import type { NetConnectOpts, Socket, SocketConstructorOpts } from 'node:net';
 import { netModule } from '../builtin-modules.ts';
 import type { Connection, ConnectOptions, ListenerHandle, ServerTls, Sockets } from '../runtime.ts';
 import { startListening } from '../start-listening.ts';
 import { endsOf, NodeConnection, ReadPath } from './node-connection.ts';
+import { nodeTimers } from './node-timers.ts';
 
 /**
  * Node lets a socket read into memory of its owner (`onread`), but only sockets that it makes itself: an accepted one has
@@ -115,10 +117,10 @@ function withinTime(socket: Socket, connected: Promise<Connection>, timeoutMs: n
       socket.destroy();
       reject(error);
     };
-    const timer = setTimeout(() => setImmediate(giveUp), timeoutMs);
+    const timer = nodeTimers.after(timeoutMs, () => nodeTimers.soon(giveUp));
     const over = () => {
       isOver = true;
-      clearTimeout(timer);
+      timer.cancel();
     };
     connected.finally(over).then(resolve, (error: Error) => reject(connectFailure(error)));
   });

@@ -1,33 +1,17 @@
-/** The real clock, timers and randomness. One of the few places that may name Date, performance, setTimeout and crypto. */
+/** The real clock and randomness. */
 import { openSync, readSync } from 'node:fs';
 import { cryptoModule } from '../builtin-modules.ts';
-import type { Clock, Random, TimerHandle, Timers } from '../runtime.ts';
+import type { Clock, Random } from '../runtime.ts';
 
+/** Taken from its module, because fake timers replace the global `performance` with one that stands still. */
+let realPerformance: { now(): number } | undefined;
+
+/** The wall clock follows `Date`, so that a test that sets the system time also sets record timestamps. */
 export const nodeClock: Clock = {
   nowMs: () => Date.now(),
-  monotonicMs: () => performance.now(),
-};
-
-/** Longer delays overflow Node's 32 bits and would fire at once; such a timer is as good as never. */
-const MAX_DELAY_MS = 2_147_483_647;
-
-class NodeTimer implements TimerHandle {
-  readonly #timeout: NodeJS.Timeout;
-
-  constructor(delayMs: number, run: () => void, unref: boolean) {
-    this.#timeout = setTimeout(run, Math.min(Math.max(0, delayMs), MAX_DELAY_MS));
-    if (unref) this.#timeout.unref();
-  }
-
-  cancel(): void {
-    clearTimeout(this.#timeout);
-  }
-}
-
-export const nodeTimers: Timers = {
-  after: (delayMs, run, options) => new NodeTimer(delayMs, run, options?.unref ?? false),
-  soon: (run) => {
-    setImmediate(run);
+  monotonicMs: () => {
+    realPerformance ??= process.getBuiltinModule('node:perf_hooks').performance;
+    return realPerformance.now();
   },
 };
 

@@ -2,6 +2,7 @@
  * TLS over the sockets of Node. Loaded by the first connection or listener that asks for it, since `node:tls` costs a
  * start several milliseconds.
  */
+
 import type { Socket } from 'node:net';
 import {
   type ConnectionOptions,
@@ -16,6 +17,7 @@ import {
 } from 'node:tls';
 import type { ClientTls, Connection, ConnectOptions, ServerTls, TlsOptions } from '../runtime.ts';
 import { NodeConnection, ReadPath } from './node-connection.ts';
+import { nodeTimers } from './node-timers.ts';
 
 const copied = (texts: string | readonly string[] | undefined): string | string[] | undefined =>
   typeof texts === 'object' ? [...texts] : texts;
@@ -255,7 +257,7 @@ const waitingForTurn: (() => void)[] = [];
 
 /** Spreads the handshakes of many clients that come at once over turns of the loop, between which requests are served. */
 function turnForHandshake(): Promise<void> | undefined {
-  if (startedInTurn === 0) setImmediate(nextTurn);
+  if (startedInTurn === 0) nodeTimers.soon(nextTurn);
   if (startedInTurn < HANDSHAKES_PER_TURN) {
     startedInTurn++;
     return undefined;
@@ -266,7 +268,7 @@ function turnForHandshake(): Promise<void> | undefined {
 function nextTurn(): void {
   const next = waitingForTurn.splice(0, HANDSHAKES_PER_TURN);
   startedInTurn = next.length;
-  if (next.length > 0) setImmediate(nextTurn);
+  if (next.length > 0) nodeTimers.soon(nextTurn);
   for (const start of next) start();
 }
 

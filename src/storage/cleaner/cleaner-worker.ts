@@ -1,6 +1,7 @@
 /** A thread of the cleaner: it cleans one log after the other, as the main thread tells it. */
 import { nodeFiles } from '../../runtime/node/node-files.ts';
-import { nodeClock, nodeTimers } from '../../runtime/node/node-time.ts';
+import { nodeClock } from '../../runtime/node/node-time.ts';
+import { nodeTimers } from '../../runtime/node/node-timers.ts';
 import { answerMainThread } from '../../runtime/threads.ts';
 import { cleanLog } from './clean-log.ts';
 import { type CleanerJob, CleaningAborted } from './cleaner-job.ts';

@@ -54,6 +54,36 @@ describe('ShareConsumer', () => {
     expect((await poll())[0]).toMatchObject({ offset: 2, deliveryCount: 2 });
   });
 
+  it('lets the application acknowledge and commit the current records while it closes', async () => {
+    const { fake, group, consumer, poll } = start([2], { acknowledgement: 'explicit' });
+    const records = await poll();
+    const closed = consumer.close({ timeoutMs: 60_000 });
+    expect(consumer.isClosed).toBe(true);
+    for (const record of records) {
+      await fake.run(5_000);
+      consumer.acknowledge(record);
+    }
+    await Promise.resolve();
+    const [outcomes, next] = await fake.until(Promise.all([consumer.commit(), consumer.poll(1_000), closed]), 1_000);
+    expect([outcomes, next]).toEqual([new Map([['jobs-0', null]]), []]);
+    expect(group.partitions[0]?.states).toEqual([1, 1]);
+    expect(group.members.size).toBe(0);
+    await expect(consumer.poll(0)).rejects.toThrow('the consumer is closed');
+  });
+
+  it.each([{ timeoutMs: 1_000 }, {}, { timeoutMs: 60_000, drain: false }])(
+    'releases a record that outlasts close(%j), and ignores its late acknowledgement',
+    async (options) => {
+      const { fake, group, consumer, poll } = start([2], { acknowledgement: 'explicit' });
+      const [first, second] = await poll();
+      consumer.acknowledge(first!);
+      await fake.until(consumer.close(options), 1_000);
+      consumer.acknowledge(second!);
+      await expect(consumer.commit()).rejects.toThrow('the consumer is closed');
+      expect(group.partitions[0]?.states).toEqual([1, 'free']);
+    },
+  );
+
   it('returns records again whose locks were renewed', async () => {
     const { group, consumer, poll } = start([2], { acknowledgement: 'explicit' });
     for (const record of await poll()) consumer.acknowledge(record, record.offset === 0 ? 'renew' : 'accept');

@@ -5,6 +5,6 @@ registerHooks({
   resolve(specifier, context, next) {
     const match = /^kts(?:\/(client|broker))?$/.exec(specifier);
     if (match === null) return next(specifier, context);
-    return next(new URL(`../../../src/${match[1] ?? 'index'}.ts`, import.meta.url).href, context);
+    return next(new URL(`../../../src/entry/${match[1] ?? 'index'}.ts`, import.meta.url).href, context);
   },
 });

@@ -1,4 +1,4 @@
-/* global test, expect */
+/* global test, expect, jest */
 const { startBroker } = require('kts/broker');
 const { connect, KafkaError } = require('kts');
 
@@ -14,4 +14,11 @@ test('a record makes the round trip', async () => {
   await expect(client.createTopics([{ name: 'greetings' }])).rejects.toBeInstanceOf(KafkaError);
   await client.close();
   await broker.stop();
+});
+
+test('everything works under fake timers, also if they were installed first', async () => {
+  jest.useFakeTimers();
+  jest.resetModules();
+  expect(await require('./fake-timers.cjs').useEverything(require('kts'))).toBe('plain+atomic');
+  expect(jest.getTimerCount()).toBe(0);
 });
