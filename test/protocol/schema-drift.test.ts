@@ -134,12 +134,15 @@ describe('the tables beside the schemas', () => {
       return `| ${api.name} | ${api.key} | ${min}-${max} | ${listeners} | ${api.authorization.join(', ')} |`;
     });
     const head = [
-      '# The APIs of Kafka 4.4.0',
+      '# Protocol APIs',
       '',
-      'Written from `src/protocol/apis.ts` by `npx vitest run test/protocol/schema-drift.test.ts -u`. What kts does not answer',
-      'stands in [skipped](skipped.md). The last column is what a client needs where ACLs are enforced.',
+      'This table lists the APIs of Apache Kafka 4.4.0, their versions and the listeners that serve them. The last column shows',
+      'the permissions that a client needs when ACLs are enforced. See [Differences from Kafka](differences.md) for what kts',
+      'does not implement.',
       '',
-      '| API | key | versions | listeners | operations on resources |',
+      'This page is generated from `src/protocol/apis.ts` by `npx vitest run test/protocol/schema-drift.test.ts -u`.',
+      '',
+      '| API | Key | Versions | Listeners | Required permissions |',
       '|---|---|---|---|---|',
     ];
     await expect(`${[...head, ...rows].join('\n')}\n`).toMatchFileSnapshot('../../docs/reference/protocol-apis.md');

@@ -115,7 +115,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   snappy: ['protocol'],
   'lz4-napi': ['protocol'],
   // consumer-groups says whether brokers would take an expression.
-  re2js: ['coordinator', 'commands'],
+  re2js: ['runtime', 'coordinator', 'commands'],
   // Its parts: the whole takes half as long again to load.
   '@oclif/core/command': ['console'],
   '@oclif/core/config': ['console'],

@@ -3,16 +3,18 @@
 import { parseValue } from '../../config/config-key.ts';
 import { CLIENT_METRICS_KEYS } from '../../config/keys/group-keys.ts';
 import { type ConfigMap, ConfigResourceType, configResourceOf, type MetadataImage } from '../../metadata/image.ts';
-import { linearRegExp } from '../../runtime/linear-regexp.ts';
+import { compileLinearRegex } from '../../runtime/linear-regex.ts';
 
 /** Kafka's names of what a subscription can look at. */
 export type ClientAttributes = ReadonlyMap<string, string>;
+
+type Matcher = (text: string) => boolean;
 
 interface Subscription {
   readonly metrics: readonly string[];
   readonly intervalMs: number;
   /** Null is an expression that cannot be run in linear time, and matches nothing. */
-  readonly match: ReadonlyMap<string, RegExp | null>;
+  readonly match: ReadonlyMap<string, Matcher | null>;
 }
 
 /** What one client is asked for. */
@@ -62,7 +64,7 @@ function readSubscription(configs: ConfigMap): Subscription {
     const row = CLIENT_METRICS_KEYS.get(name);
     return row && parseValue(row, configs.get(name) ?? String(row.default));
   };
-  const match = new Map<string, RegExp | null>();
+  const match = new Map<string, Matcher | null>();
   for (const pattern of read('match') as readonly string[]) {
     const [attribute = '', expression = ''] = pattern.split('=');
     match.set(attribute.trim(), wholeText(expression.trim()));
@@ -70,9 +72,9 @@ function readSubscription(configs: ConfigMap): Subscription {
   return { metrics: read('metrics') as readonly string[], intervalMs: read('interval.ms') as number, match };
 }
 
-function wholeText(expression: string): RegExp | null {
+function wholeText(expression: string): Matcher | null {
   try {
-    return linearRegExp(`^(?:${expression})$`);
+    return compileLinearRegex(expression);
   } catch {
     return null;
   }
@@ -81,6 +83,6 @@ function wholeText(expression: string): RegExp | null {
 function concerns({ match }: Subscription, client: ClientAttributes): boolean {
   return [...match].every(([name, expression]) => {
     const attribute = client.get(name);
-    return attribute !== undefined && expression?.test(attribute) === true;
+    return attribute !== undefined && expression?.(attribute) === true;
   });
 }

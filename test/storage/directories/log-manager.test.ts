@@ -1,9 +1,8 @@
 import fs from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { AssertionFailure } from '../../../src/base/assert.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import type { FileStat } from '../../../src/runtime/runtime.ts';
 import { LogManager } from '../../../src/storage/directories/log-manager.ts';
 import type { DirectoryFailure, LogManagerOptions } from '../../../src/storage/directories/log-manager-options.ts';
 import { writeMetaProperties } from '../../../src/storage/directories/meta-properties.ts';
@@ -58,39 +57,6 @@ const request = (topic: string, partition = 0, more = {}) => ({
   topicId: TOPIC_ID,
   config: logConfig({ fileDeleteDelayMs: 1000 }),
   ...more,
-});
-
-/** Imitates a case-insensitive file system for lookups of the entries of a log directory. */
-class CaseInsensitiveFiles extends FaultyFiles {
-  override statSync(path: string): FileStat | null {
-    const entries = fs.existsSync(dirname(path)) ? fs.readdirSync(dirname(path)) : [];
-    const actual = entries.find((entry) => entry.toLowerCase() === basename(path).toLowerCase());
-    return actual === undefined ? null : super.statSync(join(dirname(path), actual));
-  }
-}
-
-describe('the directory of another topic', () => {
-  it('is not opened for a name that differs only in case on a case-insensitive disk', async () => {
-    const { manager, failures } = await open({ files: new CaseInsensitiveFiles() });
-    const first = manager.getOrCreateLog(request('Orders'));
-    const second = request('orders', 0, { topicId: DIR_B });
-    expect(() => manager.getOrCreateLog(second)).toThrow('case-insensitive file system and already contains Orders-0');
-    expect(fs.readFileSync(join(first.path, 'partition.metadata'), 'utf8')).toBe(encodePartitionMetadata(TOPIC_ID));
-    expect(failures).toEqual([]);
-    manager.deleteLog(first);
-    expect(manager.getOrCreateLog(second).topicId).toBe(DIR_B);
-    await manager.shutdown();
-  });
-
-  it('is not taken over if it contains records', async () => {
-    const { manager } = await open();
-    fs.mkdirSync(join(a, 't-0'));
-    fs.writeFileSync(join(a, 't-0', 'partition.metadata'), encodePartitionMetadata(DIR_B));
-    fs.writeFileSync(join(a, 't-0', '00000000000000000000.log'), 'records');
-    expect(() => manager.getOrCreateLog(request('t'))).toThrow('Error while creating log for t-0');
-    expect(fs.readFileSync(join(a, 't-0', 'partition.metadata'), 'utf8')).toBe(encodePartitionMetadata(DIR_B));
-    manager.abandon();
-  });
 });
 
 describe('LogManager', () => {

@@ -4,7 +4,7 @@ import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import { listTransactionsRequest, listTransactionsResponse } from '../../../protocol/messages/list-transactions.ts';
-import { linearRegExp } from '../../../runtime/linear-regexp.ts';
+import { compileLinearRegex } from '../../../runtime/linear-regex.ts';
 import { Operation, ResourceType } from '../../../security/authorizer/acl.ts';
 import type { TransactionHandlerDeps } from './transaction-handler-deps.ts';
 
@@ -42,12 +42,10 @@ export function listTransactionsRow({ authorization, coordinator }: TransactionH
 /** The pattern has to match the whole id, as in Kafka. */
 function matcher(pattern: string | null): (transactionalId: string) => boolean {
   if (pattern === null || pattern === '') return () => true;
-  let expression: RegExp;
   try {
-    expression = linearRegExp(`^(?:${pattern})$`);
+    return compileLinearRegex(pattern);
   } catch (cause) {
     const message = `Transaction ID pattern \`${pattern}\` is not a valid regular expression.`;
     throw new KafkaError(ErrorCode.INVALID_REGULAR_EXPRESSION, message, { cause });
   }
-  return (transactionalId) => expression.test(transactionalId);
 }

@@ -1,0 +1,38 @@
+/**
+ * Regular expressions that come from clients. They run on RE2, as in Kafka, whose matching time is linear in the input,
+ * so that no pattern can block the event loop. RE2 has no lookaround and no backreferences. The package is loaded on
+ * first use.
+ */
+import { createRequire } from 'node:module';
+import type * as Re2 from 're2js';
+
+/** RE2 compiles `x{n}` to n copies of `x`, so a short pattern can take seconds to compile. */
+const MAX_EXPANDED_LENGTH = 100_000;
+/** An escape, a character class, a counted repetition, or any other character. */
+const TOKEN = /\\.|\[\^?\]?(?:\\.|[^\\\]])*\]?|\{(\d+)(?:,(\d*))?\}|./gs;
+
+let re2: typeof Re2 | undefined;
+
+/** Returns a function that tests whether a whole string matches. Throws if the pattern is invalid or too large. */
+export function compileLinearRegex(pattern: string): (text: string) => boolean {
+  if (expandedLength(pattern) > MAX_EXPANDED_LENGTH) throw new SyntaxError('regular expression is too large');
+  re2 ??= createRequire(import.meta.url)('re2js') as typeof Re2;
+  const regex = re2.RE2JS.compile(re2.RE2JS.translateRegExp(pattern));
+  return (text) => regex.matches(text);
+}
+
+/** Estimates the number of tokens in the pattern once its counted repetitions are written out. */
+function expandedLength(pattern: string): number {
+  const groupStarts: number[] = [];
+  let length = 0;
+  let operandLength = 0;
+  for (const [token, min, max] of pattern.matchAll(TOKEN)) {
+    if (min === undefined) {
+      if (token === '(') groupStarts.push(length);
+      operandLength = token === ')' ? length + 1 - (groupStarts.pop() ?? 0) : 1;
+      length++;
+    } else length += operandLength * Math.max(Number(max || min) - 1, 0);
+    if (length > MAX_EXPANDED_LENGTH) break;
+  }
+  return length;
+}
