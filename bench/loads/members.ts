@@ -5,7 +5,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { randomUuid } from '../../src/base/uuid.ts';
-import { encodeAssignment } from '../../src/client/consumer/subscription-metadata.ts';
+import { encodeAssignment } from '../../src/client/consumer/group/subscription-metadata.ts';
 import { ErrorCode, errorName } from '../../src/protocol/error-codes.ts';
 import {
   consumerGroupHeartbeatRequest,

@@ -6,10 +6,10 @@
 import type { AllBrokersOptions } from '../client/admin/all-brokers.ts';
 import { describeLogDirs, describeQuorum } from '../client/admin/cluster.ts';
 import { listTopics } from '../client/admin/topics.ts';
-import { atMost } from '../client/at-most.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { listOffsets, OffsetSpec, partitionKey } from '../client/offsets.ts';
 import { isUnreachable } from '../client/unreachable-error.ts';
+import { atMost } from '../client/wait-at-most.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import { type GroupDelay, GroupDelays } from './group-delays.ts';

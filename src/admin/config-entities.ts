@@ -4,7 +4,7 @@
  */
 import { ResourceType } from '../client/admin/configs.ts';
 import type { QuotaEntityType, QuotaFilterPart } from '../client/admin/quotas.ts';
-import { shownValue } from '../client/shown-value.ts';
+import { shownValue } from '../client/describe-value.ts';
 import { ConfigError } from '../config/config-error.ts';
 
 /** The types in the order in which Kafka's tool lists them. */

@@ -2,14 +2,17 @@
  * Elects leaders. The result lists the partitions with a new leader, those that needed none, and those without a
  * possible leader.
  */
+
 import { electLeaders } from '../client/admin/partitions.ts';
 import { describeTopics, listTopics, type PartitionDescription } from '../client/admin/topics.ts';
 import { toKafkaError } from '../client/error-text.ts';
 import type { TopicPartition } from '../client/offsets.ts';
+import { checkFields } from '../client/options/check-options.ts';
+import { custom, flag, type OptionTable, word } from '../client/options/option.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import type { AdminClient } from './admin-client.ts';
-import { checkElectionOptions } from './options.ts';
+import { isPartition, requireOption } from './option-checks.ts';
 import { inOrder } from './partition-list.ts';
 
 /** `unclean` allows a replica that is not in sync to lead, which loses the records that it lacks. */
@@ -92,4 +95,16 @@ export async function holdElections(client: AdminClient, options: ElectionOption
   if (validateOnly) return sorted(await foresee(client, kind, partitions));
   const outcomes = await electLeaders(client.cluster, kind, partitions);
   return sorted([...outcomes].map(([key, error]) => ({ ...parsedKey(key), error })));
+}
+
+const ELECTION: OptionTable<ElectionOptions> = {
+  kind: word(['preferred', 'unclean'], 'electionType', 'type'),
+  partitions: custom('a list of { topic, partition }, or null for all', (value) => {
+    return value === null || (Array.isArray(value) && value.every(isPartition));
+  }),
+  validateOnly: flag('dryRun'),
+};
+
+function checkElectionOptions(options: ElectionOptions): void {
+  requireOption('holdElections()', checkFields('holdElections()', ELECTION, options), 'kind');
 }

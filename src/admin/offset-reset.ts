@@ -2,13 +2,17 @@
  * Plans the reset of a group's offsets: the new offset of each partition, within the range of its log. A plan changes
  * nothing. `alterGroupOffsets` commits its offsets, which brokers refuse while the group has members.
  */
+
 import { describeGroup, fetchOffsets } from '../client/admin/groups.ts';
 import { toKafkaError } from '../client/error-text.ts';
 import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../client/offsets.ts';
+import { checkFields } from '../client/options/check-options.ts';
+import { custom, isObject, listOf, type OptionTable } from '../client/options/option.ts';
+import { ConfigError } from '../config/config-error.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import type { GroupsClient, TopicSelection } from './groups.ts';
-import { checkResetOptions } from './options.ts';
+import { isIndex, isPartition } from './option-checks.ts';
 
 export interface PartitionOffset extends TopicPartition {
   readonly offset: number;
@@ -211,4 +215,35 @@ export async function planOffsetReset(
     if (error instanceof Refused) return error.refusal;
     throw error;
   }
+}
+
+const isSelection = (value: unknown) => {
+  if (!isObject(value) || typeof value['topic'] !== 'string') return false;
+  const { partitions } = value as { readonly partitions?: unknown };
+  return partitions === undefined || (Array.isArray(partitions) && partitions.every(isIndex));
+};
+const isOffset = (value: unknown) => isPartition(value) && Number.isInteger((value as PartitionOffset).offset);
+
+const NUMBERED_TARGETS: readonly string[] = ['offset', 'shiftBy', 'timestamp', 'durationMs'];
+
+function isTarget(value: unknown): value is ResetTarget {
+  if (!isObject(value)) return ['earliest', 'latest', 'current'].includes(value as string);
+  const [[name, number] = [], more] = Object.entries(value);
+  return more === undefined && NUMBERED_TARGETS.includes(name ?? '') && Number.isInteger(number);
+}
+
+const RESET: OptionTable<{ readonly to: unknown; readonly topics: unknown; readonly offsets: unknown }> = {
+  to: custom(
+    "'earliest', 'latest', 'current', { offset }, { shiftBy }, { timestamp } or { durationMs }, each a whole number",
+    isTarget,
+  ),
+  topics: listOf('a list of { topic, partitions }', isSelection, 'topic'),
+  offsets: listOf('a list of { topic, partition, offset }', isOffset),
+};
+
+/** The two forms exclude each other: with an offset for each partition there is no `to`. */
+function checkResetOptions(options: ResetOptions): void {
+  const given = checkFields('planOffsetReset()', RESET, options);
+  if ('to' in given === 'offsets' in given) throw new ConfigError('planOffsetReset() needs either to or offsets');
+  if ('offsets' in given && 'topics' in given) throw new ConfigError('topics goes with to; offsets names its own');
 }

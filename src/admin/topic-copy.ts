@@ -4,7 +4,7 @@
  * written in one transaction, so that a copy which was interrupted, by whatever, goes on without gaps and without doubles.
  */
 import type { Consumer } from '../client/consumer/consumer.ts';
-import { type FetchedPartition, visitRecords } from '../client/consumer/fetched.ts';
+import { type FetchedPartition, visitRecords } from '../client/consumer/fetch/fetched-partition.ts';
 import { isWorthJoining, type MergedBatch, mergedSizeBound } from '../client/producer/merged-batch.ts';
 import { partitionForKey } from '../client/producer/partitioner.ts';
 import type { BulkWriter, Producer, WholeBatchWriter } from '../client/producer/producer.ts';

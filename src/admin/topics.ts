@@ -1,4 +1,5 @@
 /** Topics with their configs, finds partitions with problems, and adds partitions. */
+
 import { type ConfigEntry, ConfigSource, describeConfigs, ResourceType } from '../client/admin/configs.ts';
 import { listReassignments, type OngoingReassignment } from '../client/admin/partitions.ts';
 import {
@@ -10,10 +11,12 @@ import {
   type TopicDescription,
 } from '../client/admin/topics.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
+import { checkFields } from '../client/options/check-options.ts';
+import { custom, flag, listOf, type OptionTable } from '../client/options/option.ts';
 import { isUnreachable } from '../client/unreachable-error.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import type { AdminClient } from './admin-client.ts';
-import { checkPartitionCount } from './options.ts';
+import { requireOption } from './option-checks.ts';
 import { partitionText } from './partition-list.ts';
 
 /**
@@ -158,4 +161,14 @@ export async function addPartitions(
     return { name, count, assignment: assignment.slice(present) };
   });
   return createPartitions(cluster, changes, { validateOnly });
+}
+
+const PARTITION_COUNT: OptionTable<PartitionCount> = {
+  count: custom('a whole number', Number.isInteger, 'totalCount', 'partitions'),
+  assignment: listOf('a list of broker ids for each partition', Array.isArray, 'replicaAssignment', 'assignments'),
+  validateOnly: flag('dryRun'),
+};
+
+function checkPartitionCount(options: PartitionCount): void {
+  requireOption('addPartitions()', checkFields('addPartitions()', PARTITION_COUNT, options), 'count');
 }

@@ -18,12 +18,13 @@ import { Admin } from '../client/admin/admin.ts';
 import { ResourceType } from '../client/admin/configs.ts';
 import type { ListedTopic, NewTopic, TopicDescription } from '../client/admin/topics.ts';
 import { ClusterClient } from '../client/cluster/cluster-client.ts';
-import { untilKnown } from '../client/cluster/new-topics.ts';
+import { untilKnown } from '../client/cluster/wait-for-topics.ts';
 import { type ClientKind, clientReport, clientSettings, clientValues } from '../client/config/client-config.ts';
 import { consumerSettings } from '../client/config/consumer-config.ts';
 import { producerSettings } from '../client/config/producer-config.ts';
 import { shareConsumerSettings } from '../client/config/share-consumer-config.ts';
 import { Consumer } from '../client/consumer/consumer.ts';
+import { shownValue } from '../client/describe-value.ts';
 import type { Logger } from '../client/events/logger.ts';
 import type { ClientMetrics } from '../client/events/metrics.ts';
 import { checkOptions, refuseOtherAddresses } from '../client/options/check-options.ts';
@@ -50,7 +51,6 @@ import {
 import { Producer } from '../client/producer/producer.ts';
 import type { Data } from '../client/producer/record.ts';
 import { ShareConsumer } from '../client/share-consumer/share-consumer.ts';
-import { shownValue } from '../client/shown-value.ts';
 import { ConfigError } from '../config/config-error.ts';
 import { withLibrdkafkaKeys } from '../config/keys/librdkafka-keys.ts';
 import { resolveProviders } from '../config/sources/config-providers.ts';
@@ -68,18 +68,6 @@ export {
   type ResourceAcls,
   removeAcls,
 } from '../admin/acls.ts';
-export { alterEntityConfigs, type ConfigChanges, type ConfigFault } from '../admin/config-changes.ts';
-export type { Entities as ConfigEntities } from '../admin/config-entities.ts';
-export { describeEntityConfigs, type EntityConfigs } from '../admin/configs.ts';
-export { type ElectionOptions, type Elections, holdElections } from '../admin/elections.ts';
-export { type GroupLag, groupLag, type PartitionLag } from '../admin/groups.ts';
-export {
-  type PlannedOffset,
-  planOffsetReset,
-  type ResetOptions,
-  type ResetPlan,
-  type ResetTarget,
-} from '../admin/offset-reset.ts';
 export {
   abortTransaction,
   addRaftVoter,
@@ -99,7 +87,19 @@ export {
   shareGroupOffsets,
   unregisterBroker,
   unregisterController,
-} from '../admin/rare-calls.ts';
+} from '../admin/admin-functions.ts';
+export { alterEntityConfigs, type ConfigChanges, type ConfigFault } from '../admin/config-changes.ts';
+export type { Entities as ConfigEntities } from '../admin/config-entities.ts';
+export { describeEntityConfigs, type EntityConfigs } from '../admin/configs.ts';
+export { type ElectionOptions, type Elections, holdElections } from '../admin/elections.ts';
+export { type GroupLag, groupLag, type PartitionLag } from '../admin/groups.ts';
+export {
+  type PlannedOffset,
+  planOffsetReset,
+  type ResetOptions,
+  type ResetPlan,
+  type ResetTarget,
+} from '../admin/offset-reset.ts';
 export { type Cancelled, cancelReassignment } from '../admin/reassignment/cancel.ts';
 export type { ReassignmentPlan } from '../admin/reassignment/plan.ts';
 export { type ReassignmentProgress, reassignmentProgress } from '../admin/reassignment/progress.ts';
@@ -149,11 +149,10 @@ export type {
   TransactionFilter,
   TransactionToAbort,
 } from '../client/admin/transactions.ts';
-export type { Assignment, AssignmentMember, Assignor, GroupAssignor } from '../client/consumer/assignors.ts';
 export { type Consumer, WakeupError } from '../client/consumer/consumer.ts';
-export { DamagedBatchError } from '../client/consumer/damaged-batch-error.ts';
+export { DamagedBatchError } from '../client/consumer/corrupt-batch-error.ts';
 export { RecordDeserializationError } from '../client/consumer/deserialization-error.ts';
-export { type GroupMetadata, groupMetadata } from '../client/consumer/in-transaction.ts';
+export type { Assignment, AssignmentMember, Assignor, GroupAssignor } from '../client/consumer/group/assignors.ts';
 export type {
   ConsumerInterceptor,
   ConsumerRecord,
@@ -161,6 +160,7 @@ export type {
   RebalanceListener,
 } from '../client/consumer/record.ts';
 export type { ConsumerSettings, OffsetReset } from '../client/consumer/settings.ts';
+export { type GroupMetadata, groupMetadata } from '../client/consumer/transactional-offsets.ts';
 export type { ClientEvents } from '../client/events/channels.ts';
 export type { Logger } from '../client/events/logger.ts';
 export type { ClientMetrics } from '../client/events/metrics.ts';
@@ -183,8 +183,8 @@ export type {
   TopicRecord,
 } from '../client/producer/record.ts';
 export type { ProducerSettings } from '../client/producer/settings.ts';
-export type { Transaction } from '../client/producer/transaction.ts';
-export { TransactionError, type TransactionOutcome } from '../client/producer/transaction-error.ts';
+export type { Transaction } from '../client/producer/transaction/transaction.ts';
+export { TransactionError, type TransactionOutcome } from '../client/producer/transaction/transaction-error.ts';
 export { type Deserializer, type Serde, type Serializer, serdes } from '../client/serdes.ts';
 export type { ClientSettings } from '../client/settings.ts';
 export type { AcknowledgedOffsets, AcknowledgeType } from '../client/share-consumer/acknowledgements.ts';

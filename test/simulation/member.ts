@@ -1,6 +1,6 @@
 /** A member of the group that reads everything: it polls, takes its time, and commits what it has read. */
 import { Consumer } from '../../src/client/consumer/consumer.ts';
-import { groupMetadata } from '../../src/client/consumer/in-transaction.ts';
+import { groupMetadata } from '../../src/client/consumer/transactional-offsets.ts';
 import type { TopicPartition } from '../../src/client/offsets.ts';
 import { pause } from '../../src/runtime/deadline.ts';
 import type { Seeded } from '../support/sim/seeded.ts';

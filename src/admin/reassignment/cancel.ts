@@ -1,14 +1,17 @@
 /** Cancels a plan: partitions return to their former replicas, and replicas stay in their directories. */
+
 import { alterReassignments, type ReplicaMove } from '../../client/admin/partitions.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
+import { checkFields } from '../../client/options/check-options.ts';
+import { custom, flag, type OptionTable } from '../../client/options/option.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { AdminClient } from '../admin-client.ts';
-import { checkCancelOptions } from '../options.ts';
 import { eachOnce, inOrder, partitionText } from '../partition-list.ts';
 import { liveBrokers, ongoingReassignments } from './cluster-state.ts';
 import { type MoveOptions, type MovesOutcome, moveProgress, startMoves } from './moves.ts';
 import type { ReassignmentPlan } from './plan.ts';
 import type { RefusedPartition } from './reassign.ts';
+import { STEP_OPTIONS } from './steps.ts';
 
 export interface CancelOptions extends MoveOptions {
   /** Nothing is cancelled. */
@@ -72,4 +75,14 @@ export async function cancelReassignment(
   if (validateOnly) return { outcome: 'possible' };
   const ended = await startMoves(client, moves, options);
   return ended.outcome === 'started' ? { outcome: 'cancelled' } : ended;
+}
+
+export const CANCEL_OPTIONS: OptionTable<CancelOptions> = {
+  ...STEP_OPTIONS,
+  timeoutMs: custom('a number of ms', Number.isFinite, 'timeout'),
+  validateOnly: flag('dryRun'),
+};
+
+function checkCancelOptions(options: CancelOptions): void {
+  checkFields('cancelReassignment()', CANCEL_OPTIONS, options);
 }

@@ -5,12 +5,12 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { pause } from '../../runtime/deadline.ts';
 import type { AdminClient } from '../admin-client.ts';
-import { checkStepOptions } from '../options.ts';
 import { eachOnce, inOrder, partitionText } from '../partition-list.ts';
 import { liveBrokers, ongoingReassignments } from './cluster-state.ts';
 import { type MoveProgress, moveProgress } from './moves.ts';
 import type { PlacedPartition, ReassignmentPlan } from './plan.ts';
 import type { StepOptions } from './steps.ts';
+import { checkStepOptions } from './steps.ts';
 
 /**
  * Brokers learn later than the controller that a reassignment has ended. Since the replicas are reported by brokers and

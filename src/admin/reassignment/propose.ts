@@ -1,7 +1,10 @@
 /** Proposes a new placement for the partitions of topics. Nothing is moved. */
+
 import { placementRefusal, placeOnBrokers, type UsableBroker } from '../../base/placement.ts';
+import { checkFields } from '../../client/options/check-options.ts';
+import { flag, listOf, type OptionTable } from '../../client/options/option.ts';
 import type { AdminClient } from '../admin-client.ts';
-import { checkProposalOptions } from '../options.ts';
+import { requireOption } from '../option-checks.ts';
 import { inOrder } from '../partition-list.ts';
 import { findTopics, type LiveBroker, liveBrokers, placesOf } from './cluster-state.ts';
 import { type PlacedPartition, type ReassignmentPlan, replicaText } from './plan.ts';
@@ -81,4 +84,14 @@ export async function proposeReassignment(client: AdminClient, options: Proposal
   );
   const current = await presentPlan(client, present, live);
   return { outcome: 'proposed', current, proposed: { partitions: inOrder(placed), moves: [] }, live, unknownBrokers };
+}
+
+const PROPOSAL: OptionTable<ProposalOptions> = {
+  topics: listOf('a list of names', (name) => typeof name === 'string', 'topic'),
+  brokers: listOf('a list of broker ids', Number.isInteger, 'brokerIds'),
+  heedsRacks: flag(),
+};
+
+function checkProposalOptions(options: ProposalOptions): void {
+  requireOption('proposeReassignment()', checkFields('proposeReassignment()', PROPOSAL, options), 'topics');
 }

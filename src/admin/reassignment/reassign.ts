@@ -1,11 +1,14 @@
 /** Executes a plan, with throttles if they are requested. */
+
 import { numbersInSetOrder } from '../../base/java/order.ts';
 import { alterReassignments, type OngoingReassignment } from '../../client/admin/partitions.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
+import { checkFields } from '../../client/options/check-options.ts';
+import { custom, flag, type OptionTable } from '../../client/options/option.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { AdminClient } from '../admin-client.ts';
-import { checkReassignOptions } from '../options.ts';
 import { inOrder, partitionText } from '../partition-list.ts';
+import { CANCEL_OPTIONS } from './cancel.ts';
 import { findTopics, type LiveBroker, liveBrokers, ongoingReassignments } from './cluster-state.ts';
 import { type MoveOptions, type MovesOutcome, startMoves } from './moves.ts';
 import { type PlacedPartition, type PlanFault, planFault, type ReassignmentPlan } from './plan.ts';
@@ -131,4 +134,18 @@ export async function reassignPartitions(
   if (refused.length > 0) return { outcome: 'refused', partitions: refused };
   options.onStep?.({ step: 'partitions started' });
   return startMoves(client, plan.moves, options);
+}
+
+const rate = custom('a number of bytes a second from 0 on', (value) => Number.isInteger(value) && Number(value) >= 0);
+
+const REASSIGN: OptionTable<ReassignOptions> = {
+  ...CANCEL_OPTIONS,
+  additional: flag(),
+  keepReplicationFactor: flag('disallowReplicationFactorChange'),
+  throttle: rate,
+  directoryThrottle: rate,
+};
+
+function checkReassignOptions(options: ReassignOptions): void {
+  checkFields('reassignPartitions()', REASSIGN, options);
 }

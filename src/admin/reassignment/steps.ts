@@ -1,6 +1,9 @@
 /** The common options of reassignment calls, and the steps that they report once each is done. */
+
 import type { ReplicaMove } from '../../client/admin/partitions.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
+import { checkFields } from '../../client/options/check-options.ts';
+import { callable, flag, type OptionTable } from '../../client/options/option.ts';
 import type { ReassignmentPlan } from './plan.ts';
 import type { PartitionProgress } from './progress.ts';
 
@@ -28,4 +31,13 @@ export interface StepOptions {
    * again when brokers have not learned yet that a reassignment has ended.
    */
   readonly isStrict?: boolean | undefined;
+}
+
+export const STEP_OPTIONS: OptionTable<StepOptions> = {
+  onStep: callable('(step) => console.log(step.step)'),
+  isStrict: flag(),
+};
+
+export function checkStepOptions(call: string, options: StepOptions): void {
+  checkFields(call, STEP_OPTIONS, options);
 }

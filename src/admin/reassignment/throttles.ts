@@ -8,11 +8,11 @@ import type { OngoingReassignment } from '../../client/admin/partitions.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { AdminClient } from '../admin-client.ts';
-import { checkStepOptions } from '../options.ts';
 import { partitionText } from '../partition-list.ts';
 import { type LiveBroker, liveBrokers } from './cluster-state.ts';
 import type { PlacedPartition, ReassignmentPlan } from './plan.ts';
 import type { StepOptions } from './steps.ts';
+import { checkStepOptions } from './steps.ts';
 
 const LEADER_RATE = 'leader.replication.throttled.rate';
 const FOLLOWER_RATE = 'follower.replication.throttled.rate';

@@ -21,7 +21,6 @@ import {
   type QuorumDescription,
   updateFeatures,
 } from './cluster.ts';
-import { ofGroup, ofPartitions, ofTopics } from './concerning.ts';
 import {
   alterConfigs,
   type ConfigChange,
@@ -31,6 +30,7 @@ import {
   type ResourceConfigs,
   type ResourceType,
 } from './configs.ts';
+import { ofGroup, ofPartitions, ofTopics } from './error-context.ts';
 import {
   type CommittedOffset,
   commitOffsets,

@@ -16,11 +16,11 @@ import { Reporter, type ReporterOptions } from '../events/reporter.ts';
 import { type ClientSettings, DEFAULT_SETTINGS } from '../settings.ts';
 import { Telemetry } from '../telemetry/telemetry.ts';
 import { isUnreachable, type UnreachableError } from '../unreachable-error.ts';
+import { whileInCluster } from './broker-liveness.ts';
 import { ClusterConnections } from './cluster-connections.ts';
 import { Metadata } from './metadata.ts';
-import { asked, heard } from './older-brokers.ts';
 import { pauseBeforeRetry, retryBackoffMs } from './retry.ts';
-import { whileInCluster } from './while-in-cluster.ts';
+import { asked, heard } from './version-adapters.ts';
 
 const METADATA = api(metadataRequest, metadataResponse);
 /** How much longer than its deadline a call waits for a connection, whose own error comes at the deadline. */

@@ -11,10 +11,10 @@ import { type ConnectionEvents, type ConnectOptions, NetworkClient } from '../..
 import type { AuthenticationError } from '../../protocol/authentication-error.ts';
 import { Deadline } from '../../runtime/deadline.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
-import { atMost } from '../at-most.ts';
-import { refusal } from '../refusal.ts';
 import type { ClientSettings } from '../settings.ts';
 import { isUnknownHost, UnreachableError, unknownHost } from '../unreachable-error.ts';
+import { atMost } from '../wait-at-most.ts';
+import { refusal } from './authentication-failure.ts';
 import type { BrokerView, Metadata } from './metadata.ts';
 import { pauseBeforeRetry } from './retry.ts';
 

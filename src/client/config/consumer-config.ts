@@ -4,7 +4,7 @@
  */
 import { isoDurationMs } from '../../base/iso-duration.ts';
 import { CONFIG_EXCEPTION, ConfigError, ILLEGAL_ARGUMENT } from '../../config/config-error.ts';
-import { ASSIGNORS } from '../consumer/assignors.ts';
+import { ASSIGNORS } from '../consumer/group/assignors.ts';
 import { type ConsumerSettings, DEFAULT_CONSUMER_SETTINGS, type OffsetReset } from '../consumer/settings.ts';
 import { deserializerNamed } from '../serdes.ts';
 import { type ClientValues, takeNumbers, type Writable } from './client-config.ts';

@@ -5,10 +5,11 @@
  */
 
 import { KtsError } from '../../base/kts-error.ts';
+import { ConfigError } from '../../config/config-error.ts';
 import type { CommittedOffset } from '../admin/groups.ts';
-import { atMost } from '../at-most.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { Coordinators } from '../cluster/coordinator.ts';
+import { shownValue } from '../describe-value.ts';
 import type { PartitionLag } from '../events/participants.ts';
 import { ignoreRejection } from '../ignore-rejection.ts';
 import {
@@ -20,14 +21,13 @@ import {
   type TopicPartition,
 } from '../offsets.ts';
 import { checkList } from '../options/option.ts';
-import { checkedPartitions, checkTopics } from './check-partitions.ts';
+import { atMost } from '../wait-at-most.ts';
 import { CLOSE_TIMEOUT_MS, drainTimeoutMs } from './close-timeouts.ts';
 import { type CommitRight, Commits, notAMember } from './commits.ts';
-import { type FetchedPartition, recordsIn } from './fetched.ts';
-import { Fetcher, NO_RECORD, type StartOffset } from './fetcher.ts';
-import { GroupSubscription } from './group-subscription.ts';
-import { Handed } from './handed.ts';
-import { ConsumerInTransaction } from './in-transaction.ts';
+import { Handed } from './delivered-records.ts';
+import { type FetchedPartition, recordsIn } from './fetch/fetched-partition.ts';
+import { Fetcher, NO_RECORD, type StartOffset } from './fetch/fetcher.ts';
+import { GroupSubscription } from './group/group-subscription.ts';
 import { LoopSteps, type LoopSurroundings } from './loop-steps.ts';
 import { PollTimes } from './poll-times.ts';
 import type { ConsumerRecord, OffsetToCommit, RebalanceListener } from './record.ts';
@@ -36,6 +36,7 @@ import { RecordReader } from './record-reader.ts';
 import { type ConsumerSettings, consumerLabels, DEFAULT_CONSUMER_SETTINGS } from './settings.ts';
 import { Signal } from './signal.ts';
 import type { TopicPartitionState } from './topic-partition-state.ts';
+import { ConsumerInTransaction } from './transactional-offsets.ts';
 
 /** How often a waiting poll checks for due work. */
 const LOOK_MS = 1_000;
@@ -571,4 +572,23 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
+}
+
+/** kafkajs takes patterns among the names, and they are no names of topics. */
+function checkTopics(topics: readonly string[] | RegExp): void {
+  if (topics instanceof RegExp) return;
+  checkList('subscribe', topics);
+  const other = topics.find((topic) => typeof topic !== 'string');
+  if (other === undefined) return;
+  const shown = (other as unknown) instanceof RegExp ? String(other) : shownValue(other);
+  throw new ConfigError(
+    `subscribe takes names of topics, or one pattern for all of them, like /^(a|b-.*)$/; not ${shown}`,
+  );
+}
+
+/** kafkajs takes a topic alone for all of its partitions. */
+function checkedPartitions(call: string, given: Iterable<TopicPartition>): TopicPartition[] {
+  const partitions = [...given];
+  if (partitions.every((one) => Number.isInteger(one?.partition))) return partitions;
+  throw new TypeError(`${call} takes { topic, partition } for each partition; consumer.assignment has them`);
 }

@@ -3,7 +3,7 @@
  * it commits what is due, takes part in rebalances, and observes `seek`, `pause` and `close`.
  */
 import type { Clock } from '../../runtime/runtime.ts';
-import type { Hand, Handed } from './handed.ts';
+import type { Hand, Handed } from './delivered-records.ts';
 import type { ConsumerRecord } from './record.ts';
 import type { RecordSource } from './record-loop.ts';
 import type { RecordReader } from './record-reader.ts';

@@ -6,9 +6,8 @@
 import type { RecordCursor, RecordHeader } from '../../protocol/batch/record.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
 import { RecordDeserializationError } from './deserialization-error.ts';
-import { PieceReader } from './fetched.ts';
-import type { Fetcher } from './fetcher.ts';
-import { OwnBytes } from './own-bytes.ts';
+import { PieceReader } from './fetch/fetched-partition.ts';
+import type { Fetcher } from './fetch/fetcher.ts';
 import type { ConsumerRecord } from './record.ts';
 import type { ConsumerSettings } from './settings.ts';
 import type { TopicPartitionState } from './topic-partition-state.ts';
@@ -131,4 +130,35 @@ export class RecordReader<K, V> {
 
 function withOwnBytes({ key, value }: RecordHeader): RecordHeader {
   return { key, value: value === null ? null : Buffer.from(value) };
+}
+
+const STRETCH_BYTES = 16 * 1024;
+
+/**
+ * Copies keys and values into separate memory. An answer of a broker has a megabyte and more, and a view of it would
+ * keep all of it in memory for as long as a program keeps the value. Records are copied in stretches, which costs less
+ * than one by one, and small neighbouring records share a stretch.
+ */
+class OwnBytes {
+  #source: Uint8Array | undefined;
+  #start = 0;
+  #end = 0;
+  #copy: Buffer = Buffer.alloc(0);
+
+  /** Copies these bytes of `source`, which must be read from front to back. */
+  cut(source: Uint8Array, start: number, length: number): Buffer {
+    if (source !== this.#source || start < this.#start || start + length > this.#end) {
+      this.#source = source;
+      this.#start = start;
+      this.#end = start + Math.max(length, Math.min(STRETCH_BYTES, source.length - start));
+      this.#copy = Buffer.allocUnsafeSlow(this.#end - start);
+      this.#copy.set(source.subarray(start, this.#end));
+    }
+    return Buffer.from(this.#copy.buffer, start - this.#start, length);
+  }
+
+  /** `source` may be overwritten after this call. */
+  forget(): void {
+    this.#source = undefined;
+  }
 }

@@ -1,6 +1,6 @@
 /** The settings of a consumer, with Kafka's defaults. */
 import type { Deserializer } from '../serdes.ts';
-import type { GroupAssignor } from './assignors.ts';
+import type { GroupAssignor } from './group/assignors.ts';
 import type { ConsumerInterceptor } from './record.ts';
 
 export type OffsetReset = 'earliest' | 'latest' | 'none' | { readonly durationMs: number };

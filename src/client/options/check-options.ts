@@ -5,7 +5,7 @@
 
 import { nearestWord } from '../../base/nearest.ts';
 import { ConfigError } from '../../config/config-error.ts';
-import { shownValue } from '../shown-value.ts';
+import { shownValue } from '../describe-value.ts';
 import { isObject, type Option } from './option.ts';
 import {
   CONNECT_OPTIONS,

@@ -4,7 +4,7 @@
  * kts.
  */
 import type { NewTopic } from '../admin/topics.ts';
-import { ASSIGNORS } from '../consumer/assignors.ts';
+import { ASSIGNORS } from '../consumer/group/assignors.ts';
 import type { ConsumerSettings } from '../consumer/settings.ts';
 import type { Logger } from '../events/logger.ts';
 import type { ProducerSettings } from '../producer/settings.ts';

@@ -1,6 +1,6 @@
 /** One option: its valid values, and its names in other clients. Checks and hints derive from these rows. */
 import { ConfigError } from '../../config/config-error.ts';
-import { shownValue } from '../shown-value.ts';
+import { shownValue } from '../describe-value.ts';
 
 export interface Option {
   /** The valid values for messages, such as `takes a whole number from 1`. */

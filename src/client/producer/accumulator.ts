@@ -20,7 +20,7 @@ import type { BulkResult } from './record.ts';
 import type { Sender } from './sender.ts';
 import type { ProducerSettings } from './settings.ts';
 import { sealInto } from './split-batch.ts';
-import { Sticky } from './sticky.ts';
+import { Sticky } from './sticky-partitioner.ts';
 
 const LONGEST_TOPIC = 'x'.repeat(MAX_TOPIC_NAME_LENGTH);
 

@@ -2,8 +2,8 @@
  * The batches that one partition has to send, and the state of the producer at its leader. Only the sender changes it.
  */
 import { markTransactional, stampProducer } from './batch-writer.ts';
-import type { ProducerIdentity } from './identity.ts';
 import type { ProduceFrame } from './produce-frame.ts';
+import type { ProducerIdentity } from './producer-ids.ts';
 
 const SEQUENCES = 0x8000_0000;
 

@@ -8,26 +8,25 @@ import { KtsError } from '../../base/kts-error.ts';
 import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
 import type { Deadline } from '../../runtime/deadline.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
-import { atMost } from '../at-most.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { timeBeforeLeaveMs } from '../consumer/close-timeouts.ts';
-import { ConsumerInTransaction, type GroupMetadata } from '../consumer/in-transaction.ts';
 import type { OffsetToCommit } from '../consumer/record.ts';
+import { ConsumerInTransaction, type GroupMetadata } from '../consumer/transactional-offsets.ts';
+import { shownValue } from '../describe-value.ts';
 import { toKafkaError } from '../error-text.ts';
 import { ignoreRejection } from '../ignore-rejection.ts';
-import { shownValue } from '../shown-value.ts';
 import { isUnreachable } from '../unreachable-error.ts';
+import { atMost } from '../wait-at-most.ts';
 import { Accumulator, type NewRecord, type TopicState, type Waiter } from './accumulator.ts';
 import type { Bytes, EncodedHeader } from './batch-writer.ts';
-import { encodeHeaders } from './encode-headers.ts';
 import type { MergedBatch } from './merged-batch.ts';
 import { partitionForKey } from './partitioner.ts';
-import type { BulkResult, Data, ProducerRecord, RecordMetadata, StoredRange, TopicRecord } from './record.ts';
-import { Scratch } from './scratch.ts';
+import type { BulkResult, Data, Header, ProducerRecord, RecordMetadata, StoredRange, TopicRecord } from './record.ts';
+import { Scratch } from './scratch-buffers.ts';
 import { Sender } from './sender.ts';
 import { DEFAULT_PRODUCER_SETTINGS, type ProducerSettings } from './settings.ts';
-import { groupOf, type OffsetSource, type Transaction, TransactionRunner } from './transaction.ts';
-import { TransactionManager } from './transaction-manager.ts';
+import { groupOf, type OffsetSource, type Transaction, TransactionRunner } from './transaction/transaction.ts';
+import { TransactionManager } from './transaction/transaction-manager.ts';
 import { RangeWaiter, SendWaiter } from './waiters.ts';
 
 type AnyRecord = ProducerRecord<unknown, unknown>;
@@ -513,4 +512,27 @@ export interface WholeBatchWriter {
   merged(atLeast: number): MergedBatch | undefined;
   /** Sends what `merged` returned, once; it must have records. */
   sendMerged(partition: number, batch: MergedBatch): void;
+}
+
+/**
+ * Checks the headers of a record where they are given: an invalid header that is found later would fail the whole
+ * batch.
+ */
+function encodeHeaders(headers: readonly Header[] | undefined | null): readonly EncodedHeader[] {
+  if (headers === undefined || headers === null) return NO_HEADERS;
+  if (!Array.isArray(headers)) {
+    throw new TypeError(`headers is ${shownValue(headers)}; it takes a list: [{ key: 'name', value: 'text' }]`);
+  }
+  return headers.length === 0 ? NO_HEADERS : headers.map(encodeHeader);
+}
+
+function encodeHeader(header: Header): EncodedHeader {
+  const { key, value } = header ?? {};
+  if (typeof key !== 'string') throw new TypeError(`the key of a header is ${shownValue(key)}; it must be text`);
+  if (typeof value === 'string') return { key: Buffer.from(key), value: Buffer.from(value) };
+  if (value === null) return { key: Buffer.from(key), value };
+  if (ArrayBuffer.isView(value)) {
+    return { key: Buffer.from(key), value: new Uint8Array(value.buffer, value.byteOffset, value.byteLength) };
+  }
+  throw new TypeError(`header ${key} is ${shownValue(value)}; it must be text, bytes or null`);
 }

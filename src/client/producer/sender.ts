@@ -15,11 +15,9 @@ import type { TimerHandle } from '../../runtime/runtime.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { toKafkaError } from '../error-text.ts';
 import { isUnreachable } from '../unreachable-error.ts';
+import { expired, isUnclear, judge } from './batch-errors.ts';
 import { stampProducer } from './batch-writer.ts';
-import { expired, isUnclear, judge } from './failure.ts';
-import { Identities, type IdentitySource } from './identity.ts';
 import { IncompleteBatches, NO_DELIVERY } from './incomplete-batches.ts';
-import { LeaderConnection } from './leader-connection.ts';
 import { type Delivery, type DueBatch, type Outgoing, PartitionQueue, type SealedBatch } from './partition-queue.ts';
 import type { ProduceHead } from './produce-frame.ts';
 import {
@@ -34,9 +32,10 @@ import {
   PRODUCE,
   type RecordErrors,
 } from './produce-request.ts';
+import { Identities, type IdentitySource } from './producer-ids.ts';
 import type { ProducerSettings } from './settings.ts';
 import { splitBatch } from './split-batch.ts';
-import type { TransactionManager } from './transaction-manager.ts';
+import type { TransactionManager } from './transaction/transaction-manager.ts';
 
 /** How many batches of a producer a broker recognises in each partition when they are sent again. */
 const REMEMBERED_BATCHES = 5;
@@ -563,5 +562,23 @@ export class Sender {
     const { count, createdAtMs } = out.batch;
     const ageMs = this.#ageMs(createdAtMs);
     return expired({ topic: queue.topic, partition: queue.partition, count, ageMs }, out.lastError ?? queue.lastError);
+  }
+}
+
+/** The connection to one broker, and the partitions that wait to send to it. */
+class LeaderConnection {
+  readonly node: number;
+  link: Link | undefined;
+  isOpening = false;
+  isScheduled = false;
+  /** The number of requests under way. */
+  inFlight = 0;
+  /** Partitions with batches to send, the longest waiting first. */
+  readonly waiting = new Set<PartitionQueue>();
+  /** The time since when batches wait that cannot be sent; undefined while none do. */
+  stuckSinceMs: number | undefined;
+
+  constructor(node: number) {
+    this.node = node;
   }
 }

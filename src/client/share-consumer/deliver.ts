@@ -4,7 +4,7 @@ import type { RecordCursor } from '../../protocol/batch/record.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
 import type { ShareFetchResponse } from '../../protocol/messages/share-fetch.ts';
 import { RecordDeserializationError } from '../consumer/deserialization-error.ts';
-import { PieceReader } from '../consumer/fetched.ts';
+import { PieceReader } from '../consumer/fetch/fetched-partition.ts';
 import { Delivery, type SharePartition } from './acknowledgements.ts';
 import type { ShareRecord } from './record.ts';
 import type { ShareConsumerSettings } from './settings.ts';

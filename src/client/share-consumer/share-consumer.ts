@@ -7,7 +7,6 @@ import { KtsError } from '../../base/kts-error.ts';
 import { errorRow } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { ShareFetchResponse } from '../../protocol/messages/share-fetch.ts';
-import { atMost } from '../at-most.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { CLOSE_TIMEOUT_MS, drainTimeoutMs, timeBeforeLeaveMs } from '../consumer/close-timeouts.ts';
 import { WakeupError } from '../consumer/consumer.ts';
@@ -17,6 +16,7 @@ import { toKafkaError } from '../error-text.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
 import { checkList } from '../options/option.ts';
 import { isUnreachable, mayPass } from '../unreachable-error.ts';
+import { atMost } from '../wait-at-most.ts';
 import {
   type Acknowledgements,
   type AcknowledgeType,

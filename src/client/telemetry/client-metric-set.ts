@@ -10,7 +10,7 @@ import type { Measure } from '../events/measures.ts';
 import type { ParticipantKind, Participants, PartitionLag } from '../events/participants.ts';
 import type { Reporter } from '../events/reporter.ts';
 import { partitionKey } from '../offsets.ts';
-import { MeasureProgress, type Period, Progress } from './progress.ts';
+import { MeasureProgress, type Period, Progress } from './metric-deltas.ts';
 
 const DOMAIN = 'org.apache.kafka.';
 const EVERY_METRIC = '*';

@@ -1,5 +1,5 @@
 /** Checks which records console-consumer is to read, with the messages of Kafka's tool. */
-import type { StartOffset } from '../../client/consumer/fetcher.ts';
+import type { StartOffset } from '../../client/consumer/fetch/fetcher.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { defaultTopic } from '../../console/connection/profiles.ts';

@@ -4,7 +4,7 @@
 import { EXIT } from '../../base/kts-error.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { Consumer } from '../../client/consumer/consumer.ts';
-import type { StartOffset } from '../../client/consumer/fetcher.ts';
+import type { StartOffset } from '../../client/consumer/fetch/fetcher.ts';
 import type { RebalanceListener } from '../../client/consumer/record.ts';
 import { toKafkaError } from '../../client/error-text.ts';
 import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../../client/offsets.ts';

@@ -8,7 +8,7 @@ import type { TopicDescription } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import { Producer } from '../../client/producer/producer.ts';
-import { TransactionError } from '../../client/producer/transaction-error.ts';
+import { TransactionError } from '../../client/producer/transaction/transaction-error.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { counted, startProgress } from '../../console/progress.ts';

@@ -1,7 +1,7 @@
 /** `kts lag`: how far groups are behind, and whether that grows. */
 import { isCopyGroup } from '../../admin/copy-progress.ts';
 import { type GroupDelay, GroupDelays, type PartitionDelay } from '../../admin/group-delays.ts';
-import { wordPattern } from '../../admin/topic-words.ts';
+import { wordPattern } from '../../admin/topic-arguments.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { Command } from '../../console/command.ts';

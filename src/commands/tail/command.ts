@@ -1,6 +1,6 @@
 /** `kts tail`: the newest records of many topics, and those that come. */
 import { newestOf } from '../../admin/newest-records.ts';
-import type { StartOffset } from '../../client/consumer/fetcher.ts';
+import type { StartOffset } from '../../client/consumer/fetch/fetcher.ts';
 import { type OffsetAnswer, partitionKey } from '../../client/offsets.ts';
 import { Command } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';

@@ -3,7 +3,7 @@
  * is stopped.
  */
 import type { Consumer } from '../../client/consumer/consumer.ts';
-import { type AcceptsBatch, visitRecords } from '../../client/consumer/fetched.ts';
+import { type AcceptsBatch, visitRecords } from '../../client/consumer/fetch/fetched-partition.ts';
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';

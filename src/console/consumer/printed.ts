@@ -3,7 +3,7 @@
  * reader are not committed.
  */
 import type { Consumer } from '../../client/consumer/consumer.ts';
-import type { FetchedPartition } from '../../client/consumer/fetched.ts';
+import type { FetchedPartition } from '../../client/consumer/fetch/fetched-partition.ts';
 import type { BulkOutput } from './bulk-output.ts';
 import type { RecordFormat } from './record-formats.ts';
 

@@ -3,7 +3,7 @@
  * before reading. The end is the first offset that is not read.
  */
 import type { Consumer } from '../../client/consumer/consumer.ts';
-import type { StartOffset } from '../../client/consumer/fetcher.ts';
+import type { StartOffset } from '../../client/consumer/fetch/fetcher.ts';
 import { toKafkaError } from '../../client/error-text.ts';
 import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import { usageError } from '../command-error.ts';

@@ -1,6 +1,6 @@
 /** Reads records as a member of a group and counts them, without making objects of them. */
 import type { Consumer } from '../../client/consumer/consumer.ts';
-import { visitRecords } from '../../client/consumer/fetched.ts';
+import { visitRecords } from '../../client/consumer/fetch/fetched-partition.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';

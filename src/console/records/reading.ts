@@ -3,8 +3,8 @@
  * partitions, and passes on records until there are no more, or the command is stopped.
  */
 import { Consumer } from '../../client/consumer/consumer.ts';
-import type { AcceptsBatch } from '../../client/consumer/fetched.ts';
-import type { StartOffset } from '../../client/consumer/fetcher.ts';
+import type { AcceptsBatch } from '../../client/consumer/fetch/fetched-partition.ts';
+import type { StartOffset } from '../../client/consumer/fetch/fetcher.ts';
 import type { ConsumerSettings } from '../../client/consumer/settings.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import type { Command, CommandContext } from '../command.ts';

@@ -1,5 +1,5 @@
 /** The topics that a command's words name, and their partitions. */
-import { topicsOfWords } from '../../admin/topic-words.ts';
+import { topicsOfWords } from '../../admin/topic-arguments.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';

@@ -1,7 +1,7 @@
 /** The consumer with partitions by hand, against brokers in memory, under a clock that the test moves. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { Consumer, WakeupError } from '../../../src/client/consumer/consumer.ts';
-import { DamagedBatchError } from '../../../src/client/consumer/damaged-batch-error.ts';
+import { DamagedBatchError } from '../../../src/client/consumer/corrupt-batch-error.ts';
 import { RecordDeserializationError } from '../../../src/client/consumer/deserialization-error.ts';
 import type { ConsumerSettings } from '../../../src/client/consumer/settings.ts';
 import { serdes } from '../../../src/client/serdes.ts';

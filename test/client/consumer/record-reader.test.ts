@@ -1,7 +1,7 @@
 /** What reading does to a partition's state, with a fetcher that has one piece to give. */
 import { describe, expect, it } from 'vitest';
-import type { FetchedPartition } from '../../../src/client/consumer/fetched.ts';
-import type { Fetcher } from '../../../src/client/consumer/fetcher.ts';
+import type { FetchedPartition } from '../../../src/client/consumer/fetch/fetched-partition.ts';
+import type { Fetcher } from '../../../src/client/consumer/fetch/fetcher.ts';
 import { RecordReader } from '../../../src/client/consumer/record-reader.ts';
 import { DEFAULT_CONSUMER_SETTINGS } from '../../../src/client/consumer/settings.ts';
 import { TopicPartitionState } from '../../../src/client/consumer/topic-partition-state.ts';

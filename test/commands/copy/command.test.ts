@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { copiedOf, copyGroup, offsetsOf, progressOf, readCopied } from '../../../src/admin/copy-progress.ts';
 import { TopicCopy } from '../../../src/admin/topic-copy.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
-import { TransactionError } from '../../../src/client/producer/transaction-error.ts';
+import { TransactionError } from '../../../src/client/producer/transaction/transaction-error.ts';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { type Client, connect } from '../../../src/entry/client.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';

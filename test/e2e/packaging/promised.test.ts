@@ -17,6 +17,10 @@ function missing(old: unknown, now: unknown, at = ''): readonly string[] {
   );
 }
 
+it('exports every name of kts/client and kts/broker from the root', () => {
+  expect(today.exports['index']).toEqual({ ...today.exports['client'], ...today.exports['broker'] });
+});
+
 describe.each(['d51729f', '7f3471f5'])('programs and scripts that worked with commit %s', (commit) => {
   const promised = JSON.parse(
     fs.readFileSync(path.join(import.meta.dirname, 'promised', `${commit}.json`), 'utf8'),

@@ -4,7 +4,7 @@
  */
 import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
-import { TransactionError } from '../../../src/client/producer/transaction-error.ts';
+import { TransactionError } from '../../../src/client/producer/transaction/transaction-error.ts';
 import type { InputOffset, KeyedRecord, TransactionalClient } from '../../support/transaction-client.ts';
 
 const MAX_BLOCK_MS = 15_000;

@@ -1,0 +1,545 @@
+/**
+ * Fetches from the leaders of the assigned partitions. One request per broker is under way; the next one is sent before
+ * the answer is decoded, with offsets from the batches' headers. The amount of unread data is bounded, so that a slow
+ * reader pauses the fetching. Positions move only when records are returned, by `seek`, or when a log was truncated.
+ */
+
+import { asError } from '../../../base/as-error.ts';
+import { microtask } from '../../../base/microtask.ts';
+import { ZERO_UUID } from '../../../base/uuid.ts';
+import { BATCH_INCOMPLETE, wholeBatchSize } from '../../../protocol/batch/batch.ts';
+import { inTodaysFormat } from '../../../protocol/batch/fetched-formats.ts';
+import { ErrorCode, errorRow } from '../../../protocol/error-codes.ts';
+import { KafkaError } from '../../../protocol/kafka-error.ts';
+import type { FetchResponse } from '../../../protocol/messages/fetch.ts';
+import type { TimerHandle } from '../../../runtime/runtime.ts';
+import type { ClusterClient } from '../../cluster/cluster-client.ts';
+import { toKafkaError } from '../../error-text.ts';
+import { partitionKey, type TopicPartition } from '../../offsets.ts';
+import { mayPass } from '../../unreachable-error.ts';
+import type { ConsumerSettings, OffsetReset } from '../settings.ts';
+import { type Place, TopicPartitionState } from '../topic-partition-state.ts';
+import { FetchBuffer, type Piece } from './fetch-buffer.ts';
+import type { Wanted } from './fetch-sessions.ts';
+import { FetchSessions, isSessionGone } from './fetch-sessions.ts';
+import { endOf, type FetchedPartition } from './fetched-partition.ts';
+import { type FetchCommitted, PositionFinder } from './position-finder.ts';
+import { checkPositions, truncated } from './truncation.ts';
+
+/** The offset that is returned for a time behind the last record. */
+export const NO_RECORD = -1;
+
+export interface StartOffset extends TopicPartition {
+  /**
+   * By default the group's committed offset, if there is one, else the reset policy decides. -1, which is returned for
+   * a time behind the last record, means the end.
+   */
+  readonly offset?: number | undefined;
+  readonly leaderEpoch?: number;
+}
+
+export interface FetcherOptions {
+  readonly cluster: ClusterClient;
+  readonly settings: ConsumerSettings;
+  readonly fetchCommitted: FetchCommitted | undefined;
+  /** Called when something has happened that a waiting poll has to check. */
+  readonly wake: () => void;
+}
+
+type PartitionData = FetchResponse['responses'][number]['partitions'][number];
+
+export class Fetcher {
+  readonly #options: FetcherOptions;
+  readonly #cluster: ClusterClient;
+  readonly #finder: PositionFinder;
+  readonly #sessions: FetchSessions;
+  /** Brokers that have a request to answer. */
+  readonly #busy = new Set<number>();
+  /**
+   * Topics that were replaced by others of their names, with their cluster. A broker that is behind may still tell of them; a client that
+   * has come back from another cluster finds the former ones again.
+   */
+  readonly #replaced = new Set<string>();
+  #states = new Map<string, TopicPartitionState>();
+  readonly #unread = new FetchBuffer();
+  /** A request was due, but too much data was unread. */
+  #isHeld = false;
+  #isFinding = false;
+  #willPump = false;
+  #retry: { readonly timer: TimerHandle; readonly atMs: number } | undefined;
+  #failure: Error | undefined;
+  #closed = false;
+
+  constructor(options: FetcherOptions) {
+    this.#options = options;
+    this.#cluster = options.cluster;
+    this.#finder = new PositionFinder(options);
+    this.#sessions = new FetchSessions({ ...options, allocate: this.#unread.allocate });
+  }
+
+  get states(): ReadonlyMap<string, TopicPartitionState> {
+    return this.#states;
+  }
+
+  state({ topic, partition }: TopicPartition): TopicPartitionState {
+    const state = this.#states.get(partitionKey(topic, partition));
+    if (state !== undefined) return state;
+    throw new RangeError(
+      `${topic}-${partition} is not assigned; subscribe() tells onAssigned when partitions are there`,
+    );
+  }
+
+  /** With `keep` partitions that stay assigned continue at their position. */
+  assign(partitions: readonly StartOffset[], keep = false): void {
+    const before = this.#states;
+    const moved = new Set<TopicPartitionState>();
+    this.#states = new Map();
+    for (const { topic, partition, offset, leaderEpoch = -1 } of partitions) {
+      const key = partitionKey(topic, partition);
+      const known = keep ? before.get(key) : undefined;
+      const state = known ?? new TopicPartitionState({ topic, partition });
+      if (offset === NO_RECORD) state.forget('latest');
+      else if (offset !== undefined) state.moveTo({ offset, leaderEpoch });
+      else if (known === undefined) state.isCommittedKnown = this.#options.fetchCommitted === undefined;
+      if (offset !== undefined) moved.add(state);
+      this.#states.set(key, state);
+    }
+    for (const [key, state] of before) if (this.#states.get(key) !== state) state.restarts++;
+    const isAssigned = (state: TopicPartitionState) =>
+      this.#states.get(partitionKey(state.topic, state.partition)) === state;
+    this.#unread.keepOnly(({ state }) => isAssigned(state) && !moved.has(state));
+    this.#pump();
+    this.#options.wake();
+  }
+
+  /** Continues at the position: records that were fetched ahead are fetched again. */
+  rewind(state: TopicPartitionState): void {
+    this.#drop([state]);
+    this.#pump();
+  }
+
+  #drop(states: readonly TopicPartitionState[]): void {
+    for (const state of states) {
+      state.restarts++;
+      state.fetchOffset = state.position?.offset;
+    }
+    const dropped = new Set(states);
+    this.#unread.keepOnly((piece) => !dropped.has(piece.state));
+  }
+
+  seek(state: TopicPartitionState, place: Place): void {
+    state.moveTo(place);
+    state.validEpoch = -1;
+    this.#drop([state]);
+    this.#pumpOnce();
+    this.#options.wake();
+  }
+
+  /** A program that keeps its own offsets seeks in each of its partitions, which are looked at together behind the last call. */
+  #pumpOnce(): void {
+    if (this.#willPump) return;
+    this.#willPump = true;
+    microtask(() => {
+      this.#willPump = false;
+      this.#pump();
+    });
+  }
+
+  /** Determines the positions anew, by the given policy or by the configured one. */
+  reset(states: readonly TopicPartitionState[], reset: OffsetReset | undefined): void {
+    for (const state of states) state.forget(reset);
+    this.#drop(states);
+    this.#pump();
+    this.#options.wake();
+  }
+
+  /** A program may pause and resume for each record: what was fetched is kept, so that none waits for another request. */
+  setPaused(states: readonly TopicPartitionState[], paused: boolean): void {
+    for (const state of states) state.paused = paused;
+    if (paused) this.#unread.pause();
+    else this.#unread.resume(states);
+    this.#pump();
+    if (!paused) this.#options.wake();
+  }
+
+  /** The reader gives back a piece of a paused partition, of which it has read the records before the position. */
+  giveBack(state: TopicPartitionState, fetched: FetchedPartition): void {
+    const offset = state.position?.offset ?? fetched.offset;
+    if (offset < fetched.nextOffset) this.#unread.putAside(state, { ...fetched, offset });
+  }
+
+  /** The next piece that begins at its partition's position. */
+  take(): Piece | undefined {
+    for (;;) {
+      const piece = this.#unread.take();
+      if (piece === undefined) return undefined;
+      if (this.#isHeld) this.#pump();
+      if (piece.state.position?.offset === piece.fetched.offset) return piece;
+      this.rewind(piece.state);
+    }
+  }
+
+  /** The piece's bytes are no longer needed: their memory will hold a later answer. */
+  recycle(fetched: FetchedPartition): void {
+    this.#unread.recycle(fetched);
+  }
+
+  /** Throws an error that has occurred in the background, once. */
+  throwFailure(): void {
+    const failure = this.#failure;
+    this.#failure = undefined;
+    if (failure !== undefined) throw failure;
+  }
+
+  get isClosed(): boolean {
+    return this.#closed;
+  }
+
+  close(): void {
+    this.#closed = true;
+    this.#retry?.timer.cancel();
+    this.#sessions.close(this.#busy);
+    this.#options.wake();
+  }
+
+  #fail(error: unknown): void {
+    this.#failure ??= asError(error);
+    this.#options.wake();
+  }
+
+  // ---- due work ----
+
+  #pump(): void {
+    if (this.#closed || this.#cluster.isClosed) return;
+    this.#isHeld = this.#unread.isFull(this.#options.settings.fetchMaxBytes);
+    const now = this.#cluster.runtime.clock.monotonicMs();
+    const byNode = new Map<number, TopicPartitionState[]>();
+    const unplaced: TopicPartitionState[] = [];
+    const unled: TopicPartitionState[] = [];
+    const unchecked = new Map<number, TopicPartitionState[]>();
+    for (const known of this.#states.values()) {
+      if (known.retryAtMs > now) continue;
+      const state = this.#isReplaced(known) ? this.#beginAnew(known) : known;
+      if (state === undefined) continue;
+      if (state.position === undefined) unplaced.push(state);
+      else if (!state.paused && !state.isValidating) this.#place(state, now, { byNode, unled, unchecked });
+    }
+    if (unplaced.length > 0) void this.#find(unplaced);
+    if (unled.length > 0) void this.#lookUp(unled);
+    for (const [node, states] of unchecked) void this.#check(node, states);
+    if (this.#isHeld) return;
+    for (const [node, states] of byNode) if (!this.#busy.has(node)) void this.#fetch(node, states);
+  }
+
+  #topicIdOf({ topic }: TopicPartition): string {
+    return this.#cluster.metadata.topic(topic)?.id ?? ZERO_UUID;
+  }
+
+  #isReplaced(state: TopicPartitionState): boolean {
+    const id = this.#topicIdOf(state);
+    return this.#isStale(id) || (state.topicId !== ZERO_UUID && id !== ZERO_UUID && id !== state.topicId);
+  }
+
+  #isStale(id: string): boolean {
+    return this.#replaced.size > 0 && this.#replaced.has(`${this.#cluster.metadata.clusterId} ${id}`);
+  }
+
+  /**
+   * The topic was deleted and made again. The former position would pass over the first of the new records, all of which have come
+   * since reading began. What was fetched of the former topic is returned before: undefined until then.
+   */
+  #beginAnew(state: TopicPartitionState): TopicPartitionState | undefined {
+    const isStale = this.#isStale(this.#topicIdOf(state));
+    if (isStale || state.fetchOffset !== state.position?.offset) {
+      this.#postpone(state);
+      if (isStale) void this.#update(state.topic);
+      return undefined;
+    }
+    if (this.#options.settings.offsetReset === 'none') {
+      this.#fail(madeAgain(state));
+      this.#postpone(state);
+      return undefined;
+    }
+    this.#replaced.add(`${this.#cluster.metadata.clusterId} ${state.topicId}`);
+    const anew = new TopicPartitionState(state);
+    anew.paused = state.paused;
+    anew.reset = 'earliest';
+    this.#states.set(partitionKey(state.topic, state.partition), anew);
+    return anew;
+  }
+
+  #place(
+    state: TopicPartitionState,
+    nowMs: number,
+    to: {
+      readonly byNode: Map<number, TopicPartitionState[]>;
+      readonly unled: TopicPartitionState[];
+      readonly unchecked: Map<number, TopicPartitionState[]>;
+    },
+  ): void {
+    const view = this.#cluster.metadata.partition(state.topic, state.partition);
+    if (view === undefined || view.leader < 0) {
+      to.unled.push(state);
+      return;
+    }
+    if (view.leaderEpoch !== state.validEpoch) {
+      if (state.position !== undefined && state.position.leaderEpoch >= 0 && view.leaderEpoch >= 0) {
+        add(to.unchecked, view.leader, state);
+        return;
+      }
+      state.validEpoch = view.leaderEpoch;
+    }
+    if (state.replica !== undefined && state.replica.untilMs <= nowMs) state.replica = undefined;
+    add(to.byNode, state.replica?.node ?? view.leader, state);
+  }
+
+  async #find(states: readonly TopicPartitionState[]): Promise<void> {
+    if (this.#isFinding) return;
+    this.#isFinding = true;
+    try {
+      await this.#finder.find(states);
+      for (const state of states) if (state.position === undefined) this.#postpone(state);
+    } catch (error) {
+      this.#handleError(states, error);
+    } finally {
+      this.#isFinding = false;
+      this.#pump();
+      this.#options.wake();
+    }
+  }
+
+  /** Looks up the leaders of partitions. */
+  async #lookUp(states: readonly TopicPartitionState[]): Promise<void> {
+    for (const state of states) this.#postpone(state);
+    await Promise.all([...new Set(states.map(({ topic }) => topic))].map((topic) => this.#update(topic)));
+    for (const state of states) {
+      if ((this.#cluster.metadata.partition(state.topic, state.partition)?.leader ?? -1) >= 0) state.retryAtMs = 0;
+    }
+    this.#pump();
+  }
+
+  #update(topic: string): Promise<void> {
+    return this.#cluster.update(topic).catch(() => undefined);
+  }
+
+  /** There is a new leader, or the same one in a new epoch: records that were read from the former one may be gone. */
+  async #check(node: number, states: readonly TopicPartitionState[]): Promise<void> {
+    for (const state of states) state.isValidating = true;
+    this.#drop(states);
+    try {
+      const verdicts = await checkPositions(this.#cluster, node, states);
+      for (const state of states) {
+        const { verdict, epoch } = verdicts.get(state) ?? { verdict: 'again', epoch: -1 };
+        if (verdict === 'again') {
+          this.#postpone(state);
+          void this.#update(state.topic);
+          continue;
+        }
+        state.validEpoch = epoch;
+        if (verdict !== 'valid') this.#cut(state, verdict.cutAt);
+      }
+    } catch (error) {
+      const isUnknown = error instanceof KafkaError && error.code === ErrorCode.UNSUPPORTED_VERSION;
+      if (!isUnknown) this.#handleError(states, error);
+      // Old brokers cannot check the position, which is then assumed to be valid.
+      else for (const state of states) state.validEpoch = this.#epochOf(state);
+    } finally {
+      for (const state of states) state.isValidating = false;
+      this.#pump();
+    }
+  }
+
+  #epochOf({ topic, partition }: TopicPartition): number {
+    return this.#cluster.metadata.partition(topic, partition)?.leaderEpoch ?? -1;
+  }
+
+  #cut(state: TopicPartitionState, cutAt: Place | undefined): void {
+    if (this.#options.settings.offsetReset === 'none') {
+      this.#fail(truncated(state, cutAt));
+      this.#postpone(state);
+    } else if (cutAt === undefined) state.forget(undefined);
+    else {
+      state.moveTo(cutAt);
+      this.#drop([state]);
+    }
+  }
+
+  #postpone(state: TopicPartitionState): void {
+    if (this.#closed) return;
+    const ms = this.#cluster.backoffMs(state.failures++);
+    // A leader that has just moved, or a topic that is being created, is found with the next attempts.
+    if (state.failures > 2) this.#sayWhy(state);
+    state.retryAtMs = this.#cluster.runtime.clock.monotonicMs() + ms;
+    this.#retryIn(ms);
+  }
+
+  #sayWhy({ topic, partition }: TopicPartitionState): void {
+    const hasLeader = (this.#cluster.metadata.partition(topic, partition)?.leader ?? -1) >= 0;
+    const code = this.#cluster.metadata.topic(topic)?.errorCode || (hasLeader ? 0 : ErrorCode.LEADER_NOT_AVAILABLE);
+    if (code !== 0) this.#cluster.reporter.topic(topic, code, partition);
+  }
+
+  /** One timer serves all partitions. It fires for the earliest retry. */
+  #retryIn(ms: number): void {
+    const { clock, timers } = this.#cluster.runtime;
+    const atMs = clock.monotonicMs() + ms;
+    if (this.#retry !== undefined && this.#retry.atMs <= atMs) return;
+    this.#retry?.timer.cancel();
+    const timer = timers.after(ms + 1, () => {
+      this.#retry = undefined;
+      this.#pump();
+      let next = Number.POSITIVE_INFINITY;
+      const now = clock.monotonicMs();
+      for (const { retryAtMs } of this.#states.values()) if (retryAtMs > now && retryAtMs < next) next = retryAtMs;
+      if (Number.isFinite(next)) this.#retryIn(next - now);
+    });
+    this.#retry = { timer, atMs };
+  }
+
+  /** Unreachable brokers are tried again; other errors are reported. */
+  #handleError(states: readonly TopicPartitionState[], error: unknown): void {
+    if (this.#closed) return;
+    if (!mayPass(error) || this.#cluster.isClosed) this.#fail(error);
+    for (const state of states) this.#postpone(state);
+    for (const topic of new Set(states.map((state) => state.topic))) void this.#update(topic);
+  }
+
+  // ---- fetching ----
+
+  async #fetch(node: number, states: readonly TopicPartitionState[]): Promise<void> {
+    this.#busy.add(node);
+    const wanted: Wanted[] = states.map((state) => ({
+      topic: state.topic,
+      topicId: this.#topicIdOf(state),
+      partition: state.partition,
+      offset: state.fetchOffset as number,
+      leaderEpoch: this.#epochOf(state),
+    }));
+    try {
+      const response = await this.#sessions.fetch(node, wanted);
+      const { errorCode } = response;
+      this.#sessions.answered(node, response);
+      if (errorCode === ErrorCode.NONE) this.#take(await inTodaysFormat(response, -1), wanted);
+      else if (!isSessionGone(errorCode)) this.#handleError(states, toKafkaError(errorCode));
+    } catch (error) {
+      this.#sessions.failed(node);
+      for (const state of states) state.replica = undefined;
+      this.#handleError(states, error);
+    } finally {
+      this.#busy.delete(node);
+      this.#pump();
+      if (!this.#unread.isEmpty) this.#options.wake();
+    }
+  }
+
+  #take(response: FetchResponse, wanted: readonly Wanted[]): void {
+    const asked = new Map(wanted.map((entry) => [partitionKey(entry.topic, entry.partition), entry]));
+    const pieces: Piece[] = [];
+    for (const topic of response.responses) {
+      const name = topic.topic !== '' ? topic.topic : (this.#cluster.metadata.topicName(topic.topicId) ?? '');
+      for (const data of topic.partitions) {
+        const key = partitionKey(name, data.partitionIndex);
+        const state = this.#states.get(key);
+        // The partition was moved or lost meanwhile, so that the answer no longer fits.
+        if (state === undefined || state.isValidating) continue;
+        if (state.fetchOffset !== asked.get(key)?.offset) continue;
+        if (data.errorCode !== 0) this.#partitionError(state, data);
+        else {
+          state.topicId = asked.get(key)?.topicId ?? ZERO_UUID;
+          const fetched = this.#fetched(state, data);
+          if (fetched !== undefined) pieces.push({ state, fetched });
+        }
+      }
+    }
+    this.#unread.add(pieces);
+  }
+
+  /** Undefined where the answer has no records for the reader. */
+  #fetched(state: TopicPartitionState, data: PartitionData): FetchedPartition | undefined {
+    if (state.failures > 0) this.#cluster.reporter.topic(state.topic, 0, state.partition);
+    state.failures = 0;
+    state.highWatermark = data.highWatermark;
+    state.lastStableOffset = data.lastStableOffset;
+    if (data.preferredReadReplica >= 0) {
+      const untilMs = this.#cluster.runtime.clock.monotonicMs() + this.#cluster.settings.metadataMaxAgeMs;
+      state.replica = { node: data.preferredReadReplica, untilMs };
+      return undefined;
+    }
+    const { records } = data;
+    if (records === null || records.length === 0) return undefined;
+    const offset = state.fetchOffset as number;
+    const end = endOf(records, offset);
+    if (end.offset === offset && wholeBatchSize(records, 0, records.length) === BATCH_INCOMPLETE) {
+      this.#fail(tooLarge(state, offset));
+      this.#postpone(state);
+      return undefined;
+    }
+    state.fetchOffset = end.offset;
+    const { topic, partition } = state;
+    const lag = Math.max(0, data.highWatermark - end.offset);
+    const { groupId } = this.#options.settings;
+    this.#cluster.reporter.fetched(groupId, { topic, partition, bytes: records.length, lag });
+    return {
+      topic: state.topic,
+      partition: state.partition,
+      offset,
+      nextOffset: end.offset,
+      highWatermark: data.highWatermark,
+      records,
+      leaderEpoch: end.leaderEpoch,
+      aborted: this.#options.settings.readCommitted ? (data.abortedTransactions ?? []) : [],
+    };
+  }
+
+  #partitionError(state: TopicPartitionState, { errorCode, currentLeader }: PartitionData): void {
+    const { replica } = state;
+    state.replica = undefined;
+    if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
+      // A lagging replica is no reason to change it, and unread records come first.
+      if (replica !== undefined) return;
+      if (state.fetchOffset !== state.position?.offset) this.#postpone(state);
+      else this.#outOfRange(state);
+      return;
+    }
+    this.#postpone(state);
+    if (!errorRow(errorCode).retriable && errorCode !== ErrorCode.UNKNOWN_SERVER_ERROR) {
+      this.#fail(toKafkaError(errorCode, null, { topic: state.topic, partition: state.partition }));
+      return;
+    }
+    const isNews =
+      currentLeader.leaderId >= 0 &&
+      this.#cluster.metadata.learnLeader(
+        state.topic,
+        state.partition,
+        currentLeader.leaderId,
+        currentLeader.leaderEpoch,
+      );
+    if (!isNews) void this.#update(state.topic);
+  }
+
+  #outOfRange(state: TopicPartitionState): void {
+    if (this.#options.settings.offsetReset === 'none') {
+      const where = `${state.topic}-${state.partition}=${state.position?.offset}`;
+      const text = `Fetch position out of range with no reset policy for partitions: {${where}}`;
+      this.#postpone(state);
+      const { topic, partition } = state;
+      this.#fail(toKafkaError(ErrorCode.OFFSET_OUT_OF_RANGE, text, { topic, partition }));
+    } else state.forget(undefined);
+  }
+}
+
+function madeAgain({ topic, partition, position }: TopicPartitionState): Error {
+  const text = `Topic ${topic} was deleted and made again, and the position ${position?.offset} was one of the former: seek tells where to go on`;
+  return toKafkaError(ErrorCode.OFFSET_OUT_OF_RANGE, text, { topic, partition });
+}
+
+function tooLarge({ topic, partition }: TopicPartition, offset: number): Error {
+  const text = `The batch of ${topic}-${partition} at offset ${offset} is larger than the fetch size, and the broker sent a part of it`;
+  return toKafkaError(ErrorCode.MESSAGE_TOO_LARGE, text, { topic, partition });
+}
+
+function add<K, V>(groups: Map<K, V[]>, key: K, value: V): void {
+  const group = groups.get(key);
+  if (group === undefined) groups.set(key, [value]);
+  else group.push(value);
+}

@@ -1,0 +1,119 @@
+/**
+ * Determines where reading begins: at the group's committed offset, else by the reset policy. Partitions are looked up
+ * together.
+ */
+import { ErrorCode, errorRow } from '../../../protocol/error-codes.ts';
+import type { CommittedOffset } from '../../admin/groups.ts';
+import type { ClusterClient } from '../../cluster/cluster-client.ts';
+import { toKafkaError } from '../../error-text.ts';
+import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../../offsets.ts';
+import type { ConsumerSettings, OffsetReset } from '../settings.ts';
+import type { TopicPartitionState } from '../topic-partition-state.ts';
+
+export type FetchCommitted = (partitions: readonly TopicPartition[]) => Promise<Map<string, CommittedOffset>>;
+
+const PATIENCE_MS = 3_000;
+
+type Policy = Exclude<OffsetReset, 'none'>;
+
+export interface PositionFinderOptions {
+  readonly cluster: ClusterClient;
+  readonly settings: ConsumerSettings;
+  /** Undefined without a group. */
+  readonly fetchCommitted: FetchCommitted | undefined;
+}
+
+export class PositionFinder {
+  readonly #options: PositionFinderOptions;
+
+  constructor(options: PositionFinderOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Partitions that stay without a position are to be tried again later. Throws errors that a repetition cannot cure.
+   */
+  async find(states: readonly TopicPartitionState[]): Promise<void> {
+    await this.#fromGroup(states.filter((state) => !state.isCommittedKnown));
+    const byPolicy = new Map<string, { readonly policy: Policy; readonly states: TopicPartitionState[] }>();
+    const lost: TopicPartitionState[] = [];
+    for (const state of states) {
+      if (state.position !== undefined || !state.isCommittedKnown) continue;
+      const policy = this.#policyOf(state);
+      if (policy === 'none') {
+        lost.push(state);
+        continue;
+      }
+      const key = typeof policy === 'string' ? policy : `by ${policy.durationMs}`;
+      const group = byPolicy.get(key);
+      if (group === undefined) byPolicy.set(key, { policy, states: [state] });
+      else group.states.push(state);
+    }
+    await Promise.all([...byPolicy.values()].map((group) => this.#byPolicy(group.policy, group.states)));
+    if (lost.length > 0) throw noPolicy(lost);
+  }
+
+  #policyOf(state: TopicPartitionState): OffsetReset {
+    return state.reset ?? this.#options.settings.offsetReset;
+  }
+
+  async #fromGroup(states: readonly TopicPartitionState[]): Promise<void> {
+    const { fetchCommitted } = this.#options;
+    if (states.length === 0 || fetchCommitted === undefined) return;
+    const offsets = await fetchCommitted(states);
+    for (const state of states) {
+      // A seek during the request takes precedence.
+      if (state.isCommittedKnown) continue;
+      state.isCommittedKnown = true;
+      const found = offsets.get(partitionKey(state.topic, state.partition));
+      if (found === undefined || state.position !== undefined) continue;
+      state.committedOffset = found.offset;
+      state.moveTo({ offset: found.offset, leaderEpoch: found.leaderEpoch });
+    }
+  }
+
+  async #byPolicy(policy: Policy, states: readonly TopicPartitionState[]): Promise<void> {
+    const { cluster } = this.#options;
+    const answers = await this.#ask(timestampOf(policy, cluster.runtime.clock.nowMs()), states);
+    // A partition that did not answer is asked again, since its end may be far behind the time.
+    const isMissing = (state: TopicPartitionState) => {
+      const answer = answers.get(partitionKey(state.topic, state.partition));
+      return answer?.errorCode === 0 && answer.offset === -1;
+    };
+    // No record is that recent, so that reading begins at the end.
+    const young = typeof policy === 'object' ? states.filter(isMissing) : [];
+    const ends = young.length > 0 ? await this.#ask(OffsetSpec.latest, young) : undefined;
+    for (const state of states) {
+      const key = partitionKey(state.topic, state.partition);
+      const answer = ends?.get(key) ?? answers.get(key);
+      // Another policy may have been set meanwhile, which is looked up next.
+      if (answer === undefined || state.position !== undefined || this.#policyOf(state) !== policy) continue;
+      if (answer.errorCode === 0) {
+        state.moveTo({ offset: answer.offset, leaderEpoch: answer.leaderEpoch });
+        state.validEpoch = cluster.metadata.partition(state.topic, state.partition)?.leaderEpoch ?? -1;
+      } else if (!errorRow(answer.errorCode).retriable) throw toKafkaError(answer.errorCode);
+    }
+  }
+
+  #ask(timestamp: number, states: readonly TopicPartitionState[]) {
+    const { cluster, settings } = this.#options;
+    const queries = states.map(({ topic, partition }) => ({ topic, partition, timestamp }));
+    // Partitions without a leader must not delay the others.
+    const deadline = cluster.deadline(Math.min(PATIENCE_MS, cluster.settings.requestTimeoutMs));
+    return listOffsets(cluster, queries, { readCommitted: settings.readCommitted, deadline });
+  }
+}
+
+function timestampOf(policy: Policy, nowMs: number): number {
+  if (policy === 'earliest') return OffsetSpec.earliest;
+  if (policy === 'latest') return OffsetSpec.latest;
+  return Math.max(0, nowMs - policy.durationMs);
+}
+
+function noPolicy(states: readonly TopicPartition[]): Error {
+  const names = states.map(({ topic, partition }) => `${topic}-${partition}`).join(', ');
+  return toKafkaError(
+    ErrorCode.OFFSET_OUT_OF_RANGE,
+    `Undefined offset with no reset policy for partitions: [${names}]`,
+  );
+}

@@ -1,0 +1,103 @@
+/** The assignors with which a group's leader distributes partitions, by the names that Java's consumers use. */
+import type { TopicPartition } from '../../offsets.ts';
+import { readGeneration, readOwned, sticky, withheld, writeGeneration, writeOwned } from './sticky-assignor.ts';
+
+export interface AssignmentMember {
+  readonly memberId: string;
+  readonly instanceId: string | null;
+  readonly topics: readonly string[];
+  /** The partitions that the member reads now, and the generation since which it does. */
+  readonly owned?: readonly TopicPartition[];
+  readonly generation?: number;
+  readonly rack?: string | null;
+}
+
+/** The partitions of each member, by member id. */
+export type Assignment = Map<string, TopicPartition[]>;
+
+/** `partitions` has the number of partitions of each topic. */
+export type Assignor = (members: readonly AssignmentMember[], partitions: ReadonlyMap<string, number>) => Assignment;
+
+export interface GroupAssignor {
+  /** The name by which the members of a group agree on an assignor. */
+  readonly name: string;
+  /** Members keep what they read while the group rebalances; partitions change hands in two rounds. */
+  readonly isCooperative: boolean;
+  readonly assign: Assignor;
+  /** Data for the group's leader, sent with the subscription. */
+  readonly writeUserData?: (owned: readonly TopicPartition[], generation: number) => Buffer;
+  /** Parses that data at the leader. */
+  readonly readUserData?: (userData: Buffer) => Partial<Pick<AssignmentMember, 'owned' | 'generation'>>;
+}
+
+function empty(members: readonly AssignmentMember[]): Assignment {
+  return new Map(members.map((member) => [member.memberId, []]));
+}
+
+/** Members with an instance id come first, sorted by it; the others are sorted by member id. */
+function inOrder(members: readonly AssignmentMember[]): AssignmentMember[] {
+  return [...members].sort((a, b) => {
+    if ((a.instanceId === null) !== (b.instanceId === null)) return a.instanceId === null ? 1 : -1;
+    const [left, right] = [a.instanceId ?? a.memberId, b.instanceId ?? b.memberId];
+    return left < right ? -1 : left > right ? 1 : 0;
+  });
+}
+
+function subscribedTopics(members: readonly AssignmentMember[]): string[] {
+  return [...new Set(members.flatMap((member) => member.topics))].sort();
+}
+
+/** Distributes each topic separately: the members in order get neighbouring partitions, the first ones one more. */
+export const range: Assignor = (members, partitions) => {
+  const assignment = empty(members);
+  for (const topic of subscribedTopics(members)) {
+    const readers = inOrder(members.filter((member) => member.topics.includes(topic)));
+    const count = partitions.get(topic) ?? 0;
+    let next = 0;
+    readers.forEach((reader, i) => {
+      const share = Math.floor(count / readers.length) + (i < count % readers.length ? 1 : 0);
+      for (let n = 0; n < share; n++) assignment.get(reader.memberId)?.push({ topic, partition: next++ });
+    });
+  }
+  return assignment;
+};
+
+/** Deals out the partitions of all topics one by one. */
+export const roundrobin: Assignor = (members, partitions) => {
+  const assignment = empty(members);
+  const order = inOrder(members);
+  let turn = 0;
+  for (const topic of subscribedTopics(members)) {
+    for (let partition = 0; partition < (partitions.get(topic) ?? 0); partition++) {
+      while (!(order[turn % order.length] as AssignmentMember).topics.includes(topic)) turn++;
+      assignment.get((order[turn % order.length] as AssignmentMember).memberId)?.push({ topic, partition });
+      turn++;
+    }
+  }
+  return assignment;
+};
+
+/**
+ * Balances the partitions and leaves as many as possible with their members. Partitions that change hands are assigned
+ * in the following round.
+ */
+export const cooperativeSticky: Assignor = (members, partitions) => withheld(members, sticky(members, partitions));
+
+const KNOWN: readonly GroupAssignor[] = [
+  { name: 'range', isCooperative: false, assign: range },
+  { name: 'roundrobin', isCooperative: false, assign: roundrobin },
+  { name: 'sticky', isCooperative: false, assign: sticky, writeUserData: writeOwned, readUserData: readOwned },
+  {
+    name: 'cooperative-sticky',
+    isCooperative: true,
+    assign: cooperativeSticky,
+    writeUserData: (_, generation) => writeGeneration(generation),
+    readUserData: readGeneration,
+  },
+];
+
+/** By the names of options. Members of kafkajs call theirs otherwise, and know no other. */
+export const ASSIGNORS: ReadonlyMap<string, GroupAssignor> = new Map([
+  ...KNOWN.map((assignor) => [assignor.name, assignor] as const),
+  ['kafkajs', { name: 'RoundRobinAssigner', isCooperative: false, assign: roundrobin }],
+]);

@@ -1,0 +1,398 @@
+/**
+ * A member of a classic group. Heartbeats run on their own timer. Joining happens in the background, but only `poll`
+ * begins and ends it: partitions are given up and taken over between two polls. A member that does not poll for
+ * max.poll.interval.ms leaves the group. The owner decides what happens when partitions come and go.
+ */
+
+import { asError } from '../../../base/as-error.ts';
+import { api } from '../../../network/api.ts';
+import { ErrorCode, errorRow } from '../../../protocol/error-codes.ts';
+import { about } from '../../../protocol/kafka-error.ts';
+import { heartbeatRequest, heartbeatResponse } from '../../../protocol/messages/heartbeat.ts';
+import { type JoinGroupResponse, joinGroupRequest, joinGroupResponse } from '../../../protocol/messages/join-group.ts';
+import { leaveGroupRequest, leaveGroupResponse } from '../../../protocol/messages/leave-group.ts';
+import { syncGroupRequest, syncGroupResponse } from '../../../protocol/messages/sync-group.ts';
+import type { TimerHandle } from '../../../runtime/runtime.ts';
+import type { MemberIdentity } from '../../admin/groups.ts';
+import type { ClusterClient } from '../../cluster/cluster-client.ts';
+import type { Coordinators } from '../../cluster/coordinator.ts';
+import { toKafkaError } from '../../error-text.ts';
+import type { TopicPartition } from '../../offsets.ts';
+import { mayPass } from '../../unreachable-error.ts';
+import type { ConsumerSettings } from '../settings.ts';
+import type { GroupAssignor } from './assignors.ts';
+import { decodeAssignment, decodeMember, encodeAssignment, encodeSubscription } from './subscription-metadata.ts';
+
+const JOIN_GROUP = api(joinGroupRequest, joinGroupResponse);
+const SYNC_GROUP = api(syncGroupRequest, syncGroupResponse);
+const HEARTBEAT = api(heartbeatRequest, heartbeatResponse);
+const LEAVE_GROUP = api(leaveGroupRequest, leaveGroupResponse);
+const PROTOCOL_TYPE = 'consumer';
+const LEAVE_TIMEOUT_MS = 3_000;
+/** The additional time that the coordinator gets beyond the rebalance timeout. */
+const SLACK_MS = 5_000;
+
+export interface GroupMemberOptions {
+  readonly cluster: ClusterClient;
+  readonly coordinators: Coordinators;
+  readonly settings: ConsumerSettings;
+  readonly assignors: readonly GroupAssignor[];
+  readonly groupId: string;
+  /** The current topics, requested at each join. */
+  readonly topics: () => Promise<readonly string[]>;
+  /** The partitions that are read now. */
+  readonly owned: () => readonly TopicPartition[];
+  /**
+   * Called before a rebalance. `isLost` means that the group has continued without this member, so that its partitions
+   * belong to others.
+   */
+  readonly onPrepare: (round: { readonly isLost: boolean; readonly isCooperative: boolean }) => Promise<void>;
+  /** Called after a rebalance. Returns true when partitions had to be given up, so that another rebalance is due. */
+  readonly onAssigned: (partitions: readonly TopicPartition[], isCooperative: boolean) => Promise<boolean>;
+  readonly onFailure: (error: Error) => void;
+  /** Asks for a poll. */
+  readonly wake: () => void;
+  /** A poll is under way. */
+  readonly isPolled: () => boolean;
+}
+
+/** What a subscription needs of its member, whatever the protocol of the group. */
+export interface Membership {
+  readonly identity: MemberIdentity | undefined;
+  readonly isRebalancing: boolean;
+  readonly isCooperative: boolean;
+  readonly assignedCounts: ReadonlyMap<string, number> | undefined;
+  poll(): Promise<void>;
+  polled(): void;
+  rejoin(): void;
+  lost(isMemberGone: boolean): void;
+  stop(): void;
+  leave(reason: string, evenStatic?: boolean): Promise<void>;
+}
+
+export class GroupMember implements Membership {
+  readonly #options: GroupMemberOptions;
+  /**
+   * A separate connection, because JoinGroup and SyncGroup wait for the other members and would delay other requests.
+   */
+  readonly #purpose: string;
+  #memberId = '';
+  #generation = -1;
+  /** The partitions of the latest assignment, for assignors that try to return them. */
+  #previous: readonly TopicPartition[] = [];
+  #previousGeneration = -1;
+  #needsJoin = true;
+  #isLost = false;
+  #isJoining = false;
+  #joined: { readonly partitions: readonly TopicPartition[]; readonly isCooperative: boolean } | undefined;
+  /**
+   * The partition counts of the topics, as the leader knew them when it made the assignment; undefined for other
+   * members.
+   */
+  #counts: ReadonlyMap<string, number> | undefined;
+  #polledAtMs: number;
+  #heartbeat: TimerHandle | undefined;
+  #isBeating = false;
+  #stopped = false;
+
+  constructor(options: GroupMemberOptions) {
+    this.#options = options;
+    this.#purpose = options.cluster.newPurpose('group');
+    this.#polledAtMs = this.#now();
+  }
+
+  #now(): number {
+    return this.#options.cluster.runtime.clock.monotonicMs();
+  }
+
+  /** Undefined while this consumer is not a member. */
+  get identity(): MemberIdentity | undefined {
+    if (this.#generation < 0) return undefined;
+    const instanceId = this.#options.settings.groupInstanceId ?? null;
+    return { memberId: this.#memberId, generation: this.#generation, instanceId };
+  }
+
+  get isRebalancing(): boolean {
+    return this.#isJoining;
+  }
+
+  /** The partition counts on which the current assignment is based, when this member made it. */
+  get assignedCounts(): ReadonlyMap<string, number> | undefined {
+    return this.#counts;
+  }
+
+  get isCooperative(): boolean {
+    return this.#options.assignors.every((assignor) => assignor.isCooperative);
+  }
+
+  /** Called with every poll: begins a rebalance that is due, or completes one. */
+  async poll(): Promise<void> {
+    while (!this.#stopped) {
+      const joined = this.#joined;
+      if (joined !== undefined) {
+        const isAgain = await this.#options.onAssigned(joined.partitions, joined.isCooperative);
+        if (this.#joined === joined) this.#joined = undefined;
+        this.#options.cluster.reporter.rebalanced(this.#options.groupId, joined.partitions);
+        this.#previous = joined.partitions;
+        this.#previousGeneration = this.#generation;
+        if (isAgain) this.#needsJoin = true;
+      } else if (this.#needsJoin && !this.#isJoining) {
+        const isLost = this.#isLost;
+        this.#isLost = false;
+        await this.#options.onPrepare({ isLost, isCooperative: this.isCooperative });
+        void this.#join();
+      } else return;
+    }
+  }
+
+  /** Starts the time until the next poll is due. */
+  polled(): void {
+    this.#polledAtMs = this.#now();
+  }
+
+  /** Joins the group again with the next poll. */
+  rejoin(): void {
+    this.#needsJoin = true;
+    this.#options.wake();
+  }
+
+  /** The coordinator no longer knows this generation: the partitions belong to other members. */
+  lost(isMemberGone: boolean): void {
+    this.#generation = -1;
+    this.#options.cluster.reporter.rebalanced(this.#options.groupId, [], false);
+    if (isMemberGone) this.#memberId = '';
+    this.#isLost = true;
+    this.#joined = undefined;
+    this.#heartbeat?.cancel();
+    this.rejoin();
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#heartbeat?.cancel();
+    this.#options.cluster.endPurpose(this.#purpose);
+  }
+
+  /**
+   * Leaves the group, so that the others need not wait for the session to end. A static member stays known, unless
+   * `evenStatic` is set.
+   */
+  async leave(reason: string, evenStatic = false): Promise<void> {
+    this.#heartbeat?.cancel();
+    const memberId = this.#memberId;
+    const { groupId, coordinators, cluster, settings } = this.#options;
+    const groupInstanceId = settings.groupInstanceId ?? null;
+    if (memberId === '' || (groupInstanceId !== null && !evenStatic)) return;
+    try {
+      await coordinators.call(
+        groupId,
+        LEAVE_GROUP,
+        { groupId, members: [{ memberId, groupInstanceId, reason }] },
+        { codeOf: (r) => r.errorCode, deadline: cluster.deadline(LEAVE_TIMEOUT_MS), doing: 'leaveGroup' },
+      );
+    } catch {
+      // The session ends by itself.
+    }
+  }
+
+  // ---- joining ----
+
+  /** Repeats joining until there is an assignment, a poll has to give up partitions first, or an error is final. */
+  async #join(): Promise<void> {
+    this.#isJoining = true;
+    this.#heartbeat?.cancel();
+    const { cluster, onFailure, wake } = this.#options;
+    try {
+      for (let attempt = 0; !this.#stopped && !this.#isLost; ) {
+        try {
+          this.#needsJoin = false;
+          const joined = await this.#joinOnce();
+          if (joined !== undefined && (await this.#sync(joined))) return;
+          if (joined === undefined) continue;
+        } catch (error) {
+          if (this.#stopped || cluster.isClosed) return;
+          this.#needsJoin = true;
+          if (!mayPass(error)) throw error;
+        }
+        await cluster.pause(attempt++, cluster.deadline());
+      }
+    } catch (error) {
+      onFailure(about(asError(error), { group: this.#options.groupId }));
+    } finally {
+      this.#isJoining = false;
+      wake();
+    }
+  }
+
+  /** Returns undefined when it is to be tried again. */
+  async #joinOnce(): Promise<JoinGroupResponse | undefined> {
+    const { settings, groupId, coordinators, cluster, assignors } = this.#options;
+    const own = {
+      topics: await this.#options.topics(),
+      owned: this.#options.owned(),
+      previous: this.#previous,
+      generation: this.#previousGeneration,
+      rack: settings.rack,
+    };
+    const rebalanceTimeoutMs = settings.rebalanceTimeoutMs ?? settings.maxPollIntervalMs;
+    // The coordinator is looked up first, with the usual timeout: only the join itself may take as long as a rebalance.
+    await coordinators.nodeOf(groupId, cluster.deadline(cluster.settings.requestTimeoutMs), 'joinGroup');
+    const response = await coordinators.call(
+      groupId,
+      JOIN_GROUP,
+      {
+        groupId,
+        sessionTimeoutMs: settings.sessionTimeoutMs,
+        rebalanceTimeoutMs,
+        memberId: this.#memberId,
+        groupInstanceId: settings.groupInstanceId ?? null,
+        protocolType: PROTOCOL_TYPE,
+        protocols: assignors.map((assignor) => ({ name: assignor.name, metadata: encodeSubscription(assignor, own) })),
+      },
+      {
+        codeOf: (r) => r.errorCode,
+        deadline: cluster.deadline(rebalanceTimeoutMs + SLACK_MS),
+        timeoutMs: rebalanceTimeoutMs + SLACK_MS,
+        purpose: this.#purpose,
+        doing: 'joinGroup',
+        once: true,
+      },
+    );
+    if (response.errorCode === 0) {
+      this.#memberId = response.memberId;
+      this.#generation = response.generationId;
+      return response;
+    }
+    if (response.errorCode === ErrorCode.MEMBER_ID_REQUIRED) this.#memberId = response.memberId;
+    else await this.#refused(response.errorCode);
+    return undefined;
+  }
+
+  /** Handles errors after which joining begins again, and throws all others. */
+  async #refused(code: number): Promise<void> {
+    const { cluster } = this.#options;
+    this.#needsJoin = true;
+    if (code === ErrorCode.UNKNOWN_MEMBER_ID || code === ErrorCode.ILLEGAL_GENERATION) {
+      this.#generation = -1;
+      if (code === ErrorCode.UNKNOWN_MEMBER_ID) this.#memberId = '';
+      // The partitions have to be given up first, which happens in a poll.
+      if (this.#options.owned().length > 0) this.#isLost = true;
+    } else if (code === ErrorCode.REBALANCE_IN_PROGRESS) await cluster.pause(0, cluster.deadline());
+    else if (errorRow(code).retriable) await cluster.pause(2, cluster.deadline());
+    else throw toKafkaError(code);
+  }
+
+  /** Returns true when there is an assignment. */
+  async #sync(joined: JoinGroupResponse): Promise<boolean> {
+    const { groupId, coordinators, settings, assignors } = this.#options;
+    const assignor = assignors.find(({ name }) => name === joined.protocolName);
+    if (assignor === undefined) throw toKafkaError(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+    const leads = joined.leader === this.#memberId;
+    this.#counts = undefined;
+    const response = await coordinators.call(
+      groupId,
+      SYNC_GROUP,
+      {
+        groupId,
+        generationId: this.#generation,
+        memberId: this.#memberId,
+        groupInstanceId: settings.groupInstanceId ?? null,
+        protocolType: PROTOCOL_TYPE,
+        protocolName: joined.protocolName,
+        assignments: leads ? await this.#assignAll(joined, assignor) : [],
+      },
+      {
+        codeOf: (r) => r.errorCode,
+        purpose: this.#purpose,
+        doing: 'syncGroup',
+        once: true,
+      },
+    );
+    if (response.errorCode !== 0) {
+      await this.#refused(response.errorCode);
+      return false;
+    }
+    this.#joined = { partitions: decodeAssignment(response.assignment), isCooperative: this.isCooperative };
+    this.#beatIn(settings.heartbeatIntervalMs);
+    return true;
+  }
+
+  /** Returns an empty list when the former assignment still holds, because a static leader has returned. */
+  async #assignAll(
+    joined: JoinGroupResponse,
+    assignor: GroupAssignor,
+  ): Promise<{ memberId: string; assignment: Buffer }[]> {
+    const { cluster } = this.#options;
+    const members = joined.members.map((member) => decodeMember(assignor, member));
+    const topics = [...new Set(members.flatMap((member) => member.topics))];
+    await cluster.refresh(topics);
+    const counts = new Map(topics.map((topic) => [topic, cluster.metadata.topic(topic)?.partitions.length ?? 0]));
+    this.#counts = counts;
+    if (joined.skipAssignment) return [];
+    return [...assignor.assign(members, counts)].map(([memberId, partitions]) => {
+      return { memberId, assignment: encodeAssignment(partitions) };
+    });
+  }
+
+  // ---- heartbeats ----
+
+  #beatIn(ms: number): void {
+    this.#heartbeat?.cancel();
+    if (this.#stopped) return;
+    this.#heartbeat = this.#options.cluster.runtime.timers.after(ms, () => void this.#beat(), { unref: true });
+  }
+
+  async #beat(): Promise<void> {
+    const { settings, cluster } = this.#options;
+    const { identity } = this;
+    if (this.#isBeating || this.#isJoining || identity === undefined) return;
+    if (!this.#options.isPolled() && this.#now() - this.#polledAtMs > settings.maxPollIntervalMs) {
+      const { maxPollIntervalMs } = settings;
+      cluster.reporter.log('warn', () => `the consumer was not polled for ${maxPollIntervalMs} ms (maxPollIntervalMs)`);
+      void this.leave('consumer poll timeout has expired.');
+      this.lost(true);
+      return;
+    }
+    this.#isBeating = true;
+    let nextMs = settings.heartbeatIntervalMs;
+    try {
+      const code = await this.#sendHeartbeat(identity);
+      // Once the member joins again, the answer is about a generation that is over.
+      if (identity.generation === this.#generation && !this.#isJoining && code !== 0) this.#heard(code);
+    } catch (error) {
+      if (!mayPass(error)) this.#options.onFailure(error as Error);
+      nextMs = Math.min(nextMs, cluster.settings.retryBackoffMs);
+    } finally {
+      this.#isBeating = false;
+      if (this.#generation >= 0 && !this.#isJoining) this.#beatIn(nextMs);
+    }
+  }
+
+  async #sendHeartbeat({ memberId, generation, instanceId }: MemberIdentity): Promise<number> {
+    const { cluster, settings, groupId, coordinators } = this.#options;
+    const timeoutMs = Math.min(settings.sessionTimeoutMs, cluster.settings.requestTimeoutMs);
+    const response = await coordinators.call(
+      groupId,
+      HEARTBEAT,
+      { groupId, generationId: generation, memberId, groupInstanceId: instanceId },
+      {
+        codeOf: (r) => r.errorCode,
+        deadline: cluster.deadline(settings.sessionTimeoutMs),
+        timeoutMs,
+        purpose: this.#purpose,
+        doing: 'heartbeat',
+        once: true,
+      },
+    );
+    return response.errorCode;
+  }
+
+  #heard(code: number): void {
+    if (code === ErrorCode.REBALANCE_IN_PROGRESS) {
+      if (!this.#needsJoin) this.rejoin();
+    } else if (code === ErrorCode.UNKNOWN_MEMBER_ID) this.lost(true);
+    else if (code === ErrorCode.ILLEGAL_GENERATION) this.lost(false);
+    else if (!errorRow(code).retriable)
+      this.#options.onFailure(toKafkaError(code, null, { group: this.#options.groupId }));
+  }
+}

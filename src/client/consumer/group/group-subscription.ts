@@ -1,0 +1,313 @@
+/**
+ * A subscription: its topics, and what happens when the group assigns and revokes partitions. Everything here runs
+ * inside a poll: records that were returned before are consumed, and are committed before their partition is given up.
+ * A consumer that is alone in its group reads everything from the start, and continues during rebalances.
+ */
+import { asError } from '../../../base/as-error.ts';
+import { KtsError } from '../../../base/kts-error.ts';
+import { ErrorCode, errorRow } from '../../../protocol/error-codes.ts';
+import type { TimerHandle } from '../../../runtime/runtime.ts';
+import type { MemberIdentity } from '../../admin/groups.ts';
+import type { ClusterClient } from '../../cluster/cluster-client.ts';
+import type { Coordinators } from '../../cluster/coordinator.ts';
+import { toKafkaError } from '../../error-text.ts';
+import { partitionKey, type TopicPartition } from '../../offsets.ts';
+import { atMost } from '../../wait-at-most.ts';
+import type { Commits } from '../commits.ts';
+import type { Fetcher } from '../fetch/fetcher.ts';
+import type { RebalanceListener } from '../record.ts';
+import type { ConsumerSettings } from '../settings.ts';
+import { ASSIGNORS, type GroupAssignor } from './assignors.ts';
+import { GroupMember, type Membership } from './classic-member.ts';
+import { HeartbeatMember } from './heartbeat-member.ts';
+
+/** How long a revocation waits for its commit. */
+const LAST_COMMIT_MS = 10_000;
+/** How long a member that leaves waits for a revocation that is under way; its listener may be the caller. */
+const REVOCATION_MS = 5_000;
+/** How long the coordinator may take to hear that a member leaves whose time is over. */
+const GOODBYE_MS = 100;
+
+export interface GroupSubscriptionOptions {
+  readonly cluster: ClusterClient;
+  readonly coordinators: Coordinators;
+  readonly settings: ConsumerSettings;
+  readonly fetcher: Fetcher;
+  readonly commits: Commits;
+  readonly onFailure: (error: Error) => void;
+  readonly wake: () => void;
+  /** Whether a poll is under way. */
+  readonly isPolled: () => boolean;
+}
+
+export class GroupSubscription {
+  readonly #options: GroupSubscriptionOptions;
+  readonly #member: Membership;
+  #topics: readonly string[] | RegExp;
+  #listener: RebalanceListener;
+  /** The names of the subscribed topics at the last check of the cluster. */
+  #names: readonly string[] = [];
+  #look: TimerHandle | undefined;
+  #hasBegun: boolean;
+  #stopped = false;
+  /** The membership in which partitions were assigned last. */
+  #assignedAs: MemberIdentity | undefined;
+  /** The partitions of the revocation that is under way, and its end. */
+  #revocation: { readonly keys: ReadonlySet<string>; readonly over: Promise<void> } | undefined;
+
+  constructor(options: GroupSubscriptionOptions, topics: readonly string[] | RegExp, listener: RebalanceListener) {
+    const { groupId } = options.settings;
+    if (groupId === undefined) throw new KtsError('a subscription needs a group', { hint: 'set groupId, or assign' });
+    this.#options = options;
+    this.#topics = topics;
+    this.#listener = listener;
+    const { isAlone } = options.settings;
+    this.#hasBegun = !isAlone;
+    const MemberOf = options.settings.groupProtocol === 'consumer' ? HeartbeatMember : GroupMember;
+    this.#member = new MemberOf({
+      ...options,
+      groupId,
+      assignors: options.settings.assignors.map(assignorOf),
+      topics: () => this.#lookUp(),
+      owned: () => (isAlone ? [] : this.#owned),
+      onPrepare: (round) => this.#prepare(round),
+      onAssigned: (partitions, isCooperative) => this.#assigned(partitions, isCooperative),
+    });
+    this.#lookLater();
+  }
+
+  get topics(): readonly string[] | RegExp {
+    return this.#topics;
+  }
+
+  get identity(): MemberIdentity | undefined {
+    return this.#member.identity;
+  }
+
+  /**
+   * Who commits within a transaction. A member that the group has dropped keeps its name there: without one the
+   * coordinator would take offsets of partitions that others read by now.
+   */
+  get identityInTransaction(): MemberIdentity | undefined {
+    return this.#member.identity ?? this.#assignedAs;
+  }
+
+  get isRebalancing(): boolean {
+    return this.#member.isRebalancing;
+  }
+
+  /** Whether partitions are kept during a rebalance. */
+  get isCooperative(): boolean {
+    return this.#member.isCooperative;
+  }
+
+  get #owned(): readonly TopicPartition[] {
+    return [...this.#options.fetcher.states.values()].map(({ topic, partition }) => ({ topic, partition }));
+  }
+
+  async poll(): Promise<void> {
+    if (!this.#hasBegun) {
+      this.#hasBegun = true;
+      const { cluster, fetcher } = this.#options;
+      const partitionsOf = (topic: string) => cluster.metadata.topic(topic)?.partitions ?? [];
+      const all = (await this.#lookUp()).flatMap((topic) => partitionsOf(topic).map((view) => ({ topic, ...view })));
+      fetcher.assign(all);
+    }
+    await this.#member.poll();
+  }
+
+  /** A poll has ended, which starts the time until the next one is due. */
+  polled(): void {
+    this.#member.polled();
+  }
+
+  rejoin(): void {
+    this.#member.rejoin();
+  }
+
+  lost(isMemberGone: boolean): void {
+    this.#member.lost(isMemberGone);
+  }
+
+  /** Changes the topics. The group is told with the next poll. */
+  change(topics: readonly string[] | RegExp, listener: RebalanceListener): void {
+    if (this.#stopped) throw new KtsError('the consumer is leaving its group', { hint: 'await unsubscribe()' });
+    this.#topics = topics;
+    this.#listener = listener;
+    this.#member.rejoin();
+  }
+
+  /** Stops without leaving the group. */
+  stop(): void {
+    this.#stopped = true;
+    this.#look?.cancel();
+    this.#member.stop();
+  }
+
+  /** Gives up all partitions and leaves the group. */
+  async leave(options: { readonly evenStatic?: boolean; readonly reason: string }): Promise<void> {
+    this.stop();
+    const running = this.#revocation;
+    const owned = this.#owned.filter(({ topic, partition }) => !running?.keys.has(partitionKey(topic, partition)));
+    try {
+      if (running !== undefined) await atMost(this.#options.cluster.runtime.timers, REVOCATION_MS, running.over);
+      if (owned.length > 0) await this.#giveUp(owned, this.#member.identity === undefined);
+    } finally {
+      await this.#member.leave(options.reason, options.evenStatic ?? false);
+    }
+  }
+
+  /**
+   * The time is over in which the member was to give up its partitions, such as with a slow listener. The group is told all the
+   * same: nothing would read them until the session ends.
+   */
+  async sayGoodbye(reason: string, evenStatic: boolean): Promise<void> {
+    this.stop();
+    await atMost(this.#options.cluster.runtime.timers, GOODBYE_MS, this.#member.leave(reason, evenStatic));
+  }
+
+  // ---- topics ----
+
+  async #lookUp(): Promise<readonly string[]> {
+    const { cluster, settings } = this.#options;
+    const topics = this.#topics;
+    if (topics instanceof RegExp) {
+      const response = await cluster.refresh(null);
+      this.#names = response.topics.flatMap(({ name, isInternal }) => {
+        if (name === null || (isInternal && settings.excludeInternalTopics)) return [];
+        topics.lastIndex = 0;
+        return topics.test(name) ? [name] : [];
+      });
+      return this.#names;
+    }
+    await cluster.refresh(topics, { create: settings.allowAutoCreate });
+    for (const name of topics) {
+      const code = cluster.metadata.topic(name)?.errorCode ?? 0;
+      cluster.reporter.topic(name, code);
+      if (code === ErrorCode.INVALID_TOPIC_EXCEPTION) throw toKafkaError(code, `Invalid topics: [${name}]`);
+      if (code !== 0 && !errorRow(code).retriable) throw toKafkaError(code);
+    }
+    this.#names = topics;
+    return topics;
+  }
+
+  /**
+   * Checks at intervals whether topics or partitions were added or deleted, which requires a new assignment. A topic that
+   * was missing when the partitions were assigned is looked for soon: nothing else tells of it.
+   */
+  #lookLater(): void {
+    if (this.#stopped) return;
+    const { cluster } = this.#options;
+    const look = async () => {
+      try {
+        const before = this.#names;
+        const names = await this.#lookUp();
+        const isOther = names.length !== before.length || names.some((name) => !before.includes(name));
+        const ofOthers = this.#watched.filter((name) => !names.includes(name));
+        if (ofOthers.length > 0) await cluster.refresh(ofOthers);
+        if (isOther || this.#haveCountsChanged()) this.#member.rejoin();
+      } catch {
+        // If the error lasts, the next check or the next join reports it.
+      }
+      this.#lookLater();
+    };
+    const isMissing = this.#watched.some((name) => (cluster.metadata.topic(name)?.errorCode ?? 0) !== 0);
+    const { metadataMaxAgeMs, retryBackoffMaxMs } = cluster.settings;
+    const ms = isMissing ? Math.min(metadataMaxAgeMs, retryBackoffMaxMs) : metadataMaxAgeMs;
+    this.#look?.cancel();
+    this.#look = cluster.runtime.timers.after(Math.max(100, ms), () => void look(), { unref: true });
+  }
+
+  /** The own topics, and those of the other members where this one has made the assignment. */
+  get #watched(): readonly string[] {
+    return [...new Set([...this.#names, ...(this.#member.assignedCounts?.keys() ?? [])])];
+  }
+
+  /** The member that made the assignment notices when it is out of date. */
+  #haveCountsChanged(): boolean {
+    const counts = this.#member.assignedCounts ?? new Map();
+    for (const [topic, count] of counts) {
+      if ((this.#options.cluster.metadata.topic(topic)?.partitions.length ?? 0) !== count) return true;
+    }
+    return false;
+  }
+
+  // ---- partitions ----
+
+  async #prepare({
+    isLost,
+    isCooperative,
+  }: {
+    readonly isLost: boolean;
+    readonly isCooperative: boolean;
+  }): Promise<void> {
+    const owned = this.#owned;
+    if (owned.length === 0 || this.#options.settings.isAlone) return;
+    if (isCooperative && !isLost) {
+      await this.#options.commits.last(this.#patience());
+      return;
+    }
+    await this.#giveUp(owned, isLost);
+    this.#options.fetcher.assign([]);
+  }
+
+  #patience() {
+    return this.#options.cluster.deadline(Math.min(LAST_COMMIT_MS, this.#options.settings.maxPollIntervalMs));
+  }
+
+  async #giveUp(partitions: readonly TopicPartition[], isLost: boolean): Promise<void> {
+    const keys = new Set(partitions.map(({ topic, partition }) => partitionKey(topic, partition)));
+    const over = Promise.withResolvers<void>();
+    const revocation = { keys, over: over.promise };
+    this.#revocation = revocation;
+    await this.#revoke(partitions, isLost).finally(over.resolve);
+    if (this.#revocation === revocation) this.#revocation = undefined;
+  }
+
+  async #revoke(partitions: readonly TopicPartition[], isLost: boolean): Promise<void> {
+    if (!isLost) await this.#options.commits.last(this.#patience());
+    const { onRevoked, onLost } = this.#listener;
+    await this.#call(isLost && onLost !== undefined ? onLost : onRevoked, partitions);
+    // Records that the listener has finished meanwhile are committed too; otherwise the next owner would get them
+    // again.
+    if (!isLost && onRevoked !== undefined) await this.#options.commits.last(this.#patience());
+  }
+
+  /** Calls a listener. Its exception does not stop the rebalance, and is thrown by the poll. */
+  async #call(listener: RebalanceListener['onAssigned'], partitions: readonly TopicPartition[]): Promise<void> {
+    try {
+      await listener?.(partitions);
+    } catch (error) {
+      this.#options.onFailure(asError(error));
+    }
+  }
+
+  /**
+   * Returns true when partitions that were kept during the rebalance were given up now, so that other members wait for
+   * them.
+   */
+  async #assigned(partitions: readonly TopicPartition[], isCooperative: boolean): Promise<boolean> {
+    const { fetcher, settings } = this.#options;
+    const keyOf = ({ topic, partition }: TopicPartition) => partitionKey(topic, partition);
+    const wanted = new Set(partitions.map(keyOf));
+    const before = this.#owned;
+    const kept = new Set(before.map(keyOf));
+    const added = partitions.filter((one) => !kept.has(keyOf(one)));
+    const revoked = before.filter((one) => !wanted.has(keyOf(one)));
+    if (revoked.length > 0) await this.#giveUp(revoked, false);
+    this.#assignedAs = this.#member.identity;
+    fetcher.assign(partitions, isCooperative || settings.isAlone);
+    this.#lookLater();
+    await this.#call(this.#listener.onAssigned, added);
+    return revoked.length > 0;
+  }
+}
+
+function assignorOf(assignor: string | GroupAssignor): GroupAssignor {
+  if (typeof assignor !== 'string') return assignor;
+  const known = ASSIGNORS.get(assignor);
+  if (known === undefined) {
+    throw new KtsError(`there is no assignor ${assignor}`, { hint: `there are ${[...ASSIGNORS.keys()].join(', ')}` });
+  }
+  return known;
+}

@@ -1,0 +1,280 @@
+/**
+ * The membership in a group of the consumer protocol (KIP-848): the coordinator assigns the partitions, and the answers
+ * to heartbeats bring them. A partition is given up in a poll before the coordinator is told, and only then passed on.
+ */
+import { randomUuid } from '../../../base/uuid.ts';
+import { api } from '../../../network/api.ts';
+import { ErrorCode, errorRow } from '../../../protocol/error-codes.ts';
+import {
+  type ConsumerGroupHeartbeatResponse,
+  consumerGroupHeartbeatRequest,
+  consumerGroupHeartbeatResponse,
+} from '../../../protocol/messages/consumer-group-heartbeat.ts';
+import type { TimerHandle } from '../../../runtime/runtime.ts';
+import type { MemberIdentity } from '../../admin/groups.ts';
+import { toKafkaError } from '../../error-text.ts';
+import { partitionKey, type TopicPartition } from '../../offsets.ts';
+import { mayPass } from '../../unreachable-error.ts';
+import type { GroupMemberOptions, Membership } from './classic-member.ts';
+
+const HEARTBEAT = api(consumerGroupHeartbeatRequest, consumerGroupHeartbeatResponse);
+const LEAVE_EPOCH = -1;
+/** A static member that comes back keeps its partitions. */
+const STATIC_LEAVE_EPOCH = -2;
+const LEAVE_TIMEOUT_MS = 3_000;
+
+interface News {
+  readonly rebalanceTimeoutMs: number;
+  readonly subscribedTopicNames: string[] | null;
+  readonly serverAssignor: string | null;
+  readonly topicPartitions: { topicId: string; partitions: number[] }[] | null;
+}
+
+/** A heartbeat with nothing new carries no lists. */
+const NOTHING_NEW: News = {
+  rebalanceTimeoutMs: -1,
+  subscribedTopicNames: null,
+  serverAssignor: null,
+  topicPartitions: null,
+};
+
+type Assignment = NonNullable<ConsumerGroupHeartbeatResponse['assignment']>;
+
+const textOf = (partitions: readonly TopicPartition[]): string =>
+  partitions
+    .map((one) => partitionKey(one.topic, one.partition))
+    .sort()
+    .join();
+
+export class HeartbeatMember implements Membership {
+  readonly isCooperative = true;
+  /** The coordinator watches the topics. */
+  readonly assignedCounts = undefined;
+  readonly #options: GroupMemberOptions;
+  readonly #purpose: string;
+  readonly #memberId: string;
+  #epoch = 0;
+  /** The assignment that the next poll takes over. */
+  #target: readonly TopicPartition[] | undefined;
+  /** A poll has taken over an assignment of this membership. */
+  #isPlaced = false;
+  #isLost = false;
+  /** Topics were changed, or the coordinator has to hear all again. */
+  #isFull = true;
+  /** The partitions that the coordinator has been told of. */
+  #told = '';
+  #hasBegun = false;
+  #stopped = false;
+  #polledAtMs = 0;
+  #timer: TimerHandle | undefined;
+  #beating: Promise<void> | undefined;
+  #failures = 0;
+
+  constructor(options: GroupMemberOptions) {
+    this.#options = options;
+    this.#purpose = options.cluster.newPurpose('group');
+    this.#memberId = randomUuid((size) => options.cluster.runtime.random.bytes(size));
+  }
+
+  get identity(): MemberIdentity | undefined {
+    if (this.#epoch <= 0) return undefined;
+    const instanceId = this.#options.settings.groupInstanceId ?? null;
+    return { memberId: this.#memberId, generation: this.#epoch, instanceId };
+  }
+
+  get isRebalancing(): boolean {
+    return this.#target !== undefined;
+  }
+
+  async poll(): Promise<void> {
+    this.polled();
+    if (this.#isLost) {
+      this.#isLost = false;
+      await this.#options.onPrepare({ isLost: true, isCooperative: true });
+    }
+    if (!this.#hasBegun) {
+      this.#hasBegun = true;
+      this.#beatIn(0);
+    }
+    const target = this.#target;
+    if (target === undefined) return;
+    await this.#options.onAssigned(target, true);
+    this.#isPlaced = true;
+    if (this.#target === target) this.#target = undefined;
+    this.#options.cluster.reporter.rebalanced(this.#options.groupId, target);
+    // Others may be waiting for what was given up.
+    this.#beatIn(0);
+  }
+
+  polled(): void {
+    this.#polledAtMs = this.#options.cluster.runtime.clock.monotonicMs();
+  }
+
+  rejoin(): void {
+    this.#isFull = true;
+    if (this.#hasBegun) this.#beatIn(0);
+  }
+
+  /**
+   * The coordinator has dropped this member, and its partitions belong to others. It joins again in the poll that gives
+   * them up: with a new epoch it could commit offsets of partitions that others read by now.
+   */
+  lost(): void {
+    this.#epoch = 0;
+    this.#isLost = true;
+    this.#isFull = true;
+    this.#target = undefined;
+    this.#isPlaced = false;
+    this.#hasBegun = false;
+    this.#timer?.cancel();
+    this.#options.wake();
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#timer?.cancel();
+  }
+
+  async leave(_reason: string, evenStatic = false): Promise<void> {
+    this.stop();
+    await this.#beating;
+    const isStatic = this.#options.settings.groupInstanceId !== undefined && !evenStatic;
+    if (this.#epoch > 0) {
+      // Without an answer the session ends by itself.
+      await this.#send(isStatic ? STATIC_LEAVE_EPOCH : LEAVE_EPOCH, NOTHING_NEW, LEAVE_TIMEOUT_MS).catch(
+        () => undefined,
+      );
+    }
+    this.#epoch = 0;
+    this.#options.cluster.endPurpose(this.#purpose);
+  }
+
+  #beatIn(ms: number): void {
+    this.#timer?.cancel();
+    if (this.#stopped) return;
+    const beat = () => {
+      this.#beating ??= this.#beat().finally(() => {
+        this.#beating = undefined;
+      });
+    };
+    this.#timer = this.#options.cluster.runtime.timers.after(ms, beat, { unref: true });
+  }
+
+  async #beat(): Promise<void> {
+    const { cluster, settings, isPolled, onFailure } = this.#options;
+    const idleMs = cluster.runtime.clock.monotonicMs() - this.#polledAtMs;
+    if (!isPolled() && idleMs > settings.maxPollIntervalMs) {
+      cluster.reporter.log(
+        'warn',
+        () => `the consumer was not polled for ${settings.maxPollIntervalMs} ms (maxPollIntervalMs)`,
+      );
+      await this.#send(LEAVE_EPOCH, NOTHING_NEW, LEAVE_TIMEOUT_MS).catch(() => undefined);
+      this.lost();
+      return;
+    }
+    let nextMs = cluster.backoffMs(this.#failures++);
+    try {
+      const news = await this.#news();
+      const answer = await this.#send(this.#epoch, news.fields, cluster.settings.requestTimeoutMs);
+      if (answer.errorCode === 0) {
+        this.#failures = 0;
+        this.#epoch = answer.memberEpoch;
+        this.#told = news.owned;
+        nextMs = answer.heartbeatIntervalMs;
+        if (answer.assignment !== null && !(await this.#take(answer.assignment))) {
+          this.#isFull = true;
+          nextMs = cluster.backoffMs(1);
+        }
+      } else {
+        // The coordinator may have changed the assignment all the same. Its answer to a full heartbeat tells it again.
+        this.#isFull = true;
+        this.#refused(answer);
+      }
+    } catch (error) {
+      this.#isFull = true;
+      if (!mayPass(error)) {
+        // The next poll tries again.
+        this.#hasBegun = false;
+        onFailure(error as Error);
+        return;
+      }
+    }
+    if (this.#hasBegun) this.#beatIn(nextMs);
+  }
+
+  /** What the coordinator does not know yet. */
+  async #news(): Promise<{ readonly owned: string; readonly fields: News }> {
+    const { settings, topics, owned } = this.#options;
+    const partitions = this.#epoch === 0 ? [] : owned();
+    const text = textOf(partitions);
+    const isFull = this.#isFull || this.#epoch === 0;
+    if (!isFull && text === this.#told) return { owned: text, fields: NOTHING_NEW };
+    this.#isFull = false;
+    const topicPartitions = this.#byTopicId(partitions);
+    if (!isFull) return { owned: text, fields: { ...NOTHING_NEW, topicPartitions } };
+    return {
+      owned: text,
+      fields: {
+        rebalanceTimeoutMs: settings.rebalanceTimeoutMs ?? settings.maxPollIntervalMs,
+        subscribedTopicNames: [...(await topics())],
+        serverAssignor: settings.remoteAssignor ?? null,
+        topicPartitions,
+      },
+    };
+  }
+
+  #byTopicId(owned: readonly TopicPartition[]): { topicId: string; partitions: number[] }[] {
+    const topics = new Map<string, number[]>();
+    for (const { topic, partition } of owned) {
+      const id = this.#options.cluster.metadata.topic(topic)?.id;
+      if (id !== undefined) topics.set(id, [...(topics.get(id) ?? []), partition]);
+    }
+    return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }));
+  }
+
+  #refused({ errorCode, errorMessage }: ConsumerGroupHeartbeatResponse): void {
+    // Without this member the group may have ended, or gone on as a classic one, which joining makes a consumer group again.
+    const isGroupGone = errorCode === ErrorCode.GROUP_ID_NOT_FOUND && this.#epoch > 0;
+    if (isGroupGone || errorCode === ErrorCode.UNKNOWN_MEMBER_ID || errorCode === ErrorCode.FENCED_MEMBER_EPOCH)
+      this.lost();
+    else if (!errorRow(errorCode).retriable)
+      throw toKafkaError(errorCode, errorMessage, { group: this.#options.groupId });
+  }
+
+  #send(memberEpoch: number, news: News, timeoutMs: number) {
+    const { cluster, coordinators, groupId, settings } = this.#options;
+    const request = {
+      groupId,
+      memberId: this.#memberId,
+      memberEpoch,
+      instanceId: settings.groupInstanceId ?? null,
+      rackId: memberEpoch === 0 && settings.rack !== '' ? settings.rack : null,
+      ...news,
+    };
+    return coordinators.call(groupId, HEARTBEAT, request, {
+      codeOf: (response) => response.errorCode,
+      deadline: cluster.deadline(timeoutMs),
+      purpose: this.#purpose,
+      doing: 'consumerGroupHeartbeat',
+      once: true,
+    });
+  }
+
+  /** False when a topic is unknown: it is too new for the broker that was asked, or deleted. Then the coordinator is asked again. */
+  async #take({ topicPartitions }: Assignment): Promise<boolean> {
+    const { cluster, topics, wake, owned } = this.#options;
+    const isKnown = () => topicPartitions.every(({ topicId }) => cluster.metadata.topicName(topicId) !== undefined);
+    if (!isKnown()) await topics();
+    const target = topicPartitions.flatMap(({ topicId, partitions }) => {
+      const topic = cluster.metadata.topicName(topicId);
+      return topic === undefined ? [] : partitions.map((partition) => ({ topic, partition }));
+    });
+    const isSame = textOf(target) === textOf(owned());
+    // The coordinator repeats it after a failed heartbeat, which is no news for the program.
+    const isRepeated = isSame && this.#isPlaced && this.#target === undefined;
+    if (isRepeated || (isSame && !isKnown())) return isKnown();
+    this.#target = target;
+    wake();
+    return isKnown();
+  }
+}

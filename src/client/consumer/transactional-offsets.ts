@@ -1,0 +1,125 @@
+/**
+ * A consumer whose offsets are committed by a transactional producer: what it has handed out since the last committed
+ * transaction, the offsets behind that, and the way back when the transaction is aborted.
+ */
+import { KtsError } from '../../base/kts-error.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { MemberIdentity } from '../admin/groups.ts';
+import { toKafkaError } from '../error-text.ts';
+import { partitionKey } from '../offsets.ts';
+import type { Handed } from './delivered-records.ts';
+import type { Fetcher } from './fetch/fetcher.ts';
+import type { OffsetToCommit } from './record.ts';
+import type { ConsumerSettings } from './settings.ts';
+import type { TopicPartitionState } from './topic-partition-state.ts';
+
+/** A group, and the member that commits for it, if it is one (Java's ConsumerGroupMetadata). */
+export interface GroupMetadata extends Partial<MemberIdentity> {
+  readonly groupId: string;
+}
+
+export interface TakenOffsets {
+  readonly offsets: readonly OffsetToCommit[];
+  /** The transaction with these offsets is committed. */
+  readonly committed: () => void;
+}
+
+export interface ConsumerInTransactionOptions {
+  readonly settings: ConsumerSettings;
+  readonly fetcher: Fetcher;
+  readonly handed: Handed;
+  readonly identity: () => MemberIdentity | undefined;
+}
+
+const CONSUMERS = new WeakMap<object, ConsumerInTransaction>();
+
+export class ConsumerInTransaction {
+  readonly #options: ConsumerInTransactionOptions;
+
+  constructor(options: ConsumerInTransactionOptions) {
+    this.#options = options;
+  }
+
+  /** The consumer's part in transactions; undefined for anything that is no consumer. */
+  static of(consumer: object): ConsumerInTransaction | undefined {
+    return CONSUMERS.get(consumer);
+  }
+
+  belongTo(consumer: object): void {
+    CONSUMERS.set(consumer, this);
+  }
+
+  get group(): GroupMetadata {
+    const { groupId } = this.#options.settings;
+    if (groupId === undefined) {
+      throw new KtsError('without a group a consumer has no offsets to commit', { hint: 'set groupId' });
+    }
+    return { groupId, ...this.#options.identity() };
+  }
+
+  get isClosed(): boolean {
+    return this.#options.fetcher.isClosed;
+  }
+
+  /** Keeps a closing consumer in its group until `release`, so that the transaction can still commit its offsets. */
+  retain(): void {
+    this.#options.handed.transactionStarted();
+  }
+
+  release(): void {
+    this.#options.handed.transactionEnded();
+  }
+
+  /** Throws for a consumer that commits by itself, outside of transactions. */
+  checkManual(): void {
+    if (!this.#options.settings.autoCommit) return;
+    throw new KtsError('the consumer also commits its offsets by itself, outside of the transaction', {
+      hint: 'create it with autoCommit: false',
+    });
+  }
+
+  /** The offsets behind everything that was handed out since the last committed transaction. */
+  take(): TakenOffsets {
+    const { handed } = this.#options;
+    const taken: { state: TopicPartitionState; offset: OffsetToCommit }[] = [];
+    for (const state of [...(handed.lost === undefined ? [] : [handed.lost]), ...handed.unsettled.keys()]) {
+      const { topic, partition, position } = state;
+      if (!this.#isAssigned(state)) {
+        const text = `The group gave ${topic}-${partition} to another member, and its records are a part of the transaction.`;
+        throw toKafkaError(ErrorCode.ILLEGAL_GENERATION, text, { topic, partition });
+      }
+      if (position !== undefined) taken.push({ state, offset: { topic, partition, ...position } });
+    }
+    return {
+      offsets: taken.map(({ offset }) => offset),
+      committed: () => {
+        for (const { state, offset } of taken) {
+          state.committedOffset = offset.offset;
+          handed.settle(state, offset.offset);
+        }
+      },
+    };
+  }
+
+  /** Everything that was handed out since the last committed transaction comes again. */
+  rewind(): void {
+    const { handed, fetcher } = this.#options;
+    for (const [state, offset] of handed.unsettled) {
+      handed.forget(state);
+      if (this.#isAssigned(state)) fetcher.seek(state, { offset, leaderEpoch: -1 });
+    }
+    handed.unsettled.clear();
+    handed.lost = undefined;
+  }
+
+  #isAssigned(state: TopicPartitionState): boolean {
+    return this.#options.fetcher.states.get(partitionKey(state.topic, state.partition)) === state;
+  }
+}
+
+/** The group of a consumer and its place in it, for `sendOffsetsToTransaction`. */
+export function groupMetadata(consumer: object): GroupMetadata {
+  const found = ConsumerInTransaction.of(consumer);
+  if (found === undefined) throw new TypeError('groupMetadata takes a consumer of kts/client');
+  return found.group;
+}

@@ -1,0 +1,326 @@
+/**
+ * The state of a transactional producer (Kafka's TransactionManager). It tells the sender which partitions may be sent to,
+ * and decides after each error: again, abort, or the end of this producer.
+ *
+ * Invariants: a transaction commits only when all its records and offsets have arrived. After a failure nothing of it
+ * is sent any more. A new transaction begins only after the former one has ended, and in a new epoch when that one may
+ * have left a gap in the sequences.
+ */
+import { KtsError } from '../../../base/kts-error.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { KafkaError } from '../../../protocol/kafka-error.ts';
+import type { Deadline } from '../../../runtime/deadline.ts';
+import type { ClusterClient } from '../../cluster/cluster-client.ts';
+import type { OffsetToCommit } from '../../consumer/record.ts';
+import type { GroupMetadata } from '../../consumer/transactional-offsets.ts';
+import type { TopicPartition } from '../../offsets.ts';
+import { isUnreachable } from '../../unreachable-error.ts';
+import type { IdentitySource, ProducerIdentity } from '../producer-ids.ts';
+import { judgeAnswer, judgeBatch, TransactionError, type TransactionOutcome } from './transaction-error.ts';
+import { TransactionPartitions } from './transaction-partitions.ts';
+import { TransactionRequests, type TransactionSettings } from './transaction-requests.ts';
+
+/** The records of the producer. */
+export interface TransactionRecords {
+  /** Resolves when all records given so far are delivered or have failed. */
+  readonly flush: () => Promise<void>;
+  /** Fails the records that are not delivered. Resolves when no request is under way any more. */
+  readonly drop: (error: Error) => Promise<void>;
+  /** Partitions were added to the transaction: their batches may be sent. */
+  readonly resume: () => void;
+}
+
+type State = 'new' | 'ready' | 'open' | 'ending' | 'over';
+
+/** The last version of Produce whose clients add partitions themselves. */
+const LAST_CLASSIC_PRODUCE = 11;
+
+export class TransactionManager implements IdentitySource {
+  readonly #cluster: ClusterClient;
+  readonly #settings: TransactionSettings & { readonly maxBlockMs: number };
+  readonly #records: TransactionRecords;
+  readonly #requests: TransactionRequests;
+  readonly #partitions: TransactionPartitions;
+  #state: State = 'new';
+  #identity: ProducerIdentity | undefined;
+  /** Why the open transaction cannot be committed, or why this producer is over. */
+  #failure: Error | undefined;
+  #whenFailed = Promise.withResolvers<void>();
+  #initializing: Promise<void> | undefined;
+  #ending: Promise<void> | undefined;
+  #isCommit = false;
+  /** The commit waits for the records that there are. */
+  #isFlushing = false;
+  /** The coordinator may know of the open transaction. */
+  #hasBegun = false;
+  /** Sequences are missing in the log: the next transaction needs a new epoch. */
+  #hasGap = false;
+  #offsets: Promise<void> = Promise.resolve();
+
+  constructor(
+    cluster: ClusterClient,
+    settings: TransactionSettings & { readonly maxBlockMs: number },
+    records: TransactionRecords,
+  ) {
+    this.#cluster = cluster;
+    this.#settings = settings;
+    this.#records = records;
+    this.#requests = new TransactionRequests(cluster, settings);
+    this.#partitions = new TransactionPartitions({
+      timers: cluster.runtime.timers,
+      add: (partitions) => this.#requests.addPartitions(this.#owner, partitions, this.#patience()),
+      added: records.resume,
+      failed: (error) => this.refused(error),
+    });
+  }
+
+  // ---- for the sender ----
+
+  get current(): ProducerIdentity | undefined {
+    return this.#identity;
+  }
+
+  get failure(): Error | undefined {
+    return this.#failure;
+  }
+
+  get maxProduceVersion(): number | undefined {
+    return this.#requests.isAddedByBrokers ? undefined : LAST_CLASSIC_PRODUCE;
+  }
+
+  /** Whether the partition belongs to the transaction. Otherwise it is added, and `resume` follows. */
+  admits(partition: TopicPartition): boolean {
+    this.#hasBegun = true;
+    return this.#requests.isAddedByBrokers || this.#partitions.admits(partition);
+  }
+
+  /** A batch did not arrive, or may have: the transaction cannot be committed any more. */
+  gaveUp(error: Error): void {
+    this.#hasGap = true;
+    this.refused(error);
+  }
+
+  /** The same for what has no sequence: offsets, and partitions that cannot be added. */
+  refused(error: Error): void {
+    // The first failure is logged once. The program itself hears that the transaction is over.
+    this.#cluster.reporter.limitLines(error, this.#failure === undefined ? 1 : 0);
+    // Between two transactions there is nothing that it could concern.
+    if (this.#state === 'over' || this.#state === 'ready') return;
+    if (judgeBatch(error) === 'close') this.#close(error);
+    else this.#fail(error);
+  }
+
+  /** The same for what is refused before any broker is asked. Outside of a transaction it concerns only its sender. */
+  refusedByProducer(error: Error): void {
+    if (this.#state === 'open' && this.#failure === undefined) this.refused(error);
+  }
+
+  bump(): void {
+    this.#hasGap = true;
+  }
+
+  forget(): void {
+    this.#hasGap = true;
+  }
+
+  // ---- for the program ----
+
+  get isNew(): boolean {
+    return this.#state === 'new';
+  }
+
+  get isOpen(): boolean {
+    return this.#state === 'open';
+  }
+
+  /** Throws when nothing can be sent now. */
+  checkOpen(): void {
+    this.#checkGoing();
+    // The commit would not wait for it, and it would be sent when the transaction is over.
+    if (!this.#isFlushing) return;
+    const late = outOfTurn('the transaction is being committed', 'await all that belongs to it before it ends');
+    this.refused(late);
+    throw late;
+  }
+
+  #checkGoing(): void {
+    if (this.#state === 'over') throw this.#failure;
+    if (this.#state !== 'open') throw outOfTurn('no transaction is open', 'begin one, or send within transaction()');
+    if (this.#failure !== undefined) throw this.describe('mustAbort', this.#failure);
+  }
+
+  /** Fences earlier producers with the same transactional id, and aborts what they have left open. */
+  initialize(): Promise<void> {
+    this.#initializing ??= this.#initialize().finally(() => {
+      this.#initializing = undefined;
+    });
+    return this.#initializing;
+  }
+
+  async #initialize(): Promise<void> {
+    if (this.#state === 'over') throw this.#failure;
+    if (this.#state !== 'new') throw outOfTurn('initTransactions was called already');
+    try {
+      this.#identity = await this.#requests.initialize(this.#patience());
+    } catch (error) {
+      throw isFinal(error) ? this.#close(error) : error;
+    }
+    this.#state = 'ready';
+  }
+
+  begin(): void {
+    if (this.#state === 'over') throw this.#failure;
+    if (this.#state === 'new')
+      throw outOfTurn('the producer is not ready for transactions', 'await initTransactions()');
+    if (this.#state === 'open') throw outOfTurn('a transaction is open', 'a producer has one at a time');
+    if (this.#state === 'ending') throw outOfTurn('the former transaction has not ended', 'call its end again');
+    this.#state = 'open';
+  }
+
+  sendOffsets(group: GroupMetadata, offsets: readonly OffsetToCommit[]): Promise<void> {
+    this.checkOpen();
+    if (offsets.length === 0) return Promise.resolve();
+    this.#hasBegun = true;
+    const sent = this.#offsets.then(() => this.#requests.commitOffsets(this.#owner, group, offsets, this.#patience()));
+    this.#offsets = sent.catch((error: Error) => this.refused(error));
+    return sent;
+  }
+
+  /** After the outcome `unknown` it is called again. */
+  async commit(): Promise<void> {
+    if (this.#state !== 'ending' || !this.#isCommit) {
+      this.#checkGoing();
+      this.#isFlushing = true;
+      try {
+        await Promise.race([this.#records.flush().then(() => this.#offsets), this.#whenFailed.promise]);
+      } finally {
+        this.#isFlushing = false;
+      }
+      this.#checkGoing();
+      this.#state = 'ending';
+      this.#isCommit = true;
+    }
+    await this.#end();
+  }
+
+  /** Takes back what the transaction has written, whatever has happened to it. */
+  async abort(): Promise<void> {
+    if (this.#state === 'ending' && this.#isCommit) {
+      throw outOfTurn(
+        'the transaction may be committed already, and cannot be aborted',
+        'call commitTransaction again',
+      );
+    }
+    if (this.#state === 'open') {
+      const aborted = new KtsError('the transaction was aborted before the record was delivered');
+      this.#cluster.reporter.limitLines(aborted, 0);
+      this.#fail(aborted);
+      this.#state = 'ending';
+      this.#isCommit = false;
+    }
+    if (this.#failure !== undefined) await this.#records.drop(this.#failure);
+    await this.#offsets;
+    if (this.#state === 'over') throw this.#failure;
+    // A commit that was refused has taken everything back already.
+    if (this.#state === 'ending') await this.#end();
+  }
+
+  /** The producer closes: an open transaction is taken back. The brokers do it later where that does not succeed. */
+  async close(): Promise<void> {
+    if (this.#state === 'open' || this.#state === 'ending') {
+      await (this.#isCommit && this.#state === 'ending' ? this.#end() : this.abort()).catch(() => undefined);
+    }
+  }
+
+  /** Ends a transaction to whose end there was no answer. */
+  async settle(): Promise<void> {
+    if (this.#state === 'ending') await this.#end();
+  }
+
+  /** One request at a time, also when the producer closes meanwhile. */
+  #end(): Promise<void> {
+    this.#ending ??= this.#endOnce().finally(() => {
+      this.#ending = undefined;
+    });
+    return this.#ending;
+  }
+
+  async #endOnce(): Promise<void> {
+    const deadline = this.#patience();
+    const owner = this.#owner;
+    try {
+      if (this.#hasBegun) this.#identity = await this.#requests.end(owner, this.#isCommit, deadline);
+      const isRenewed = this.#identity !== owner;
+      if (this.#hasGap && !isRenewed) this.#identity = await this.#requests.initialize(deadline, owner);
+    } catch (error) {
+      if (!isFinal(error)) throw this.describe('unknown', error as Error);
+      await this.#recover(error, deadline);
+      if (this.#isCommit) {
+        this.#reset();
+        throw this.describe('aborted', error);
+      }
+    }
+    this.#reset();
+  }
+
+  /**
+   * The coordinator has refused to end the transaction. It may have aborted it, for taking too long. Then it renews the
+   * identity; when another producer has taken over, it refuses that too.
+   */
+  async #recover(cause: KafkaError, deadline: Deadline): Promise<void> {
+    try {
+      this.#identity = await this.#requests.initialize(deadline, this.#owner);
+    } catch (error) {
+      throw isFinal(error)
+        ? this.#close(error.code === ErrorCode.UNSUPPORTED_VERSION ? cause : error)
+        : this.describe('unknown', error as Error);
+    }
+  }
+
+  #reset(): void {
+    this.#state = 'ready';
+    this.#failure = undefined;
+    this.#whenFailed = Promise.withResolvers();
+    this.#hasBegun = false;
+    this.#hasGap = false;
+    this.#partitions.clear();
+  }
+
+  #fail(error: Error): void {
+    this.#failure ??= error;
+    this.#whenFailed.resolve();
+  }
+
+  /** The producer can write nothing more. */
+  #close(error: Error): Error {
+    this.#state = 'over';
+    this.#failure = this.describe('over', error);
+    this.#cluster.reporter.limitLines(this.#failure, 0);
+    this.#whenFailed.resolve();
+    return this.#failure;
+  }
+
+  get #owner(): ProducerIdentity {
+    if (this.#identity === undefined) throw outOfTurn('the producer has no identity yet');
+    return this.#identity;
+  }
+
+  #patience(): Deadline {
+    return this.#cluster.deadline(this.#settings.maxBlockMs);
+  }
+
+  /** The error for the program, which names the way out. */
+  describe(outcome: TransactionOutcome, cause: Error): TransactionError {
+    const { transactionalId, transactionTimeoutMs: timeoutMs } = this.#settings;
+    return new TransactionError(outcome, cause, { transactionalId, timeoutMs });
+  }
+}
+
+/** A decision of the brokers, and no lack of an answer. */
+function isFinal(error: unknown): error is KafkaError {
+  return error instanceof KafkaError && !isUnreachable(error) && judgeAnswer(error.code) !== 'retry';
+}
+
+function outOfTurn(what: string, hint?: string): KtsError {
+  return new KtsError(what, hint === undefined ? {} : { hint });
+}

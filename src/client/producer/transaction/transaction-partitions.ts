@@ -1,0 +1,58 @@
+/**
+ * The partitions of an open transaction, for clusters whose brokers do not add them (`transaction.version` below 2): each
+ * has to be known to the coordinator before its first batch is sent. Partitions that become due together are added in
+ * one request.
+ */
+import type { Timers } from '../../../runtime/runtime.ts';
+import { partitionKey, type TopicPartition } from '../../offsets.ts';
+
+export interface TransactionPartitionsOptions {
+  readonly timers: Timers;
+  readonly add: (partitions: readonly TopicPartition[]) => Promise<void>;
+  readonly added: () => void;
+  readonly failed: (error: Error) => void;
+}
+
+export class TransactionPartitions {
+  readonly #options: TransactionPartitionsOptions;
+  #added = new Set<string>();
+  #wanted = new Map<string, TopicPartition>();
+  #isAdding = false;
+
+  constructor(options: TransactionPartitionsOptions) {
+    this.#options = options;
+  }
+
+  /** False for a partition that is not added yet. It is asked for, and `added` is called. */
+  admits({ topic, partition }: TopicPartition): boolean {
+    const key = partitionKey(topic, partition);
+    if (this.#added.has(key)) return true;
+    this.#wanted.set(key, { topic, partition });
+    if (!this.#isAdding) {
+      this.#isAdding = true;
+      this.#options.timers.soon(() => void this.#add(this.#added));
+    }
+    return false;
+  }
+
+  /** The transaction has ended. */
+  clear(): void {
+    this.#added = new Set();
+    this.#wanted = new Map();
+  }
+
+  async #add(added: Set<string>): Promise<void> {
+    const { add, failed } = this.#options;
+    const wanted = this.#wanted;
+    this.#wanted = new Map();
+    try {
+      if (wanted.size > 0) await add([...wanted.values()]);
+      for (const key of wanted.keys()) added.add(key);
+    } catch (error) {
+      // A transaction that has ended meanwhile does not need them any more.
+      if (added === this.#added) failed(error as Error);
+    }
+    this.#isAdding = false;
+    this.#options.added();
+  }
+}

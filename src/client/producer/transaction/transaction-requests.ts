@@ -1,0 +1,198 @@
+/**
+ * The requests of a transactional producer to the coordinators of its transactional id and of groups. Each is repeated
+ * until there is a decision or its time is over. `transaction.version` 2 (KIP-890) leaves most of them to the brokers.
+ */
+import { KTS_VERSION } from '../../../base/versions.ts';
+import { type Api, api } from '../../../network/api.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { addOffsetsToTxnRequest, addOffsetsToTxnResponse } from '../../../protocol/messages/add-offsets-to-txn.ts';
+import {
+  addPartitionsToTxnRequest,
+  addPartitionsToTxnResponse,
+} from '../../../protocol/messages/add-partitions-to-txn.ts';
+import { apiVersionsRequest, apiVersionsResponse } from '../../../protocol/messages/api-versions.ts';
+import { endTxnRequest, endTxnResponse } from '../../../protocol/messages/end-txn.ts';
+import { initProducerIdRequest, initProducerIdResponse } from '../../../protocol/messages/init-producer-id.ts';
+import { txnOffsetCommitRequest, txnOffsetCommitResponse } from '../../../protocol/messages/txn-offset-commit.ts';
+import { type Deadline, pause } from '../../../runtime/deadline.ts';
+import { groupByTopic } from '../../admin/groups.ts';
+import type { ClusterClient } from '../../cluster/cluster-client.ts';
+import { Coordinators } from '../../cluster/coordinator.ts';
+import type { OffsetToCommit } from '../../consumer/record.ts';
+import type { GroupMetadata } from '../../consumer/transactional-offsets.ts';
+import { toKafkaError } from '../../error-text.ts';
+import type { TopicPartition } from '../../offsets.ts';
+import type { ProducerIdentity } from '../producer-ids.ts';
+import { judgeAnswer } from './transaction-error.ts';
+
+const API_VERSIONS = api(apiVersionsRequest, apiVersionsResponse);
+const INIT_PRODUCER_ID = api(initProducerIdRequest, initProducerIdResponse);
+const ADD_PARTITIONS = api(addPartitionsToTxnRequest, addPartitionsToTxnResponse);
+const ADD_OFFSETS = api(addOffsetsToTxnRequest, addOffsetsToTxnResponse);
+const COMMIT_OFFSETS = api(txnOffsetCommitRequest, txnOffsetCommitResponse);
+const END = api(endTxnRequest, endTxnResponse);
+
+/** The newest versions of clients that add partitions and offsets themselves. */
+const LAST_CLASSIC = { addPartitions: 3, commitOffsets: 4, end: 4 };
+/** Later versions name topics by their ids. */
+const LAST_OFFSETS_WITH_NAMES = 5;
+/** The former transaction is about to end: asking again soon is quicker than the usual pause. */
+const BUSY_PAUSE_MS = 20;
+
+export interface TransactionSettings {
+  readonly transactionalId: string;
+  readonly transactionTimeoutMs: number;
+  readonly twoPhaseCommit: boolean;
+}
+
+export class TransactionRequests {
+  readonly #cluster: ClusterClient;
+  readonly #settings: TransactionSettings;
+  readonly #transactions: Coordinators;
+  readonly #groups: Coordinators;
+  #isAddedByBrokers = false;
+
+  constructor(cluster: ClusterClient, settings: TransactionSettings) {
+    this.#cluster = cluster;
+    this.#settings = settings;
+    this.#transactions = new Coordinators(cluster, 'transaction');
+    this.#groups = new Coordinators(cluster);
+  }
+
+  /** Whether brokers add partitions to transactions, and each end begins a new epoch (`transaction.version` 2). */
+  get isAddedByBrokers(): boolean {
+    return this.#isAddedByBrokers;
+  }
+
+  /**
+   * Gets the identity for the transactional id, which fences earlier producers and aborts what they have left open. With
+   * `former` it is only renewed, and refused when another producer has taken over meanwhile (KIP-360).
+   */
+  async initialize(deadline: Deadline, former?: ProducerIdentity): Promise<ProducerIdentity> {
+    await this.#learnVersion(deadline);
+    const { transactionalId, transactionTimeoutMs, twoPhaseCommit } = this.#settings;
+    const request = {
+      transactionalId,
+      transactionTimeoutMs,
+      ...(twoPhaseCommit && { enable2Pc: true }),
+      ...(former && { producerId: former.id, producerEpoch: former.epoch }),
+    };
+    const response = await this.#ask(INIT_PRODUCER_ID, request, {
+      codesOf: ({ errorCode }) => [errorCode],
+      deadline,
+      doing: 'initTransactions',
+    });
+    return { id: response.producerId, epoch: response.producerEpoch };
+  }
+
+  async #learnVersion(deadline: Deadline): Promise<void> {
+    const software = { clientSoftwareName: 'kts', clientSoftwareVersion: KTS_VERSION };
+    const { finalizedFeatures } = await this.#cluster.call(API_VERSIONS, software, {
+      deadline,
+      doing: 'initTransactions',
+    });
+    const level = finalizedFeatures.find(({ name }) => name === 'transaction.version')?.maxVersionLevel ?? 0;
+    this.#isAddedByBrokers = level >= 2;
+  }
+
+  async addPartitions(by: ProducerIdentity, partitions: readonly TopicPartition[], deadline: Deadline): Promise<void> {
+    const request = {
+      v3AndBelowTransactionalId: this.#settings.transactionalId,
+      v3AndBelowProducerId: by.id,
+      v3AndBelowProducerEpoch: by.epoch,
+      v3AndBelowTopics: groupByTopic(partitions).map(([name, list]) => ({
+        name,
+        partitions: list.map(({ partition }) => partition),
+      })),
+    };
+    await this.#ask(ADD_PARTITIONS, request, {
+      codesOf: ({ resultsByTopicV3AndBelow: topics }) =>
+        topics.flatMap(({ resultsByPartition }) =>
+          resultsByPartition.map(({ partitionErrorCode }) => partitionErrorCode),
+        ),
+      maxVersion: LAST_CLASSIC.addPartitions,
+      deadline,
+      doing: 'addPartitionsToTransaction',
+    });
+  }
+
+  async commitOffsets(
+    by: ProducerIdentity,
+    group: GroupMetadata,
+    offsets: readonly OffsetToCommit[],
+    deadline: Deadline,
+  ): Promise<void> {
+    const { transactionalId } = this.#settings;
+    const producer = { transactionalId, producerId: by.id, producerEpoch: by.epoch, groupId: group.groupId };
+    const doing = 'sendOffsetsToTransaction';
+    if (!this.#isAddedByBrokers) {
+      await this.#ask(ADD_OFFSETS, producer, { codesOf: ({ errorCode }) => [errorCode], deadline, doing });
+    }
+    const { memberId = '', generation = -1, instanceId = null } = group;
+    const request = {
+      ...producer,
+      memberId,
+      generationIdOrMemberEpoch: generation,
+      groupInstanceId: instanceId,
+      topics: groupByTopic(offsets).map(([name, list]) => ({
+        name,
+        partitions: list.map(({ partition, offset, leaderEpoch = -1, metadata = '' }) => ({
+          partitionIndex: partition,
+          committedOffset: offset,
+          committedLeaderEpoch: leaderEpoch,
+          committedMetadata: metadata,
+        })),
+      })),
+    };
+    await this.#ask(COMMIT_OFFSETS, request, {
+      group: group.groupId,
+      codesOf: ({ topics }) => topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode)),
+      maxVersion: this.#isAddedByBrokers ? LAST_OFFSETS_WITH_NAMES : LAST_CLASSIC.commitOffsets,
+      deadline,
+      doing,
+    });
+  }
+
+  /** Returns the identity for the next transaction, which is a new one where each end begins a new epoch. */
+  async end(by: ProducerIdentity, isCommit: boolean, deadline: Deadline): Promise<ProducerIdentity> {
+    const { transactionalId } = this.#settings;
+    const request = { transactionalId, producerId: by.id, producerEpoch: by.epoch, committed: isCommit };
+    const { producerId, producerEpoch } = await this.#ask(END, request, {
+      codesOf: ({ errorCode }) => [errorCode],
+      ...(this.#isAddedByBrokers ? {} : { maxVersion: LAST_CLASSIC.end }),
+      deadline,
+      doing: isCommit ? 'commitTransaction' : 'abortTransaction',
+    });
+    return producerId < 0 ? by : { id: producerId, epoch: producerEpoch };
+  }
+
+  /** Rejects with the first error that no repetition can mend, or when the time is over. */
+  async #ask<In, Out>(
+    which: Api<In, Out>,
+    value: In,
+    options: {
+      readonly codesOf: (response: Out) => readonly number[];
+      /** Asks the coordinator of this group in place of the transaction's. */
+      readonly group?: string;
+      readonly maxVersion?: number;
+      readonly deadline: Deadline;
+      readonly doing: string;
+    },
+  ): Promise<Out> {
+    const { codesOf, group, deadline, ...rest } = options;
+    const coordinators = group === undefined ? this.#transactions : this.#groups;
+    const codeOf = (response: Out) => codesOf(response)[0] ?? ErrorCode.NONE;
+    for (let attempt = 0; ; attempt++) {
+      const key = group ?? this.#settings.transactionalId;
+      const response = await coordinators.call(key, which, value, { ...rest, codeOf, deadline });
+      const codes = codesOf(response).filter((code) => code !== ErrorCode.NONE);
+      const [first] = codes;
+      if (first === undefined) return response;
+      const final = codes.find((code) => judgeAnswer(code) !== 'retry');
+      if (final !== undefined || deadline.passed)
+        throw toKafkaError(final ?? first, null, group === undefined ? {} : { group });
+      if (first !== ErrorCode.CONCURRENT_TRANSACTIONS) await this.#cluster.pause(attempt, deadline);
+      else await pause(this.#cluster.runtime, Math.min(2 ** attempt, BUSY_PAUSE_MS, deadline.leftMs));
+    }
+  }
+}

@@ -1,0 +1,38 @@
+/** Names, gaps and expressions: what a word of the command line means among the topics there are. */
+import { describe, expect, it } from 'vitest';
+import { newestOf } from '../../src/admin/newest-records.ts';
+import { topicsOfWords } from '../../src/admin/topic-arguments.ts';
+
+const ALL = ['orders', 'orders-eu', 'orders.us', 'payments', '__consumer_offsets'].map((name) => {
+  return { name, id: '', isInternal: name.startsWith('__'), partitions: 1, replicationFactor: 1 };
+});
+
+describe('a word', () => {
+  it.each([
+    ['orders', ['orders']],
+    ['orders-*', ['orders-eu']],
+    ['orders*', ['orders', 'orders-eu', 'orders.us']],
+    ['*', ['orders', 'orders-eu', 'orders.us', 'payments']],
+    ['.*s', ['orders', 'orders.us', 'payments']],
+    ['(orders|payments)', ['orders', 'payments']],
+    ['orders.us', ['orders.us']],
+    ['__*', ['__consumer_offsets']],
+    ['__consumer_offsets', ['__consumer_offsets']],
+    ['nothing', []],
+  ])('%s', (word, expected) => {
+    const { topics, missing } = topicsOfWords(ALL, [word]);
+    expect(topics.map(({ name }) => name)).toEqual([...expected].sort());
+    expect(missing).toEqual(expected.length === 0 ? [word] : []);
+  });
+
+  it('and another name each topic once', () => {
+    expect(topicsOfWords(ALL, ['orders*', 'orders']).topics).toHaveLength(3);
+  });
+});
+
+it('the newest records keep the order of their partition, also where its times do not', () => {
+  const at = (timestamp: number, name: string) => ({ timestamp, name });
+  const partitions = [[at(1, 'a'), at(9, 'b'), at(3, 'c')], [at(2, 'x'), at(4, 'y')], []];
+  expect(newestOf(partitions, 3).map(({ name }) => name)).toEqual(['b', 'c', 'y']);
+  expect(newestOf(partitions, 99).map(({ name }) => name)).toEqual(['a', 'x', 'b', 'c', 'y']);
+});

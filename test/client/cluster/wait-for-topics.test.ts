@@ -1,0 +1,27 @@
+/** A topic can be used when the call that creates it has ended, though brokers hear of it later than the controller. */
+import { expect, it } from 'vitest';
+import { untilKnown } from '../../../src/client/cluster/wait-for-topics.ts';
+import { FakeCluster } from '../support/fake-cluster.ts';
+
+it('waits for a broker that knows the topic and its leaders', async () => {
+  const cluster = new FakeCluster();
+  let isKnown = false;
+  const waiting = untilKnown(cluster.view(), ['late']).then(() => {
+    isKnown = true;
+  });
+  await cluster.run(1_000);
+  expect(isKnown).toBe(false);
+  const topic = cluster.topic('late');
+  topic.partitions[0]!.leader = 7;
+  await cluster.run(1_500);
+  expect(isKnown).toBe(false);
+  topic.partitions[0]!.leader = 1;
+  await cluster.until(waiting, 1_500);
+});
+
+it('does not wait for ever, since the topic exists', async () => {
+  const cluster = new FakeCluster();
+  await cluster.until(untilKnown(cluster.view(), ['late']), 6_000);
+  cluster.brokers.clear();
+  await cluster.until(untilKnown(cluster.view(), ['late']), 6_000);
+});
