@@ -23,10 +23,11 @@ import {
   outcomeLine,
   startFleetNodes,
   stopFleetNodes,
+  unreachedOutcome,
   worstExit,
 } from './fleet-nodes.ts';
 import { factsOf, tryAddresses } from './host-facts.ts';
-import { eachOf, runOnHost, unreachedHint } from './host-shell.ts';
+import { mapConcurrently, runOnHost } from './host-shell.ts';
 import { logScript } from './node-scripts.ts';
 import { rollingRestart } from './rolling-restart.ts';
 
@@ -203,7 +204,7 @@ export class FleetCommand {
     const { output } = this.#context;
     const labels = this.#labels();
     const limit = keepsInput ? nodes.length : this.#work.limit;
-    const codes = await eachOf(nodes, limit, async (node) => {
+    const codes = await mapConcurrently(nodes, limit, async (node) => {
       const answer = await runOnHost(this.#context, node, script(node), {
         keepsInput,
         onLine: (line, stream) => {
@@ -214,9 +215,7 @@ export class FleetCommand {
           }
         },
       });
-      const { unreached } = answer;
-      if (unreached !== undefined)
-        this.#tell({ node, word: 'unreached', pid: undefined, why: unreached, hint: unreachedHint(unreached, node) });
+      if (answer.failure !== undefined) this.#tell(unreachedOutcome(node, answer.failure));
       return answer.exitCode;
     });
     return Math.max(...codes);
@@ -241,26 +240,23 @@ export class FleetCommand {
 
   async #doctor(): Promise<FleetAnswer> {
     const { limit } = this.#work;
-    const facts = await eachOf(this.#nodes, limit, (node) => factsOf(this.#context, node));
-    for (const { node, unreached: why } of facts) {
-      if (why !== undefined)
-        this.#tell({ node, word: 'unreached', pid: undefined, why, hint: unreachedHint(why, node) });
-    }
+    const facts = await mapConcurrently(this.#nodes, limit, (node) => factsOf(this.#context, node));
+    for (const { node, unreached } of facts) if (unreached !== undefined) this.#tell(unreachedOutcome(node, unreached));
     const reached = facts.filter(({ unreached }) => unreached === undefined);
     const targets = reached.flatMap(({ node, pid, properties }) =>
       pid === undefined || properties === undefined
         ? []
         : advertisedAddresses(properties).map((address) => ({ to: node, address: withHost(address, node) })),
     );
-    const tried = await eachOf(reached, limit, ({ node }) => {
-      return tryAddresses(
-        this.#context,
-        node,
-        targets.filter(({ to }) => to.host !== node.host),
-      );
+    const probes = await mapConcurrently(reached, limit, async ({ node }) => {
+      const others = targets.filter(({ to }) => to.host !== node.host);
+      const probe = await tryAddresses(this.#context, node, others);
+      if (probe.failure !== undefined) this.#tell(unreachedOutcome(node, probe.failure));
+      return probe;
     });
-    const findings = diagnose(facts, tried.flat(), this.#fleet.clusterId);
-    const isAllReached = reached.length === facts.length;
+    const tried = probes.flatMap((probe) => probe.tried);
+    const findings = diagnose(facts, tried, this.#fleet.clusterId);
+    const isAllReached = reached.length === facts.length && probes.every(({ failure }) => failure === undefined);
     const hosts = new Set(reached.map(({ node }) => node.host)).size;
     const none = `nothing is wrong with ${reached.length} nodes on ${hosts} host${hosts === 1 ? '' : 's'}\n`;
     const exitCode = isAllReached ? (findings.length === 0 ? EXIT.ok : EXIT.failed) : EXIT.unreachable;

@@ -4,8 +4,8 @@ import type { CommandContext } from '../../../console/command.ts';
 import { hasBroker, hasController } from '../layout.ts';
 import { stopOrder } from '../local-nodes.ts';
 import type { FleetNode } from './cluster-file.ts';
-import { eachOf, runOnHost, unreachedHint } from './host-shell.ts';
-import { pidScript, type StopWords, startScript, stopScript } from './node-scripts.ts';
+import { failureHint, mapConcurrently, runOnHost } from './host-shell.ts';
+import { pidScript, type StopSettings, startScript, stopScript } from './node-scripts.ts';
 
 const PATIENCE_MS = 30_000;
 
@@ -42,26 +42,42 @@ export function isDown({ word }: NodeOutcome): boolean {
   return word === 'unreached' || word === 'failed' || word === 'still';
 }
 
-async function ask(context: CommandContext, node: FleetNode, script: string, timeoutMs: number): Promise<NodeOutcome> {
-  const { lines, unreached } = await runOnHost(context, node, script, { timeoutMs, isApart: true });
-  if (unreached !== undefined) {
-    return { node, word: 'unreached', pid: undefined, why: unreached, hint: unreachedHint(unreached, node) };
-  }
-  const [word = 'failed', ...rest] = (lines.at(-1) ?? '').split(' ');
-  const pid = /^\d+$/.test(rest[0] ?? '') ? Number(rest[0]) : undefined;
-  return { node, word: word as NodeWord, pid, why: word === 'failed' ? rest.join(' ').trim() : undefined };
+export function unreachedOutcome(node: FleetNode, failure: string): NodeOutcome {
+  return { node, word: 'unreached', pid: undefined, why: failure, hint: failureHint(failure, node) };
 }
 
-/** The pids by the ids of the nodes, with undefined for those whose host cannot be asked; stopped ones are left out. */
+/** The result lines of the scripts in node-scripts.ts. Any other output is a failure. */
+const RESULT_LINE = /^(?:(running|started|stopped|killed|still|pid) (\d+)|absent|pid -)$/;
+
+async function runScript(
+  context: CommandContext,
+  node: FleetNode,
+  script: string,
+  timeoutMs: number,
+): Promise<NodeOutcome> {
+  const { lines, failure, exitCode } = await runOnHost(context, node, script, { timeoutMs, isDetached: true });
+  if (failure !== undefined) return unreachedOutcome(node, failure);
+  const line = lines.at(-1) ?? '';
+  const match = RESULT_LINE.exec(line);
+  if (match === null) {
+    const why = /^failed (.*)/.exec(line)?.[1]?.trim() ?? `the host reported no result (exit code ${exitCode})`;
+    return { node, word: 'failed', pid: undefined, why };
+  }
+  const [, keyword = 'absent', pid] = match;
+  const word = keyword === 'pid' ? 'running' : (keyword as NodeWord);
+  return { node, word, pid: pid === undefined ? undefined : Number(pid), why: undefined };
+}
+
+/** Returns the pids by node id. The pid is undefined if the host could not be queried. Stopped nodes are omitted. */
 export async function fleetPids(
   nodes: readonly FleetNode[],
   { context, limit, onOutcome }: FleetWork,
 ): Promise<Map<number, number | undefined>> {
   const pids = new Map<number, number | undefined>();
-  await eachOf(nodes, limit, async (node) => {
-    const outcome = await ask(context, node, pidScript(node), PATIENCE_MS);
-    if (outcome.word === 'unreached') onOutcome(outcome);
-    if (outcome.word === 'unreached' || outcome.pid !== undefined) pids.set(node.id, outcome.pid);
+  await mapConcurrently(nodes, limit, async (node) => {
+    const outcome = await runScript(context, node, pidScript(node), PATIENCE_MS);
+    if (isDown(outcome)) onOutcome(outcome);
+    if (outcome.word !== 'absent') pids.set(node.id, outcome.pid);
   });
   return pids;
 }
@@ -73,7 +89,7 @@ async function inStages(
 ): Promise<NodeOutcome[]> {
   const outcomes: NodeOutcome[] = [];
   for (const stage of stages) {
-    const ended = await eachOf(stage, limit, async (node) => {
+    const ended = await mapConcurrently(stage, limit, async (node) => {
       const outcome = await work(node);
       onOutcome(outcome);
       return outcome;
@@ -90,13 +106,17 @@ export function startOrder(nodes: readonly FleetNode[]): FleetNode[][] {
 }
 
 export function startFleetNodes(nodes: readonly FleetNode[], work: FleetWork): Promise<NodeOutcome[]> {
-  return inStages(startOrder(nodes), work, (node) => ask(work.context, node, startScript(node), PATIENCE_MS));
+  return inStages(startOrder(nodes), work, (node) => runScript(work.context, node, startScript(node), PATIENCE_MS));
 }
 
-export function stopFleetNodes(nodes: readonly FleetNode[], work: FleetWork, words: StopWords): Promise<NodeOutcome[]> {
+export function stopFleetNodes(
+  nodes: readonly FleetNode[],
+  work: FleetWork,
+  words: StopSettings,
+): Promise<NodeOutcome[]> {
   const stages = words.isKill ? [nodes] : (stopOrder(nodes) as FleetNode[][]);
   const patience = words.seconds * 1000 + PATIENCE_MS;
-  return inStages(stages, work, (node) => ask(work.context, node, stopScript(node, words), patience));
+  return inStages(stages, work, (node) => runScript(work.context, node, stopScript(node, words), patience));
 }
 
 const WORDS: Readonly<Record<NodeWord, string>> = {

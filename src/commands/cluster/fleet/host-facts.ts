@@ -39,7 +39,7 @@ const KEYS = 'node\\.id|broker\\.id|process\\.roles|listeners|advertised\\.liste
 
 /** Answers in lines of a word and its value. */
 function factsScript(node: FleetNode): string {
-  return `t=$(date +%s%N); case $t in *N*|'') t=$(date +%s)000000000 ;; esac; echo "time $t"
+  return `echo "time $(date +%s.%N)"
 ${pidScript(node)}
 if is_kafka; then [ -x "$run/bin/kafka-server-start.sh" ]; else command -v "$run" >/dev/null; fi && echo program yes
 if [ -r "/proc/$pid/limits" ]; then echo "files $(awk '/^Max open files/ { print $4 }' "/proc/$pid/limits")"
@@ -50,7 +50,7 @@ grep -E '^[[:space:]]*(${KEYS})[[:space:]]*[=:]' "$file" | sed 's/^/property /'
 dirs=$(sed -n 's/^[[:space:]]*log\\.dirs*[[:space:]]*[=:][[:space:]]*//p' "$file" | tail -n 1 | tr -d '\\r')
 echo "\${dirs:-/tmp/kafka-logs}" | tr ',' '\\n' | while read -r d; do
   near=$d; while [ ! -e "$near" ] && [ "$near" != / ]; do near=$(dirname "$near"); done
-  echo "disk $(df -Pk "$near" | awk 'NR == 2 { print $2, $4 }') $d"
+  echo "disk $(df -Pk "$near" | awk 'NR == 2 { for (i = 5; i <= NF; i++) if ($i ~ /%$|^-$/) { print $(i - 3), $(i - 1); exit } }') $d"
   sed -n 's/^cluster\\.id=/cluster /p; s/^node\\.id=/node /p; s/^broker\\.id=/node /p' "$d/meta.properties" 2>/dev/null
 done`;
 }
@@ -59,6 +59,9 @@ interface Collected {
   pid: number | undefined;
   openFiles: number;
   timeMs: number;
+  /** How far `timeMs` can be off because the host prints whole seconds. */
+  roundingMs: number;
+  failure: string | undefined;
   hasFile: boolean;
   hasProgram: boolean;
   readonly properties: string[];
@@ -67,7 +70,13 @@ interface Collected {
 
 const TAKE: Readonly<Record<string, (facts: Collected, value: string) => void>> = {
   time: (facts, value) => {
-    facts.timeMs = Number(value) / 1e6;
+    // The date command of BusyBox and macOS does not know %N, and prints it literally or omits it.
+    const hasFraction = /^\d+\.\d{9}$/.test(value);
+    facts.roundingMs = hasFraction ? 0 : 500;
+    facts.timeMs = (hasFraction ? Number(value) : Number.parseInt(value, 10)) * 1000 + facts.roundingMs;
+  },
+  failed: (facts, value) => {
+    facts.failure = value;
   },
   pid: (facts, value) => {
     facts.pid = value === '-' ? undefined : Number(value);
@@ -101,6 +110,8 @@ function collect(lines: readonly string[]): Collected {
     pid: undefined,
     openFiles: Number.POSITIVE_INFINITY,
     timeMs: Number.NaN,
+    roundingMs: 0,
+    failure: undefined,
     hasFile: false,
     hasProgram: false,
     properties: [],
@@ -114,29 +125,29 @@ function collect(lines: readonly string[]): Collected {
   return facts;
 }
 
-export async function factsOf(context: CommandContext, node: FleetNode): Promise<NodeFacts> {
+export async function factsOf(context: Pick<CommandContext, 'env' | 'runtime'>, node: FleetNode): Promise<NodeFacts> {
   const { clock } = context.runtime;
   // The script tells its time first, before most of the answer; the connection is opened before that.
   const beforeMs = clock.nowMs();
   let heardMs = 0;
   const lines: string[] = [];
-  const { unreached } = await runOnHost(context, node, factsScript(node), {
+  const result = await runOnHost(context, node, factsScript(node), {
     timeoutMs: PATIENCE_MS,
     onLine: (line, stream) => {
       heardMs ||= clock.nowMs();
       if (stream === 'out') lines.push(line);
     },
   });
-  const { timeMs, hasFile, properties, disks, ...facts } = collect(lines);
+  const { timeMs, roundingMs, failure, hasFile, properties, disks, ...facts } = collect(lines);
   const errorMs = (heardMs - beforeMs) / 2;
   return {
     node,
-    unreached,
+    unreached: result.failure ?? failure,
     ...facts,
     properties: hasFile ? parseProperties(Buffer.from(properties.join('\n'))) : undefined,
     disks: disks.map((disk) => ({ clusterId: undefined, nodeId: undefined, ...disk })),
     clockAheadMs: timeMs - (beforeMs + errorMs),
-    clockErrorMs: errorMs,
+    clockErrorMs: errorMs + roundingMs,
   };
 }
 
@@ -148,16 +159,19 @@ export interface TriedAddress {
   readonly isReached: boolean | undefined;
 }
 
-/** Opens a connection to each address and closes it again, with what the host has: bash, or nc. */
+/** Tests each address with bash or nc, whichever the host has. Not every nc has the option -z. */
 function tryScript(addresses: readonly string[]): string {
   const pairs = addresses.map((address) => {
     const at = address.lastIndexOf(':');
     return `try ${shellQuoted(address.slice(0, at).replace(/^\[|\]$/g, ''))} ${address.slice(at + 1)}`;
   });
-  return `limit() { if command -v timeout >/dev/null; then timeout ${CONNECT_SECONDS} "$@"; else "$@"; fi; }
+  return `limit() { if timeout 1 sh -c : 2>/dev/null; then timeout ${CONNECT_SECONDS} "$@"; else "$@"; fi; }
 try() {
   if command -v bash >/dev/null; then limit bash -c 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2" 2>/dev/null
-  elif command -v nc >/dev/null; then limit nc -z -w ${CONNECT_SECONDS} "$1" "$2" 2>/dev/null
+  elif command -v nc >/dev/null; then
+    if nc -h 2>&1 | grep -q -e '^[[:space:]]*-z'; then limit nc -z -w ${CONNECT_SECONDS} "$1" "$2"
+    elif nc -h 2>&1 | grep -q BusyBox; then limit nc -w ${CONNECT_SECONDS} "$1" "$2" -e true
+    else nc -w ${CONNECT_SECONDS} "$1" "$2"; fi >/dev/null 2>&1
   else echo "unknown"; return; fi && echo "reached" || echo "closed"
 }
 ${pairs.join('\n')}`;
@@ -165,15 +179,17 @@ ${pairs.join('\n')}`;
 
 /** From the host of a node to the addresses of the others. */
 export async function tryAddresses(
-  context: CommandContext,
+  context: Pick<CommandContext, 'env' | 'runtime'>,
   from: FleetNode,
   targets: readonly { readonly to: FleetNode; readonly address: string }[],
-): Promise<TriedAddress[]> {
+): Promise<{ readonly tried: TriedAddress[]; readonly failure: string | undefined }> {
+  if (targets.length === 0) return { tried: [], failure: undefined };
   const script = tryScript(targets.map(({ address }) => address));
   const timeoutMs = PATIENCE_MS + targets.length * CONNECT_SECONDS * 1000;
-  const { lines } = await runOnHost(context, from, script, { timeoutMs });
-  return targets.map(({ to, address }, at) => {
+  const { lines, failure } = await runOnHost(context, from, script, { timeoutMs });
+  const tried = targets.map(({ to, address }, at) => {
     const word = lines[at];
     return { from, to, address, isReached: word === 'reached' ? true : word === 'closed' ? false : undefined };
   });
+  return { tried, failure };
 }

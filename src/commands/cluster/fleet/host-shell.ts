@@ -1,6 +1,10 @@
 /**
- * Runs shell scripts on the hosts of a cluster, through the system's ssh, or without it on this machine. A script is
- * POSIX sh and comes through the standard input, so that neither the login shell nor quotation marks matter.
+ * Runs shell scripts on the hosts of a cluster: through the system's ssh, or directly on this machine. Scripts are POSIX
+ * sh and are sent on standard input, so neither the user's login shell nor its quoting rules matter.
+ *
+ * A script counts as run only if the host confirms it. The host prints a marker when the shell starts, when the login
+ * profile has been read, and when the script has finished. The exit code of ssh is never trusted, because a profile that
+ * calls `exit` or a dropped connection can produce any code, including 0.
  */
 import { EXIT } from '../../../base/kts-error.ts';
 import type { CommandContext } from '../../../console/command.ts';
@@ -9,10 +13,8 @@ import { runLineProgram } from '../../../runtime/line-program.ts';
 import { programPaths } from '../../../runtime/node/node-children.ts';
 import { type FleetNode, HERE } from './cluster-file.ts';
 
-/** Printed first by every script: what comes before it is the host's greeting, and without it ssh has failed. */
-const HERE_MARK = '@@kts@@';
 const CONNECT_SECONDS = 10;
-/** The user's own options stand before these, because ssh takes the first value of each. */
+/** These follow the user's options, which therefore win: ssh uses the first value given for each option. */
 const SSH_OPTIONS = [
   '-T',
   ...['-o', 'BatchMode=yes'],
@@ -21,37 +23,47 @@ const SSH_OPTIONS = [
   ...['-o', 'ServerAliveCountMax=3'],
 ];
 
-export interface HostRun {
+export interface RunOptions {
   readonly timeoutMs?: number;
-  /** Called with each line as it comes; otherwise the lines are collected. */
+  /** Receives each line as it arrives. Without this callback, the lines of standard output are collected. */
   readonly onLine?: (line: string, stream: 'out' | 'err') => void;
-  /** The script is not interrupted by Ctrl-C. */
-  readonly isApart?: boolean;
-  /** The script reads its input, which ends with this process. */
+  /** Keeps Ctrl-C from interrupting the script. */
+  readonly isDetached?: boolean;
+  /** Leaves the script's standard input open, so that the script can detect when this process exits. */
   readonly keepsInput?: boolean;
 }
 
-export interface HostAnswer {
+export interface HostResult {
   /** The exit code of the script. */
   readonly exitCode: number;
   readonly lines: readonly string[];
-  /** Why the host could not be reached; undefined when the script has run. */
-  readonly unreached: string | undefined;
+  /** Why the host did not confirm that the script finished. Undefined if it did. */
+  readonly failure: string | undefined;
 }
 
-export function isHere(node: Pick<FleetNode, 'host'>): boolean {
+type Stage = 'connecting' | 'profile' | 'script' | 'done';
+
+const PROFILE_FAILURE = 'the login profile ended the shell before the command could run';
+
+function isLocal(node: Pick<FleetNode, 'host'>): boolean {
   return node.host === HERE;
 }
 
-/** Gives the script the PATH that the user has after a login, and the command `tool` for Kafka's tools. */
-function prelude(node: FleetNode): string {
-  const { node: program, script } = programPaths();
-  const profile = isHere(node)
-    ? `kts() { ${shellQuoted(program)} ${shellQuoted(script)} "$@"; }`
-    : '{ [ -r /etc/profile ] && . /etc/profile; [ -r ~/.profile ] && . ~/.profile; } >/dev/null 2>&1 </dev/null';
+/** `command` keeps an error in a profile, such as a missing file or bash syntax, from ending a POSIX shell. */
+const READ_PROFILES = `{ [ -r /etc/profile ] && command . /etc/profile; [ -r ~/.profile ] && command . ~/.profile; } >/dev/null 2>&1 </dev/null
+set +eu`;
+
+/**
+ * Wraps a script so that it has the user's login environment, and the function `tool` for running Kafka's tools. The shell
+ * reads the whole block before running it, so a truncated script does not run and no command can consume the rest of it.
+ */
+function wrapScript(node: FleetNode, script: string, marker: string, keepsInput: boolean): string {
+  const { node: program, script: launcher } = programPaths();
+  const setup = isLocal(node) ? `kts() { ${shellQuoted(program)} ${shellQuoted(launcher)} "$@"; }` : READ_PROFILES;
   const path = node.path === undefined ? '' : `PATH=${shellQuoted(node.path)}:$PATH\n`;
-  return `echo ${HERE_MARK}
-${profile}
+  return `{
+echo ${marker}profile
+${setup}
 ${path}unset KTS_STRICT
 run=${shellQuoted(node.run)}
 is_kafka() { case $run in */*) [ -d "$run" ] ;; *) false ;; esac; }
@@ -59,81 +71,130 @@ tool() {
   name=$1; shift
   if is_kafka; then "$run/bin/kafka-$name.sh" "$@"; else "$run" "$name" "$@"; fi
 }
+echo ${marker}script; echo ${marker}script >&2
+(eval ${shellQuoted(script)})${keepsInput ? '' : ' </dev/null'}
+echo ${marker}done $?
+exit
+}
 `;
 }
 
-function reasonOf(errors: readonly string[], wasTimedOut: boolean): string {
-  if (wasTimedOut) return 'it did not answer in time';
-  const told = errors.filter((line) => !/^(?:Warning: Permanently added|\*\*|Pseudo-terminal)/.test(line));
-  return (told.at(-1) ?? 'ssh has failed').replace(/^ssh: /, '').trim();
+/** Separates a script's output from the markers, and from the banners that a login prints before them. */
+class HostOutput {
+  readonly #marker: string;
+  readonly #onLine: RunOptions['onLine'];
+  readonly #lines: string[] = [];
+  /** Lines that may explain a failure. */
+  readonly #errors: string[] = [];
+  #stage: Stage = 'connecting';
+  /** The two streams are not ordered relative to each other, so standard error has a marker of its own. */
+  #isStderrFromScript = false;
+  #exitCode: number = EXIT.failed;
+
+  constructor(marker: string, onLine: RunOptions['onLine']) {
+    this.#marker = marker;
+    this.#onLine = onLine;
+  }
+
+  /** A marker can follow text that has no final newline. */
+  stdout(line: string): void {
+    const at = line.indexOf(this.#marker);
+    if (at !== 0) this.#text(at < 0 ? line : line.slice(0, at));
+    if (at < 0) return;
+    const [stage, exitCode] = line.slice(at + this.#marker.length).split(' ');
+    if (stage === 'profile' || stage === 'script') this.#stage = stage;
+    if (stage === 'done' && /^\d+$/.test(exitCode ?? '')) {
+      this.#stage = stage;
+      this.#exitCode = Number(exitCode);
+    }
+  }
+
+  stderr(line: string): void {
+    if (line.includes(this.#marker)) {
+      this.#isStderrFromScript = true;
+      this.#errors.length = 0;
+    } else if (this.#isStderrFromScript && this.#onLine !== undefined) this.#onLine(line, 'err');
+    else this.#errors.push(line);
+  }
+
+  #text(line: string): void {
+    if (this.#stage === 'connecting') this.#errors.push(line);
+    else if (this.#stage === 'profile') return;
+    else if (this.#onLine === undefined) this.#lines.push(line);
+    else this.#onLine(line, 'out');
+  }
+
+  result(wasTimedOut: boolean): HostResult {
+    if (this.#stage === 'done') return { exitCode: this.#exitCode, lines: this.#lines, failure: undefined };
+    const failure = wasTimedOut ? 'timed out waiting for a response' : this.#failure();
+    return { exitCode: EXIT.unreachable, lines: this.#lines, failure };
+  }
+
+  #failure(): string {
+    const last = this.#errors
+      .findLast((line) => !/^(?:Warning: Permanently added|\*\*|Pseudo-terminal|\s*$)/.test(line))
+      ?.replace(/^ssh: /, '')
+      .trim();
+    if (this.#stage === 'connecting') return last ?? 'the connection closed before a shell started';
+    if (this.#stage === 'profile') return PROFILE_FAILURE;
+    return `the connection closed before the command finished${last === undefined ? '' : ` (${last})`}`;
+  }
 }
 
 function commandOf(node: FleetNode): readonly [string, readonly string[]] {
-  if (isHere(node)) return ['sh', ['-s']];
+  if (isLocal(node)) return ['sh', ['-s']];
   const login = node.user === undefined ? [] : ['-l', node.user];
   return ['ssh', [...node.ssh, ...SSH_OPTIONS, ...login, '--', node.host, 'sh', '-s']];
 }
 
-/** The script runs as one block, so that its commands cannot read the rest of it. */
 export async function runOnHost(
-  context: CommandContext,
+  context: Pick<CommandContext, 'env' | 'runtime'>,
   node: FleetNode,
   script: string,
-  options: HostRun = {},
-): Promise<HostAnswer> {
-  const lines: string[] = [];
-  const errors: string[] = [];
-  let isThere = false;
-  const onOut = (line: string): void => {
-    if (line === HERE_MARK) isThere = true;
-    else if (!isThere) errors.push(line);
-    else if (options.onLine === undefined) lines.push(line);
-    else options.onLine(line, 'out');
-  };
-  const onErr = (line: string): void => {
-    if (isThere && options.onLine !== undefined) options.onLine(line, 'err');
-    else errors.push(line);
-  };
-  const [file, words] = commandOf(node);
-  const input = options.keepsInput ? '' : ' </dev/null';
+  { timeoutMs, onLine, isDetached = false, keepsInput = false }: RunOptions = {},
+): Promise<HostResult> {
+  // The marker is random so that no log line or command output can contain it.
+  const marker = `kts-${Buffer.from(context.runtime.random.bytes(8)).toString('hex')}-`;
+  const output = new HostOutput(marker, onLine);
+  const [file, args] = commandOf(node);
   try {
-    const { exitCode, wasTimedOut } = await runLineProgram(file, words, {
+    const { wasTimedOut } = await runLineProgram(file, args, {
       env: context.env,
-      input: `${prelude(node)}{\n${script}\n}${input}\nexit\n`,
-      keepsInput: options.keepsInput ?? false,
-      isApart: options.isApart ?? false,
-      ...(options.timeoutMs === undefined ? {} : { timeoutMs: options.timeoutMs }),
-      onOut,
-      onErr,
+      input: wrapScript(node, script, marker, keepsInput),
+      keepsInput,
+      isApart: isDetached,
+      ...(timeoutMs === undefined ? {} : { timeoutMs }),
+      onOut: (line) => output.stdout(line),
+      onErr: (line) => output.stderr(line),
     });
-    const unreached = !isThere || wasTimedOut ? reasonOf(errors, wasTimedOut) : undefined;
-    return { exitCode: unreached === undefined ? (exitCode ?? EXIT.failed) : EXIT.unreachable, lines, unreached };
+    return output.result(wasTimedOut);
   } catch (error) {
-    const isAbsent = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    const unreached = isAbsent ? `there is no ${file} on this machine` : (error as Error).message;
-    return { exitCode: EXIT.unreachable, lines, unreached };
+    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
+    const failure = isMissing ? `${file} is not installed on this machine` : (error as Error).message;
+    return { exitCode: EXIT.unreachable, lines: [], failure };
   }
 }
 
-/** What to do about a host that ssh does not reach. */
-export function unreachedHint(reason: string, node: FleetNode): string | undefined {
+/** Suggests a fix for the common reasons why a script could not run on a host. */
+export function failureHint(failure: string, node: FleetNode): string | undefined {
   const target = node.user === undefined ? node.host : `${node.user}@${node.host}`;
-  if (/Permission denied/.test(reason)) return `give it your key: ssh-copy-id ${target}`;
-  if (/[Hh]ost key verification/.test(reason)) return `look at its key once, and accept it: ssh ${target}`;
+  if (/Permission denied/.test(failure)) return `install your key with: ssh-copy-id ${target}`;
+  if (/[Hh]ost key verification/.test(failure)) return `verify and accept the host key with: ssh ${target}`;
+  if (failure === PROFILE_FAILURE) return 'use exit and exec in ~/.profile and /etc/profile only in interactive shells';
   return undefined;
 }
 
-/** Several at once, but no more than `limit`. The results come in the order of the items. */
-export async function eachOf<Item, Result>(
+/** Runs at most `limit` calls of `work` at a time, and returns the results in the order of the items. */
+export async function mapConcurrently<Item, Result>(
   items: readonly Item[],
   limit: number,
   work: (item: Item) => Promise<Result>,
 ): Promise<Result[]> {
   const results: Result[] = [];
   let next = 0;
-  const one = async (): Promise<void> => {
+  const worker = async (): Promise<void> => {
     for (let at = next++; at < items.length; at = next++) results[at] = await work(items[at] as Item);
   };
-  await Promise.all(Array.from({ length: Math.min(limit, items.length) }, one));
+  await Promise.all(Array.from({ length: Math.min(limit, items.length) }, worker));
   return results;
 }

@@ -10,7 +10,7 @@ import type { ParsedOptions } from '../../../console/parser/parsed-options.ts';
 import type { NodeRoles } from '../layout.ts';
 import { type Fleet, fleetText, parseFleet } from './cluster-file.ts';
 import { type FleetAnswer, parallelOf } from './fleet-command.ts';
-import { eachOf } from './host-shell.ts';
+import { mapConcurrently } from './host-shell.ts';
 import { makeNode, settledFleet } from './init-fleet.ts';
 import { plannedText } from './plan-fleet.ts';
 import { fleetPath, readFleet } from './which-cluster.ts';
@@ -83,7 +83,7 @@ export async function initFleet(
     output.flush();
   }
   const overrides = parsePairs(options.values('override'));
-  const made = await eachOf(fleet.nodes, parallelOf(options), async (node) => {
+  const made = await mapConcurrently(fleet.nodes, parallelOf(options), async (node) => {
     const one = await makeNode(context, node, fleet, overrides);
     if (one.exitCode === EXIT.ok) output.out(`${one.text}\n`);
     else output.err(`kts: ${one.text}\n`);

@@ -8,23 +8,28 @@ import type { CommandContext } from '../../../console/command.ts';
 import { shellQuoted } from '../../../console/shell-words.ts';
 import { hasController, propertiesText } from '../layout.ts';
 import type { Fleet, FleetNode } from './cluster-file.ts';
-import { eachOf, runOnHost, unreachedHint } from './host-shell.ts';
+import { outcomeLine, unreachedOutcome } from './fleet-nodes.ts';
+import { failureHint, mapConcurrently, runOnHost } from './host-shell.ts';
 import { fleetProperties, quorumOf } from './plan-fleet.ts';
 
 const PATIENCE_MS = 60_000;
 const FILE_END = 'KTS_END_OF_FILE';
 
-/** Where Apache Kafka usually lies, when there is no kts. */
+/** Finds kts, or else Apache Kafka in its usual locations. Older macOS has no `readlink -f`. */
 const LOOK = `echo "home $HOME"
 if command -v "$run" >/dev/null || is_kafka; then echo "run $run"; exit; fi
 script=$(command -v kafka-server-start.sh)
-for d in \${script:+"$(dirname "$(dirname "$(readlink -f "$script")")")"} "$KAFKA_HOME" /opt/kafka /usr/local/kafka ~/kafka /opt/kafka_*; do
+while [ -L "$script" ]; do
+  link=$(readlink "$script") || break
+  case $link in /*) script=$link ;; *) script=$(dirname "$script")/$link ;; esac
+done
+for d in \${script:+"$(cd -P "$(dirname "$script")/.." && pwd)"} "$KAFKA_HOME" /opt/kafka /usr/local/kafka ~/kafka /opt/kafka_*; do
   if [ -n "$d" ] && [ -x "$d/bin/kafka-server-start.sh" ]; then echo "run $d"; exit; fi
 done`;
 
 function unreachedError(node: FleetNode, reason: string): KtsError {
   const hint =
-    unreachedHint(reason, node) ?? 'nothing was made; ssh options stand in --ssh, or in your ssh configuration';
+    failureHint(reason, node) ?? 'nothing was made; ssh options stand in --ssh, or in your ssh configuration';
   return new KtsError(`${node.host}: cannot be reached: ${reason}`, { hint, exitCode: EXIT.unreachable });
 }
 
@@ -34,7 +39,7 @@ function answersOf(lines: readonly string[]): ReadonlyMap<string, string> {
 
 /** The node with the paths that its host tells. */
 async function settled(context: CommandContext, node: FleetNode): Promise<FleetNode> {
-  const { lines, unreached } = await runOnHost(context, node, LOOK, { timeoutMs: PATIENCE_MS });
+  const { lines, failure: unreached } = await runOnHost(context, node, LOOK, { timeoutMs: PATIENCE_MS });
   if (unreached !== undefined) throw unreachedError(node, unreached);
   const answers = answersOf(lines);
   const run = answers.get('run');
@@ -50,7 +55,7 @@ async function settled(context: CommandContext, node: FleetNode): Promise<FleetN
 }
 
 export async function settledFleet(context: CommandContext, fleet: Fleet, limit: number): Promise<Fleet> {
-  return { ...fleet, nodes: await eachOf(fleet.nodes, limit, (node) => settled(context, node)) };
+  return { ...fleet, nodes: await mapConcurrently(fleet.nodes, limit, (node) => settled(context, node)) };
 }
 
 /** Answers `formatted`, `kept` where that was done before, or `failed WHY`. */
@@ -85,12 +90,12 @@ export async function makeNode(
   overrides: ReadonlyMap<string, string>,
 ): Promise<MadeNode> {
   const script = makeScript(node, fleet, overrides);
-  const { lines, unreached } = await runOnHost(context, node, script, { timeoutMs: PATIENCE_MS });
+  const { lines, failure: unreached } = await runOnHost(context, node, script, { timeoutMs: PATIENCE_MS });
   const where = `${node.host}: node ${node.id}`;
   if (unreached !== undefined) {
-    return { node, exitCode: EXIT.unreachable, text: `${node.host}: cannot be reached: ${unreached}` };
+    return { node, exitCode: EXIT.unreachable, text: outcomeLine(unreachedOutcome(node, unreached)) };
   }
-  const answer = lines.at(-1) ?? 'failed without a word';
+  const answer = lines.at(-1) ?? 'failed: the host reported no result';
   if (answer === 'kept') return { node, exitCode: EXIT.ok, text: `${where} was made before, in ${node.home}` };
   if (answer === 'formatted') return { node, exitCode: EXIT.ok, text: `${where} is ready in ${node.home}` };
   return { node, exitCode: EXIT.failed, text: `${where} ${answer.trim()}` };

@@ -8,7 +8,6 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { type FleetNode, HERE } from '../../../../src/commands/cluster/fleet/cluster-file.ts';
 import { factsOf } from '../../../../src/commands/cluster/fleet/host-facts.ts';
 import { pidScript } from '../../../../src/commands/cluster/fleet/node-scripts.ts';
-import type { CommandContext } from '../../../../src/console/command.ts';
 import { ownProcesses } from '../../../../src/runtime/node/node-children.ts';
 import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
 
@@ -54,7 +53,7 @@ it.skipIf(process.platform === 'win32')('a file with the line ends of Windows te
   fs.writeFileSync(file, `node.id=1\r\nlog.dirs=${data}\r\n`);
   fs.mkdirSync(data);
   fs.writeFileSync(path.join(data, 'meta.properties'), 'cluster.id=abc\nnode.id=1\n');
-  const context = { env: process.env, runtime: nodeRuntime } as unknown as CommandContext;
+  const context = { env: process.env, runtime: nodeRuntime };
   const node = { host: HERE, run: 'kts', file } as FleetNode;
   const { disks } = await factsOf(context, node);
   expect(disks).toMatchObject([{ directory: data, clusterId: 'abc', nodeId: '1' }]);
