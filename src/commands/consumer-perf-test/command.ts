@@ -8,6 +8,7 @@ import { defaultTopic } from '../../console/connection/profiles.ts';
 import { failureText } from '../../console/errors/java-exceptions.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { clientCounters } from '../../console/perf/client-counters.ts';
+import { checkDateFormat } from '../../console/perf/java-date.ts';
 import { MeasuringCommand } from '../../console/perf/measuring-command.ts';
 import { perfProperties } from '../../console/perf/perf-properties.ts';
 import { type ReadPlan, readLoad, wantedRecords } from '../../console/perf/read-load.ts';
@@ -47,9 +48,11 @@ export default class ConsumerPerfTest extends MeasuringCommand<Read> {
     const wanted = wantedRecords(context, options);
     const topics = this.#topics();
     const properties = await perfProperties(context, options, 'consumer');
+    const pattern = options.valueOrDefault('date-format') as string;
     if (!options.has('hide-header')) this.line(readHeader(options.has('show-detailed-stats')));
     const reportMs = options.integerOrDefault('reporting-interval');
     if (reportMs <= 0) throw usageError('Reporting interval must be greater than 0.');
+    checkDateFormat(context, pattern);
     const checked = await checkProperties(context, 'consumer', properties);
     const { consumerSettings } = await import('../../client/config/consumer-config.ts');
     const given = checked === undefined ? {} : consumerSettings(checked.values);
@@ -63,7 +66,6 @@ export default class ConsumerPerfTest extends MeasuringCommand<Read> {
       const limits = { records: wanted, timeoutMs, ...(this.strict ? {} : { joinMs: JOIN_MS }) };
       const report: ReadPlan['report'] = (span, total) => {
         records = total.records;
-        const pattern = options.valueOrDefault('date-format') as string;
         if (options.has('show-detailed-stats')) this.line(readLine(span, { pattern, total }));
       };
       // Until here a signal ends the process at once.

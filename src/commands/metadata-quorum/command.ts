@@ -12,7 +12,7 @@ import { javaText } from '../../console/errors/java-exceptions.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { controllerOfFile, endpointsText } from './controller-file.ts';
+import { controllerOfFile, endpointsText, requirePropertiesFile } from './controller-file.ts';
 import { metadataQuorumTable } from './options.ts';
 import { type QuorumAnswer, quorumAnswer } from './show.ts';
 
@@ -56,6 +56,8 @@ export default class MetadataQuorum extends Command<QuorumAnswer> {
   }
 
   async run(): Promise<QuorumAnswer> {
+    const file = this.options.value('command-config');
+    if (this.strict && file !== undefined) requirePropertiesFile(this.context, file);
     switch (this.options.subcommand) {
       case 'add-controller':
         return this.#add();
@@ -110,6 +112,13 @@ export default class MetadataQuorum extends Command<QuorumAnswer> {
     const { options } = this;
     const directoryId = options.value('controller-directory-id') as string;
     const voter = { id: options.integer('controller-id') as number, directoryId };
+    if (voter.id < 0) {
+      throw usageError(
+        `invalid controller id '${voter.id}'`,
+        '--controller-id must be 0 or greater',
+        `Invalid negative --controller-id: ${voter.id}`,
+      );
+    }
     if (!isUuid(directoryId)) {
       const bytes = Buffer.from(directoryId, 'base64url').length;
       const why = `Input string \`${directoryId}\` decoded as ${bytes} bytes, which is not equal to the expected 16 bytes of a base64-encoded UUID`;

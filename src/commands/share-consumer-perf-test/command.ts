@@ -10,6 +10,7 @@ import { failureText } from '../../console/errors/java-exceptions.ts';
 import { missingFeature } from '../../console/errors/missing-feature.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { clientCounters } from '../../console/perf/client-counters.ts';
+import { checkDateFormat } from '../../console/perf/java-date.ts';
 import { MeasuringCommand } from '../../console/perf/measuring-command.ts';
 import { perfProperties } from '../../console/perf/perf-properties.ts';
 import { wantedRecords } from '../../console/perf/read-load.ts';
@@ -44,7 +45,9 @@ export default class ShareConsumerPerfTest extends MeasuringCommand<Measured> {
     properties.set('group.id', groupId);
     const { checked, settings } = await shareConsumerPlan(context, properties);
     const members = this.#members();
+    const pattern = options.valueOrDefault('date-format') as string;
     if (!options.has('hide-header')) this.line(SHARED_HEADER);
+    checkDateFormat(context, pattern, 'java.lang.IllegalArgumentException');
     const clusters = members.map((clientId) => connect(context, { bootstrap, clientId, checked }));
     using stop = new StopRequest(context);
     const consumers = clusters.map((cluster) => new ShareConsumer(cluster, { ...settings, groupId }));
@@ -52,6 +55,8 @@ export default class ShareConsumerPerfTest extends MeasuringCommand<Measured> {
       for (const consumer of consumers) consumer.wakeup();
     });
     try {
+      // A share consumer retries forever, so an unreachable cluster would look like an empty topic.
+      if (!this.strict) await (clusters[0] as ClusterClient).refresh([]);
       if (options.has('from-beginning')) await beginGroup(clusters[0] as ClusterClient, groupId, 'earliest');
       const read = await readShared(consumers, plan, stop);
       if (read.total.records < plan.records && Number.isFinite(plan.records) && !stop.isMade)

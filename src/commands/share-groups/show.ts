@@ -28,7 +28,9 @@ function offsetsTable({ id, offsets = [] }: Described, isVerbose: boolean): Part
     heads: ['GROUP', 'TOPIC', 'PARTITION', ...epoch, 'START-OFFSET', 'LAG'],
     least: [15, 15, 10, ...epoch.map(() => 13), 13, 0],
     rows: offsets.map(({ topic, partition, leaderEpoch, offset, lag }) => {
-      return [id, topic, partition, ...(isVerbose ? [leaderEpoch ?? null] : []), offset ?? null, lag ?? null];
+      // Brokers send leader epoch 0 for a partition without a start offset. Kafka's tool shows neither.
+      const known = (value: number | undefined) => (offset === undefined ? null : (value ?? null));
+      return [id, topic, partition, ...(isVerbose ? [known(leaderEpoch)] : []), known(offset), known(lag)];
     }),
   };
 }
@@ -67,6 +69,9 @@ const TABLES = { offsets: offsetsTable, members: membersTable, state: stateTable
 export function shareGroupTexts({ part, isVerbose, groups }: DescribedShareGroups) {
   return groups.map((group) => {
     const { heads, least, rows } = TABLES[part](group, isVerbose);
+    if (part === 'offsets' && rows.length === 0) {
+      return { err: '', out: `\nShare group '${group.id}' has no offset information.\n` };
+    }
     const texts = rows.map((row) => row.map((cell) => (cell === null ? '-' : String(cell))));
     const isIdle = part !== 'offsets' && group.state === 'Empty';
     return {
