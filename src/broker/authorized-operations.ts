@@ -1,10 +1,10 @@
-/** The bit fields of operations that a client may do (KIP-430); each bit is an AclOperation code. */
+/** Bit fields of the operations that a client is authorized for (KIP-430). Each bit is an AclOperation code. */
 import { CLUSTER_NAME, Operation, ResourceType } from '../security/authorizer/acl.ts';
 import type { AuthorizableContext, Authorization } from '../security/authorizer/authorization.ts';
 
 export const OPERATIONS_NOT_ASKED = -2147483648;
 
-/** None where the client may not describe the cluster. */
+/** Returns no operations if the client is not authorized to describe the cluster. */
 export function clusterOperations(authorization: Authorization, context: AuthorizableContext): number {
   if (!authorization.authorize(context, Operation.DESCRIBE, ResourceType.CLUSTER, CLUSTER_NAME)) return 0;
   return authorization.authorizedOperations(context, { type: ResourceType.CLUSTER, name: CLUSTER_NAME });

@@ -1,7 +1,7 @@
 /**
- * Applies the cluster's metadata to this broker: it opens logs for assigned replicas, makes partitions leaders or
- * followers, removes deleted topics and applies configs. Only when all of that is done is the new image shown to
- * clients, so that a leader that Metadata names accepts writes.
+ * Applies cluster metadata to this broker: opens logs for assigned replicas, makes partitions leaders or followers,
+ * removes deleted topics and applies configs. The new image is published only afterwards, so a leader named in a
+ * Metadata response already accepts writes.
  */
 import type { Logger } from '../base/logger.ts';
 import { LOST_DIR, UNASSIGNED_DIR, type Uuid } from '../base/uuid.ts';
@@ -35,11 +35,11 @@ export interface EffectiveTopicConfig {
   readonly settings: TopicSettings;
 }
 
-/** The coordinators' side of leadership changes. Each coordinator ignores partitions of other topics than its own. */
+/** Notifies the coordinators of leadership changes. Each coordinator ignores partitions of other topics. */
 export interface CoordinatorLeadership {
   onElected(topic: string, partition: number, leaderEpoch: number): void;
   onResigned(topic: string, partition: number): void;
-  /** Called after the elections of the delta were reported and the image was published. */
+  /** Called after the delta's elections have been reported and the image has been published. */
   onMetadataUpdate(delta: MetadataDelta, image: MetadataImage): void;
 }
 
@@ -53,20 +53,20 @@ export interface BrokerMetadataPublisherOptions {
   readonly logger: Logger;
   readonly timers: Pick<Timers, 'soon'>;
   readonly coordinators: CoordinatorLeadership;
-  /** Merges the image's overrides of a topic over the broker's own configuration. */
+  /** Merges a topic's overrides from the image over the broker's own configuration. */
   readonly effectiveConfig: (image: MetadataImage, topic: string) => EffectiveTopicConfig;
-  /** A replica lives in another directory than the metadata says. */
+  /** Reports to the controller that a replica is in a different directory than the metadata says. */
   readonly assignDirectory: (topicId: string, partition: number, directoryId: string) => void;
-  /** What the hosted partitions share. */
+  /** Dependencies shared by all hosted partitions. */
   readonly around: PartitionSurroundings;
-  /** Dynamic broker configs changed, of this broker or of all. */
+  /** Called when the dynamic configs of this broker, or the cluster-wide defaults, have changed. */
   readonly brokerConfigChanged: (image: MetadataImage) => void;
   readonly publish: (image: MetadataImage) => void;
 }
 
-/** How long a full disk is left alone before the logs that it has refused are made. */
+/** How long to wait before retrying log creation that failed because the disk was full. */
 const FULL_DISK_RETRY_MS = 10_000;
-/** So many logs are made in one turn of the loop: each takes a third of a millisecond, and clients wait meanwhile. */
+/** Logs created per event-loop turn. Each takes about a third of a millisecond, during which clients wait. */
 const LOGS_TOGETHER = 64;
 
 interface Replica {
@@ -77,9 +77,9 @@ interface Replica {
 export class BrokerMetadataPublisher implements MetadataPublisher {
   readonly #options: BrokerMetadataPublisherOptions;
   readonly #effective = new Map<string, EffectiveTopicConfig>();
-  /** The latest image. Partitions ask for it, because one that kept its first image would keep it in memory. */
+  /** The latest image. Partitions read it from here, because holding their first image would keep it in memory. */
   #image: MetadataImage = EMPTY_IMAGE;
-  /** Replicas for which a full disk has made no log, by the topic's id and the partition. */
+  /** Replicas whose log could not be created because the disk was full, keyed by topic id and partition. */
   readonly #refused = new Map<string, { readonly topicId: Uuid; readonly partitionId: number }>();
   #retryAtMs = 0;
 
@@ -87,7 +87,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
     this.#options = options;
   }
 
-  /** The logs of a topic with thousands of partitions take seconds to make. */
+  /** Creates new logs ahead of the update, because a topic with thousands of partitions takes seconds. */
   prepare(delta: MetadataDelta, image: MetadataImage): Promise<void> | undefined {
     const { nodeId, replicas } = this.#options;
     const made: Replica[] = [];
@@ -100,7 +100,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
     return made.length > LOGS_TOGETHER ? this.#makeLogs(image, made) : undefined;
   }
 
-  /** What cannot be made is tried again, and told of, when the update is applied. */
+  /** Ignores failures: creation is retried, and the error logged, when the update is applied. */
   async #makeLogs(image: MetadataImage, made: readonly Replica[]): Promise<void> {
     try {
       for (const [i, { topic, state }] of made.entries()) {
@@ -120,12 +120,14 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
     if (this.#refused.size > 0) this.#hostRefused(image);
     this.#options.publish(image);
     this.#options.coordinators.onMetadataUpdate(delta, image);
-    // Whether a broker may join an ISR is decided by the published image, so partitions are re-examined after
-    // publishing.
+    // ISR eligibility is decided from the published image, so re-check partitions after publishing it.
     this.#lookAgain(delta);
   }
 
-  /** There may be space by now. Controllers write records all the time, so that metadata comes also while nothing changes. */
+  /**
+   * Retries logs that a full disk rejected. Controllers write records continuously, so this runs even when nothing
+   * changes.
+   */
   #hostRefused(image: MetadataImage): void {
     const nowMs = this.#options.around.clock.monotonicMs();
     if (nowMs < this.#retryAtMs) return;
@@ -135,12 +137,12 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
       const topic = image.topics.byId(topicId);
       const state = topic?.partitions[partitionId];
       if (topic !== undefined && state !== undefined) this.#applyPartition(image, topic, state);
-      // The disk is still full, and would refuse the others too.
+      // The disk is still full, so the remaining replicas would fail too.
       if (this.#refused.has(key)) return;
     }
   }
 
-  /** A change of brokers or configs can let requests finish that wait on partitions which the delta does not name. */
+  /** A broker or config change can complete requests that wait on partitions which are not in the delta. */
   #lookAgain(delta: MetadataDelta): void {
     const { replicas } = this.#options;
     if (delta.brokers.size > 0 || changesBrokerConfigs(delta)) {
@@ -163,10 +165,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
     return effective;
   }
 
-  /**
-   * The disk under a log directory has failed: waiting requests are answered, and this broker no longer leads its
-   * partitions.
-   */
+  /** Handles a failed log directory: fails waiting requests and gives up leadership of the directory's partitions. */
   directoryFailed(path: string): void {
     for (const partition of this.#options.replicas.all()) {
       if (partition.log.directory !== path) continue;
@@ -186,7 +185,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
     }
   }
 
-  /** Waiting requests are answered with `errorCode`. */
+  /** Removes a partition and fails its waiting requests with `errorCode`. */
   #deletePartition(topic: Pick<TopicImage, 'name'>, id: number, errorCode: number): void {
     const partition = this.#options.replicas.remove(topic.name, id);
     if (!partition) return;
@@ -231,11 +230,11 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
     const assigned = state.directories[state.replicas.indexOf(nodeId)];
     if (hosted && assigned !== undefined) this.#options.moves.assigned(hosted, assigned);
     const led = hosted?.isLeader ? hosted.leaderEpoch : -1;
-    // A new leader stops fetching before it leads: records of another leader must not get into the log afterwards.
+    // A new leader stops fetching first, so that no records from the previous leader are appended afterwards.
     if (state.leader === nodeId || state.leader === NO_LEADER) this.#options.followers.unfollow(partition);
     partition.applyState(state);
-    // A former leader starts to fetch only after it has stopped appending. A partition whose disk has failed fetches
-    // nothing.
+    // A previous leader starts fetching only after it has stopped appending. A partition on a failed disk does not
+    // fetch.
     const { leader, leaderEpoch } = partition;
     if (leader !== nodeId && leader !== NO_LEADER && !partition.isClosed) {
       this.#options.followers.follow(partition, leader, leaderEpoch);
@@ -281,7 +280,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
         if (this.#refused.size === 0) this.#retryAtMs = around.clock.monotonicMs() + FULL_DISK_RETRY_MS;
         this.#refused.set(`${topic.id}:${partitionId}`, { topicId: topic.id, partitionId });
       } else if (assigned === UNASSIGNED_DIR || logs.liveDirectories.some(({ id }) => id === assigned)) {
-        // The controller takes the replica for one that can lead, and no other one would.
+        // Otherwise the controller would keep treating this replica as able to lead, and would not elect another.
         this.#options.assignDirectory(topic.id, state.partitionId, LOST_DIR);
       }
       return null;

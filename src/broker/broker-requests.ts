@@ -1,7 +1,7 @@
 /**
- * Requests of this broker to other brokers of the cluster (Kafka's InterBrokerSendThread): one connection to each for
- * every API, opened when it is first needed. A broker answers the requests of a connection in order, and markers take as long
- * as their commit: other transactions must not wait for them.
+ * Sends this broker's requests to other brokers (Kafka's InterBrokerSendThread), over one lazily opened connection per
+ * broker and API. Responses on a connection arrive in order and writing markers takes as long as committing them, so a
+ * shared connection would make other transactions wait.
  */
 import type { Address } from '../network/address.ts';
 import type { Api } from '../network/api.ts';
@@ -18,13 +18,13 @@ export interface BrokerRequestsOptions {
   readonly runtime: Runtime;
   readonly security: ChannelSecurity;
   readonly openLink?: OpenLink;
-  /** Undefined while the metadata has no address of the broker. */
+  /** Returns undefined while the metadata has no address for the broker. */
   readonly endpointOf: (brokerId: number) => Address | undefined;
-  /** `request.timeout.ms`, for the connection and the answer together. */
+  /** `request.timeout.ms`, which covers both connecting and the response. */
   readonly timeoutMs: () => number;
 }
 
-/** The API of a request, and the oldest version that serves its purpose. */
+/** An API and the oldest version that supports what the request needs. */
 export interface BrokerApi<In, Out> {
   readonly api: Api<In, Out>;
   readonly oldestVersion: number;
@@ -47,8 +47,8 @@ export class BrokerRequests {
   }
 
   /**
-   * Rejects with a KafkaError: BROKER_NOT_AVAILABLE without an address, UNSUPPORTED_VERSION when the broker is too old,
-   * NETWORK_EXCEPTION when there is no answer; whether the request was seen is unknown then.
+   * Rejects with a KafkaError: BROKER_NOT_AVAILABLE if the broker has no address, UNSUPPORTED_VERSION if it is too old,
+   * or NETWORK_EXCEPTION if no response arrives. In the last case the broker may or may not have received the request.
    */
   async send<In, Out>(brokerId: number, { api, oldestVersion }: BrokerApi<In, Out>, value: In): Promise<Out> {
     const { endpointOf, runtime, timeoutMs } = this.#options;

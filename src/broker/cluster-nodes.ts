@@ -1,14 +1,14 @@
-/** What Metadata and DescribeCluster say of the brokers, seen from one listener. */
+/** Describes brokers and partitions for Metadata and DescribeCluster, as seen from one listener. */
 import { LOST_DIR, MIGRATING_DIR, UNASSIGNED_DIR, type Uuid } from '../base/uuid.ts';
 import type { BrokerRegistration, MetadataImage, PartitionImage, TopicImage } from '../metadata/image.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 
-/** The address of a broker on a listener; undefined when it has no such listener. */
+/** Returns a broker's address on a listener, or undefined if the broker has no such listener. */
 export function endpointOf(broker: BrokerRegistration, listenerName: string) {
   return broker.endpoints.find((endpoint) => endpoint.name === listenerName);
 }
 
-/** Brokers that are not fenced, by id. */
+/** Returns the unfenced brokers, sorted by id. */
 export function aliveNodes(image: MetadataImage, listenerName: string) {
   const nodes: { nodeId: number; host: string; port: number; rack: string | null }[] = [];
   for (const broker of image.brokers.values()) {
@@ -18,7 +18,7 @@ export function aliveNodes(image: MetadataImage, listenerName: string) {
   return nodes.sort((a, b) => a.nodeId - b.nodeId);
 }
 
-/** Replicas that cannot be read: their broker is fenced or has no such listener, or their directory is gone. */
+/** Returns the replicas whose broker is fenced or lacks the listener, or whose directory is offline. */
 function offlineReplicas(image: MetadataImage, partition: PartitionImage, listenerName: string): number[] {
   return partition.replicas.filter((id, i) => {
     const broker = image.brokers.get(id);
@@ -27,7 +27,7 @@ function offlineReplicas(image: MetadataImage, partition: PartitionImage, listen
   });
 }
 
-/** A broker names its directories when it registers. A replica without a directory counts as online. */
+/** A broker lists its online directories when it registers. A replica with no assigned directory counts as online. */
 function isOnline(broker: BrokerRegistration, directory: Uuid): boolean {
   if (directory === UNASSIGNED_DIR || directory === MIGRATING_DIR) return true;
   if (directory === LOST_DIR) return false;
@@ -45,8 +45,8 @@ export interface PartitionAnswer {
 }
 
 /**
- * One partition as Metadata answers it on one listener. A leader without that listener counts as no leader; clients
- * know the error for that since version 6. Version 0 also reports followers that do not run.
+ * Describes one partition for a Metadata response on one listener. A leader without that listener counts as no leader;
+ * the dedicated error for this exists since version 6. Version 0 also reports an error for offline followers.
  */
 export function partitionAnswer(
   image: MetadataImage,
@@ -86,7 +86,7 @@ function isAlive(image: MetadataImage, brokerId: number, listenerName: string): 
   return broker?.fenced === false && endpointOf(broker, listenerName) !== undefined;
 }
 
-/** Topics sorted by name. Kafka answers "all topics" in the order of its hash map, which clients cannot rely on. */
+/** Returns the topics sorted by name. Kafka lists them in hash map order, which clients cannot rely on. */
 export function topicsByName(image: MetadataImage): TopicImage[] {
   return [...image.topics.values()].sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0));
 }

@@ -1,6 +1,6 @@
 /**
- * A coordinator's view of its internal topic: appends go through the partition as acks=all writes, loads read the log
- * from its start up to where it ended when this broker was elected, and nothing that is not committed.
+ * A coordinator's access to its internal topic. Appends are acks=all writes to the partition. A load reads committed
+ * records only, from the log start offset to the log end offset at the time this broker was elected.
  */
 import type { AppendedBatch, PartitionLoader, PartitionWriter } from '../coordinator/partition-writer.ts';
 import { COORDINATOR_ORIGIN } from '../protocol/batch/append-origin.ts';
@@ -12,18 +12,18 @@ import type { Partition } from './partition/partition.ts';
 import type { ReplicaManager } from './partition/replica-manager.ts';
 
 /**
- * What all loads of a topic together may replay in one turn of the loop. After another broker was lost this one loads
- * dozens of partitions side by side, and must go on answering fetches of the quorum meanwhile.
+ * The most bytes that all loads of a topic may replay in one event-loop turn. When another broker fails, this one loads
+ * dozens of partitions concurrently and must keep serving the quorum's fetches.
  */
 const MAX_TURN_BYTES = 512 * 1024;
-/** What one of them may replay at least, so that it comes to its end. */
+/** The minimum bytes that each load replays per turn, so that it always makes progress. */
 const MIN_LOAD_BYTES = 32 * 1024;
 const FULL_DISK_RETRY_MS = 500;
 
 export interface CoordinatorPartitionsOptions {
   readonly replicas: ReplicaManager;
   readonly timers: Timers;
-  /** How much is read at a time when a partition is loaded. */
+  /** The read size for loading a partition. */
   readonly loadBytes: () => number;
 }
 
@@ -32,7 +32,7 @@ export class CoordinatorPartitions implements PartitionWriter {
   readonly #replicas: ReplicaManager;
   readonly #timers: Timers;
   readonly #loadBytes: () => number;
-  /** How many partitions are being loaded. */
+  /** The number of loads in progress. */
   #loads = 0;
 
   constructor(topic: string, { replicas, timers, loadBytes }: CoordinatorPartitionsOptions) {
@@ -65,8 +65,8 @@ export class CoordinatorPartitions implements PartitionWriter {
   }
 
   /**
-   * A new leader's log may end with records that are not committed yet but will be: loading waits until the high
-   * watermark has passed all of them. Later records reach the coordinator as its own appends.
+   * A new leader's log may end with records that are not yet committed but will be, so loading waits until the high
+   * watermark has passed them. Later records are the coordinator's own appends.
    */
   loader(index: number): PartitionLoader {
     return () => this.#counted(this.#read(this.#find(index)));
@@ -89,12 +89,12 @@ export class CoordinatorPartitions implements PartitionWriter {
       const maxOffset = Math.min(end, partition.log.highWatermark);
       const share = Math.max(MIN_LOAD_BYTES, Math.floor(MAX_TURN_BYTES / this.#loads));
       const bytes = Math.min(share, this.#loadBytes());
-      // With `cleanup.policy=compact,delete` retention may have come in between.
+      // With `cleanup.policy=compact,delete`, retention may have advanced the log start offset since the last read.
       offset = Math.max(offset, partition.log.logStartOffset);
       const slice = partition.log.read(offset, bytes, { maxOffset, minOneBatch: true });
       if (slice.sizeInBytes === 0) {
         if (maxOffset === end) return;
-        // The high watermark lies in a gap that the cleaner has left. The batches behind it will be committed as well.
+        // The high watermark is inside a gap left by compaction. The batches after the gap will be committed too.
         await this.#whenCommitted(partition, end - 1);
         await this.#turn();
         continue;
@@ -109,8 +109,8 @@ export class CoordinatorPartitions implements PartitionWriter {
   }
 
   /**
-   * With `flush.messages` a full disk refuses to sync what is in the log. Nobody else appends to the partition while it is loaded, so
-   * that the load itself has to ask again, or its groups would have no coordinator after there is space.
+   * With `flush.messages`, a full disk makes the flush fail. Nothing else appends to a partition while it loads, so the
+   * load itself must retry the flush. Otherwise its groups would stay without a coordinator after space is freed.
    */
   async #whenCommitted(partition: Partition, lastOffset: number): Promise<void> {
     for (;;) {
@@ -125,7 +125,7 @@ export class CoordinatorPartitions implements PartitionWriter {
     }
   }
 
-  /** Lets the loop do other work between two reads. */
+  /** Yields to the event loop between two reads. */
   #turn(): Promise<void> {
     return new Promise((resolve) => this.#timers.soon(resolve));
   }
@@ -146,7 +146,7 @@ function committed(partition: Partition, lastOffset: number): Promise<void> {
   });
 }
 
-/** A slice may end inside a batch. */
+/** Measures the complete batches in a chunk, which may end in the middle of a batch. */
 function wholeBatches(chunk: Buffer): { readonly bytes: number; readonly nextOffset: number } {
   let nextOffset = -1;
   const bytes = forEachBatch(chunk, (_bytes, at) => {

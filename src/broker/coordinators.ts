@@ -1,6 +1,6 @@
 /**
- * The coordinators of this broker. Each runs on the partitions of one internal topic that this broker leads, and is
- * told when leadership of a partition begins or ends.
+ * This broker's coordinators. Each runs on the partitions of one internal topic that this broker leads, and is notified
+ * when leadership of a partition begins or ends.
  */
 import type { BrokerConfig } from '../config/broker-config.ts';
 import type { Coordinator, CoordinatorOptions, StartCoordinator } from '../coordinator/coordinator.ts';
@@ -33,16 +33,16 @@ import { TxnMarkerSender, type TxnMarkerSenderOptions } from './transactions/txn
 
 export interface CoordinatorsOptions extends Omit<CoordinatorOptions, 'writer' | 'partitionOf'> {
   readonly replicas: ReplicaManager;
-  /** The committed metadata as of now. */
+  /** Returns the current committed metadata. */
   readonly image: () => MetadataImage;
-  /** The configuration as of now. */
+  /** Returns the current configuration. */
   readonly config: () => BrokerConfig;
   readonly producerIds: ProducerIdSource;
-  /** Asks the other brokers of the cluster. */
+  /** Sends requests to other brokers. */
   readonly requests: Pick<BrokerRequests, 'send'>;
-  /** Writes markers that end transactions into partitions that this broker leads. */
+  /** Writes transaction markers to partitions that this broker leads. */
   readonly writeMarkers: TxnMarkerSenderOptions['writeHere'];
-  /** Starts the creation of an internal topic. */
+  /** Starts creating an internal topic. */
   readonly createInternalTopic: (name: string) => Promise<unknown>;
 }
 
@@ -59,9 +59,9 @@ export class Coordinators implements CoordinatorLeadership {
   readonly group: GroupCoordinator;
   readonly transaction: TransactionCoordinator;
   readonly share: ShareCoordinator;
-  /** Keeps the state of share partitions with their share coordinators, wherever they are. */
+  /** Persists share partition state with the responsible share coordinator, local or remote. */
   readonly sharePersister: ShareStatePersister;
-  /** Asks the coordinators of transactions, wherever they are. */
+  /** Verifies transactions with the responsible transaction coordinator, local or remote. */
   readonly verifier: TransactionVerifier;
 
   constructor(options: CoordinatorsOptions) {
@@ -85,7 +85,7 @@ export class Coordinators implements CoordinatorLeadership {
     this.share = this.#start(SHARE_GROUP_STATE, startShareCoordinator);
   }
 
-  /** Begins with the partitions that this broker leads already. */
+  /** Starts the coordinators on the partitions that this broker already leads. */
   begin(): void {
     const image = this.#options.image();
     this.onMetadataUpdate(new MetadataDelta(image), image);
@@ -114,12 +114,12 @@ export class Coordinators implements CoordinatorLeadership {
     for (const { coordinator } of this.#byTopic.values()) coordinator.shutdown();
   }
 
-  /** The partition of `__consumer_offsets` that a group belongs to, also while the topic does not exist yet. */
+  /** Returns a group's partition of `__consumer_offsets`, even if the topic does not exist yet. */
   groupPartitionOf(groupId: string): number {
     return this.#partitionOf(CONSUMER_OFFSETS, groupId);
   }
 
-  /** The broker that coordinates a key; undefined while none does. */
+  /** Returns the broker that coordinates a key, or undefined if there is none. */
   #leaderOf(internal: InternalTopic, key: string): number | undefined {
     const topic = this.#options.image().topics.byName(internal.name);
     const leader = topic?.partitions[this.#partitionOf(internal, key)]?.leader;

@@ -1,6 +1,6 @@
 /**
- * Names the current leader and its address in answers to clients that asked the wrong broker (KIP-951), which saves
- * them a Metadata request. The hosted partition may know a newer leader than the published image.
+ * Adds the current leader and its address to responses for clients that contacted the wrong broker (KIP-951), which
+ * saves them a Metadata request. The hosted partition may know a newer leader than the published image.
  */
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { endpointOf } from './cluster-nodes.ts';
@@ -18,12 +18,12 @@ interface NodeEndpoint {
   readonly rack: string | null;
 }
 
-/** Whether an answer with this error names the leader. */
+/** Reports whether a response with this error includes the current leader. */
 export function namesLeader(errorCode: number): boolean {
   return errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER || errorCode === ErrorCode.FENCED_LEADER_EPOCH;
 }
 
-/** Collects the leaders that one answer names, whose addresses the answer adds once. */
+/** Collects the leaders named in one response, so that each address is listed once. */
 export class CurrentLeaders {
   readonly #services: BrokerServices;
   readonly #listenerName: string;

@@ -1,6 +1,6 @@
 /**
- * The ends of partitions, wherever they are led (Kafka's NetworkPartitionMetadataClient): the group coordinator counts from
- * them how many records a share group has before it. What is asked of a broker in one turn goes into one request.
+ * Looks up the end offsets of local and remote partitions (Kafka's NetworkPartitionMetadataClient). The group
+ * coordinator uses them to compute share group lag. Lookups for one broker in the same event-loop turn share a request.
  */
 import type { Uuid } from '../base/uuid.ts';
 import type { MetadataImage } from '../metadata/image.ts';
@@ -36,14 +36,14 @@ interface Question {
 
 export class EndOffsets {
   readonly #options: EndOffsetsOptions;
-  /** The questions of this turn, by the broker that they go to. */
+  /** Lookups queued in this turn, by destination broker. */
   readonly #questions = new Map<number, Question[]>();
 
   constructor(options: EndOffsetsOptions) {
     this.#options = options;
   }
 
-  /** Rejects with a KafkaError. */
+  /** Resolves with the partition's high watermark, or rejects with a KafkaError. */
   readonly endOffsetOf = async (topicId: Uuid, partition: number): Promise<number> => {
     const { nodeId, image, replicas } = this.#options;
     const topic = image().topics.byId(topicId);
@@ -56,7 +56,7 @@ export class EndOffsets {
     const errorCode = hosted.checkLeader(-1);
     if (errorCode !== ErrorCode.NONE) throw refusal(errorCode);
     const { log, epochStartOffset } = hosted;
-    // The high watermark of a new leader is that of an epoch before, until it has reached its own.
+    // A new leader's high watermark may be stale until it reaches the start of the leader's own epoch.
     if (epochStartOffset !== null && epochStartOffset > log.highWatermark)
       throw refusal(ErrorCode.OFFSET_NOT_AVAILABLE);
     return log.highWatermark;
@@ -82,7 +82,7 @@ export class EndOffsets {
       Map.groupBy(questions, ({ topic }) => topic),
       ([name, ofTopic]) => ({
         name,
-        // A partition that is named twice would be refused. Several groups may have asked for it.
+        // Several groups may ask for the same partition, and the leader rejects duplicates in a request.
         partitions: Array.from(new Set(ofTopic.map(({ partition }) => partition)), (partitionIndex) => ({
           partitionIndex,
           timestamp: LATEST,

@@ -1,6 +1,6 @@
 /**
- * Logs once for each value that a dynamic config has no effect in kts. The request that altered it succeeds, because
- * the cluster stores the config and another version may use it.
+ * Logs a warning when a dynamic config that has no effect in kts is set. The request still succeeds, because the
+ * cluster stores the config and another version may use it.
  */
 import type { Logger } from '../base/logger.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
@@ -16,7 +16,7 @@ import { type ConfigResource, ConfigResourceType, configResourceOf, type Metadat
 
 const { TOPIC, BROKER, GROUP, CLIENT_METRICS } = ConfigResourceType;
 
-/** The kinds of resources: their name in the log, and their keys. */
+/** For each resource type, its name in log messages and its config keys. */
 const KINDS: ReadonlyMap<number, readonly [string, ConfigKeys]> = new Map([
   [TOPIC, ['topic', TOPIC_KEYS]],
   [GROUP, ['group', GROUP_KEYS]],
@@ -33,7 +33,7 @@ export class IneffectiveConfigs {
   }
 
   onMetadataUpdate({ configs }: Pick<MetadataDelta, 'configs'>, image: MetadataImage): void {
-    /** Resources with the same keys share one line, because a start of the node brings every topic at once. */
+    /** Resources with the same keys share one log line, because start-up replays every topic at once. */
     const found = new Map<string, string[]>();
     for (const [key, changes] of configs) {
       const resource = configResourceOf(key);
@@ -54,7 +54,7 @@ export class IneffectiveConfigs {
     if ([...configs.keys()].some((key) => this.#isOfThisNode(configResourceOf(key)))) this.#tellExcluded(image);
   }
 
-  /** Another node may have checked what was altered for all brokers, and knows nothing of this one's configs. */
+  /** A cluster-wide config may have been validated by another node, which does not know this node's configs. */
   #tellExcluded(image: MetadataImage): void {
     const { excluded } = compatibleConfigs(this.#config, dynamicBrokerConfigs(image, this.#config.nodeId));
     for (const [name, refusal] of excluded) {

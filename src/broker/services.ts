@@ -1,6 +1,4 @@
-/**
- * What the broker's handlers share. The node creates one instance; handlers read it and keep no state of their own.
- */
+/** Services shared by the broker's handlers. The node creates one instance; handlers keep no state of their own. */
 import type { Logger } from '../base/logger.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import type { MetadataImage } from '../metadata/image.ts';
@@ -21,11 +19,11 @@ import type { TransactionVerifier } from './transactions/transaction-verifier.ts
 import type { TxnMarkers } from './transactions/txn-markers.ts';
 
 /**
- * The connection to the active controller. Answers are the controller's own. An unreachable controller leads to a
- * KafkaError that clients retry.
+ * The channel to the active controller, which returns its responses unchanged. An unreachable controller causes a
+ * retriable KafkaError.
  */
 export interface ControllerChannel {
-  /** Sends a request of this broker. It is given up and refused once `isWanted` returns false. */
+  /** Sends one of this broker's own requests. It is abandoned and rejected once `isWanted` returns false. */
   send<Req extends Message, Res extends Message>(
     request: Req,
     response: Res,
@@ -33,11 +31,11 @@ export interface ControllerChannel {
     value: Encodable<Req>,
     isWanted?: () => boolean,
   ): Promise<Decoded<Res>>;
-  /** Passes a client's request on in an Envelope (KIP-590), with its principal and address. */
+  /** Forwards a client's request in an Envelope (KIP-590), with the client's principal and address. */
   forward<Res extends Message>(context: RequestContext, response: Res): Promise<Decoded<Res>>;
 }
 
-/** The group coordinator writes its own markers: the offsets of a transaction take effect with them. */
+/** The group coordinator writes its own markers, because a transaction's offsets take effect with them. */
 export interface TransactionalGroups {
   completeTransaction(partition: number, marker: Omit<TxnMarkers, 'partitions'>): Promise<void>;
 }
@@ -48,32 +46,34 @@ export interface BrokerServices {
   readonly config: BrokerConfig;
   readonly runtime: Runtime;
   readonly logger: Logger;
-  /** Who may do what. Handlers ask it before they do anything. */
+  /** Handlers check authorization before doing anything else. */
   readonly authorization: Authorization;
   readonly replicas: ReplicaManager;
   readonly appends: TurnAppends;
   readonly logs: LogManager;
-  /** Moves of replicas between this broker's log directories. */
+  /** Moves replicas between this broker's log directories. */
   readonly moves: DirectoryMoves;
   readonly controller: ControllerChannel;
-  /** Left out where no group coordinator takes part in transactions. */
+  /** Omitted if no group coordinator takes part in transactions. */
   readonly groups?: TransactionalGroups;
-  /** Asks the coordinators of transactions. */
+  /** Verifies transactions with their coordinators. */
   readonly transactions: Pick<TransactionVerifier, 'verifyOrAdd'>;
   readonly fetchSessions: FetchSessionCache;
-  /** What share groups read of the partitions that this broker leads. */
+  /** Share group state for the partitions that this broker leads. */
   readonly shares: SharePartitions;
-  /** The quota for what this broker sends to throttled followers (`leader.replication.throttled.rate`). */
+  /** The quota for data sent to throttled followers (`leader.replication.throttled.rate`). */
   readonly leaderQuota: ReplicationQuota;
   readonly clientQuotas: ClientQuotas;
-  /** Null where the metrics of clients are not received. */
+  /** Null unless the node receives client metrics. */
   readonly clientMetrics: ClientMetricsManager | null;
-  /** The committed metadata as of now. */
+  /** Returns the current committed metadata. */
   image(): MetadataImage;
-  /** The wire error code for a partition that is not hosted here: it is unknown, or led by another broker. */
+  /**
+   * Returns the error code for a partition that is not hosted here because it is unknown or assigned to other brokers.
+   */
   absentPartitionError(topic: string, partition: number): number;
-  /** How many bytes of answers still fit into memory. Beyond it they are cut to a small size, but to no less than one batch. */
+  /** Returns the memory left for responses, in bytes. When it runs out, responses shrink, but never below one batch. */
   responseBytesLeft(): number;
-  /** Creates missing topics that the configuration allows. Resolves when they are usable or refused. */
+  /** Creates missing topics if the configuration allows it. Resolves when they are usable or creation has failed. */
   autoCreateTopics(names: readonly string[], context: RequestContext | null): Promise<ReadonlyMap<string, number>>;
 }

@@ -1,8 +1,8 @@
 /**
- * How many bytes of records an answer may hold, as the memory for answers fills up.
+ * Limits the record bytes in a response as the memory for responses fills up.
  *
- * Some is there for every fetch, also while slow consumers fill that memory. With one batch at a time the quick ones would
- * crawl, and followers would fall behind, for which writes wait.
+ * Every fetch gets a minimum, even while slow consumers exhaust that memory. With only one batch per fetch, fast
+ * consumers would crawl and followers would fall behind, which delays writes.
  */
 import type { BrokerServices } from '../services.ts';
 

@@ -1,6 +1,6 @@
 /**
- * Which partitions of a fetch may not be read by the client that asks. It is asked anew with every request of a session, since ACLs
- * change meanwhile.
+ * Determines which partitions of a fetch the client is not authorized to read. Runs for every request of a session,
+ * because ACLs can change.
  */
 import type { RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -8,7 +8,7 @@ import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer
 import type { BrokerServices } from '../services.ts';
 import type { FetchMember } from './fetch-session.ts';
 
-/** Error codes by partition; null where none is refused. */
+/** Error codes by partition, or null if every partition is authorized. */
 export type RefusedMembers = ReadonlyMap<FetchMember, number> | null;
 
 export function refusedMembers(

@@ -1,6 +1,6 @@
 /**
- * A consumer's byte quota. A client that is ahead of it is answered at once, without records; with or without, the answer says
- * how long the client has to wait. Followers have quotas of their own (`replication-quota.ts`).
+ * Enforces a consumer's fetch quota. A client over its quota gets an immediate response without records. Every response
+ * carries the throttle time. Followers have separate quotas (`replication-quota.ts`).
  */
 import type { RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -9,7 +9,10 @@ import type { Encodable } from '../../protocol/schema.ts';
 import type { BrokerServices } from '../services.ts';
 import type { FetchContext } from './fetch-session.ts';
 
-/** More than this would have to wait in any case, and a consumer that asks for it would never get on. */
+/**
+ * Returns the largest response that the quota allows. A larger one would always be throttled, so the consumer would
+ * stall.
+ */
 export function maxBytesWithinQuota({ clientQuotas }: BrokerServices, context: RequestContext): number {
   return clientQuotas.fetch.isSet ? clientQuotas.maxFetchBytes(context) : Number.MAX_SAFE_INTEGER;
 }
@@ -20,7 +23,7 @@ interface ConsumerFetch {
   readonly plan: FetchContext;
 }
 
-/** Null where the client may have these bytes now. */
+/** Returns an empty, throttled response, or null if the client may receive these bytes now. */
 export function throttledAnswer(
   { services, context, plan }: ConsumerFetch,
   bytes: number,
@@ -29,13 +32,13 @@ export function throttledAnswer(
   const throttleTimeMs = clientQuotas.fetch.isSet && bytes > 0 ? clientQuotas.fetching(context, bytes) : 0;
   if (throttleTimeMs === 0) return null;
   const { session, incremental } = plan;
-  // The first answer of a session would have to name every partition, so that the client begins anew.
+  // A session's first response must list every partition, so close the session and let the client start again.
   if (session !== null && !incremental) fetchSessions.close(session);
   const sessionId = incremental && session !== null ? session.id : 0;
   return { throttleTimeMs, errorCode: ErrorCode.NONE, sessionId, responses: [] };
 }
 
-/** For how long the client has to wait with its next fetch, now that it gets these bytes. */
+/** Records the bytes sent to the client and returns how long it must wait before its next fetch. */
 export function throttleTimeOf({ services, context }: ConsumerFetch, bytes: number): number {
   const { clientQuotas } = services;
   return clientQuotas.fetch.isSet && bytes > 0 ? clientQuotas.fetched(context, bytes) : 0;

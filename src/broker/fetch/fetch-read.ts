@@ -1,6 +1,6 @@
 /**
- * Determines what a fetch can return: positions and sizes only, no record is read. The bytes follow when the answer is
- * encoded, straight from the files into the frame.
+ * Plans what a fetch returns, using positions and sizes only. The record bytes are read when the response is encoded,
+ * straight from the segment files into the frame.
  */
 import type { Logger } from '../../base/logger.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
@@ -18,72 +18,69 @@ export interface PartitionRead {
   readonly highWatermark: number;
   readonly lastStableOffset: number;
   readonly logStartOffset: number;
-  /** For `read_committed` readers, else null. */
+  /** Aborted transactions for `read_committed` consumers, otherwise null. */
   readonly aborted: readonly AbortedTransaction[] | null;
-  /** Null when there is nothing to send. */
+  /** Null if there are no records to send. */
   readonly records: RecordsSource | null;
   readonly diverging: { readonly epoch: number; readonly endOffset: number } | null;
-  /** The replica that the consumer should ask instead, or -1. */
+  /** The replica that the consumer should fetch from instead, or -1. */
   readonly preferredReplica: number;
 }
 
 /**
- * The kind of client that fetches. Followers read to the end of the leader's log, and the leader records how far they
- * are. Consumers read only committed records, from any replica where the request's version allows that (KIP-392).
+ * The sender of a fetch. Followers read up to the leader's log end offset, and the leader records their position.
+ * Consumers read only committed records, from any replica if the request version allows it (KIP-392).
  */
 export interface FetchReader {
-  /** The id of the following broker; negative for a consumer. */
+  /** The follower's broker id, or a negative number for a consumer. */
   readonly replicaId: number;
-  /** -1 before version 15. */
+  /** The follower's broker epoch, or -1 before version 15. */
   readonly brokerEpoch: number;
   readonly leaderOnly: boolean;
-  /** `isolation.level=read_committed`: nothing behind the last stable offset, and the aborted transactions by name. */
+  /** `isolation.level=read_committed`: read only up to the last stable offset, and list aborted transactions. */
   readonly isCommittedOnly: boolean;
-  /**
-   * Returns the replica that a consumer should read instead, or -1 for the leader. Null where consumers are not
-   * redirected.
-   */
+  /** Returns the replica that a consumer should read, or -1 for the leader. Null if consumers are not redirected. */
   readonly preferredReplica: ((partition: Partition, fetchOffset: number) => number) | null;
-  /** Whether replication of this partition exceeds its quota. Null where replication is not throttled. */
+  /** Reports whether replication of this partition exceeds its quota. Null if replication is not throttled. */
   readonly isThrottled: ((partition: Partition) => boolean) | null;
 }
 
 export interface FetchLook {
   readonly reads: readonly PartitionRead[];
   readonly bytes: number;
-  /** Must be answered at once: an error, a diverging epoch, or nothing to wait for. */
+  /** The response must be sent immediately because of an error, a diverging epoch or a redirect to another replica. */
   readonly urgent: boolean;
 }
 
 export interface FetchLookup {
-  /** The hosted partition, or the wire error code that says why there is none. */
+  /** Returns the hosted partition, or an error code if it is not hosted here. */
   find(request: FetchPartitionRequest): Partition | number;
   readonly logger: Logger;
   readonly reader: FetchReader;
-  /** Partitions that the client may not read, with the error code for each. Null where it may read all. */
+  /** Error codes for the partitions that the client is not authorized to read, or null if it may read all of them. */
   readonly refused: ReadonlyMap<FetchMember, number> | null;
 }
 
 export interface FetchLimits {
-  /** Most bytes of the whole answer; the first batch is sent even when it is larger. */
+  /** The maximum size of the whole response. The first batch is sent even if it is larger. */
   readonly maxBytes: number;
   /**
-   * The monotonic time at which the request came, for the first look: then the leader records its follower's position.
-   * Null for later looks.
+   * The request's monotonic arrival time on the first attempt, when the leader records the follower's position. Null on
+   * later attempts.
    */
   readonly arrivedMs: number | null;
 }
 
 interface Budget {
   readonly bytesLeft: number;
-  /** No partition has contributed records to the answer yet. */
+  /** No partition has contributed records to the response yet. */
   readonly first: boolean;
   readonly arrivedMs: number | null;
 }
 
 export interface FetchPlan {
   readonly members: readonly FetchMember[];
-  /** The request is incremental: a partition whose state the client knows already can be skipped early. */
+  /** The request is incremental, so partitions whose state the client already knows can be skipped early. */
   readonly incremental: boolean;
 }
 
@@ -112,14 +109,14 @@ export function lookAtPartitions(lookup: FetchLookup, plan: FetchPlan, limits: F
   return { reads, bytes, urgent };
 }
 
-/** Counts a fetch request once, although its partitions may be looked at several times while it waits. */
+/** Counts a fetch request once, although a delayed fetch may check its partitions several times. */
 function countRequest({ partition }: FetchMember, { arrivedMs }: FetchLimits): void {
   if (partition !== null && arrivedMs !== null) partition.metrics.fetchRequests++;
 }
 
 /**
- * The client is at the end of the log and knows the current offsets, so there is nothing to report. A fetch session of
- * a thousand partitions has news of few, and is examined after every append to one of them.
+ * Reports whether the client is at the log end and already knows the current offsets. This is the fast path: a session
+ * with a thousand partitions has changes in only a few, yet is checked after every append to any of them.
  */
 function isQuiet(member: FetchMember, reader: FetchReader, arrivedMs: number | null): boolean {
   const { partition, request } = member;
@@ -135,14 +132,14 @@ function isQuiet(member: FetchMember, reader: FetchReader, arrivedMs: number | n
   return member.highWatermark === log.highWatermark;
 }
 
-/** The client's log agrees with this one up to the offset that it fetches from. */
+/** Reports whether the client's log matches this log up to the fetch offset. */
 function agrees(log: UnifiedLog, { fetchOffset, lastFetchedEpoch }: FetchPartitionRequest): boolean {
   if (lastFetchedEpoch < 0 || lastFetchedEpoch === log.latestEpoch) return true;
   const end = log.endOffsetForEpoch(lastFetchedEpoch);
   return end.leaderEpoch === lastFetchedEpoch && end.endOffset >= fetchOffset;
 }
 
-/** The partition that a request names, or the wire error code that says why there is none. */
+/** Returns the requested partition, or an error code if it is not hosted here. */
 export function findMember(lookup: FetchLookup, member: FetchMember): Partition | number {
   if (member.partition?.isClosed === false) return member.partition;
   const found = lookup.find(member.request);
@@ -171,10 +168,10 @@ function lookAtPartition(lookup: FetchLookup, member: FetchMember, budget: Budge
   }
 }
 
-/** The last error that was logged for each partition. Consumers repeat a failing fetch until the damage is repaired. */
+/** The last error logged for each partition. Consumers repeat a failing fetch until the corruption is repaired. */
 const said = new WeakMap<Partition, string>();
 
-/** Logs damaged records and failing disks, which need an operator. An offset out of range concerns only the client. */
+/** Logs corrupt records and disk failures, which need an operator. An out-of-range offset concerns only the client. */
 function sayOnce(logger: Logger, partition: Partition, error: KafkaError): void {
   if (error.code !== ErrorCode.CORRUPT_MESSAGE && error.code !== ErrorCode.KAFKA_STORAGE_ERROR) return;
   if (said.get(partition) === error.message) return;
@@ -223,7 +220,9 @@ function readPartition(partition: Partition, member: FetchMember, reader: FetchR
   };
 }
 
-/** Where the epochs of the reader and this log part ways, null where they agree; throws where it cannot be told. */
+/**
+ * Returns the point where the requester's log diverges from this one, or null if they agree. Throws if that is unknown.
+ */
 function divergence(log: UnifiedLog, fetchOffset: number, lastFetchedEpoch: number): PartitionRead['diverging'] {
   const end = log.endOffsetForEpoch(lastFetchedEpoch);
   if (end.endOffset < 0 || fetchOffset < log.logStartOffset) {
@@ -233,7 +232,7 @@ function divergence(log: UnifiedLog, fetchOffset: number, lastFetchedEpoch: numb
   return { epoch: end.leaderEpoch, endOffset: end.endOffset };
 }
 
-/** The leader records how far its follower has come, which may commit records and change the ISR. */
+/** Records the follower's position on the leader, which may advance the high watermark and change the ISR. */
 function noteFollower(
   partition: Partition,
   request: FetchPartitionRequest,
@@ -243,7 +242,7 @@ function noteFollower(
   const { replicaId, brokerEpoch } = reader;
   const { fetchOffset, logStartOffset } = request;
   const code = partition.remoteFetched({ replicaId, brokerEpoch, fetchOffset, logStartOffset, nowMs });
-  // Without a leader epoch in the request it is unknown whether the client or this broker has the older assignment.
+  // Without a leader epoch in the request, it is unknown whether the client or this broker has the stale assignment.
   if (code === ErrorCode.UNKNOWN_LEADER_EPOCH && request.currentLeaderEpoch < 0) {
     return ErrorCode.NOT_LEADER_OR_FOLLOWER;
   }
@@ -264,7 +263,7 @@ function failedRead(member: FetchMember, errorCode: number): PartitionRead {
   };
 }
 
-/** The key under which answers of one topic are gathered: its id, or its name in requests before ids. */
+/** Returns the key that groups a response by topic: the topic id, or the name in versions without ids. */
 export function topicKey(request: FetchPartitionRequest): string {
   return request.topicId === ZERO_UUID ? request.topic : request.topicId;
 }

@@ -1,16 +1,16 @@
 /**
- * Incremental fetch sessions (KIP-227). A session remembers which partitions a client fetches and what it was last
- * told of each, so that a request names only changes and an answer holds only partitions with news.
+ * Incremental fetch sessions (KIP-227). A session remembers which partitions a client fetches and the state last sent
+ * for each, so that requests and responses contain only changed partitions.
  *
- * Pure bookkeeping: it reads no log and sends nothing. The number of sessions is bounded; a new one pushes out the
- * least recently used only after that one has been idle for `evictionMs`. A follower's pushes out a consumer's at once:
- * replication names thousands of partitions, twice a second and more.
+ * This file only does bookkeeping: it reads no log and sends nothing. The number of sessions is bounded. A new session
+ * evicts the least recently used one only if that has been idle for `evictionMs`. A follower's session evicts a
+ * consumer's immediately, because replication fetches thousands of partitions at least twice a second.
  */
 import type { Uuid } from '../../base/uuid.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { Partition } from '../partition/partition.ts';
 
-/** One partition as a fetch request names it. `topic` is the name, or '' in requests by id; `topicId` the reverse. */
+/** One partition in a fetch request. Requests set either `topic` or `topicId` and leave the other empty. */
 export interface FetchPartitionRequest {
   readonly topic: string;
   readonly topicId: Uuid;
@@ -22,25 +22,25 @@ export interface FetchPartitionRequest {
   readonly maxBytes: number;
 }
 
-/** What decides whether a partition is worth naming in an incremental answer. */
+/** The fields that decide whether an incremental response must include a partition. */
 export interface PartitionNews {
   readonly errorCode: number;
   readonly highWatermark: number;
   readonly logStartOffset: number;
   readonly hasRecords: boolean;
   readonly diverging: boolean;
-  /** The client is sent to another replica, its preferred one. */
+  /** The client is redirected to its preferred read replica. */
   readonly sentElsewhere: boolean;
 }
 
-/** A partition that is fetched, in a session or in one request. */
+/** The state of one fetched partition, kept in a session or for a single sessionless request. */
 export interface FetchMember {
   /** Empty for a request outside a session. */
   readonly key: string;
   request: FetchPartitionRequest;
-  /** The hosted partition, once the request has been resolved. It is resolved again after the partition was closed. */
+  /** The hosted partition, once resolved. It is resolved again if the partition has been closed. */
   partition: Partition | null;
-  /** The high watermark that the client was last sent; -1 before the first answer. */
+  /** The high watermark last sent to the client, or -1 before the first response. */
   highWatermark: number;
   logStartOffset: number;
 }
@@ -63,7 +63,7 @@ function memberOf(key: string, request: FetchPartitionRequest): FetchMember {
   return { key, request, partition: null, highWatermark: -1, logStartOffset: -1 };
 }
 
-/** One client's session. Partitions are served in the order in which they last had records: those go to the end. */
+/** One client's fetch session. A partition that returns records moves to the end, so partitions are served fairly. */
 export class FetchSession {
   readonly id: number;
   readonly byTopicId: boolean;
@@ -71,7 +71,7 @@ export class FetchSession {
   epoch = 1;
   lastUsedMs: number;
   readonly #partitions = new Map<string, FetchMember>();
-  /** The members as a list, until the order changes. */
+  /** Cached list of the entries, dropped when their order changes. */
   #members: readonly FetchMember[] | null = null;
 
   constructor(id: number, request: SessionRequest, nowMs: number) {
@@ -105,7 +105,10 @@ export class FetchSession {
     return this.#members;
   }
 
-  /** Whether the answer must name the partition; remembers what it says and moves partitions with records to the end. */
+  /**
+   * Reports whether the response must include the partition. Remembers the state sent, and moves a partition with
+   * records to the end.
+   */
   noteAnswer(member: FetchMember, news: PartitionNews): boolean {
     const changed =
       news.hasRecords ||
@@ -116,7 +119,7 @@ export class FetchSession {
     member.highWatermark = news.highWatermark;
     member.logStartOffset = news.logStartOffset;
     if (news.errorCode !== ErrorCode.NONE) {
-      // An error is repeated until it is gone.
+      // An error is repeated in every response until it clears.
       member.highWatermark = -1;
       return true;
     }
@@ -138,11 +141,11 @@ export interface SessionRequest {
   readonly forgotten: readonly ForgottenPartitions[];
 }
 
-/** How one request is to be served. Without a session `session` is null and `incremental` false. */
+/** How to serve one request. For a sessionless request, `session` is null and `incremental` is false. */
 export interface FetchContext {
   readonly errorCode: number;
   readonly session: FetchSession | null;
-  /** The answer names only partitions with news. */
+  /** The response contains only changed partitions. */
   readonly incremental: boolean;
   readonly members: readonly FetchMember[];
 }
@@ -154,7 +157,7 @@ export interface FetchSessionLimits {
 }
 
 export class FetchSessionCache {
-  /** Sessions that had to go for another one. */
+  /** The number of sessions evicted to make room for another. */
   evictions = 0;
   readonly #sessions = new Map<number, FetchSession>();
   readonly #limits: FetchSessionLimits;
@@ -169,14 +172,14 @@ export class FetchSessionCache {
     return this.#sessions.size;
   }
 
-  /** Of all sessions. */
+  /** The total number of partitions in all sessions. */
   get partitionCount(): number {
     let count = 0;
     for (const session of this.#sessions.values()) count += session.size;
     return count;
   }
 
-  /** Finds or makes the session of a request. Epoch rules as in KIP-227. */
+  /** Finds or creates the request's session, following the epoch rules of KIP-227. */
   open(request: SessionRequest, nowMs: number): FetchContext {
     if (request.epoch === INITIAL_EPOCH || request.epoch === FINAL_EPOCH) return this.#openFull(request, nowMs);
     const session = this.#sessions.get(request.sessionId);
@@ -193,7 +196,7 @@ export class FetchSessionCache {
     return contextOf(session, true);
   }
 
-  /** The client will not hear of the session. */
+  /** Discards a session whose id will not be sent to the client. */
   close(session: FetchSession): void {
     this.#sessions.delete(session.id);
   }

@@ -1,12 +1,13 @@
 /**
- * A fetch that waits for more records (Kafka's DelayedFetch). It is woken by the partitions it reads, looks again behind
- * the events that are ready now, and is answered once there is enough, something changed, or its time is over.
+ * A fetch that waits for more records (Kafka's DelayedFetch). Its partitions wake it, it tries again after pending
+ * events have run, and it completes once there is enough data, a partition's state has changed, or it times out.
  *
- * A waiter holds no bytes: each look reads positions only. It leaves every partition's set when it ends, however it ends.
+ * A delayed fetch holds no record bytes, since each attempt reads only positions. It always unregisters from all of its
+ * partitions when it ends.
  */
 import type { TimerHandle, Timers } from '../../runtime/runtime.ts';
 
-/** Something that can wake fetches: a partition, or its appends. */
+/** An event source that wakes delayed fetches, such as a partition or its appends. */
 export interface Wakeable {
   readonly waiters: Set<FetchWaiter>;
 }
@@ -15,7 +16,7 @@ export interface FetchWaiterOptions {
   readonly timers: Timers;
   readonly maxWaitMs: number;
   readonly sources: readonly Wakeable[];
-  /** Tries to answer the fetch; true when it was answered. With `final` it is answered with whatever is available. */
+  /** Tries to complete the fetch and returns true on success. With `final`, it completes with whatever is available. */
   readonly attempt: (final: boolean) => boolean;
 }
 
@@ -31,7 +32,7 @@ export class FetchWaiter {
     this.#timer = options.timers.after(options.maxWaitMs, () => this.#look(true), { unref: true });
   }
 
-  /** Called when a partition has news. Several calls in one turn of the event loop lead to one attempt. */
+  /** Called when a partition has changed. Several calls in one event-loop turn cause a single attempt. */
   wake(): void {
     if (this.#scheduled || this.#ended) return;
     this.#scheduled = true;
@@ -41,13 +42,13 @@ export class FetchWaiter {
     });
   }
 
-  /** Answers the fetch with what is available, after the events that are ready now. */
+  /** Completes the fetch with whatever is available, after pending events have run. */
   letGo(): void {
     if (this.#ended) return;
     this.#options.timers.soon(() => this.#look(true));
   }
 
-  /** The client's connection has closed: the fetch ends without an answer. */
+  /** Ends the fetch without a response, for example because the client's connection has closed. */
   drop(): void {
     if (this.#ended) return;
     this.#ended = true;

@@ -1,6 +1,6 @@
 /**
- * Which replica a consumer should read from (KIP-392), by Kafka's RackAwareReplicaSelector: the leader when it stands in
- * the consumer's rack, else the member of the ISR in that rack that has come furthest, else the leader.
+ * Selects a consumer's read replica (KIP-392) like Kafka's RackAwareReplicaSelector: the leader if it is in the
+ * consumer's rack, otherwise the most caught-up ISR member in that rack, otherwise the leader.
  */
 import type { MetadataImage } from '../../metadata/image.ts';
 import { endpointOf } from '../cluster-nodes.ts';
@@ -20,7 +20,7 @@ export interface ConsumerPlace {
 }
 
 /**
- * The broker id of the follower that a consumer should read, or -1 for the leader. Only the leader redirects consumers.
+ * Returns the broker id of the follower that a consumer should read, or -1 for the leader. Only the leader redirects.
  */
 export function preferredReplica(
   image: MetadataImage,

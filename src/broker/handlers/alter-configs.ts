@@ -1,7 +1,6 @@
 /**
- * AlterConfigs and IncrementalAlterConfigs. The controller decides; but only this broker can tell whether a config fits
- * this broker, so broker configs are checked here, and invalid ones are not forwarded. Log levels concern this broker
- * alone.
+ * AlterConfigs and IncrementalAlterConfigs. The controller applies the changes, but only this broker can validate its
+ * own configs, so they are checked here and invalid ones are not forwarded. Log levels are changed locally.
  */
 import { alterLoggersOf, checkNodeName } from '../../config/broker-loggers.ts';
 import { usableConfigs } from '../../config/config-layers.ts';
@@ -77,7 +76,7 @@ function alterRow<Req extends Message, Res extends Message>(
   return apiRow<Req, Res>({
     request: api.request,
     response: api.response,
-    // The two APIs differ in one field of a change and have one shape of answer.
+    // The two APIs differ in one request field and have the same response shape.
     handle: (request: Decoded<Req>, context: RequestContext) =>
       alter(services, rules, api, request as AlterRequest, context) as Promise<Encodable<Res>>,
     errorResponse: (request: Decoded<Req>, code, message) =>
@@ -102,7 +101,7 @@ async function alter<Req extends Message, Res extends Message>(
       continue;
     }
     try {
-      // With AlterConfigs Kafka cannot alter them, and the controller says so.
+      // Kafka cannot alter loggers with AlterConfigs. The controller returns that error.
       if (api.isIncremental && resource.resourceType === ConfigResourceType.BROKER_LOGGER) {
         alterLoggersOf(services.nodeId, services.logger, resource, request.validateOnly);
         answered.set(resource, resourceAnswer(resource, ErrorCode.NONE, null));
@@ -120,7 +119,7 @@ async function alter<Req extends Message, Res extends Message>(
   return { ...answer, responses: [...answered.values(), ...answer.responses] };
 }
 
-/** What concerns this broker is not even checked for clients without the right. The controller asks for all others. */
+/** Authorizes broker resources before they are validated here. The controller authorizes all other resources. */
 function mayTry({ authorization }: BrokerServices, resource: Resource, context: RequestContext): boolean {
   const { resourceType } = resource;
   if (resourceType !== ConfigResourceType.BROKER && resourceType !== ConfigResourceType.BROKER_LOGGER) return true;

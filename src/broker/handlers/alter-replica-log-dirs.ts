@@ -1,4 +1,4 @@
-/** AlterReplicaLogDirs: replicas move to other log directories of this broker (KIP-113). */
+/** AlterReplicaLogDirs: moves replicas to other log directories of this broker (KIP-113). */
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
@@ -37,8 +37,7 @@ function moveOne(services: BrokerServices, path: string, { topic, id }: { topic:
   if (directory.offline) return ErrorCode.KAFKA_STORAGE_ERROR;
   if (directory.isCordoned) return ErrorCode.INVALID_REPLICA_ASSIGNMENT;
   const partition = services.replicas.get(topic, id);
-  // Kafka also remembers the directory for a replica that is assigned later. Here the controller chooses that
-  // directory.
+  // Kafka also remembers the directory for a replica that is assigned later. In kts the controller chooses it.
   if (partition === undefined) return ErrorCode.REPLICA_NOT_AVAILABLE;
   return services.moves.begin(partition, path);
 }

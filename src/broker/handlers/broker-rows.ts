@@ -1,4 +1,7 @@
-/** The handlers of a broker's listener, one row for each API. The coordinators' rows are in handlers/group and handlers/transaction. */
+/**
+ * The API table of a broker's listener, one row per API. The coordinators' rows are in handlers/group and
+ * handlers/transaction.
+ */
 
 import { saslRows } from '../../handlers/sasl.ts';
 import type { ApiRow } from '../../network/server/handler.ts';

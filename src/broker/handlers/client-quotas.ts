@@ -1,4 +1,4 @@
-/** Quotas of clients: this broker describes them from its metadata, and the controller changes them. */
+/** Client quotas: the broker describes them from its metadata and forwards changes to the controller. */
 import { clientQuotasByEntity, type EntityQuotas, type QuotaEntityPart } from '../../metadata/client-quotas.ts';
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -17,7 +17,7 @@ const MATCH = { exact: 0, default: 1, specified: 2 } as const;
 const TYPES = ['ip', 'user', 'client-id'];
 
 type Component = DescribeClientQuotasRequest['components'][number];
-/** What each type has to be: a name, null for the default, undefined for any. */
+/** The required name for each entity type: a name, null for the default entity, or undefined for any. */
 type Filter = ReadonlyMap<string, string | null | undefined>;
 
 function refuse(message: string, code: number = ErrorCode.INVALID_REQUEST): never {

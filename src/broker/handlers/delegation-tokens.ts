@@ -1,4 +1,4 @@
-/** Delegation tokens: this broker describes them from its metadata, and the controller changes them. */
+/** Delegation tokens: the broker describes them from its metadata and forwards changes to the controller. */
 
 import { authorizeOwner, requesterFields, requireOwnCredentials, tokenRows } from '../../handlers/delegation-tokens.ts';
 import { type ApiRow, apiRow, type RequestContext } from '../../network/server/handler.ts';
@@ -38,7 +38,9 @@ function changeRows({ controller, authorization }: BrokerServices): ApiRow[] {
   });
 }
 
-/** Clients that are named in a token see it; others need the right to see it, or all tokens of its owner. */
+/**
+ * Principals named in a token can see it. Others need permission to describe the token or all of its owner's tokens.
+ */
 function maySee({ authorization }: BrokerServices, context: RequestContext, token: DelegationTokenRecord): boolean {
   return (
     isParty(token, context.principal) ||

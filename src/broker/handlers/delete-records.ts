@@ -1,6 +1,6 @@
 /**
- * DeleteRecords: raises log start offsets (KIP-107). Refused for topics that are only compacted, as Kafka does. Answered
- * once no live replica keeps the records any more, or when the request's time is over.
+ * DeleteRecords: advances log start offsets (KIP-107). As in Kafka, it is rejected for compact-only topics. The
+ * response is sent once no live replica holds the records, or when the request times out.
  */
 
 import { isInternalTopic } from '../../coordinator/internal-topics.ts';
@@ -93,8 +93,7 @@ function deleteBefore(
 }
 
 /**
- * Resolves when every follower has moved its log start, or the time is over; marks the partitions that are not
- * finished.
+ * Resolves when every follower has advanced its log start offset, or on timeout, which fails the unfinished partitions.
  */
 function awaitReplicas(services: BrokerServices, pending: readonly PendingAnswer[], timeoutMs: number): Promise<void> {
   return new Promise((resolve) => {

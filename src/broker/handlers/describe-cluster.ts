@@ -1,4 +1,4 @@
-/** DescribeCluster on a broker's listener: the brokers, fenced ones on request (KIP-1073). */
+/** DescribeCluster on a broker's listener: lists the brokers, including fenced ones on request (KIP-1073). */
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { describeClusterRequest, describeClusterResponse } from '../../protocol/messages/describe-cluster.ts';

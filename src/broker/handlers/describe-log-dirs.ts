@@ -1,4 +1,4 @@
-/** DescribeLogDirs: the directories, what they hold, and how full their disks are (KIP-113, KIP-827). */
+/** DescribeLogDirs: lists the log directories, their replicas and their disk usage (KIP-113, KIP-827). */
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
@@ -44,7 +44,7 @@ export function describeLogDirsRow(services: BrokerServices): ApiRow {
   });
 }
 
-/** Null for a directory that is offline, or about to be: its disk is gone, and no log has noticed yet. */
+/** Returns null if the directory is offline, or if its disk has failed and no log has noticed yet. */
 function spaceOf({ runtime, logger }: BrokerServices, { path, offline }: LogDirectory) {
   if (offline) return null;
   try {
@@ -71,13 +71,11 @@ function wantedPartitions(services: BrokerServices, request: DescribeLogDirsRequ
 interface LocalReplica {
   readonly partition: Partition;
   readonly log: UnifiedLog;
-  /**
-   * The end that the log is to reach: the high watermark, or for a future log the end of the log that it will replace.
-   */
+  /** The offset that lag is measured against: the high watermark, or for a future log the current log's end offset. */
   readonly goal: number;
 }
 
-/** The replica's log, and its future log in another directory while the replica moves. */
+/** Returns the replica's log and, during a move, its future log in the other directory. */
 function replicasOf(services: BrokerServices, partition: Partition): LocalReplica[] {
   const { log } = partition;
   const future = services.logs.futures.get(partition.name);

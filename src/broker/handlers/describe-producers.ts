@@ -1,6 +1,4 @@
-/**
- * DescribeProducers (KIP-664): the idempotent producers that a partition remembers. Every replica answers for itself.
- */
+/** DescribeProducers (KIP-664): lists the idempotent producers that a partition remembers. Any replica can respond. */
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { describeProducersRequest, describeProducersResponse } from '../../protocol/messages/describe-producers.ts';

@@ -1,4 +1,4 @@
-/** DescribeTopicPartitions (KIP-966): topics with their eligible leader replicas, in pages. */
+/** DescribeTopicPartitions (KIP-966): describes topics with their eligible leader replicas, one page at a time. */
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { isInternalTopic } from '../../coordinator/internal-topics.ts';
 import type { MetadataImage, TopicImage } from '../../metadata/image.ts';
@@ -58,7 +58,7 @@ function describePage(
       topics.push({ ...failedTopic(name, absentTopicError(name)), topicAuthorizedOperations });
       continue;
     }
-    // The topic may have been made anew since the last page, with fewer partitions.
+    // The topic may have been recreated with fewer partitions since the previous page.
     const from = cursor?.topicName === name ? Math.min(cursor.partitionIndex, topic.partitions.length) : 0;
     if (left === 0) return { throttleTimeMs: 0, topics, nextCursor: { topicName: name, partitionIndex: from } };
     const upTo = Math.min(topic.partitions.length, from + left);
@@ -72,7 +72,7 @@ function describePage(
   return { throttleTimeMs: 0, topics, nextCursor: null };
 }
 
-/** A page that begins nowhere would leave out partitions without a word. */
+/** Rejects an invalid cursor, which would otherwise skip partitions silently. */
 function checkCursor(
   { topicName, partitionIndex }: NonNullable<DescribeTopicPartitionsRequest['cursor']>,
   { topics }: DescribeTopicPartitionsRequest,
@@ -103,7 +103,7 @@ function topicAnswer(
   };
 }
 
-/** A client that may not describe a topic does not learn whether it exists, nor whether it is internal. */
+/** An unauthorized client learns neither whether the topic exists nor whether it is internal. */
 function hiddenTopic(name: string): TopicAnswer {
   return { ...failedTopic(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED), isInternal: false };
 }

@@ -1,6 +1,6 @@
 /**
- * Fetch, of consumers and of followers: long polls, sessions (KIP-227), byte limits. A request whose records are there is
- * answered in the same turn of the loop; otherwise a FetchWaiter looks again when its partitions have news.
+ * Fetch for consumers and followers, with long polling, sessions (KIP-227) and byte limits. If enough data is available
+ * the response is sent in the same event-loop turn. Otherwise a DelayedFetch tries again when its partitions change.
  */
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { type ApiRow, apiRow, type HandlerResult, type RequestContext } from '../../network/server/handler.ts';
@@ -32,15 +32,16 @@ type Response = Encodable<typeof fetchResponse>;
 type PartitionAnswer = Response['responses'][number]['partitions'][number];
 
 /**
- * librdkafka stops fetching at its queue limit and then sleeps up to a second before it looks again; a broker that
- * answers as fast as it can runs it into that sleep over and over (measured: 4.8 times slower). So large answers to it
- * leave a moment later: one millisecond ends the stalls, and two already cost a quarter where its queue is large (measured).
+ * librdkafka stops fetching when its queue is full and then sleeps for up to a second. A broker that responds as fast
+ * as it can triggers that sleep repeatedly (measured: 4.8 times slower), so large responses to librdkafka are delayed
+ * slightly. One millisecond removes the stalls; two already cost a quarter of the throughput with a large queue
+ * (measured).
  */
 const PACED_CLIENT = 'librdkafka';
 const PACED_BYTES = 256 * 1024;
 const PACE_MS = 1;
 
-/** The first version whose answers name the new leader with its address (KIP-951). */
+/** The first version whose responses include the new leader and its address (KIP-951). */
 const LEADERS_SINCE = 16;
 
 const READ_COMMITTED = 1;
@@ -94,7 +95,7 @@ function handleFetch(
     ? refusedMembers(services, context, plan.members, reader.replicaId >= 0)
     : null;
   const lookup = { find: finder(services, byTopicId), logger: services.logger, reader, refused };
-  // As in Kafka, a follower's own limit holds; `fetch.max.bytes` bounds consumers only.
+  // As in Kafka, `fetch.max.bytes` limits only consumers. A follower's own limit applies unchanged.
   const maxBytes =
     reader.replicaId >= 0
       ? request.maxBytes
@@ -144,7 +145,7 @@ function rackPreference(
   return (partition, fetchOffset) => preferredReplica(services.image(), place, partition, fetchOffset);
 }
 
-/** The memory for answers may be too full for what the client waits for. */
+/** Caps `minBytes` at the current response limit, which may be lower when memory for responses is short. */
 function hasEnough(job: FetchJob, { urgent, bytes }: FetchLook): boolean {
   return urgent || bytes >= Math.min(job.request.minBytes, maxBytesNow(job));
 }
@@ -225,8 +226,7 @@ function finder(services: BrokerServices, byTopicId: boolean): FetchLookup['find
 }
 
 /**
- * The names of all topic ids were resolved before the wait. A topic that is deleted meanwhile is reported under its
- * name, as in Kafka.
+ * Topic ids were resolved before the wait, so a topic deleted during it gets UNKNOWN_TOPIC_OR_PARTITION, as in Kafka.
  */
 function afterResolving(lookup: FetchLookup): FetchLookup {
   return {
@@ -283,14 +283,13 @@ function countBytes(job: FetchJob, look: FetchLook): void {
 }
 
 /**
- * Everything that throttled replicas are sent counts against the quota. Whether it might be sent was decided when it
- * was read.
+ * Counts bytes sent for throttled replicas against the quota. The quota itself was checked when the fetch was planned.
  */
 function countThrottled({ services }: FetchJob, partition: Partition, bytes: number): void {
   if (isThrottled(partition.settings().leaderThrottled, partition.id)) services.leaderQuota.record(bytes);
 }
 
-/** A full answer names every partition; the session remembers what it was told either way. */
+/** A full response includes every partition. In both cases the session records the state that was sent. */
 function isNews(plan: FetchContext, read: PartitionRead): boolean {
   if (!plan.session) return true;
   const changed = plan.session.noteAnswer(read.member, {

@@ -1,4 +1,4 @@
-/** The APIs that a broker answers as soon as it has started. All others are loaded while it runs. */
+/** The APIs that a broker serves as soon as it starts. The other handlers are loaded in the background. */
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { CLIENT_METRICS } from '../../config/keys/kts-keys.ts';
 import type { ApiRow } from '../../network/server/handler.ts';
@@ -9,7 +9,10 @@ import { listOffsetsRow } from './list-offsets.ts';
 import { metadataRow } from './metadata.ts';
 import { produceRow } from './produce.ts';
 
-/** Kafka's brokers answer them, and this one does not. ApiVersions must not name them before all code is loaded either. */
+/**
+ * APIs that Kafka's brokers support and kts does not by default. ApiVersions must omit them even before all handlers
+ * load.
+ */
 const UNANSWERED: ReadonlySet<ApiName> = new Set<ApiName>(['GetTelemetrySubscriptions', 'PushTelemetry']);
 
 const OF_TELEMETRY = ['GetTelemetrySubscriptions', 'PushTelemetry', 'DescribeClientMetrics'] as const;
@@ -19,7 +22,7 @@ const ALWAYS: readonly Api[] = APIS.filter(
     name !== 'ApiVersions' && listeners.some((kind) => kind === 'broker') && !UNANSWERED.has(name),
 );
 
-/** All APIs that this broker answers once its code is loaded. */
+/** Returns every API that this broker serves once all handlers are loaded. */
 export function announcedApis(config: BrokerConfig): readonly Api[] {
   return config[CLIENT_METRICS] ? [...ALWAYS, ...OF_TELEMETRY.map((name) => apiOf(ApiKey[name]) as Api)] : ALWAYS;
 }

@@ -1,6 +1,6 @@
 /**
- * Requests that only the active controller may answer. The broker passes them on as they came, in an Envelope, and the
- * client gets the controller's own answer (KIP-590).
+ * Requests that only the active controller can handle. The broker forwards them unchanged in an Envelope and returns
+ * the controller's response to the client (KIP-590).
  */
 
 import { createAclsRow, deleteAclsRow, describeAclsRow } from '../../handlers/acls.ts';
@@ -52,7 +52,7 @@ export function forwardedRow<Req extends Message, Res extends Message>(
     request: api.request,
     response: api.response,
     handle: (_request: Decoded<Req>, context: RequestContext) =>
-      // What decoding gave is what encoding takes: every field is there.
+      // A decoded response has every field set, so it can be encoded as it is.
       services.controller.forward(context, api.response) as Promise<HandlerResult<Encodable<Res>>>,
     errorResponse: api.errorResponse,
   });
@@ -105,7 +105,7 @@ function partitionRows(services: BrokerServices): ApiRow[] {
     forwardedRow(services, {
       request: electLeadersRequest,
       response: electLeadersResponse,
-      // Version 0 has no error field at the top of the answer.
+      // Version 0 has no top-level error code.
       errorResponse: (request, errorCode, errorMessage, { apiVersion }) => ({
         throttleTimeMs: 0,
         errorCode: apiVersion >= 1 ? errorCode : ErrorCode.NONE,
@@ -183,7 +183,7 @@ function voterRows(services: BrokerServices): ApiRow[] {
   ];
 }
 
-/** Brokers know all ACLs. Changes go to the controller, which checks them. */
+/** Brokers have all ACLs and describe them locally. Changes are forwarded to the controller, which validates them. */
 function aclRows({ controller, authorization, image }: BrokerServices): ApiRow[] {
   return [
     describeAclsRow({ authorization, acls: () => storedAcls(image()) }),

@@ -1,6 +1,6 @@
 /**
- * What a broker loads once it runs, apart from its coordinators and their handlers. The rows include the first ones, which
- * are known by then.
+ * The code that a broker loads after start-up, apart from the coordinators and their handlers. The rows include the
+ * start-up rows, which are already registered by then.
  */
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import type { ConfigRules } from '../../config/rules/config-rules.ts';

@@ -1,4 +1,4 @@
-/** ListConfigResources (KIP-1142): the names of everything that has configs, by type. */
+/** ListConfigResources (KIP-1142): lists the names of all config resources, by type. */
 import { ConfigResourceType, configResourceOf, type MetadataImage } from '../../metadata/image.ts';
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';

@@ -1,7 +1,7 @@
 /**
- * ListOffsets: the offset at a time, or at one of the special times (earliest, latest, max timestamp, earliest local,
- * latest tiered, earliest pending upload). Clients see nothing above the high watermark; while a new leader's is still
- * that of an epoch before, they are told to come again rather than an offset that would go back.
+ * ListOffsets: returns the offset for a timestamp or for a special value (earliest, latest, max timestamp, earliest
+ * local, latest tiered, earliest pending upload). Consumers see nothing above the high watermark. While a new leader's
+ * high watermark is still in an earlier epoch, they get a retriable error instead of an offset that could go backwards.
  */
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -34,7 +34,7 @@ const CONSUMER = -1;
 const DEBUGGING_TOOL = -2;
 const READ_COMMITTED = 1;
 
-/** The first version that knows each special timestamp. */
+/** The first version that supports each special timestamp. */
 const KNOWN_SINCE: ReadonlyMap<number, number> = new Map([
   [MAX_TIMESTAMP, 7],
   [EARLIEST_LOCAL, 8],
@@ -117,7 +117,7 @@ function answerPartition(
     if (found === null)
       return refusal(index, version >= 5 ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.LEADER_NOT_AVAILABLE);
     const { timestamp, offset } = found;
-    // Versions before 4 have no field for the epoch, and the encoder refuses a value that it cannot write.
+    // Versions before 4 have no leader epoch field, and the encoder rejects a value that it cannot write.
     const leaderEpoch = version >= 4 ? found.leaderEpoch : -1;
     return { partitionIndex: index, errorCode: ErrorCode.NONE, timestamp, offset, leaderEpoch };
   } catch (error) {
@@ -127,7 +127,7 @@ function answerPartition(
   }
 }
 
-/** No record has a time beyond 2^53 ms, so the largest safe integer stands for all of them. */
+/** No record has a timestamp beyond 2^53 ms, so larger values are clamped to the largest safe integer. */
 function boundedTime(timestamp: bigint): number {
   const most = BigInt(Number.MAX_SAFE_INTEGER);
   if (timestamp > most) return Number.MAX_SAFE_INTEGER;
@@ -143,8 +143,8 @@ interface OffsetAnswer {
 const NOTHING: OffsetAnswer = { timestamp: -1, offset: -1, leaderEpoch: -1 };
 
 /**
- * Null while the offset is not known yet. Consumers see committed records, with `read_committed` those of transactions
- * that are over; followers and debugging tools see all records.
+ * Returns null if the offset is not known yet. Consumers see committed records, and with `read_committed` only those of
+ * completed transactions. Followers and debugging tools see all records.
  */
 function offsetAt(partition: Partition, timestamp: number, asker: Asker): OffsetAnswer | null {
   const { log } = partition;

@@ -1,6 +1,6 @@
 /**
- * Metadata: brokers, topics and their leaders, from the committed image. Topics that are missing and may be created are
- * created before the answer, so that a client's first batch finds a leader.
+ * Metadata: returns brokers, topics and leaders from the committed image. Missing topics are auto-created, if allowed,
+ * before responding, so that a client's first batch finds a leader.
  */
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { isInternalTopic } from '../../coordinator/internal-topics.ts';
@@ -55,7 +55,7 @@ function handleMetadata(
     );
 }
 
-/** Which of the topics the client may know of. */
+/** Returns the requested topics that the client is authorized to describe. */
 function describedTopics(services: BrokerServices, request: MetadataRequest, context: RequestContext): AuthorizedNames {
   const { authorization } = services;
   if (!authorization.isEnforced) return EVERY_NAME;
@@ -79,7 +79,7 @@ function creatableTopics(
   return authorization.filterByAuthorized(context, CREATE, ResourceType.TOPIC, names, (name) => name);
 }
 
-/** The fields for topic ids exist since version 10, but have a meaning only since version 12 (KIP-516). */
+/** The topic id fields exist since version 10 but are supported only since version 12 (KIP-516). */
 function checkTopics(request: MetadataRequest, version: number): void {
   if (version < 10 || version >= 12) return;
   for (const { name, topicId } of request.topics ?? []) {
@@ -92,7 +92,7 @@ function checkTopics(request: MetadataRequest, version: number): void {
   }
 }
 
-/** v0 asks for all topics with an empty list, later versions with null. */
+/** Version 0 requests all topics with an empty list, later versions with null. */
 function asksForAll(request: MetadataRequest, version: number): boolean {
   return request.topics === null || (version === 0 && request.topics.length === 0);
 }
@@ -108,14 +108,14 @@ function missingNames(services: BrokerServices, request: MetadataRequest, versio
   return names;
 }
 
-/** A topic that a client asks for twice is answered once: clients count the partitions of what they are told. */
+/** A topic requested twice appears once in the response, because clients count the partitions that they receive. */
 function distinctTopics(topics: AskedTopics): AskedTopics {
   return [...new Map(topics.map((topic) => [`${topic.topicId} ${topic.name}`, topic])).values()];
 }
 
 interface TopicKnowledge {
   readonly described: AuthorizedNames;
-  /** What became of the topics that were to be created. */
+  /** The error code of each topic that was to be auto-created. */
   readonly created: ReadonlyMap<string, number>;
 }
 
@@ -146,7 +146,7 @@ function respond(
       const code = created.get(wanted.name ?? '') ?? ErrorCode.NONE;
       const failed = code === ErrorCode.NONE ? absentTopicError(wanted.name ?? '') : code;
       if (failed === ErrorCode.TOPIC_AUTHORIZATION_FAILED) return failedTopic(wanted.name, ZERO_UUID, failed);
-      // A missing topic is answered with authorized operations when the client asked for it by name.
+      // A missing topic that was requested by name still gets its authorized operations.
       return {
         ...failedTopic(wanted.name, ZERO_UUID, failed),
         topicAuthorizedOperations: operations(wanted.name ?? ''),
@@ -157,8 +157,7 @@ function respond(
   return {
     brokers,
     clusterId: services.clusterId,
-    // In KRaft any broker takes requests for the controller, so that any broker that is alive can be named as the
-    // controller.
+    // In KRaft every broker forwards requests to the controller, so any live broker can be reported as the controller.
     controllerId: brokers.some((broker) => broker.nodeId === services.nodeId)
       ? services.nodeId
       : (brokers[0]?.nodeId ?? -1),
@@ -185,7 +184,7 @@ function topicAnswer(
   };
 }
 
-/** Ids are no secret, names are: a topic that was asked for by its id is answered without one. */
+/** Topic ids are not secret but names are, so an unauthorized topic requested by id is returned without its name. */
 function hiddenTopic(name: string | null, topicId: string): TopicAnswer {
   return { ...failedTopic(name, topicId, ErrorCode.TOPIC_AUTHORIZATION_FAILED), isInternal: false };
 }

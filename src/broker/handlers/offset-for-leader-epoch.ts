@@ -1,4 +1,4 @@
-/** OffsetForLeaderEpoch (KIP-101, KIP-320): where the log of an epoch ends. */
+/** OffsetForLeaderEpoch (KIP-101, KIP-320): returns the end offset of a leader epoch. */
 import { type ApiRow, apiRow, type RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
@@ -38,7 +38,7 @@ export function offsetForLeaderEpochRow(services: BrokerServices): ApiRow {
   });
 }
 
-/** Brokers may ask for every topic, clients for those that they may describe. */
+/** Brokers may query every topic; clients only the topics that they may describe. */
 function describedTopics(
   { authorization }: BrokerServices,
   request: OffsetForLeaderEpochRequest,

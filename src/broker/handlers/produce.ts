@@ -1,7 +1,7 @@
 /**
- * Produce. Each partition's batch is checked, stamped in place and written before the next; nothing is copied. The
- * request is answered once every partition's records are written (acks=1) or committed (acks=-1). A failed acks=0
- * request closes the connection: that is the only way such a client can learn of it.
+ * Produce. Each partition's batch is validated, stamped in place and appended in turn, without copying. The response is
+ * sent once all records are written (acks=1) or committed (acks=-1). A failed acks=0 request closes the connection,
+ * which is the only way for such a client to notice the failure.
  */
 import {
   type ApiRow,
@@ -29,17 +29,15 @@ import {
 } from '../produce/produce-partition.ts';
 import type { BrokerServices } from '../services.ts';
 
-/**
- * Kafka's name for tools that may write to internal topics. Other clients may not: only the coordinators write there.
- */
+/** The client id that Kafka allows to write to internal topics. Otherwise only the coordinators write to them. */
 const ADMIN_CLIENT_ID = '__admin_client';
 
 type Response = Encodable<typeof produceResponse>;
 
-/** The first version whose answers name the new leader with its address (KIP-951). */
+/** The first version whose responses include the new leader and its address (KIP-951). */
 const LEADERS_SINCE = 10;
 
-/** What one request has appended, and what is left to be waited for. */
+/** The results of one request's appends, and what the response still has to wait for. */
 interface Appended {
   readonly responses: Response['responses'];
   readonly hasFailed: boolean;
@@ -90,7 +88,7 @@ function writableTopics(services: BrokerServices, request: ProduceRequest, conte
   return authorization.filterByAuthorized(context, Operation.WRITE, ResourceType.TOPIC, request.topicData, nameOf);
 }
 
-/** Later Produces of the connection wait with this one: their batches follow its own. */
+/** Later Produce requests on the connection wait for this one, so that their batches are appended after its own. */
 function produceInTransaction(
   services: BrokerServices,
   request: ProduceRequest,
@@ -126,13 +124,13 @@ async function appendOnceAdmitted(
 }
 
 interface Permissions {
-  /** Null outside of transactions. */
+  /** Null for a non-transactional request. */
   readonly admissions: ProduceAdmissions | null;
-  /** Null where every client may write to every topic. */
+  /** Null if authorization is not enforced. */
   readonly writable: AuthorizedNames | null;
   /**
-   * Topics whose ids this broker did not know when the rights and the transaction were looked at. It may have heard of them since,
-   * and the client has to ask again all the same.
+   * Topics whose ids were unknown when authorization and the transaction were checked. The client must retry these even
+   * if the broker has learned of them since.
    */
   readonly unknown?: ReadonlySet<ProduceRequest['topicData'][number]>;
 }
@@ -146,7 +144,7 @@ function append(
   const { acks } = request;
   const waits: Waits = { pending: [], held: [] };
   const mayWriteInternal = context.clientId === ADMIN_CLIENT_ID;
-  // Without an answer that waits for it a request would give its memory back.
+  // An acks=0 request is not batched: with no response pending, its buffer would be released before the write.
   const mayHold = acks !== 0 && admissions === null && services.appends.begin();
   let hasFailed = false;
   const responses = request.topicData.map((topic) => {
@@ -179,7 +177,7 @@ function append(
   return { responses, hasFailed, waits };
 }
 
-/** Once nothing is held any more. */
+/** Builds the response. Called after all of the request's batches have been written. */
 function answer(
   services: BrokerServices,
   { acks, timeoutMs }: ProduceRequest,
@@ -192,10 +190,7 @@ function answer(
   return awaitCommits(services, waits.pending, timeoutMs).then(() => withLeaders(services, response, context));
 }
 
-/**
- * Adds the current leader for clients that asked the wrong broker. Answers by topic id are matched by the name that the
- * request was resolved to.
- */
+/** Adds the current leader for clients that contacted the wrong broker. Topic ids are first resolved to names. */
 function withLeaders(services: BrokerServices, response: Response, context: RequestContext): Response {
   if (context.apiVersion < LEADERS_SINCE) return response;
   let leaders: CurrentLeaders | null = null;
@@ -211,7 +206,7 @@ function withLeaders(services: BrokerServices, response: Response, context: Requ
   return leaders === null ? response : { ...response, nodeEndpoints: leaders.nodeEndpoints };
 }
 
-/** The topic's name; null when a request by id (v13+) names an unknown id. */
+/** Returns the topic's name, or null if a request by id (version 13 and later) has an unknown id. */
 function topicName(
   services: BrokerServices,
   topic: { readonly name?: string; readonly topicId?: string },
@@ -222,8 +217,8 @@ function topicName(
 }
 
 /**
- * Resolves when all are committed or refused, or when the request's timeout is over; marks the partitions that are not
- * committed. As in Kafka their answers keep the offsets, since the records are in the log.
+ * Resolves when all appends are committed or have failed, or when the request times out, and sets the error codes of
+ * uncommitted partitions. As in Kafka, their responses keep the offsets, because the records are in the log.
  */
 function awaitCommits(services: BrokerServices, pending: readonly Pending[], timeoutMs: number): Promise<void> {
   return new Promise((resolve) => {

@@ -1,4 +1,4 @@
-/** Passwords of users: this broker tells who has one, and the controller changes them. */
+/** SCRAM credentials: the broker describes them from its metadata and forwards changes to the controller. */
 import { inMapOrder } from '../../base/java/order.ts';
 import type { VerbatimRecords } from '../../metadata/image.ts';
 import { scramCredentials } from '../../metadata/scram-credentials.ts';
@@ -39,7 +39,7 @@ const refused = (user: string, errorCode: number, errorMessage: string) => ({
   credentialInfos: [],
 });
 
-/** `true` stands for a user that the request names twice. */
+/** Maps each requested user to whether the request lists it more than once. */
 function askedUsers({ users }: DescribeUserScramCredentialsRequest, known: Iterable<string>): Map<string, boolean> {
   const asked = new Map<string, boolean>();
   if (users === null || users.length === 0) for (const name of known) asked.set(name, false);
@@ -75,7 +75,7 @@ export function scramCredentialRows(services: BrokerServices): ApiRow[] {
         throttleTimeMs: 0,
         errorCode,
         errorMessage,
-        // Kafka does not name the users here.
+        // Kafka leaves the user names empty here.
         results: (users ?? []).map(() => ({ user: '', errorCode, errorMessage, credentialInfos: [] })),
       }),
     }),

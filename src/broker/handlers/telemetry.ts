@@ -1,6 +1,6 @@
 /**
- * GetTelemetrySubscriptions, PushTelemetry (KIP-714), and DescribeClientMetrics, which Kafka does not have. There are no
- * such rows, and nothing is advertised, where the node does not receive metrics of clients.
+ * GetTelemetrySubscriptions and PushTelemetry (KIP-714), and the kts-only DescribeClientMetrics. These APIs are neither
+ * served nor advertised unless the node is configured to receive client metrics.
  */
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
@@ -21,7 +21,7 @@ import type { BrokerServices } from '../services.ts';
 import type { ClientInstance } from '../telemetry/client-instance.ts';
 import type { ClientMetricsManager } from '../telemetry/client-metrics-manager.ts';
 
-/** In the order in which clients are to prefer them; Kafka's order. */
+/** In order of preference, as in Kafka. */
 const ACCEPTED_CODECS = [CODEC.zstd, CODEC.lz4, CODEC.gzip, CODEC.snappy];
 
 const NO_SUBSCRIPTION = {
@@ -56,8 +56,8 @@ function subscriptionsRow(services: BrokerServices, manager: ClientMetricsManage
         acceptedCompressionTypes: ACCEPTED_CODECS,
         pushIntervalMs: instance.wanted.intervalMs,
         telemetryMaxBytes: services.config['telemetry.max.bytes'],
-        // Kafka asks for what was added since the last push. Totals need nothing that was pushed before, and Prometheus
-        // reads them as they are.
+        // Kafka requests deltas. kts requests cumulative values, which do not depend on earlier pushes and which
+        // Prometheus reads directly.
         deltaTemporality: false,
         requestedMetrics: [...instance.wanted.metrics],
       };

@@ -1,4 +1,4 @@
-/** WriteTxnMarkers: a transaction coordinator ends transactions in the partitions that this broker leads. */
+/** WriteTxnMarkers: a transaction coordinator completes transactions in partitions that this broker leads. */
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import {
   type WriteTxnMarkersRequest,
@@ -46,7 +46,7 @@ function partitionsOf({ topics }: RequestedMarker): Omit<MarkerResult, 'errorCod
   );
 }
 
-/** A producer may have several markers in a request; Kafka answers it once, and so may a topic be repeated. */
+/** A request may repeat a producer or a topic. As in Kafka, the response lists each only once. */
 function answer(request: WriteTxnMarkersRequest, results: readonly (readonly MarkerResult[])[]): Response {
   const byProducer = new Map<number, Map<string, Map<number, number>>>();
   for (const [i, { producerId }] of request.markers.entries()) {

@@ -1,12 +1,12 @@
 /**
- * Followers that have not yet fetched a partition that waits for them: a new partition, or one with a new leader. Every
- * acks=all write to it waits for them, while their parked fetch does not know the partition. So the parked fetch is
- * answered at once, and the next ones are held only briefly until the follower asks for the partition too. Kafka holds
- * them for the whole of replica.fetch.wait.max.ms.
+ * Tracks followers that have not yet fetched a new partition, or a partition with a new leader. Every acks=all write to
+ * the partition waits for them, but their delayed fetch does not include it. That fetch is therefore completed
+ * immediately, and later ones are delayed only briefly until the follower requests the partition. Kafka delays them for
+ * the full replica.fetch.wait.max.ms.
  */
 import type { FetchWaiter, Wakeable } from '../fetch/fetch-waiter.ts';
 
-/** How long a fetch of an awaited follower is held. */
+/** The maximum wait for a fetch from an awaited follower. */
 export const AWAITED_WAIT_MS = 20;
 
 interface Parked extends Wakeable {
@@ -17,7 +17,7 @@ interface Parked extends Wakeable {
 export class AwaitedFollowers {
   readonly #byBroker = new Map<number, Parked>();
 
-  /** A partition that is led here waits for the follower. */
+  /** Records that a partition led by this broker waits for the follower. */
   add(brokerId: number, partition: object): void {
     const parked = this.parked(brokerId);
     if (parked.partitions.has(partition)) return;
@@ -33,7 +33,7 @@ export class AwaitedFollowers {
     return (this.#byBroker.get(brokerId)?.partitions.size ?? 0) > 0;
   }
 
-  /** The parked fetches of a follower. */
+  /** Returns the follower's delayed fetches. */
   parked(brokerId: number): Parked {
     let parked = this.#byBroker.get(brokerId);
     if (!parked) {

@@ -1,11 +1,11 @@
 /**
- * Requests that wait until one partition's committed offset passes theirs, sorted by offset. Appends come in that
- * order, so a new request nearly always goes to the end, and the ones that are due are at the front.
+ * Requests that wait for a partition's committed offset to pass theirs, sorted by offset. Appends arrive in offset
+ * order, so a new request nearly always goes at the end and completed ones are at the front.
  */
 
 interface Waiter {
   readonly offset: number;
-  /** Null once the request was settled or has given up. */
+  /** Null once the request has completed or been cancelled. */
   settle: ((errorCode: number) => void) | null;
 }
 
@@ -17,8 +17,8 @@ export class CommitWaiters {
   }
 
   /**
-   * Calls `settle` with a wire error code when `offset` is passed, or can no longer be. Returns the function that gives
-   * up.
+   * Calls `settle` with an error code when `offset` has been passed or never can be. Returns a function that cancels
+   * the wait.
    */
   add(offset: number, settle: (errorCode: number) => void): () => void {
     const waiter: Waiter = { offset, settle };
@@ -34,14 +34,14 @@ export class CommitWaiters {
     };
   }
 
-  /** Settles the requests whose offset lies below `end`. */
+  /** Completes the requests whose offset is below `end`. */
   settleBelow(end: number, errorCode: number): void {
     let count = 0;
     while (count < this.#queue.length && (this.#queue[count] as Waiter).offset < end) count++;
     if (count === 0) return;
     const due = count === this.#queue.length ? this.#queue : this.#queue.slice(0, count);
     this.#queue = count === this.#queue.length ? [] : this.#queue.slice(count);
-    // Settling one request can make another one give up. `settle` is null then, and is not called.
+    // Completing one request can cancel another, whose `settle` is then null.
     for (const waiter of due) {
       const { settle } = waiter;
       waiter.settle = null;

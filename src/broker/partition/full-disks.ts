@@ -1,13 +1,13 @@
 /**
- * A replica whose disk is full takes no records, and acks=all writes of its partition would wait for it, or be refused
- * as long as it leads. So it leaves the ISR: the controller is told that its directory is lost (AssignReplicasToDirs),
- * which moves the leadership too, and hears of the true directory as soon as the metadata says so (DirectoryMoves). From
- * then on the replica follows, and joins the ISR again once it has caught up.
+ * Removes replicas on a full disk from the ISR. Such a replica accepts no records, so acks=all writes would wait for
+ * it, or fail while it leads. The broker reports the replica's directory as lost (AssignReplicasToDirs), which also
+ * moves leadership, and reports the real directory again once the metadata shows the change (DirectoryMoves). The
+ * replica then follows, and rejoins the ISR when it has caught up.
  *
- * Invariant: the last member of an ISR stays, and goes on to serve readers. Members leave one after the other, the
- * leader first, since two that left at once could be the last two. A replica that has left stays for a minute once it is
- * back, and twice as long each time that it would leave again soon after: where all disks are full it catches up at once,
- * and the leadership would go round and round, with records in the metadata log for each move.
+ * Invariant: the last ISR member stays and keeps serving reads. Members leave one at a time, leader first, because two
+ * that leave together could be the last two. A replica that has left may not leave again for a minute, and this backoff
+ * doubles on each quick repeat. If all disks are full it catches up immediately, so leadership would otherwise rotate
+ * endlessly and write metadata records for every move.
  */
 import type { Logger } from '../../base/logger.ts';
 import { LOST_DIR, type Uuid } from '../../base/uuid.ts';
@@ -22,7 +22,7 @@ const MOST_LOOKS_BETWEEN_LEAVES = 64 * LOOKS_BETWEEN_LEAVES;
 export interface FullDisksOptions {
   readonly nodeId: number;
   readonly replicas: Pick<ReplicaManager, 'all'>;
-  /** How many appends were refused because a disk was full. */
+  /** Returns the number of appends that failed because a disk was full. */
   readonly refusals: () => number;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -35,19 +35,19 @@ interface Waiting {
 }
 
 interface Pause {
-  /** For so many looks the replica stays. It is forgotten after as many more. */
+  /** The number of checks for which the replica stays in the ISR. The backoff is forgotten after twice that number. */
   readonly looks: number;
   past: number;
 }
 
 export class FullDisks {
   readonly #options: FullDisksOptions;
-  /** How often each partition without space was looked at since its ISR changed. */
+  /** How many times each partition on a full disk has been checked since its ISR changed. */
   readonly #waiting = new Map<Partition, Waiting>();
-  /** The partitions whose ISR was left lately. */
+  /** Partitions whose ISR this broker left recently. */
   readonly #left = new Map<Partition, Pause>();
   #refusals = 0;
-  /** Some log had no space when it was looked at last. */
+  /** At least one log was out of space at the last check. */
   #isFull = false;
   #timer: TimerHandle | null = null;
 
@@ -75,7 +75,7 @@ export class FullDisks {
     for (const [partition, pause] of this.#left) {
       if (++pause.past >= 2 * pause.looks) this.#left.delete(partition);
     }
-    // A broker may have many thousands of partitions, and nearly always space for all of them.
+    // Skip the scan if nothing has failed: a broker may have many thousands of partitions, and disks are rarely full.
     const refusals = this.#options.refusals();
     if (refusals === this.#refusals && !this.#isFull) return;
     this.#refusals = refusals;
@@ -105,7 +105,7 @@ export class FullDisks {
     if (waiting.looks++ === this.#turnOf(partition)) this.#leave(partition);
   }
 
-  /** The number of looks to wait: none for the leader, then two more for each follower in the ISR. */
+  /** Returns the number of checks to wait: none for the leader, then two more for each follower in the ISR. */
   #turnOf({ isLeader, leader, isr }: Partition): number {
     if (isLeader) return 0;
     const followers = isr.filter((id) => id !== leader).sort((a, b) => a - b);
@@ -118,7 +118,7 @@ export class FullDisks {
     const looks = 2 * (this.#left.get(partition)?.looks ?? LOOKS_BETWEEN_LEAVES / 2);
     this.#left.set(partition, { looks: Math.min(looks, MOST_LOOKS_BETWEEN_LEAVES), past: 0 });
     logger.warn(`The disk of ${log.directory} is full: this replica of ${name} leaves the ISR until it has caught up`);
-    // The next append tells anew whether there is space.
+    // The next append finds out again whether there is space.
     log.health.lacksSpace = false;
     assignDirectory(log.topicId, id, LOST_DIR);
   }

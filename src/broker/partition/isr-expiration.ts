@@ -1,5 +1,5 @@
 /**
- * Every half `replica.lag.time.max.ms`, each partition that this broker leads checks whether a member of its ISR has
+ * Every half of `replica.lag.time.max.ms`, checks each partition that this broker leads for ISR members that have
  * fallen behind (Kafka's isr-expiration task).
  */
 import type { TimerHandle, Timers } from '../../runtime/runtime.ts';

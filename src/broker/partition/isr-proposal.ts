@@ -1,17 +1,17 @@
 /**
- * What a partition's leader asks of the controller (AlterPartition, KIP-497), and what comes back. A leader has one
- * proposal under way for a partition; it stands until it is answered or newer metadata overtakes it.
+ * An ISR change that a partition leader requests from the controller (AlterPartition, KIP-497), and its result. A
+ * leader has at most one proposal in flight per partition, until the response arrives or newer metadata supersedes it.
  */
 import type { Uuid } from '../../base/uuid.ts';
 
 export interface IsrMember {
   readonly brokerId: number;
-  /** -1 when the epoch is unknown; then the controller does not check it. */
+  /** -1 if the epoch is unknown, in which case the controller does not check it. */
   readonly brokerEpoch: number;
 }
 
 export interface IsrAnswer {
-  /** A wire error code. The other fields are valid only when it is 0. */
+  /** The other fields are valid only if the error code is 0. */
   readonly errorCode: number;
   readonly leaderId: number;
   readonly leaderEpoch: number;
@@ -27,8 +27,8 @@ export interface IsrProposal {
   readonly partitionEpoch: number;
   readonly isr: readonly IsrMember[];
   readonly leaderRecoveryState: number;
-  /** False once newer metadata has overtaken the proposal, which then need not be sent again. */
+  /** Returns false once newer metadata has superseded the proposal, which then need not be resent. */
   isCurrent(): boolean;
-  /** Takes the controller's answer. Returns true when the proposal is to be sent again. */
+  /** Handles the controller's response. Returns true if the proposal should be resent. */
   answered(answer: IsrAnswer): boolean;
 }

@@ -1,10 +1,10 @@
 /**
- * What a follower does with its log: it appends what the leader sent, as it was sent, and truncates what the leader
- * does not have.
+ * A follower's log operations: appending the leader's batches unchanged, and truncating records that the leader does
+ * not have.
  *
- * Invariants: only whole batches with a valid checksum, and of no later epoch than that of the leader that was asked,
- * are appended; the high watermark never passes the leader's or the log's own end, and goes back only with a
- * truncation. The caller has made sure that the partition still follows that leader.
+ * Invariants: only complete batches with a valid checksum, and from no later epoch than the queried leader's, are
+ * appended. The high watermark never exceeds the leader's or the local log end offset, and decreases only on
+ * truncation. The caller ensures that the partition still follows that leader.
  */
 import type { Logger } from '../../base/logger.ts';
 import {
@@ -24,8 +24,8 @@ import type { Partition } from './partition.ts';
 export interface FetchedAppend {
   readonly bytes: number;
   /**
-   * Set where `flush.messages` asks for a flush. The next fetch, which tells the leader of the records, must wait for
-   * it.
+   * Set if `flush.messages` requires a flush. The next fetch acknowledges the records to the leader, so it must wait
+   * for this.
    */
   readonly durable: Promise<void> | null;
 }
@@ -33,8 +33,8 @@ export interface FetchedAppend {
 const NOTHING: FetchedAppend = { bytes: 0, durable: null };
 
 /**
- * Appends everything that the leader of `leaderEpoch` sent in one write. A torn batch at the end is left for the next
- * fetch. Throws a KafkaError and leaves the log unchanged.
+ * Appends the batches from the leader of `leaderEpoch` in one write. A partial batch at the end is left for the next
+ * fetch. On failure, throws a KafkaError and leaves the log unchanged.
  */
 export function appendFetched(log: UnifiedLog, records: Buffer, leaderEpoch: number): FetchedAppend {
   const end = soundBytes(log, records, leaderEpoch);
@@ -45,7 +45,7 @@ export function appendFetched(log: UnifiedLog, records: Buffer, leaderEpoch: num
   return appended === null ? NOTHING : { bytes: end, durable: appended.durable };
 }
 
-/** Takes over the leader's high watermark and log start offset. */
+/** Adopts the leader's high watermark and log start offset. */
 export function followOffsets(partition: Partition, leader: { highWatermark: number; logStartOffset: number }): void {
   const { log } = partition;
   const rose = log.maybeIncrementHighWatermark(leader.highWatermark);
@@ -55,8 +55,8 @@ export function followOffsets(partition: Partition, leader: { highWatermark: num
 }
 
 /**
- * The leader has answered where its records end for the largest epoch that is not above the asked one: at `endOffset`.
- * Truncates the log to where the two may still agree; when the epochs do not match there, the next fetch continues the
+ * Truncates the log to the last offset where it may still match the leader's. `leader` is the leader's largest epoch
+ * not above the requested one, with its end offset. If the epochs still differ there, the next fetch continues the
  * search.
  */
 export function truncateToDivergence(
@@ -69,15 +69,15 @@ export function truncateToDivergence(
 
 export interface Truncating {
   readonly logger: Logger;
-  /** The replica is in the ISR, and may be made the leader at any time. */
+  /** The replica is in the ISR and may be elected leader at any time. */
   readonly isInSync?: boolean;
 }
 
 /**
- * Truncates the log at `offset`. A truncation below the high watermark follows an unclean election and is logged.
+ * Truncates the log at `offset`. Truncation below the high watermark follows an unclean election and is logged.
  *
- * A damaged batch may hide the place. Then all of its segment goes, which the leader has as well, though not before the
- * replica has left the ISR: as the next leader it would lack committed records.
+ * A corrupt batch may prevent finding the offset. In that case the whole segment is dropped and fetched again, but only
+ * once the replica has left the ISR: if it were elected, it would lack committed records.
  */
 export function truncateFollower(log: UnifiedLog, offset: number, { logger, isInSync = false }: Truncating): void {
   if (offset < log.highWatermark) {
@@ -102,7 +102,7 @@ function commonOffset(log: UnifiedLog, leader: { readonly epoch: number; readonl
   return own.leaderEpoch === leader.epoch ? Math.min(end, leader.endOffset) : end;
 }
 
-/** The number of bytes of whole, valid batches at the beginning. Throws when one of them is damaged. */
+/** Returns the size of the leading complete, valid batches. Throws if a batch is corrupt. */
 function soundBytes(log: UnifiedLog, records: Buffer, leaderEpoch: number): number {
   let at = 0;
   while (at < records.length) {
@@ -113,7 +113,7 @@ function soundBytes(log: UnifiedLog, records: Buffer, leaderEpoch: number): numb
         `Found invalid messages during fetch for partition ${log.name} at offset ${log.logEndOffset}`,
       );
     }
-    // The leader was replaced while it answered. Records of its successor must come from the successor itself.
+    // The leader was replaced while it responded. The new leader's records must be fetched from the new leader.
     if (size <= 0 || partitionLeaderEpochAt(records, at) > leaderEpoch) break;
     at += size;
   }
@@ -121,8 +121,8 @@ function soundBytes(log: UnifiedLog, records: Buffer, leaderEpoch: number): numb
 }
 
 /**
- * An empty log may have to start within a batch whose first records the leader has deleted. It appends the whole batch,
- * as the leader has it.
+ * An empty log may have to start inside a batch whose first records the leader has deleted. The log is restarted at the
+ * batch's base offset, so that it holds the whole batch like the leader.
  */
 function startWithinFirstBatch(log: UnifiedLog, bytes: Buffer): void {
   const base = baseOffsetAt(bytes, 0);

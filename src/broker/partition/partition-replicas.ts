@@ -1,10 +1,9 @@
 /**
- * The replicas of one partition as its leader sees them: the committed ISR, the one it has proposed, and how far every
- * follower has come.
+ * A leader's view of one partition's replicas: the committed ISR, the proposed ISR, and each follower's position.
  *
- * Invariant: the maximal ISR holds every broker that the controller may take for a member: the committed ISR and what an
- * unanswered proposal adds. The high watermark waits for all of it, so a record below it is on every member, whichever
- * way the proposal ends.
+ * Invariant: the maximal ISR contains every broker that the controller may consider a member, that is, the committed
+ * ISR plus any additions in flight. The high watermark waits for the whole maximal ISR, so every member has the records
+ * below it whether or not the proposal succeeds.
  */
 import { RemoteReplica, UNKNOWN_OFFSET } from './remote-replica.ts';
 
@@ -17,7 +16,7 @@ export interface PeerBroker {
 
 export interface PartitionReplicasOptions {
   readonly nodeId: number;
-  /** The broker's registration in the committed metadata. */
+  /** Returns the broker's registration in the committed metadata. */
   readonly peer: (brokerId: number) => PeerBroker | undefined;
   /** `replica.lag.time.max.ms`. */
   readonly maxLagMs: () => number;
@@ -44,12 +43,12 @@ export class PartitionReplicas {
     return this.#isr;
   }
 
-  /** The followers: all replicas but this broker's own. */
+  /** The followers: every replica except this broker's. */
   get remotes(): readonly RemoteReplica[] {
     return this.#remotes;
   }
 
-  /** How many brokers the high watermark waits for, this one included. */
+  /** The number of brokers that the high watermark waits for, including this one. */
   get maximalIsrSize(): number {
     let size = this.#isr.includes(this.#options.nodeId) ? 1 : 0;
     for (const remote of this.#remotes) if (remote.inMaximalIsr) size++;
@@ -62,8 +61,8 @@ export class PartitionReplicas {
   }
 
   /**
-   * Applies an assignment and ISR of the metadata. Followers that stay keep their recorded position; a pending proposal
-   * ends.
+   * Applies an assignment and ISR from the metadata. Remaining followers keep their positions; a pending proposal is
+   * dropped.
    */
   assign(assigned: readonly number[], isr: readonly number[]): void {
     const { nodeId } = this.#options;
@@ -77,7 +76,7 @@ export class PartitionReplicas {
     this.commit(isr);
   }
 
-  /** The controller has committed this ISR, and no proposal is pending. */
+  /** Applies an ISR that the controller has committed and clears any pending proposal. */
   commit(isr: readonly number[]): void {
     for (const remote of this.#remotes) {
       if (this.#isr.includes(remote.brokerId) && !isr.includes(remote.brokerId)) remote.leftIsr();
@@ -87,18 +86,18 @@ export class PartitionReplicas {
     this.#markMaximal();
   }
 
-  /** The controller is asked for another ISR. Until it has answered, the members of both ISRs count. */
+  /** Records a proposed ISR. Until the controller responds, the members of both ISRs count. */
   propose(isr: readonly number[]): void {
     this.#proposedIsr = isr;
     this.#markMaximal();
   }
 
-  /** The proposal was refused and has had no effect. */
+  /** Drops a proposal that was rejected and had no effect. */
   withdraw(): void {
     this.commit(this.#isr);
   }
 
-  /** This broker leads in a new epoch. `isNewLeader`: another broker led in the epoch before. */
+  /** Starts a new epoch led by this broker. `isNewLeader` means that another broker led the previous epoch. */
   beginEpoch(isNewLeader: boolean, leaderEnd: number, nowMs: number): void {
     for (const remote of this.#remotes) {
       const inIsr = this.#isr.includes(remote.brokerId);
@@ -108,9 +107,9 @@ export class PartitionReplicas {
   }
 
   /**
-   * The highest offset that the high watermark may have: the lowest end among the leader, the maximal ISR, and
-   * followers that are about to join it, so that a follower that keeps up is not overtaken just before it joins.
-   * `ownEnd` may lie below the leader's end.
+   * Returns the upper bound for the high watermark: the lowest log end offset among the leader, the maximal ISR and
+   * followers about to join it. Including the last group keeps the high watermark from passing a follower just before
+   * it joins. `ownEnd` may be below the leader's log end offset.
    */
   committedEnd(ownEnd: number, leaderEnd: number, nowMs: () => number): number {
     let end = ownEnd;
@@ -121,7 +120,7 @@ export class PartitionReplicas {
     return end;
   }
 
-  /** The lowest log start of all replicas whose brokers are alive, for which DeleteRecords waits. */
+  /** Returns the lowest log start offset among replicas on live brokers. DeleteRecords waits for it. */
   lowWatermark(ownStart: number): number {
     let low = ownStart;
     for (const remote of this.#remotes) {
@@ -131,15 +130,15 @@ export class PartitionReplicas {
     return low;
   }
 
-  /** Members of the ISR that have not been caught up for too long. */
+  /** Returns the ISR members that have lagged for too long. */
   outOfSync(leaderEnd: number, nowMs: number): number[] {
     const { nodeId, maxLagMs } = this.#options;
     return this.#isr.filter((id) => id !== nodeId && this.find(id)?.isCaughtUp(leaderEnd, nowMs, maxLagMs()) !== true);
   }
 
   /**
-   * Whether a replica may be proposed for the ISR (KIP-841, KIP-903): its broker is neither fenced nor on its way out, and
-   * the fetches that count were sent by the broker as it is registered now, not by one that has restarted since.
+   * Reports whether a replica may be proposed for the ISR (KIP-841, KIP-903): its broker is not fenced or shutting
+   * down, and its fetches carried the broker's current epoch, so they were not sent before a restart.
    */
   isEligible(remote: RemoteReplica): boolean {
     const peer = this.#options.peer(remote.brokerId);
@@ -147,14 +146,14 @@ export class PartitionReplicas {
     return remote.brokerEpoch === -1 || remote.brokerEpoch === peer.epoch;
   }
 
-  /** The fetch was sent before its broker restarted. */
+  /** Reports whether a fetch was sent before its broker restarted. */
   isStale(brokerId: number, brokerEpoch: number): boolean {
     if (brokerEpoch === -1) return false;
     const peer = this.#options.peer(brokerId);
     return peer !== undefined && !peer.fenced && peer.epoch > brokerEpoch;
   }
 
-  /** The broker epoch that a proposal names; -1 for a follower that has not reported its epoch. */
+  /** Returns the broker epoch to send in a proposal, or -1 if the follower has not reported one. */
   brokerEpochOf(brokerId: number): number {
     return Math.max(-1, this.find(brokerId)?.brokerEpoch ?? -1);
   }

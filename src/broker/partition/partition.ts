@@ -1,9 +1,9 @@
 /**
- * One partition that this broker hosts: its log, its state in the cluster metadata, and the requests that wait for it.
+ * A partition hosted by this broker: its log, its state in the cluster metadata, and the requests waiting on it.
  *
- * Invariant: while this broker leads, the high watermark never passes what every member of the ISR has, never moves
- * while the ISR is smaller than min(min.insync.replicas, number of replicas), and never goes back. Only the leader
- * appends for producers; other replicas refuse with NOT_LEADER_OR_FOLLOWER.
+ * Invariant: while this broker leads, the high watermark never passes the log end offset of any ISR member, never
+ * advances while the ISR is smaller than min(min.insync.replicas, number of replicas), and never decreases. Only the
+ * leader appends for producers; other replicas return NOT_LEADER_OR_FOLLOWER.
  */
 import type { Logger } from '../../base/logger.ts';
 import { RECOVERED, RECOVERING } from '../../metadata/image.ts';
@@ -21,7 +21,7 @@ import { PartitionReplicas, type PeerBroker } from './partition-replicas.ts';
 import { type RemoteReplica, type ReplicaFetch, UNKNOWN_OFFSET } from './remote-replica.ts';
 import { TopicMetrics } from './topic-metrics.ts';
 
-/** The part of the metadata image that a hosted partition follows. */
+/** The part of the metadata image that applies to a hosted partition. */
 export interface PartitionState {
   readonly leader: number;
   readonly leaderEpoch: number;
@@ -31,29 +31,29 @@ export interface PartitionState {
   readonly leaderRecoveryState: number;
 }
 
-/** The settings of a topic that concern the broker and not the log. */
+/** The topic settings that the broker applies, as opposed to the log. */
 export interface TopicSettings {
   readonly minInsyncReplicas: number;
-  /** `producer` leaves batches as they came. */
+  /** `producer` keeps the compression that the producer chose. */
   readonly compressionType: string;
   readonly compressionLevel: number | undefined;
-  /** The replicas of this topic whose replication is throttled (KIP-73), on the sending and on the receiving side. */
+  /** The topic's throttled replicas (KIP-73), on the leader side and the follower side. */
   readonly leaderThrottled: ThrottledPartitions;
   readonly followerThrottled: ThrottledPartitions;
 }
 
-/** What all partitions of one broker share. */
+/** Dependencies shared by all partitions of a broker. */
 export interface PartitionSurroundings {
   readonly nodeId: number;
   readonly clock: Clock;
   readonly logger: Logger;
   /** `replica.lag.time.max.ms`. */
   maxLagMs(): number;
-  /** This broker's own epoch; -1 before it is registered. */
+  /** Returns this broker's epoch, or -1 before it has registered. */
   brokerEpoch(): number;
-  /** A broker's registration in the committed metadata. */
+  /** Returns a broker's registration in the committed metadata. */
   peer(brokerId: number): PeerBroker | undefined;
-  /** Asks the controller for another ISR. */
+  /** Requests an ISR change from the controller. */
   propose(proposal: IsrProposal): void;
   /** Records which followers have not yet fetched a partition that this broker leads. */
   readonly awaited?: AwaitedFollowers;
@@ -73,13 +73,13 @@ export class Partition implements Wakeable {
   readonly id: number;
   /** `topic-partition`. */
   readonly name: string;
-  /** Fetches that wake when the high watermark, the leader or the partition's existence changes. */
+  /** Delayed fetches, woken when the high watermark or the leader changes, or the partition is closed. */
   readonly waiters = new Set<FetchWaiter>();
-  /** Woken when records were appended, committed or not: followers read to the end of the log. */
+  /** Follower fetches, woken on every append, because followers read uncommitted records too. */
   readonly appended: Wakeable = { waiters: new Set<FetchWaiter>() };
   /** The topic's current settings, which can change while the partition is in use. */
   readonly settings: () => TopicSettings;
-  /** The metrics of the topic, set when the broker hosts the partition. */
+  /** The topic's metrics, set when the broker starts hosting the partition. */
   metrics = new TopicMetrics();
   #log: UnifiedLog;
   readonly #around: PartitionSurroundings;
@@ -88,15 +88,15 @@ export class Partition implements Wakeable {
   readonly #lowWatermarkWaiters = new CommitWaiters();
   #state: PartitionState = UNKNOWN_STATE;
   #proposal: IsrProposal | null = null;
-  /** Where the log ended when this broker began to lead in this epoch; null while it follows. */
+  /** The log end offset when this broker became leader in this epoch, or null while it is a follower. */
   #epochStartOffset: number | null = null;
-  /** How many flushes are under way for which appended records wait. */
+  /** The number of in-flight flushes that appended records are waiting for. */
   #flushes = 0;
-  /** The last flush was refused. */
+  /** The last flush failed. */
   #isFlushRefused = false;
   /**
-   * The error code of every request after the topic was deleted or the log's directory has failed; null while the
-   * partition is open.
+   * The error code for all requests after the topic was deleted or the log directory failed. Null while the partition
+   * is open.
    */
   #closedWith: number | null = null;
 
@@ -150,7 +150,7 @@ export class Partition implements Wakeable {
     return this.#closedWith !== null;
   }
 
-  /** The ISR that the controller has committed; a pending proposal is not part of it. */
+  /** The ISR that the controller has committed, excluding any pending proposal. */
   get isr(): readonly number[] {
     return this.#replicas.isr;
   }
@@ -160,42 +160,39 @@ export class Partition implements Wakeable {
     return this.#replicas.assigned;
   }
 
-  /** How large the ISR must be for acks=all. */
+  /** The minimum ISR size for acks=all. */
   get requiredInsync(): number {
     return Math.min(this.settings().minInsyncReplicas, this.#replicas.assigned.length);
   }
 
-  /** How many requests wait for their records to be committed, and how many for records to be deleted. */
+  /** The number of requests waiting for records to be committed, and for records to be deleted. */
   get waitingCounts(): { readonly produce: number; readonly deleteRecords: number } {
     return { produce: this.#commitWaiters.size, deleteRecords: this.#lowWatermarkWaiters.size };
   }
 
-  /** The followers, as this broker knows them while it leads. */
+  /** The followers' state, tracked while this broker leads. */
   get followers(): readonly RemoteReplica[] {
     return this.#replicas.remotes;
   }
 
-  /**
-   * The offset at which this leader's epoch began; null while this broker follows. A high watermark below it may be
-   * outdated.
-   */
+  /** The first offset of this leader's epoch, or null on a follower. A high watermark below it may be stale. */
   get epochStartOffset(): number | null {
     return this.#epochStartOffset;
   }
 
-  /** The least log start offset among the replicas of brokers that are alive. */
+  /** The lowest log start offset among replicas on live brokers. */
   get lowWatermark(): number {
     return this.#replicas.lowWatermark(this.log.logStartOffset);
   }
 
   /**
-   * Applies the partition's state in the metadata. A new leader opens its epoch in the log; a former leader answers all
-   * waiting requests. A state older than the controller's last answer to this leader is ignored.
+   * Applies the partition's state from the metadata. A new leader starts its epoch in the log; a previous leader fails
+   * all waiting requests. A state older than the controller's last AlterPartition response is ignored.
    */
   applyState(state: PartitionState): void {
     const before = this.#state;
     if (state.partitionEpoch < before.partitionEpoch) return;
-    // What was appended in the epoch that may end here lies before the next one.
+    // Write buffered batches first: they belong to the current epoch, which may end here.
     this.log.writeHeld();
     const isNewEpoch = state.leaderEpoch !== before.leaderEpoch;
     if (state.partitionEpoch > before.partitionEpoch || isNewEpoch) {
@@ -206,24 +203,21 @@ export class Partition implements Wakeable {
       this.#replicas.assign(state.replicas, state.isr);
     }
     const led = before.leader === this.#around.nodeId;
-    // The metadata may skip epochs. In a skipped one another broker may have led, and followers may have truncated
-    // their logs.
+    // The metadata may skip epochs, in which another broker may have led and followers may have truncated their logs.
     const ledOn = led && state.leaderEpoch <= before.leaderEpoch + 1;
     if (state.leader === this.#around.nodeId) this.#lead(isNewEpoch, ledOn);
     else this.#followFrom(led);
     if (before.leader !== state.leader || isNewEpoch) this.#wakeEverybody();
   }
 
-  /**
-   * Checks the leader epoch that a request names (KIP-320) and that this broker leads. Returns a wire error code, or 0.
-   */
+  /** Checks the request's leader epoch (KIP-320) and that this broker is the leader. Returns an error code, or 0. */
   checkLeader(requestEpoch: number): number {
     const refused = this.checkReplica(requestEpoch);
     if (refused !== ErrorCode.NONE) return refused;
     return this.#state.leader === this.#around.nodeId ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
   }
 
-  /** Like checkLeader, for requests that any replica may answer (KIP-392). */
+  /** Like checkLeader, for requests that any replica may serve (KIP-392). */
   checkReplica(requestEpoch: number): number {
     if (this.#closedWith !== null) return this.#closedWith;
     if (requestEpoch >= 0 && requestEpoch < this.#state.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH;
@@ -231,8 +225,8 @@ export class Partition implements Wakeable {
   }
 
   /**
-   * Appends one validated batch. With `allReplicas` it is refused when the ISR is too small. With `mayHold` the log may keep it: it
-   * counts after `writeHeld` of the log and `lookAgain`.
+   * Appends one validated batch. With `allReplicas`, the append fails if the ISR is too small. With `mayHold`, the log
+   * may buffer it in a write batch; it takes effect once that is written and `recheck` is called.
    */
   append(batch: Buffer, allReplicas: boolean, origin: AppendOrigin = CLIENT_ORIGIN, mayHold = false): AppendResult {
     if (!this.isLeader) {
@@ -254,21 +248,20 @@ export class Partition implements Wakeable {
     return appended;
   }
 
-  /** True when records up to `lastOffset` are committed already, so that the request need not wait. */
+  /** Reports whether records up to `lastOffset` are already committed, so that the request need not wait. */
   isCommitted(lastOffset: number): boolean {
     return this.log.highWatermark > lastOffset;
   }
 
   /**
-   * Calls `settle` with a wire error code once `lastOffset` is committed or no longer can be. The caller adds the
-   * timeout.
+   * Calls `settle` with an error code once `lastOffset` is committed or never can be. The caller handles the timeout.
    */
   onCommitted(lastOffset: number, settle: (errorCode: number) => void): () => void {
     if (this.isCommitted(lastOffset)) {
       settle(ErrorCode.NONE);
       return () => {};
     }
-    // A request that comes after this broker has lost the leadership must not wait until it leads again.
+    // A request that arrives after this broker lost leadership must not wait for it to be re-elected.
     if (!this.isLeader) {
       settle(this.#closedWith ?? ErrorCode.NOT_LEADER_OR_FOLLOWER);
       return () => {};
@@ -277,13 +270,13 @@ export class Partition implements Wakeable {
   }
 
   /**
-   * Records a follower's fetch at `fetchOffset`, which tells that the follower has all records below. The caller has
-   * compared epochs, so the logs agree up to there. Returns a wire error code; after an error nothing was recorded.
+   * Records a follower's fetch, which shows that the follower has all records below `fetchOffset`. The caller has
+   * compared epochs, so the logs match up to there. Returns an error code; on error nothing is recorded.
    */
   remoteFetched(fetch: ReplicaFetch): number {
     if (!this.isLeader) return this.#closedWith ?? ErrorCode.NOT_LEADER_OR_FOLLOWER;
     const remote = this.#replicas.find(fetch.replicaId);
-    // The follower may be assigned by metadata that has not reached this broker yet, and tries again.
+    // The follower may have been assigned by metadata that has not reached this broker yet. It will retry.
     if (!remote) return ErrorCode.UNKNOWN_LEADER_EPOCH;
     if (this.#replicas.isStale(fetch.replicaId, fetch.brokerEpoch)) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     const { log } = this;
@@ -297,7 +290,7 @@ export class Partition implements Wakeable {
     return ErrorCode.NONE;
   }
 
-  /** Proposes that members of the ISR that have lagged for too long leave it. Called at intervals. */
+  /** Proposes removing members that have lagged for too long from the ISR. Called periodically. */
   maybeShrinkIsr(): void {
     if (!this.isLeader) return;
     const outOfSync =
@@ -310,23 +303,20 @@ export class Partition implements Wakeable {
   }
 
   /**
-   * Checks whether waiting requests can finish because less is required now: a replica that was about to join the ISR
-   * has run out of time or is no longer eligible, or min.insync.replicas was lowered, or a full disk has refused to sync their
-   * records. On a quiet partition no fetch or append would lead to this check.
+   * Re-checks whether waiting requests can complete: a replica about to join the ISR may have timed out or become
+   * ineligible, min.insync.replicas may have been lowered, or a flush that failed on a full disk may now succeed. On an
+   * idle partition no fetch or append would trigger this check.
    */
   lookAgain(): void {
     if (!this.isLeader) return;
-    // The disk may have space by now.
+    // The disk may have free space again.
     const durable = this.#isFlushRefused && this.#flushes === 0 ? this.log.flushIfDue() : null;
     if (durable !== null) this.#advanceOnceDurable(durable);
     if (this.log.highWatermark < this.log.logEndOffset) this.#advanceHighWatermark();
     if (this.#lowWatermarkWaiters.size > 0) this.#settleLowWatermark();
   }
 
-  /**
-   * DeleteRecords on this replica: deletes everything below `offset`, where -1 means the high watermark. Returns the
-   * resolved offset.
-   */
+  /** Deletes this replica's records below `offset`, where -1 means the high watermark. Returns the resolved offset. */
   deleteRecordsBefore(offset: number): number {
     const before = offset === -1 ? this.log.highWatermark : offset;
     if (before < 0 || before > this.log.highWatermark) {
@@ -346,9 +336,11 @@ export class Partition implements Wakeable {
     return this.#lowWatermarkWaiters.add(offset - 1, settle);
   }
 
-  /** The topic was deleted or its directory has failed: all waiting requests are answered with `errorCode`. */
+  /**
+   * Closes the partition after topic deletion or directory failure, and fails all waiting requests with `errorCode`.
+   */
   close(errorCode: number): void {
-    // What was appended before is in the log, as it would be if it had been written by itself. A disk that has failed refuses it.
+    // Write buffered batches, so the log holds what it would without batching. On a failed disk this write fails.
     this.log.writeHeld();
     this.#closedWith = errorCode;
     this.#awaitNobody();
@@ -367,10 +359,10 @@ export class Partition implements Wakeable {
       this.#replicas.beginEpoch(!ledBefore, end, this.#around.clock.monotonicMs());
     }
     this.#awaitFollowers();
-    // A partition is RECOVERING after an unclean election. This leader serves its log as it is, so it tells the
-    // controller at once that it has recovered.
+    // A partition is RECOVERING after an unclean election. This leader serves its log as it is, so it reports recovery
+    // to the controller immediately.
     if (this.#state.leaderRecoveryState === RECOVERING && this.#proposal === null) this.#propose(this.#replicas.isr);
-    // Records that a crash left unsynced are flushed like records that are appended now.
+    // Records that a crash left unflushed are flushed like newly appended ones.
     const durable = begins ? log.flushIfDue() : null;
     if (durable === null) this.#advanceHighWatermark();
     else this.#advanceOnceDurable(durable);
@@ -380,13 +372,13 @@ export class Partition implements Wakeable {
     try {
       this.log.acceptGaps();
     } catch (error) {
-      // The disk has failed. The failure of its directory leads to everything else.
+      // The disk has failed. The log directory's failure handling does the rest.
       if (!(error instanceof KafkaError)) throw error;
       this.#around.logger.error(error.message);
     }
   }
 
-  /** Until a member of the ISR has fetched from this new leader, every acks=all write waits for it. */
+  /** Registers ISR members that have not yet fetched from this new leader, because acks=all writes wait for them. */
   #awaitFollowers(): void {
     const { awaited } = this.#around;
     if (awaited === undefined) return;
@@ -405,8 +397,8 @@ export class Partition implements Wakeable {
   }
 
   /**
-   * `flush.messages`: records count only once they are on the disk. A failed flush takes the log directory offline. A
-   * full disk only refuses the flush; the next append, which may be a retry, or `lookAgain` asks for another one.
+   * With `flush.messages`, records count only once they are on disk. A failed flush takes the log directory offline,
+   * except on a full disk, where the next append (possibly a retry) or `recheck` starts another flush.
    */
   #advanceOnceDurable(durable: Promise<void>): void {
     this.#flushes++;
@@ -489,7 +481,7 @@ export class Partition implements Wakeable {
         return false;
       case ErrorCode.OPERATION_NOT_ATTEMPTED:
       case ErrorCode.INELIGIBLE_REPLICA:
-        // The controller has answered that the partition is unchanged, so the proposal has had no effect.
+        // The controller reports that the partition is unchanged, so the proposal had no effect.
         this.#proposal = null;
         this.#replicas.withdraw();
         this.#advanceHighWatermark();
@@ -500,7 +492,7 @@ export class Partition implements Wakeable {
       case ErrorCode.INVALID_UPDATE_VERSION:
       case ErrorCode.INVALID_REQUEST:
       case ErrorCode.NEW_LEADER_ELECTED:
-        // Newer metadata will follow. Until then the proposal may have been applied, so that its members still count.
+        // Newer metadata will follow. The proposal may have been applied, so its members still count until then.
         this.#around.logger.info(`AlterPartition of ${this.name} was refused: ${errorName(answer.errorCode)}`);
         return false;
       default:
@@ -511,7 +503,7 @@ export class Partition implements Wakeable {
 
   #committed(answer: IsrAnswer): void {
     const state = this.#state;
-    // The answer is of another leader or epoch, which the metadata will bring.
+    // The response is for another leader or epoch, which the metadata will deliver.
     if (answer.leaderEpoch !== state.leaderEpoch || answer.partitionEpoch < state.partitionEpoch) return;
     const { isr, partitionEpoch, leaderRecoveryState } = answer;
     this.#countIsrChange(state, isr);

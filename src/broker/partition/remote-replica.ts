@@ -1,22 +1,22 @@
 /**
- * What a leader knows of one follower: how far it has fetched and when it last was at the leader's end. Kafka's rule of
- * "caught up" looks one fetch back: a follower that now asks for what was the end at its previous fetch had everything
- * there was at that time, even if more has come since.
+ * A leader's view of one follower: its fetch position and when it was last caught up. As in Kafka, "caught up" looks
+ * one fetch back: a follower that reaches the leader's log end offset as of its previous fetch was caught up at that
+ * time, even if more records have arrived since.
  */
 
-/** The offset of a follower that has not fetched since this broker leads. */
+/** The offset of a follower that has not fetched since this broker became leader. */
 export const UNKNOWN_OFFSET = -1;
-/** The broker epoch of a follower whose fetches have not named one yet. */
+/** The broker epoch of a follower that has not fetched yet. */
 const NO_FETCH_YET = -2;
 
 /** A replica's fetch of one partition, as its leader records it. */
 export interface ReplicaFetch {
   readonly replicaId: number;
-  /** -1 when the request's version has no broker epoch, which is then not checked. */
+  /** -1 if the request version has no broker epoch, in which case it is not checked. */
   readonly brokerEpoch: number;
   readonly fetchOffset: number;
   readonly logStartOffset: number;
-  /** On the monotonic clock. */
+  /** Monotonic time. */
   readonly nowMs: number;
 }
 
@@ -27,16 +27,16 @@ export class RemoteReplica {
   lastCaughtUpMs = Number.NEGATIVE_INFINITY;
   lastFetchMs = Number.NEGATIVE_INFINITY;
   brokerEpoch = NO_FETCH_YET;
-  /** The replica is in the ISR, or proposed for it: the high watermark waits for it. */
+  /** The replica is in the ISR or proposed for it, so the high watermark waits for it. */
   inMaximalIsr = false;
-  /** The leader's end when this follower last fetched. */
+  /** The leader's log end offset at this follower's last fetch. */
   #leaderEndAtLastFetch = UNKNOWN_OFFSET;
 
   constructor(brokerId: number) {
     this.brokerId = brokerId;
   }
 
-  /** This broker begins to lead: of the follower it knows only whether it was in sync. */
+  /** Resets the state when this broker becomes leader and knows only whether the follower was in the ISR. */
   reset(inIsr: boolean, nowMs: number): void {
     this.logEndOffset = UNKNOWN_OFFSET;
     this.logStartOffset = UNKNOWN_OFFSET;
@@ -46,7 +46,7 @@ export class RemoteReplica {
     this.brokerEpoch = NO_FETCH_YET;
   }
 
-  /** The same leader continues in a new epoch: positions stay, and the lag times start again. */
+  /** Starts a new epoch under the same leader: positions are kept and the lag timers restart. */
   beginEpoch(inIsr: boolean, leaderEnd: number, nowMs: number): void {
     this.#leaderEndAtLastFetch = leaderEnd;
     this.lastFetchMs = inIsr ? nowMs : Number.NEGATIVE_INFINITY;
@@ -67,8 +67,8 @@ export class RemoteReplica {
   }
 
   /**
-   * Writes do not wait for this replica until it has caught up again. Kafka lets them wait until
-   * replica.lag.time.max.ms is over, although the replica's log directory may have failed while its broker is alive.
+   * Stops writes from waiting for this replica until it has caught up again. Kafka keeps waiting for
+   * replica.lag.time.max.ms, even though the replica's log directory may have failed while its broker is alive.
    */
   leftIsr(): void {
     this.lastCaughtUpMs = Number.NEGATIVE_INFINITY;

@@ -1,12 +1,10 @@
-/**
- * The partitions that this broker hosts, found by topic name and number without building a key string.
- */
+/** The partitions that this broker hosts, indexed by topic name and partition number to avoid building key strings. */
 import { AwaitedFollowers } from './awaited-followers.ts';
 import type { Partition } from './partition.ts';
 import { BrokerTopicMetrics } from './topic-metrics.ts';
 
 export class ReplicaManager {
-  /** Followers for which partitions of this broker wait. */
+  /** Followers that this broker's partitions are waiting for. */
   readonly awaited = new AwaitedFollowers();
   readonly topicMetrics = new BrokerTopicMetrics();
   readonly #byTopic = new Map<string, (Partition | undefined)[]>();

@@ -1,24 +1,24 @@
 /**
- * Counts what goes into and out of the topics of this broker (Kafka's BrokerTopicStats). A topic's counters are fields
- * of one object that its partitions share, so that an event costs one addition. They exist as long as the broker hosts
- * the topic. The broker's totals keep their values afterwards and never fall.
+ * Per-topic traffic counters (Kafka's BrokerTopicStats). A topic's partitions share one object, so counting an event
+ * costs one addition. The counters exist while the broker hosts the topic. Their values then stay in the broker's
+ * totals, which never decrease.
  */
 export class TopicMetrics {
   messagesIn = 0;
   bytesIn = 0;
   bytesOut = 0;
-  /** The bytes of batches that are larger than the topic allows. */
+  /** Bytes in batches that exceed the topic's size limit. */
   bytesRejected = 0;
-  /** Counts each partition that a request names. */
+  /** Counted once for each partition in a request. */
   produceRequests = 0;
   fetchRequests = 0;
   failedProduceRequests = 0;
   failedFetchRequests = 0;
-  /** Records that had to be compressed anew, as their topic is configured. */
+  /** Records that were recompressed to match the topic's compression type. */
   produceConversions = 0;
   replicationBytesIn = 0;
   replicationBytesOut = 0;
-  /** The broker that leads the partition after the change counts it, even when a former leader proposed it. */
+  /** Counted by the broker that leads after the change, even if a previous leader proposed it. */
   isrShrinks = 0;
   isrExpands = 0;
 
@@ -33,7 +33,7 @@ const COUNTERS = Object.keys(new TopicMetrics()) as readonly Counter[];
 
 export class BrokerTopicMetrics {
   readonly #topics = new Map<string, TopicMetrics>();
-  /** The counters of topics that are no longer hosted here, and of requests for topics that never were. */
+  /** Counters for topics that are no longer hosted here, and for requests to topics that never were. */
   readonly elsewhere = new TopicMetrics();
 
   of(topic: string): TopicMetrics {
@@ -45,7 +45,7 @@ export class BrokerTopicMetrics {
     return metrics;
   }
 
-  /** The last partition of the topic has left this broker. */
+  /** Called when the topic's last partition has left this broker. */
   forget(topic: string): void {
     const metrics = this.#topics.get(topic);
     if (metrics === undefined) return;

@@ -1,7 +1,6 @@
 /**
- * Appends one produced batch to a partition: the batch is checked as a whole, stamped in place and written. Its bytes
- * are copied only once, into the file; only a topic with a compression of its own makes the broker build the batch
- * anew.
+ * Appends one produced batch to a partition: validates it, stamps it in place and writes it. The bytes are copied only
+ * once, into the file, unless the topic's compression type forces the broker to rebuild the batch.
  */
 import type { AppendOrigin } from '../../protocol/batch/append-origin.ts';
 import {
@@ -28,39 +27,39 @@ import type { AppendResult } from '../../storage/log/unified-log.ts';
 import type { Partition } from '../partition/partition.ts';
 
 export interface AppendRequest {
-  /** acks=-1: the ISR must be large enough. */
+  /** acks=-1: the ISR must meet min.insync.replicas. */
   readonly allReplicas: boolean;
   readonly nowMs: number;
   /** Produce before version 7 may not carry zstd. */
   readonly allowZstd: boolean;
-  /** Set for requests with a transactional id; others may not append to a transaction. */
+  /** Set for requests with a transactional id. Other requests may not append transactional batches. */
   readonly origin?: AppendOrigin;
-  /** The log may keep the batch until its `writeHeld` is called. */
+  /** The log may buffer the batch in its write batch instead of writing it immediately. */
   readonly mayHold?: boolean;
 }
 
 export interface AppendOutcome {
   readonly errorCode: number;
-  /** False where the batch was refused as a part of the request, before the log was asked. */
+  /** False if the batch was rejected during request validation, before it reached the log. */
   readonly isOfLog: boolean;
   readonly message: string | null;
   readonly recordErrors: readonly { readonly batchIndex: number; readonly batchIndexErrorMessage: string }[];
   readonly baseOffset: number;
   readonly lastOffset: number;
-  /** The time of the append where the topic uses LogAppendTime, else -1. */
+  /** The append time if the topic uses LogAppendTime, otherwise -1. */
   readonly logAppendTimeMs: number;
-  /** Set where `flush.messages` asks for a flush: the batch is on the disk once this resolves. */
+  /** Set if `flush.messages` requires a flush. Resolves once the batch is on disk. */
   readonly durable: Promise<void> | null;
-  /** Set where the batch is held, and may be refused yet. */
+  /** Set if the batch is buffered in a write batch, whose write may still fail. */
   readonly held: AppendResult['held'];
 }
 
 const NO_RECORD_ERRORS: AppendOutcome['recordErrors'] = [];
 
-/** One object serves every append, because appends run one after another on the event loop. */
+/** One object is reused for every append, because appends run sequentially on the event loop. */
 const found = new ProducedBatch();
 
-/** Throws a KafkaError where the log refuses; answers with a code where the batch is bad. */
+/** Returns an error code if the batch is invalid. Throws a KafkaError if the log rejects it. */
 export function appendBatch(partition: Partition, records: Buffer | null, request: AppendRequest): AppendOutcome {
   const { config } = partition.log;
   const logAppendTime = config.messageTimestampType === 'LogAppendTime';
@@ -98,7 +97,7 @@ export function appendBatch(partition: Partition, records: Buffer | null, reques
 
 const EMPTY = Buffer.alloc(0);
 
-/** The batch with the topic's compression and kind of timestamp; the log itself numbers it. */
+/** Applies the topic's compression and timestamp type to the batch. The log assigns the offsets. */
 function stamped(partition: Partition, bytes: Buffer, nowMs: number): Buffer {
   const whole = found.size === bytes.length ? bytes : bytes.subarray(0, found.size);
   const stampsTime = partition.log.config.messageTimestampType === 'LogAppendTime';

@@ -1,7 +1,7 @@
 /**
- * The transactional batches of a Produce request, before they are appended: which may be, with which guard of the log, and
- * what the client is told about the others. Kafka's errors differ by the version of the request: clients of older
- * versions get one that they retry without looking for another leader.
+ * Checks the transactional batches of a Produce request before they are appended: which are admitted, with which
+ * verification guard, and which error the others get. As in Kafka, the error depends on the request version: older
+ * clients get one that they retry without looking for a new leader.
  */
 import type { RequestContext } from '../../network/server/handler.ts';
 import {
@@ -25,14 +25,14 @@ export interface ProduceAdmission extends Admission {
   readonly message: string | null;
 }
 
-/** By the partition's part of the request. Batches that are not transactional have none. */
+/** Keyed by the request's partition data. Non-transactional batches have no entry. */
 export type ProduceAdmissions = ReadonlyMap<PartitionData, ProduceAdmission>;
 
 const ABORTABLE_KNOWN_FROM = 11;
 /** From this version on the broker adds partitions to transactions (KIP-890). */
 const ADDED_BY_BROKER_FROM = 12;
 
-/** `nameOf` returns null for a topic id that is unknown. */
+/** Verifies the request's transactional batches. `nameOf` returns null for an unknown topic id. */
 export function admitTransactional(
   services: BrokerServices,
   request: ProduceRequest,
@@ -70,7 +70,7 @@ export function admitTransactional(
   return admissions instanceof Promise ? admissions.then(told) : told(admissions);
 }
 
-/** Kafka refuses the whole request where one of its batches is transactional and its id may not be used. */
+/** Kafka rejects the whole request if any batch is transactional and the transactional id is not authorized. */
 export function hasTransactionalRecords(request: ProduceRequest): boolean {
   for (const topic of request.topicData) {
     for (const { records } of topic.partitionData) {
@@ -100,7 +100,7 @@ function producerOf(data: readonly PartitionData[]): { producerId: number; produ
   );
 }
 
-/** The coordinator could not say yet. Older clients know none of these as answers to Produce. */
+/** Errors meaning that the coordinator could not decide yet. Older clients do not expect them in a Produce response. */
 const UNDECIDED: ReadonlySet<number> = new Set([
   ErrorCode.NETWORK_EXCEPTION,
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,

@@ -1,6 +1,6 @@
 /**
- * One partition's part of a Produce: its batch is appended and counted, and its answer says what came of that. An answer whose outcome
- * is not known yet goes among the `Waits` as well.
+ * Handles one partition of a Produce request: appends its batch, updates metrics and builds the partition's response. A
+ * response whose outcome is not yet known is also added to `Waits`.
  */
 import { isInternalTopic } from '../../coordinator/internal-topics.ts';
 import { CLIENT_ORIGIN } from '../../protocol/batch/append-origin.ts';
@@ -18,14 +18,14 @@ import type { ProduceAdmission } from './produce-admission.ts';
 type Answer = Encodable<typeof produceResponse>['responses'][number]['partitionResponses'][number];
 export type MutableAnswer = { -readonly [K in keyof Answer]: Answer[K] };
 
-/** Records that are written but not committed yet, or with acks=1 not flushed although the topic asks for it. */
+/** Records that are written but not yet committed or, with acks=1, not yet flushed as the topic requires. */
 export interface Pending {
   readonly answer: MutableAnswer;
-  /** Calls `settle` with a wire error code when the wait is over. Returns what gives it up. */
+  /** Calls `settle` with an error code when the wait ends. Returns a function that cancels the wait. */
   readonly wait: (settle: (errorCode: number) => void) => () => void;
 }
 
-/** A batch that waits for a write which it shares with others. */
+/** An append that is buffered in a write batch. */
 interface Held {
   readonly answer: MutableAnswer;
   readonly partition: Partition;
@@ -34,7 +34,7 @@ interface Held {
   readonly bytes: number;
 }
 
-/** What the answers of one request wait for. */
+/** Everything that one request's response waits for. */
 export interface Waits {
   readonly pending: Pending[];
   readonly held: Held[];
@@ -48,7 +48,7 @@ interface PartitionAppend {
   readonly allowZstd: boolean;
   readonly mayWriteInternal: boolean;
   readonly mayHold: boolean;
-  /** Undefined for a batch outside of transactions. */
+  /** Undefined for a non-transactional batch. */
   readonly admission: ProduceAdmission | undefined;
 }
 
@@ -112,7 +112,7 @@ export function appendPartition(services: BrokerServices, append: PartitionAppen
   return answer;
 }
 
-/** Errors of the client or of a broken disk, which do not count as failed requests in Kafka's metrics. */
+/** Client and disk errors, which Kafka's metrics do not count as failed requests. */
 const NO_FAILURES: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -122,7 +122,7 @@ const NO_FAILURES: ReadonlySet<number> = new Set([
   ErrorCode.KAFKA_STORAGE_ERROR,
 ]);
 
-/** Kafka names the start of the log with those refusals that it counts as failures. */
+/** Kafka returns the log start offset only with errors that it counts as failed requests. */
 function startAfterRefusal(partition: Partition, errorCode: number): number {
   return NO_FAILURES.has(errorCode) ? -1 : partition.log.logStartOffset;
 }
@@ -161,7 +161,9 @@ export function refusal(index: number, errorCode: number, message: string | null
   };
 }
 
-/** The batch was written, and may have to be committed; or it was refused together with its group. */
+/**
+ * Completes a buffered append after its write batch was written or failed. A written batch may still await its commit.
+ */
 export function settleHeld(
   { answer, partition, group, lastOffset, bytes }: Held,
   acks: number,

@@ -1,6 +1,6 @@
 /**
- * Joins what producers send within one turn of the event loop into one write for each partition. Where one request comes at a time,
- * it is written at once: its client would wait for nothing.
+ * Combines the appends of one event-loop turn into one write batch per partition. When requests arrive one at a time,
+ * each is written immediately, because delaying it would gain nothing.
  */
 import { type HandlerResult, LaterAnswer } from '../../network/server/handler.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
@@ -10,7 +10,7 @@ import type { Partition } from '../partition/partition.ts';
 export class TurnAppends {
   readonly #runtime: Pick<Runtime, 'clock' | 'timers'>;
   readonly #end = (): void => this.#endTurn();
-  /** Of this turn so far, and whether there were several in the one before. */
+  /** The number of requests in this turn so far. `#isBusy` is set if the previous turn had several. */
   #requests = 0;
   #isBusy = false;
   readonly #partitions = new Set<Partition>();
@@ -20,14 +20,14 @@ export class TurnAppends {
     this.#runtime = runtime;
   }
 
-  /** Told of each request before it appends anything. Returns whether its batches may be held. */
+  /** Called for each request before it appends. Returns whether its appends may join a write batch. */
   begin(): boolean {
     this.#requests++;
     if (this.#requests === 1) this.#runtime.timers.soon(this.#end);
     return this.#isBusy || this.#requests > 1;
   }
 
-  /** The answer of a request, computed when its partitions have written, or refused, what they hold. */
+  /** Defers a request's response until the write batches of its partitions have been written or have failed. */
   whenWritten<Res>(
     held: readonly { readonly partition: Partition }[],
     compute: () => HandlerResult<Res> | Promise<HandlerResult<Res>>,

@@ -1,11 +1,10 @@
 /**
- * Moves replicas between the log directories of this broker (KIP-113). A future log in the new directory is filled from
- * the current one. Once the two are level, the controller is told of the new directory; when the metadata confirms it,
- * the future log replaces the current one. Until then the current log serves all requests, and a failure of the future
- * log does no harm.
+ * Moves replicas between this broker's log directories (KIP-113). A future log in the new directory is filled from the
+ * current log. Once it has caught up, the new directory is reported to the controller, and when the metadata confirms
+ * it the future log replaces the current one. Until then the current log serves all requests, so a failure of the
+ * future log is harmless.
  *
- * One loop copies for all moves in turn, a chunk at a time, and keeps to
- * `replica.alter.log.dirs.io.max.bytes.per.second`.
+ * One loop serves all moves round-robin, a chunk at a time, within `replica.alter.log.dirs.io.max.bytes.per.second`.
  */
 import type { Logger } from '../../base/logger.ts';
 import { LOST_DIR, type Uuid } from '../../base/uuid.ts';
@@ -29,16 +28,16 @@ export interface DirectoryMovesOptions {
 interface Move {
   readonly partition: Partition;
   readonly future: UnifiedLog;
-  /** The future log had everything once, so that little is left to copy in the last step. */
+  /** The future log has caught up at least once, so little is left to copy in the final step. */
   wasLevel: boolean;
-  /** The controller was told of the new directory. */
+  /** The new directory has been reported to the controller. */
   isAnnounced: boolean;
 }
 
 const CHUNK_BYTES = 1024 * 1024;
-/** The most that is copied in the step in which the logs change places. */
+/** The maximum number of chunks copied in the final step, which swaps the logs. */
 const LAST_CHUNKS = 16;
-/** How often the loop checks for work while all logs are level or the quota is used up. */
+/** How often the loop checks for work while all future logs are caught up or the quota is exceeded. */
 const IDLE_MS = 100;
 const ANY_EPOCH = 0x7fff_ffff;
 
@@ -52,7 +51,7 @@ export class DirectoryMoves {
     this.#options = options;
   }
 
-  /** Returns a wire error code. A move to the directory in which the log already lies cancels a move. */
+  /** Starts a move and returns an error code. Moving a log to its current directory cancels a move in progress. */
   begin(partition: Partition, directoryPath: string): number {
     const { logs, logger } = this.#options;
     const directory = logs.directories.find(({ path }) => path === directoryPath);
@@ -74,7 +73,7 @@ export class DirectoryMoves {
     return ErrorCode.NONE;
   }
 
-  /** Continues a move that a stop of the broker has interrupted. */
+  /** Resumes a move that a broker shutdown interrupted. */
   resume(partition: Partition): void {
     const path = this.#options.logs.futures.takeInterrupted(partition.name);
     if (path !== null) this.begin(partition, path);
@@ -88,7 +87,10 @@ export class DirectoryMoves {
     this.#giveUpCopy(move);
   }
 
-  /** When the disk of the log itself has failed, the copy may be all that is left of the records. The next start finds it. */
+  /**
+   * If the current log's disk has failed, the copy may hold the only remaining records, so it is kept for the next
+   * start.
+   */
   #giveUpCopy({ partition, future }: Move): void {
     const { logs, logger } = this.#options;
     if (partition.log.health.failure === null) {
@@ -99,21 +101,23 @@ export class DirectoryMoves {
     logs.futures.leave(future);
   }
 
-  /** A log directory has failed: moves into it end. */
+  /** Cancels moves into a log directory that has failed. */
   directoryFailed(path: string): void {
     for (const { partition, future } of [...this.#moves.values()]) {
       if (future.directory === path || partition.isClosed) this.abandon(partition);
     }
   }
 
-  /** The metadata now names this directory for the replica. */
+  /** Called when the metadata assigns the replica to this directory. */
   assigned(partition: Partition, directoryId: Uuid): void {
     const move = this.#moves.get(partition);
     if (move === undefined || !move.wasLevel || move.future.directoryId !== directoryId) {
-      // The controller hears of one directory of a replica at a time: the new one may have had to give way.
+      // The controller is sent one directory per replica at a time, so another report may have replaced that of the
+      // move.
       const hasGivenWay =
         this.#correct(partition, directoryId) || (!move?.wasLevel && directoryId === partition.log.directoryId);
-      // While the metadata name the new one, it would be no news: it is announced behind the present one.
+      // While the metadata still names the new directory, reporting it changes nothing, so it is reported after the
+      // current one.
       if (move && hasGivenWay) move.isAnnounced = directoryId === move.future.directoryId;
       return;
     }
@@ -129,8 +133,8 @@ export class DirectoryMoves {
   }
 
   /**
-   * The controller is told of the true directory again: after a move that was cancelled when the controller had heard of
-   * it, and after a replica has left the ISR because its disk is full. False when there is nothing to correct.
+   * Reports the replica's real directory to the controller, after a move that was cancelled once already reported, or
+   * after the replica left the ISR because of a full disk. Returns false if there is nothing to correct.
    */
   #correct({ log, id }: Partition, directoryId: Uuid): boolean {
     const { logs, assignDirectory } = this.#options;
@@ -164,25 +168,24 @@ export class DirectoryMoves {
   }
 
   /**
-   * Copies one chunk, or begins to tell the controller of one log: a whole disk may be on the move, and requests are answered in
-   * between. False when there is nothing to do or the quota is used up.
+   * Copies one chunk or starts reporting one log to the controller. A whole disk may be moving, so requests are served
+   * between steps. Returns false if there is nothing to do or the quota is exceeded.
    */
   #copyNext(): boolean {
     for (const [partition, move] of this.#moves) {
       if (this.#options.quota.isExceeded) return false;
       if (!this.#advance(move)) continue;
-      // The others come first now.
+      // Move this entry to the end, so that the other moves go first.
       if (this.#moves.delete(partition)) this.#moves.set(partition, move);
       return true;
     }
     return false;
   }
 
-  /** True when there was something to do. */
+  /** Returns true if there was work to do. */
   #advance(move: Move): boolean {
     const { partition, future } = move;
-    // Records that a crash has taken from the log must first come from the leader: the future log would not know of the
-    // gap.
+    // Records lost in a crash must first be fetched from the leader, because the future log would not record the gap.
     if (partition.log.gapAt !== null) return false;
     try {
       const bytes = copyChunk(partition.log, future, this.#options.logger);
@@ -197,7 +200,7 @@ export class DirectoryMoves {
     }
   }
 
-  /** The controller is told of a directory only when everything up to this point is durable in it. */
+  /** Reports the new directory to the controller once everything copied so far is durable in it. */
   #announce(move: Move): void {
     move.isAnnounced = true;
     move.wasLevel = true;
@@ -208,13 +211,13 @@ export class DirectoryMoves {
         this.#options.assignDirectory(future.topicId, partition.id, future.directoryId);
       },
       () => {
-        // The move may have been called off, which ends its flush, and another one begun.
+        // The move may have been cancelled, which aborts its flush, and another one started.
         if (this.#moves.get(partition) === move) this.abandon(partition);
       },
     );
   }
 
-  /** False when too much is left for one step, in which the broker does nothing else. */
+  /** Copies the remaining records. Returns false if too much is left for one step, which blocks the broker. */
   #catchUp({ partition, future }: Move): boolean {
     partition.log.writeHeld();
     for (let chunk = 0; chunk < LAST_CHUNKS; chunk++) {
@@ -224,8 +227,9 @@ export class DirectoryMoves {
   }
 
   /**
-   * The quota has held the copy back while the controller was away, so that it has to become level once more. The new directory is
-   * announced again once the metadata name the present one: told of both at a time, the controller would have nothing to confirm.
+   * Postpones the swap: the quota slowed the copy while the controller was unavailable, so it must catch up again. The
+   * new directory is reported again only after the metadata names the current one. If both were reported together, the
+   * controller would have no change to confirm.
    */
   #postpone(move: Move): void {
     const { partition } = move;
@@ -236,8 +240,8 @@ export class DirectoryMoves {
   }
 
   /**
-   * Takes over the epochs and the offsets and renames the directory, in one step with the copy of the last records, which no append
-   * can interrupt.
+   * Copies the epochs and offsets and renames the directory. Runs in the same step as the final copy, so no append can
+   * intervene.
    */
   #switch({ partition, future }: Move): void {
     const { logs, logger } = this.#options;
@@ -252,14 +256,14 @@ export class DirectoryMoves {
     }
     partition.replaceLog(future);
     logger.info(`The log of ${partition.name} is in ${future.directory} now`);
-    // The checkpoints are written with the removal of the former log. What a full disk refuses now is written with the next flush.
+    // The checkpoints are written when the old log is removed. If the disk is full now, the next flush writes the
+    // epochs.
     future.writeEpochs().catch(() => {});
   }
 }
 
 /**
- * Copies a chunk to the future log, after a truncation to where the two agree. Returns the bytes copied; 0 when they
- * are level.
+ * Truncates the future log where it diverges, then copies a chunk. Returns the bytes copied, or 0 if it has caught up.
  */
 function copyChunk(from: UnifiedLog, to: UnifiedLog, logger: Logger): number {
   const { epoch, endOffset } = { epoch: to.latestEpoch, endOffset: to.logEndOffset };
@@ -271,7 +275,7 @@ function copyChunk(from: UnifiedLog, to: UnifiedLog, logger: Logger): number {
     to.truncateFullyAndStartAt(from.logStartOffset);
   }
   const bytes = to.logEndOffset < from.logEndOffset ? appendChunk(from, to) : 0;
-  // Records may be deleted also while nothing is left to copy.
+  // Records may be deleted even when there is nothing left to copy.
   to.updateHighWatermark(from.highWatermark);
   if (from.logStartOffset > to.logStartOffset) to.deleteRecordsBefore(from.logStartOffset, 'leader offset increment');
   return bytes;

@@ -1,4 +1,4 @@
-/** The broker's configuration of fetching as a follower. */
+/** The broker's replica fetcher settings. */
 import type { BrokerConfig } from '../../config/broker-config.ts';
 
 /** The settings of one fetch loop. */
@@ -7,15 +7,15 @@ export interface FetchSettings {
   readonly waitMaxMs: number;
   /** replica.fetch.min.bytes */
   readonly minBytes: number;
-  /** replica.fetch.max.bytes, which bounds one partition. */
+  /** replica.fetch.max.bytes, the limit per partition. */
   readonly maxBytes: number;
   /** replica.fetch.response.max.bytes */
   readonly responseMaxBytes: number;
-  /** replica.fetch.backoff.ms, the longest pause. The first pauses are shorter. */
+  /** replica.fetch.backoff.ms, the maximum backoff. The first retries wait less. */
   readonly backoffMs: number;
 }
 
-/** The settings of all fetchers together. */
+/** The settings shared by all fetchers. */
 export interface ReplicaFetcherSettings extends FetchSettings {
   /** num.replica.fetchers */
   readonly fetchers: number;

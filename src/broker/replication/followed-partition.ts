@@ -1,6 +1,4 @@
-/**
- * A partition in its fetcher: which leader epoch it follows, what was last requested for it, and its recent failures.
- */
+/** A partition's state in its fetcher: the leader epoch that it follows, its last request and its recent failures. */
 import type { Uuid } from '../../base/uuid.ts';
 import { type UnifiedLog, wholeEnd } from '../../storage/log/unified-log.ts';
 import type { Partition } from '../partition/partition.ts';
@@ -10,18 +8,18 @@ export class FollowedPartition {
   readonly topic: string;
   readonly topicId: Uuid;
   readonly id: number;
-  /** The epoch of the leader that is followed. It changes when the same leader begins a new epoch. */
+  /** The followed leader's epoch. It also changes when the same leader starts a new epoch. */
   leaderEpoch: number;
-  /** The offset that was last requested. An answer to any other request is outdated. */
+  /** The last requested offset. A response to any other request is stale. */
   askedOffset = -1;
   askedEpoch = -1;
-  /** The log start offset that the leader was last told. */
+  /** The log start offset last reported to the leader. */
   toldLogStart = -1;
-  /** How far the leader's high watermark was ahead at the last answer; null before the first one. */
+  /** The lag behind the leader's high watermark at the last response, or null before the first response. */
   lag: number | null = null;
-  /** The number of refusals in a row. */
+  /** The number of consecutive failures. */
   failures = 0;
-  /** The leader has a newer epoch than this broker knows: nothing is requested until the metadata brings it. */
+  /** The leader has a newer epoch than this broker knows. Fetching pauses until the metadata delivers it. */
   isFenced = false;
   /** The last problem that was logged. */
   #said = '';
@@ -43,7 +41,7 @@ export class FollowedPartition {
     return this.partition.name;
   }
 
-  /** The answer matches what this partition would request now. */
+  /** The last request still matches the partition's epoch and log end offset, so its response can be used. */
   get isAnswered(): boolean {
     return this.askedEpoch === this.leaderEpoch && this.askedOffset === wholeEnd(this.log);
   }
@@ -61,7 +59,7 @@ export class FollowedPartition {
     this.#said = '';
   }
 
-  /** True unless the same text was the last to be logged for this partition. */
+  /** Returns true unless this message was the last one logged for the partition. */
   isNews(text: string): boolean {
     if (this.#said === text) return false;
     this.#said = text;

@@ -1,4 +1,4 @@
-/** The requests of a follower to the broker that leads (Kafka's RemoteLeaderEndPoint), over a connection of its own. */
+/** Sends a follower's requests to a leader over a dedicated connection (Kafka's RemoteLeaderEndPoint). */
 import { type Address, addressText } from '../../network/address.ts';
 import { type Api, api } from '../../network/api.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
@@ -12,8 +12,8 @@ import type { Runtime } from '../../runtime/runtime.ts';
 const FETCH = api(fetchRequest, fetchResponse);
 const LIST_OFFSETS = api(listOffsetsRequest, listOffsetsResponse);
 /**
- * The first version with topic ids, in which a leader reports diverging epochs by itself, without OffsetForLeaderEpoch.
- * Every broker of a KRaft cluster is of Kafka 3.3 or newer and knows it.
+ * The first version with topic ids. In it the leader reports diverging epochs, so OffsetForLeaderEpoch is not needed.
+ * Every broker in a KRaft cluster is Kafka 3.3 or newer and supports it.
  */
 const OLDEST_FETCH = 13;
 /** The first version in which the leader's epoch is checked. */
@@ -32,7 +32,7 @@ export interface LeaderLinkOptions {
   readonly runtime: Runtime;
   readonly security: ChannelSecurity;
   readonly openLink?: OpenLink;
-  /** Undefined while the metadata has no address of the broker. */
+  /** Returns undefined while the metadata has no address for the broker. */
   readonly endpointOf: (brokerId: number) => Address | undefined;
   /** replica.socket.timeout.ms */
   readonly timeoutMs: number;
@@ -50,7 +50,7 @@ export class LeaderLink {
     this.#client = new NetworkClient({ ...options, connectTimeoutMs: timeoutMs, requestTimeoutMs: timeoutMs });
   }
 
-  /** Opens the connection unless it is open. Rejects when the broker cannot be reached. */
+  /** Opens the connection if necessary. Rejects if the broker is unreachable. */
   async open(): Promise<void> {
     if (this.#link?.isOpen) return;
     const { endpointOf, leaderId } = this.#options;
@@ -73,7 +73,7 @@ export class LeaderLink {
     return link.send(LIST_OFFSETS, version, { replicaId: nodeId, isolationLevel: 0, topics }, timeoutMs);
   }
 
-  /** Ends the connection; the next `open` makes another one. */
+  /** Closes the connection. The next `open` reconnects. */
   drop(): void {
     const link = this.#link;
     this.#link = null;
@@ -96,13 +96,13 @@ export class LeaderLink {
   }
 }
 
-/** Answers that are larger than this come while a replica catches up; their memory is freed afterwards. */
+/** Larger responses occur while a replica catches up. They get their own buffer, which is freed afterwards. */
 const KEPT_BYTES = 1024 * 1024;
 
 /**
- * Memory into which all answers are read, one after the other: each is in the logs before the next one is requested. A
- * buffer for each answer cost half of the CPU of three brokers under load, all of it in the garbage collector (35 full
- * collections instead of 2 for 200 MB, measured).
+ * A reusable buffer for all responses, each of which is appended before the next is requested. Allocating a buffer per
+ * response cost half the CPU of three brokers under load, all in garbage collection (measured: 35 full collections
+ * instead of 2 for 200 MB).
  */
 class AnswerBuffer {
   #bytes: Buffer = Buffer.allocUnsafeSlow(0);

@@ -1,6 +1,6 @@
 /**
- * Handles a follower's offset that the leader does not have. Either the follower is ahead of the leader's end, after an
- * unclean election, and is truncated to it; or it has fallen behind the leader's log start, and its log restarts there.
+ * Handles a fetch offset that is out of range on the leader. A follower ahead of the leader's log end offset, after an
+ * unclean election, truncates to it. A follower behind the leader's log start offset restarts its log there.
  */
 import { causeText, type Logger } from '../../base/logger.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
@@ -20,7 +20,7 @@ export interface OutOfRange {
   readonly logger: Logger;
 }
 
-/** Returns the partitions for which the leader had no answer, or whose logs could not be truncated. */
+/** Returns the partitions for which the leader returned no offset, or whose logs could not be truncated. */
 export async function resetOutOfRange(range: OutOfRange): Promise<FollowedPartition[]> {
   const refused: FollowedPartition[] = [];
   const behind: FollowedPartition[] = [];
@@ -29,7 +29,7 @@ export async function resetOutOfRange(range: OutOfRange): Promise<FollowedPartit
     else behind.push(one);
   });
   await askEach(range, { followed: behind, timestamp: EARLIEST, refused }, (one, leaderStart) => {
-    // What the leader has deleted as well is not missing, and the records behind that gap stay.
+    // Records that the leader has also deleted are not missing, so the records after the gap are kept.
     if (leaderStart <= wholeEnd(one.log) || one.log.closeGap(leaderStart)) return;
     startAtLeader(one, leaderStart, range.logger);
   });

@@ -1,10 +1,9 @@
 /**
- * One loop that fetches for all partitions that this broker follows at one leader: request, append the answer, repeat.
+ * The loop that fetches all partitions followed from one leader: send a request, append the response, repeat.
  *
- * Invariants: one request is under way at a time, and its answer is in the logs (and on the disk, where
- * `flush.messages` asks for that) before the next request reports it to the leader; an answer is used only for a
- * partition that still follows the same epoch and has the same log end. A failing partition does not affect the others.
- * The memory used is that of one answer.
+ * Invariants: one request is in flight at a time, and its records are in the logs (and on disk, if `flush.messages`
+ * requires it) before the next request acknowledges them. A response is used only for partitions whose leader epoch and
+ * log end offset are unchanged. A failing partition does not affect the others. Memory use is one response.
  */
 
 import { backoffMs } from '../../base/backoff.ts';
@@ -45,39 +44,41 @@ export interface ReplicaFetcherOptions {
   readonly settings: () => FetchSettings;
   readonly quota: FollowerQuota;
   /**
-   * Writes the recovery points after a log was truncated below its own. Resolves with the directories whose disks were
-   * full.
+   * Writes the recovery points after a log was truncated below its recovery point. Resolves with the directories that
+   * were full.
    */
   readonly checkpoint: () => Promise<ReadonlySet<string>>;
-  /** Truncated logs whose recovery point on the disk is still the higher one. All fetchers share this set. */
+  /** Truncated logs whose lowered recovery point has not been written yet. Shared by all fetchers. */
   readonly unwritten: WeakSet<UnifiedLog>;
 }
 
-/** How much the throttled partitions of all fetchers together may take (KIP-73). */
+/** The quota shared by the throttled partitions of all fetchers (KIP-73). */
 export interface FollowerQuota {
   readonly isExceeded: boolean;
   record(bytes: number): void;
 }
 
-/** Of messages from before Kafka 0.11, which have none. */
+/** The leader epoch given to messages from before Kafka 0.11, which have none. */
 const FIRST_EPOCH = 0;
 
 /**
- * The first pause after a refusal. It is short because a leader learns of its election a moment after its followers.
+ * The first backoff after an error. It is short because a leader may learn of its election just after its followers.
  */
 const FIRST_BACKOFF_MS = 20;
-/** Partitions that change their leader together do so within this time. */
+/** Partitions that change leader together do so within this time. */
 const HURRY_MS = 5;
-/** How long throttled partitions are left out of requests before the quota is checked again. */
+/** How long throttled partitions are omitted from requests before the quota is checked again. */
 const THROTTLED_MS = 100;
 const NO_RECORDS = Buffer.alloc(0);
 
-/** How long a partition is left out of requests after a full disk has refused its recovery point or its records. */
+/** How long a partition is omitted from requests after a full disk rejected its recovery point or its records. */
 const FULL_DISK_RETRY_MS = 500;
-/** How long the other partitions wait for the recovery points of truncated logs, so that one request asks for all. */
+/**
+ * How long other partitions wait for the recovery points of truncated logs, so that one request can include them all.
+ */
 const CHECKPOINT_MS = 50;
 
-/** The work that remains after all partitions of an answer were appended. */
+/** The work that remains after all partitions of a response have been appended. */
 interface Afterwards {
   /** Flushes that must finish before the next request. */
   readonly durable: { readonly followed: FollowedPartition; readonly flush: Promise<void> }[];
@@ -94,10 +95,10 @@ export class ReplicaFetcher {
   readonly #followed = new Map<Partition, FollowedPartition>();
   #isRunning = false;
   #stopped = false;
-  /** The number of requests in a row that got no answer from the leader. */
+  /** The number of consecutive requests that got no response from the leader. */
   #failures = 0;
   #pause: { readonly timer: TimerHandle; readonly end: () => void } | null = null;
-  /** A request is under way. The leader may hold it for replica.fetch.wait.max.ms. */
+  /** A request is in flight. The leader may delay it for replica.fetch.wait.max.ms. */
   #isAsking = false;
   #isTakenBack = false;
   #hurry: TimerHandle | null = null;
@@ -110,7 +111,7 @@ export class ReplicaFetcher {
     this.#requestRate = new RecentRate(options.runtime.clock.monotonicMs());
   }
 
-  /** Per second. */
+  /** Requests per second. */
   get requestRate(): number {
     return this.#requestRate.perSecond(this.#requestCount, this.#options.runtime.clock.monotonicMs()) ?? 0;
   }
@@ -119,7 +120,7 @@ export class ReplicaFetcher {
     return this.#followed.size;
   }
 
-  /** The number of records that the replica furthest behind lacked at its last answer. */
+  /** The largest lag of any partition at its last response, in records. */
   get maxLag(): number {
     let max = 0;
     for (const { lag } of this.#followed.values()) if (lag !== null && lag > max) max = lag;
@@ -135,11 +136,11 @@ export class ReplicaFetcher {
     if (this.#options.unwritten.has(followed.log)) this.#leaveOut([followed], FIRST_BACKOFF_MS);
     else this.#admit(followed);
     if (this.#session.size > 0) this.#wake();
-    // A partition's first leader has no records yet, so there is no hurry.
+    // A partition's first leader has no records yet, so the in-flight request need not be cancelled.
     if (leaderEpoch > 0) this.#hurryUp();
   }
 
-  /** After this call no answer changes the partition's log. */
+  /** After this call, no response changes the partition's log. */
   unfollow(partition: Partition): void {
     const followed = this.#followed.get(partition);
     if (followed === undefined) return;
@@ -147,10 +148,7 @@ export class ReplicaFetcher {
     this.#session.drop(followed);
   }
 
-  /**
-   * After this call the fetcher changes no log. Its loop ends by itself, once the closed connection has ended its
-   * request.
-   */
+  /** After this call the fetcher changes no log. The loop exits once closing the connection has aborted its request. */
   stop(): void {
     this.#stopped = true;
     for (const partition of [...this.#followed.keys()]) this.unfollow(partition);
@@ -171,8 +169,8 @@ export class ReplicaFetcher {
   }
 
   /**
-   * Takes back the request under way, because it does not name a partition that has just changed its leader and whose
-   * writes wait for all followers. A request can be taken back only by closing the connection.
+   * Cancels the in-flight request, because it omits a partition that has just changed leader and whose writes wait for
+   * all followers. The only way to cancel a request is to close the connection.
    */
   #hurryUp(): void {
     if (!this.#isAsking || this.#hurry !== null) return;
@@ -189,7 +187,7 @@ export class ReplicaFetcher {
   }
 
   async #run(): Promise<void> {
-    // Partitions that are added in the same turn of the event loop go with the first request.
+    // Wait one event-loop turn, so that partitions added together share the first request.
     await new Promise<void>((go) => this.#options.runtime.timers.soon(go));
     while (!this.#stopped && this.#session.size > 0) {
       try {
@@ -215,7 +213,7 @@ export class ReplicaFetcher {
     await this.#finish(this.#take(answer));
   }
 
-  /** Null when the request was taken back. */
+  /** Sends a fetch. Returns null if the request was cancelled. */
   async #ask(): Promise<FetchAnswer | null> {
     this.#isAsking = true;
     this.#isTakenBack = false;
@@ -284,8 +282,8 @@ export class ReplicaFetcher {
     const { recoveryPoint } = followed.log;
     try {
       const { gapAt } = followed.log;
-      // A log with a gap fetches from the gap on. Only now that the leader has the missing records is the log truncated
-      // there.
+      // A log with a gap fetches from the gap. It is truncated there only now that the leader is known to have the
+      // missing records.
       if (data.divergingEpoch.epoch < 0 && gapAt !== null) {
         this.#session.put(followed);
         if (hasNothingInGap(followed.log, data)) return;
@@ -336,7 +334,7 @@ export class ReplicaFetcher {
     if (durable !== null) after.durable.push({ followed, flush: durable });
     partition.metrics.replicationBytesIn += bytes;
     if (bytes > 0 && isThrottled(followed)) this.#options.quota.record(bytes);
-    // DeleteRecords waits for this log's start to move, which retention may have raised too.
+    // DeleteRecords on the leader waits for this log start offset, which retention may also have advanced.
     if (bytes > 0 || log.logStartOffset !== followed.toldLogStart) this.#session.put(followed);
     if (bytes === 0 && records.length > 0) {
       throw new KafkaError(ErrorCode.CORRUPT_MESSAGE, `${records.length} bytes came without a batch to append`);
@@ -354,9 +352,7 @@ export class ReplicaFetcher {
     if (after.durable.length > 0) await this.#settleFlushes(after.durable);
   }
 
-  /**
-   * A failed flush takes the log directory and its partitions offline. A full disk refuses the flush only for a while.
-   */
+  /** A failed flush takes the log directory and its partitions offline. On a full disk the flush is retried later. */
   async #settleFlushes(durable: Afterwards['durable']): Promise<void> {
     const ends = await Promise.allSettled(durable.map(({ flush }) => flush));
     const refused = durable.filter((_, i) => ends[i]?.status === 'rejected').map(({ followed }) => followed);
@@ -380,8 +376,8 @@ export class ReplicaFetcher {
   }
 
   /**
-   * After a leader was lost many logs are truncated while its disk and others are busy recovering. A checkpoint that takes
-   * seconds then must not hold up the partitions whose logs are whole: all their acks=all writes wait for this follower.
+   * After a leader fails, many logs are truncated while disks are busy recovering. A checkpoint may then take seconds
+   * and must not delay the untruncated partitions, whose acks=all writes all wait for this follower.
    */
   #settleCut(cut: readonly FollowedPartition[]): Promise<void> {
     for (const followed of cut) this.#session.drop(followed);
@@ -398,8 +394,8 @@ export class ReplicaFetcher {
   }
 
   /**
-   * Recovery trusts everything below the recovery point, so nothing may be appended before the lowered one is written.
-   * Partitions on a full disk are left out until it has room; the others continue. Returns those that may continue.
+   * Recovery trusts everything below the recovery point, so nothing may be appended until the lowered one is written.
+   * Partitions on a full disk are paused until there is space. Returns the partitions that may continue.
    */
   async #checkpoint(cut: readonly FollowedPartition[]): Promise<readonly FollowedPartition[]> {
     const full = await this.#options.checkpoint();
@@ -412,7 +408,7 @@ export class ReplicaFetcher {
     return written;
   }
 
-  /** Leaves these partitions out of the next requests, for longer with every refusal in a row. */
+  /** Omits these partitions from the next requests, with a backoff that grows on each consecutive failure. */
   #delay(refused: readonly FollowedPartition[]): void {
     const backoff = { firstMs: FIRST_BACKOFF_MS, maxMs: this.#options.settings().backoffMs };
     const groups = Map.groupBy(refused, (followed) => backoffMs(backoff, followed.failures));
@@ -422,7 +418,7 @@ export class ReplicaFetcher {
     }
   }
 
-  /** While the quota is used up, throttled replicas that are catching up wait. Replicas in sync continue. */
+  /** While the quota is exceeded, pauses throttled replicas that are catching up. In-sync replicas continue. */
   #holdBack(): void {
     const held = [...this.#session.members()].filter((followed) => followed.lag !== 0 && isThrottled(followed));
     if (held.length > 0) this.#leaveOut(held, THROTTLED_MS);
@@ -443,8 +439,8 @@ export class ReplicaFetcher {
   }
 
   /**
-   * A fetch tells the leader that everything before its offset is on the disk, where `flush.messages` asks for that.
-   * This includes records that were recovered after a crash, and records that this broker wrote while it led.
+   * With `flush.messages`, a fetch tells the leader that everything before its offset is on disk, so flush first. This
+   * includes records recovered after a crash and records that this broker wrote as leader.
    */
   #admit(followed: FollowedPartition): void {
     const { log } = followed;
@@ -463,7 +459,7 @@ export class ReplicaFetcher {
     );
   }
 
-  /** The leader refuses the whole request, mostly because it has dropped the session. */
+  /** Handles a top-level error, which usually means that the leader has evicted the session. */
   async #refusedWhole(code: number): Promise<void> {
     this.#session.refused();
     if (code === ErrorCode.FETCH_SESSION_ID_NOT_FOUND || code === ErrorCode.INVALID_FETCH_SESSION_EPOCH) return;
@@ -485,7 +481,7 @@ export class ReplicaFetcher {
     this.#failures = 0;
   }
 
-  /** Ends early when the metadata changes. */
+  /** Sleeps for the delay, or until the metadata changes. */
   #sleep(delayMs: number): Promise<void> {
     return new Promise((resolve) => {
       const end = () => {
@@ -510,7 +506,7 @@ function sessionKey(topicId: Uuid, partition: number): string {
   return `${topicId}:${partition}`;
 }
 
-/** The leader's cleaner has taken all that the gap could have held: what lies behind it stays. */
+/** Closes the gap if the leader's cleaner has removed every record in it. The records after the gap are kept. */
 function hasNothingInGap(log: UnifiedLog, data: PartitionAnswer): boolean {
   const records = (data.records as Buffer | null) ?? NO_RECORDS;
   return records.length >= BATCH_HEADER_BYTES && log.closeGap(baseOffsetAt(records, 0));
@@ -536,7 +532,7 @@ function isThrottled({ partition }: FollowedPartition): boolean {
   return throttled === 'all' || throttled.has(partition.id);
 }
 
-/** Errors that a leader answers while the metadata has not reached it or this broker yet. */
+/** Errors that are expected while new metadata has not yet reached the leader or this broker. */
 function isUsual(code: number): boolean {
   return (
     code === ErrorCode.NOT_LEADER_OR_FOLLOWER ||

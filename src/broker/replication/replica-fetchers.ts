@@ -1,6 +1,6 @@
 /**
- * The fetchers of a broker (Kafka's ReplicaFetcherManager): for each leader `num.replica.fetchers` loops, each over its
- * own connection. At most one of them fetches a partition; none does when this broker leads it or it has no leader.
+ * A broker's replica fetchers (Kafka's ReplicaFetcherManager): `num.replica.fetchers` loops per leader, each with its
+ * own connection. A partition has at most one fetcher, and none if this broker leads it or it has no leader.
  */
 import { javaHashCode } from '../../base/java/order.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -20,7 +20,7 @@ export interface ReplicaFetchersOptions {
   readonly logger: Logger;
   readonly security: ChannelSecurity;
   readonly openLink?: OpenLink;
-  /** The inter-broker address; undefined while the metadata has none. */
+  /** Returns a broker's inter-broker address, or undefined while the metadata has none. */
   readonly endpointOf: (brokerId: number) => Address | undefined;
   readonly brokerEpoch: () => number;
   /** The broker's current settings. */
@@ -30,7 +30,7 @@ export interface ReplicaFetchersOptions {
   readonly checkpoint: () => Promise<ReadonlySet<string>>;
 }
 
-/** What the metadata publisher tells of replicas that do not lead. */
+/** The interface through which the metadata publisher starts and stops following partitions. */
 export interface Followers {
   follow(partition: Partition, leaderId: number, leaderEpoch: number): void;
   unfollow(partition: Partition): void;
@@ -76,20 +76,20 @@ export class ReplicaFetchers implements Followers {
     if (running.fetcher.partitionCount === 0) this.#sweepLater();
   }
 
-  /** The number of records that the replica furthest behind its leader lacks; 0 when no partition is followed. */
+  /** The largest lag of any followed partition, in records, or 0 if there are none. */
   get maxLag(): number {
     let max = 0;
     for (const { fetcher } of this.#fetchers.values()) max = Math.max(max, fetcher.maxLag);
     return max;
   }
 
-  /** Requests per second of the loop that sends the fewest; 0 where nothing is followed. */
+  /** The lowest request rate of any fetcher, per second, or 0 if there are no fetchers. */
   get minRequestRate(): number {
     if (this.#fetchers.size === 0) return 0;
     return Math.min(...Array.from(this.#fetchers.values(), ({ fetcher }) => fetcher.requestRate));
   }
 
-  /** Moves partitions to other loops after a change of num.replica.fetchers. */
+  /** Redistributes partitions after num.replica.fetchers has changed. */
   resize(): void {
     for (const partition of [...this.#following.keys()]) {
       this.follow(partition, partition.leader, partition.leaderEpoch);
@@ -117,10 +117,7 @@ export class ReplicaFetchers implements Followers {
     return new ReplicaFetcher({ leaderId, fetcherId, leader, logger, ...shared });
   }
 
-  /**
-   * Partitions that move from one leader to another are removed one by one. Fetchers without partitions are stopped
-   * afterwards.
-   */
+  /** Stops idle fetchers after this turn, because partitions that change leader are removed one at a time. */
   #sweepLater(): void {
     if (this.#willSweep) return;
     this.#willSweep = true;
@@ -135,7 +132,7 @@ export class ReplicaFetchers implements Followers {
   }
 }
 
-/** Distributes the partitions of a topic over the fetchers in turn, as Kafka does. */
+/** Distributes a topic's partitions over the fetchers round-robin, as Kafka does. */
 function fetcherOf(partition: Partition, fetchers: number): number {
   return Math.abs((31 * javaHashCode(partition.topic) + partition.id) | 0) % fetchers;
 }

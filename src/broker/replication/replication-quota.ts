@@ -1,7 +1,6 @@
 /**
- * Limits the bytes that replication moves in a second (KIP-73): the bytes of the last windows, of which the current one
- * is unfinished, are held against a limit. Only replicas that a topic's `*.replication.throttled.replicas` names are
- * counted and throttled.
+ * Limits replication throughput (KIP-73). The rate is measured over a few recent windows, including the current partial
+ * one. Only replicas listed in a topic's `*.replication.throttled.replicas` are counted and throttled.
  */
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { ConfigResourceType, configsOf, type MetadataImage } from '../../metadata/image.ts';
@@ -9,9 +8,9 @@ import type { Clock } from '../../runtime/runtime.ts';
 
 export interface ReplicationQuotaOptions {
   readonly clock: Clock;
-  /** The currently configured bytes per second. */
+  /** Returns the current limit in bytes per second. */
   readonly limit: () => number;
-  /** `replication.quota.window.num`, the current one included. */
+  /** `replication.quota.window.num`, including the current window. */
   readonly windows: number;
   /** `replication.quota.window.size.seconds`. */
   readonly windowMs: number;
@@ -24,7 +23,7 @@ interface Sample {
 
 export class ReplicationQuota {
   readonly #options: ReplicationQuotaOptions;
-  /** The samples of the windows, oldest first. */
+  /** One sample per window, oldest first. */
   #samples: Sample[] = [];
 
   constructor(options: ReplicationQuotaOptions) {
@@ -40,7 +39,7 @@ export class ReplicationQuota {
     else this.#samples.push({ startMs: nowMs, bytes });
   }
 
-  /** More bytes were moved than the limit allows. */
+  /** The measured rate is above the limit. */
   get isExceeded(): boolean {
     const limit = this.#options.limit();
     if (limit >= Number.MAX_SAFE_INTEGER) return false;
@@ -67,7 +66,7 @@ export class ReplicationQuota {
   }
 }
 
-/** The partitions that `leader.` or `follower.replication.throttled.replicas` of a topic names for a broker. */
+/** The partitions that a topic's `leader.` or `follower.replication.throttled.replicas` lists for a broker. */
 export type ThrottledPartitions = 'all' | ReadonlySet<number>;
 
 const NONE: ThrottledPartitions = new Set();
@@ -88,7 +87,7 @@ export function isThrottled(throttled: ThrottledPartitions, partition: number): 
   return throttled === 'all' || throttled.has(partition);
 }
 
-/** The keys of the limits, which can only be set dynamically, and of the windows over which they are measured. */
+/** The config keys for the rate limits, which can only be set dynamically, and for their measurement windows. */
 const KEYS = {
   leader: {
     rate: 'leader.replication.throttled.rate',
@@ -109,7 +108,7 @@ const KEYS = {
 
 export type ThrottledSide = keyof typeof KEYS;
 
-/** This broker's quota for one side of replication. */
+/** Creates this broker's quota for one side of replication. */
 export function replicationQuota(
   side: ThrottledSide,
   of: { readonly clock: Clock; readonly config: BrokerConfig; readonly image: () => MetadataImage },
@@ -124,7 +123,7 @@ export function replicationQuota(
   });
 }
 
-/** The configured bytes per second of a broker: its own dynamic config, else that of all brokers. */
+/** Returns a broker's limit in bytes per second: its own dynamic config, or else the cluster-wide default. */
 export function throttledRate(image: MetadataImage, brokerId: number, side: ThrottledSide): number {
   const key = KEYS[side].rate;
   const { BROKER } = ConfigResourceType;

@@ -1,7 +1,7 @@
 /**
- * Which of the fetched records a member gets (Kafka's SharePartition.acquire): first those that are available again, then new
- * ones. A record that was delivered often comes with fewer and fewer others, and alone for the last time, so that one that
- * nobody can process does not take its neighbours with it.
+ * Decides which fetched records a member acquires (Kafka's SharePartition.acquire): first records available for
+ * redelivery, then new ones. A frequently redelivered record is sent with fewer and fewer others, and alone on its last
+ * attempt, so that one unprocessable record does not get its neighbours archived.
  */
 import type { FetchedBatch } from './fetched-batches.ts';
 import type { InFlight } from './in-flight.ts';
@@ -12,9 +12,9 @@ import type { Delivery, Lock, Span } from './span-list.ts';
 export interface AcquireWish {
   readonly lock: Lock;
   readonly maxRecords: number;
-  /** `record_limit`: never more than `maxRecords`. Otherwise whole batches are acquired, which may be more. */
+  /** `record_limit` mode: never exceed `maxRecords`. Otherwise whole batches are acquired, which may exceed it. */
   readonly isStrict: boolean;
-  /** New records are acquired in ranges of about this many, which clients acknowledge together. */
+  /** New records are acquired in ranges of about this size, which clients acknowledge together. */
   readonly batchSize: number;
   readonly deliveryLimit: number;
   readonly maxRecordLocks: number;
@@ -37,7 +37,7 @@ export function acquire(inFlight: InFlight, batches: readonly FetchedBatch[], wi
   return [...acquired, ...inFlight.acquireNew(ranges, wish.lock, wish.isStrict ? left : undefined)];
 }
 
-/** Counts what a member gets of the records that were delivered before. */
+/** Counts and limits the previously delivered records that a member acquires. */
 class Redelivery {
   left: number;
   #last: Delivery | null = null;
@@ -51,7 +51,7 @@ class Redelivery {
   take(run: Readonly<Span>): number {
     const { maxRecords, deliveryLimit } = this.#wish;
     const isWhole = !this.#wish.isStrict && run.delivery.isKnown;
-    // What was delivered together is delivered together again.
+    // Records that were delivered together are redelivered together.
     if (this.left <= 0 && !(isWhole && run.delivery === this.#last)) return 0;
     this.#last = run.delivery;
     const count = isWhole ? sizeOf(run) : Math.min(sizeOf(run), this.left);
@@ -79,12 +79,12 @@ function newRanges(inFlight: InFlight, batches: readonly FetchedBatch[], wish: A
   const firstOffset = Math.max(first.firstOffset, inFlight.nextOffset);
   const lastWanted = firstOffset + wish.maxRecords - 1;
   const last = fresh.find((batch) => batch.lastOffset >= lastWanted) ?? (fresh.at(-1) as FetchedBatch);
-  // Whole batches are under way, also where a member gets a part of the last one.
+  // Whole batches become in flight, even if the member acquires only part of the last one.
   const lastOffset = last.firstOffset <= lastWanted ? last.lastOffset : lastWanted;
   return wish.isStrict ? [{ firstOffset, lastOffset }] : split({ firstOffset, lastOffset }, fresh, wish.batchSize);
 }
 
-/** Cuts a range where a batch begins, once a part has `batchSize` offsets. */
+/** Splits a range at batch boundaries into parts of at least `batchSize` offsets. */
 function split({ firstOffset, lastOffset }: OffsetRange, batches: readonly FetchedBatch[], batchSize: number) {
   const ranges: OffsetRange[] = [];
   let from = firstOffset;
@@ -98,7 +98,7 @@ function split({ firstOffset, lastOffset }: OffsetRange, batches: readonly Fetch
   return ranges;
 }
 
-/** Takes the records of aborted transactions out of what was acquired. */
+/** Removes the records of aborted transactions from the acquired ranges. */
 export function withoutAborted(
   inFlight: InFlight,
   acquired: readonly AcquiredRange[],

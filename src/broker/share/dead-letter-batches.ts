@@ -1,6 +1,6 @@
 /**
- * What stands in a dead-letter topic (KIP-1191): for each record that a share group has given up one that names it in its
- * headers, with or without a copy of its key and value.
+ * Builds the contents of a dead-letter topic (KIP-1191): one record for each record that a share group gave up on, with
+ * headers that identify the original and optionally a copy of its key and value.
  */
 import type { ShareStateBatch } from '../../coordinator/share/persister.ts';
 import { forEachBatch, isControlAt, nextOffsetAt } from '../../protocol/batch/batch.ts';
@@ -11,7 +11,7 @@ import type { Partition } from '../partition/partition.ts';
 import type { OffsetRange } from './offset-range.ts';
 import { RecordState } from './record-state.ts';
 
-/** Records that share one fate. */
+/** A range of records that were given up for the same reason. */
 export interface GivenUpRange extends ShareStateBatch {
   readonly reason: string;
 }
@@ -19,14 +19,17 @@ export interface GivenUpRange extends ShareStateBatch {
 export interface GivenUpRecords {
   readonly groupId: string;
   readonly partition: Partition;
-  /** Ascending, at least one. They are written together, so that the batches of the partition are read once for all. */
+  /**
+   * At least one range, in ascending order. They are written together so that the partition's batches are read only
+   * once.
+   */
   readonly ranges: readonly GivenUpRange[];
 }
 
 const REJECTED = 'Offset rejected by client.';
 const DELIVERED_TOO_OFTEN = 'Offset delivery count exceeded the threshold.';
 
-/** The batches that go to the dead-letter topic, cut where the reason changes. All ranges ascend. */
+/** Returns the ranges for the dead-letter topic, split where the reason changes. All ranges are in ascending order. */
 export function givenUpRanges(
   batches: readonly ShareStateBatch[],
   rejected: readonly OffsetRange[],
@@ -56,7 +59,7 @@ export interface DeadLetterForm {
 
 const READ_BYTES = 1024 * 1024;
 
-/** One batch after the other, each as large as the topic permits. */
+/** Yields the dead-letter batches, each as large as the topic allows. */
 export function* deadLetterBatches(givenUp: GivenUpRecords, form: DeadLetterForm): Generator<Buffer> {
   const builder = new BatchBuilder();
   for (const letter of letters(givenUp, form)) {
@@ -76,7 +79,7 @@ function* letters(givenUp: GivenUpRecords, { hasCopies, nowMs }: DeadLetterForm)
   for (const range of givenUp.ranges) {
     for (let offset = range.firstOffset; offset <= range.lastOffset; offset++) {
       while (!next.done && next.value.offset < offset) next = originals.next();
-      // A compacted log may have lost the record.
+      // Compaction may have removed the record.
       const original = !next.done && next.value.offset === offset ? next.value : { key: null, value: null };
       const headers = headersOf(givenUp, range, offset);
       yield { key: original.key, value: original.value, timestamp: nowMs, headers };
@@ -92,7 +95,7 @@ function* recordsIn({ partition: { log }, ranges }: GivenUpRecords): Generator<R
   }
 }
 
-/** Returns the offset behind the last batch that was read. */
+/** Returns the offset after the last batch read. */
 function* recordsFrom(log: Partition['log'], from: number, lastOffset: number): Generator<RecordData, number> {
   let offset = from;
   while (offset <= lastOffset) {
@@ -108,7 +111,7 @@ function* recordsFrom(log: Partition['log'], from: number, lastOffset: number): 
   return offset;
 }
 
-/** Nothing where the log has lost the offset meanwhile, or cannot read it: a letter without a copy is better than none. */
+/** Returns no bytes if the offset is gone or unreadable. A dead letter without a copy is better than none. */
 function bytesAt(log: Partition['log'], offset: number): Buffer {
   try {
     return log.read(offset, READ_BYTES, { maxOffset: log.highWatermark, minOneBatch: true }).toBuffer();
@@ -118,7 +121,7 @@ function bytesAt(log: Partition['log'], offset: number): Buffer {
   }
 }
 
-/** None of a damaged batch. Consumers reject its records for that reason, and their letters have no copy. */
+/** Returns no records for a corrupt batch. Consumers reject such records, and their dead letters have no copy. */
 function readableRecords(bytes: Buffer, at: number): readonly RecordData[] {
   try {
     return readRecords(bytes, at);

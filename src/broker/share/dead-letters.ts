@@ -1,9 +1,9 @@
 /**
- * Writes what share groups give up into their dead-letter topics (KIP-1191; Kafka's ShareGroupDLQManager). A group names its
- * topic in `errors.deadletterqueue.topic.name`, and the topic has to permit it. A partition of this broker is written within
- * the process, others over the network.
+ * Writes records that share groups give up on to their dead-letter topics (KIP-1191; Kafka's ShareGroupDLQManager). A
+ * group sets `errors.deadletterqueue.topic.name`, and the topic must opt in. Local partitions are written in process,
+ * others over the network.
  *
- * Invariant: a topic that is wrong or cannot be written holds up no share group. That is logged, and the records count as
+ * Invariant: a misconfigured or unwritable topic never blocks a share group. The failure is logged and the records are
  * archived.
  */
 import { AssertionFailure } from '../../base/assert.ts';
@@ -31,7 +31,7 @@ export interface DeadLettersOptions {
   readonly requests: Pick<BrokerRequests, 'send'>;
 }
 
-/** The level of `share.version` that has dead-letter topics. */
+/** The first level of `share.version` that supports dead-letter topics. */
 const SINCE_SHARE_VERSION = 2;
 const PERMITTED_BY = 'errors.deadletterqueue.group.enable';
 const CREATE_TOPICS_VERSION = 7;
@@ -53,7 +53,7 @@ export class DeadLetters {
     return (features.get(SHARE_VERSION) ?? 0) >= SINCE_SHARE_VERSION && this.#topicOf(groupId) !== '';
   }
 
-  /** Resolves once the records are in the topic, or are not going to be. */
+  /** Resolves once the records have been written or the write has been abandoned. */
   async write(givenUp: GivenUpRecords): Promise<void> {
     const topic = this.#topicOf(givenUp.groupId);
     try {
@@ -100,7 +100,7 @@ export class DeadLetters {
     };
   }
 
-  /** Tries again while the topic is being created and its partitions move. */
+  /** Retries while the topic is being created or its leaders change. */
   async #produce(topic: string, sourcePartition: number, batch: Buffer): Promise<void> {
     const { timers } = this.#options.services.runtime;
     for (let failures = 0; ; failures++) {
@@ -147,7 +147,7 @@ export class DeadLetters {
     const nowMs = runtime.clock.nowMs();
     const { errorCode, lastOffset } = appendBatch(partition, batch, { allReplicas: true, allowZstd: true, nowMs });
     return new Promise((resolve, reject) => {
-      // Followers that are slow or gone must not hold up the group. Other brokers answer after that time, too.
+      // Slow or failed followers must not block the group. Remote brokers use the same timeout.
       const timer = runtime.timers.after(config['request.timeout.ms'], () => settle(ErrorCode.REQUEST_TIMED_OUT), {
         unref: true,
       });

@@ -1,4 +1,7 @@
-/** What a share group has to know of fetched batches: where they lie, and which are of aborted transactions. */
+/**
+ * The header information that a share group needs from fetched batches: their positions, and which belong to aborted
+ * transactions.
+ */
 import {
   baseOffsetAt,
   isControlAt,
@@ -11,15 +14,18 @@ import type { AbortedTransaction } from '../../storage/segment/transaction-index
 import type { OffsetRange } from './offset-range.ts';
 
 export interface FetchedBatch extends OffsetRange {
-  /** Behind the first batch of the fetched bytes. */
+  /** The byte position relative to the start of the fetched data. */
   readonly position: number;
   readonly size: number;
-  /** Negative for batches outside of transactions. */
+  /** Negative for non-transactional batches. */
   readonly producerId: number;
   readonly isControl: boolean;
 }
 
-/** The batches up to the one that holds `lastOffset`, or up to a damaged one that is not the first. Only headers are read. */
+/**
+ * Reads batch headers up to the batch containing `lastOffset`. Stops at a corrupt batch, and throws if that is the
+ * first.
+ */
 export function batchesOf(slice: FetchSlice, lastOffset: number): FetchedBatch[] {
   const batches: FetchedBatch[] = [];
   const visit = (bytes: Buffer, at: number, position: number, size: number): boolean => {
@@ -42,7 +48,7 @@ export function batchesOf(slice: FetchSlice, lastOffset: number): FetchedBatch[]
   return batches;
 }
 
-/** The batches whose records were taken back. A transaction ends with the next control batch of its producer. */
+/** Returns the batches of aborted transactions. A transaction ends at its producer's next control batch. */
 export function abortedBatches(
   batches: readonly FetchedBatch[],
   transactions: readonly AbortedTransaction[],
@@ -59,7 +65,7 @@ export function abortedBatches(
   });
 }
 
-/** The part of the fetched bytes that holds the range. */
+/** Returns the part of the fetched data that contains the range. */
 export function sliceOf(slice: FetchSlice, batches: readonly FetchedBatch[], range: OffsetRange): FetchSlice {
   const held = batches.filter(
     ({ firstOffset, lastOffset }) => lastOffset >= range.firstOffset && firstOffset <= range.lastOffset,

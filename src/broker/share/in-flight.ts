@@ -1,8 +1,9 @@
 /**
- * The records of a share partition that are under way, from the start offset to the next offset that was never delivered.
+ * The in-flight records of a share partition, from the start offset to the first offset never delivered.
  *
- * Invariants: a record belongs to one member at most. What a member says of its records holds once the share coordinator has
- * it (`settle`); until then nobody else gets them. Pure bookkeeping: it reads no log, writes nothing and has no clock.
+ * Invariants: a record is held by at most one member. An acknowledgement takes effect once the share coordinator has
+ * persisted it (`settle`); until then no other member gets the records. This class only does bookkeeping: it has no
+ * log, writes nothing and has no clock.
  */
 import type { ShareStateBatch } from '../../coordinator/share/persister.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -12,31 +13,31 @@ import { AcknowledgeType, isTerminal, RecordState } from './record-state.ts';
 import { type Change, type Lock, type Span, SpanList } from './span-list.ts';
 
 export interface AcknowledgementBatch extends OffsetRange {
-  /** One for all offsets, or one for each. */
+  /** Either one type for all offsets or one per offset. */
   readonly acknowledgeTypes: readonly number[];
 }
 
 export interface AcknowledgingMember {
   readonly memberId: string;
   readonly deliveryLimit: number;
-  /** For the records that the member keeps for longer; null where the group does not allow that. */
+  /** The lock for renewed records, or null if the group does not allow renewal. */
   readonly renewed: Lock | null;
 }
 
 const FREE = { lock: null, change: null, nextState: RecordState.AVAILABLE };
 
 export class InFlight {
-  /** What becomes of records that are given up: ARCHIVED, or ARCHIVING where they go to a dead-letter topic first. */
+  /** The next state of records that are given up: ARCHIVED, or ARCHIVING if they go to a dead-letter topic first. */
   givenUpAs: number = RecordState.ARCHIVED;
   readonly #spans = new SpanList();
   #startOffset: number;
   #nextOffset: number;
-  /** False only where no record can be delivered again. */
+  /** False only if no record is available for redelivery. */
   #mayBeAvailable = true;
 
   /**
-   * `batches` is what the share coordinator knows. The records between them were delivered, and lost their locks with the
-   * leader before.
+   * `batches` is the state persisted by the share coordinator. Records between the batches were delivered, and their
+   * locks were lost with the previous leader.
    */
   constructor(startOffset: number, batches: readonly ShareStateBatch[]) {
     this.#startOffset = startOffset;
@@ -59,7 +60,7 @@ export class InFlight {
     return this.#nextOffset - this.#startOffset;
   }
 
-  /** The records that are on their way to the dead-letter topic. */
+  /** The records that are being written to the dead-letter topic. */
   get archiving(): ShareStateBatch[] {
     const archiving = [...this.#spans].filter(({ state }) => state === RecordState.ARCHIVING);
     return archiving.map(({ firstOffset, lastOffset, state: deliveryState, deliveryCount }) => {
@@ -71,7 +72,7 @@ export class InFlight {
     return this.#spans.length;
   }
 
-  /** Members hold records, or some are on their way to the dead-letter topic. */
+  /** Some records are acquired or are being written to the dead-letter topic. */
   get isBusy(): boolean {
     for (const { state } of this.#spans) {
       if (state === RecordState.ACQUIRED || state === RecordState.ARCHIVING) return true;
@@ -79,7 +80,7 @@ export class InFlight {
     return false;
   }
 
-  /** How many records behind the start offset are finished, with those whose end is being written. */
+  /** The number of completed records after the start offset, including those whose completion is being persisted. */
   get completeCount(): number {
     let count = 0;
     for (const span of this.#spans) {
@@ -88,7 +89,7 @@ export class InFlight {
     return count;
   }
 
-  /** Where the next fetch reads: at records that are available again, else behind all that were delivered. */
+  /** The offset of the next fetch: the first record available for redelivery, or else the first never delivered. */
   get fetchOffset(): number {
     if (!this.#mayBeAvailable) return this.#nextOffset;
     for (const span of this.#spans) if (isAvailable(span)) return span.firstOffset;
@@ -96,7 +97,7 @@ export class InFlight {
     return this.#nextOffset;
   }
 
-  /** When the next lock ends; null where none is held. While records are being changed their locks do not count. */
+  /** When the next lock expires, or null if there is none. Locks of records with a pending change are ignored. */
   get nextExpiryMs(): number | null {
     let earliest = Number.POSITIVE_INFINITY;
     for (const span of this.#spans) {
@@ -106,7 +107,8 @@ export class InFlight {
   }
 
   /**
-   * Gives a member records in the range that are available again. `take` says how many of each run, and ends it with 0.
+   * Acquires available records in the range for redelivery. `take` returns how many of each run to acquire, or 0 to
+   * stop.
    */
   acquire(range: OffsetRange, lock: Lock, take: (run: Readonly<Span>) => number): AcquiredRange[] {
     const acquired: AcquiredRange[] = [];
@@ -125,8 +127,8 @@ export class InFlight {
   }
 
   /**
-   * Gives a member records that were never delivered, up to `most` of each range; the others of the range are available. At
-   * offsets before them that are left out there is no record.
+   * Acquires records that were never delivered, up to `most` per range; the rest of each range becomes available.
+   * Skipped offsets before the ranges have no records.
    */
   acquireNew(ranges: readonly OffsetRange[], lock: Lock, most = Number.POSITIVE_INFINITY): AcquiredRange[] {
     const [first] = ranges;
@@ -142,7 +144,7 @@ export class InFlight {
     });
   }
 
-  /** The member was not given these records after all. */
+  /** Undoes the acquisition of records that were not sent to the member. */
   withdraw(ranges: readonly OffsetRange[]): void {
     for (const range of ranges) {
       this.#spans.change(range, isHeld, (span) => {
@@ -152,14 +154,19 @@ export class InFlight {
     this.#mayBeAvailable = true;
   }
 
-  /** Records of this state exist no more: a compacted log has lost them, or their transaction was aborted. */
+  /**
+   * Archives the records in this state, for example because compaction removed them or their transaction was aborted.
+   */
   archive(range: OffsetRange, state: number): void {
     const isWanted = (span: Span) => span.state === state && span.change === null;
     this.#spans.change(range, isWanted, (span) => Object.assign(span, { ...FREE, state: RecordState.ARCHIVED }));
     this.#advance();
   }
 
-  /** Notes what a member says of its records. Where one of them is not its own, nothing is noted and an error is thrown. */
+  /**
+   * Records a member's acknowledgements as a pending change. If the member does not hold every record, throws and
+   * changes nothing.
+   */
   acknowledge(batches: readonly AcknowledgementBatch[], member: AcknowledgingMember): Change {
     const change = emptyChange();
     const renewals: OffsetRange[] = [];
@@ -182,7 +189,7 @@ export class InFlight {
     return this.#complete(change);
   }
 
-  /** A member has gone, which ends this delivery of its records. */
+  /** Releases the records of a member that has left, which ends their current delivery attempt. */
   release(memberId: string, deliveryLimit: number): Change {
     const change = emptyChange();
     for (const span of [...this.#spans]) {
@@ -193,7 +200,7 @@ export class InFlight {
     return this.#complete(change);
   }
 
-  /** The share coordinator has the change, or could not take it: then the records are the member's as before. */
+  /** Applies a change that the share coordinator has persisted. If the write failed, the member keeps the records. */
   settle(change: Change, isWritten: boolean): void {
     const isOfChange = (span: Span) => span.change === change;
     this.#spans.change(change, isOfChange, (span) => {
@@ -204,7 +211,7 @@ export class InFlight {
     this.#advance();
   }
 
-  /** Ends the locks whose time is over, and returns what becomes of their records. */
+  /** Releases expired locks and returns the new state of their records. */
   expire(nowMs: number, deliveryLimit: number): ShareStateBatch[] {
     const ended: ShareStateBatch[] = [];
     for (const span of [...this.#spans]) {
@@ -221,7 +228,7 @@ export class InFlight {
     return ended;
   }
 
-  /** The log has lost all records below the offset, whatever their state. */
+  /** Drops all records below the offset, whatever their state, because the log no longer has them. */
   moveStart(offset: number): void {
     if (offset <= this.#startOffset) return;
     for (let { first } = this.#spans; first !== undefined && first.firstOffset < offset; first = this.#spans.first) {
@@ -251,7 +258,7 @@ export class InFlight {
     }
   }
 
-  /** Adds the offsets from the next one to before `offset`, none of which was delivered. */
+  /** Adds the offsets from the next offset up to, but excluding, `offset`, as never delivered. */
   #fill(offset: number, as: Pick<Span, 'state' | 'delivery'>): void {
     const firstOffset = this.#nextOffset;
     if (offset <= firstOffset) return;
@@ -264,7 +271,7 @@ export class InFlight {
     this.#nextOffset = span.lastOffset + 1;
   }
 
-  /** False where all offsets of the batch are finished and forgotten. */
+  /** Returns false if all offsets of the batch are already completed and forgotten. */
   #reaches({ firstOffset, lastOffset }: OffsetRange): boolean {
     if (lastOffset < this.#startOffset) return false;
     if (this.#spans.length === 0) {
@@ -308,7 +315,7 @@ export class InFlight {
     return isFinal ? this.givenUpAs : RecordState.AVAILABLE;
   }
 
-  /** The start offset moves behind what is finished. */
+  /** Advances the start offset past completed records. */
   #advance(): void {
     let { first } = this.#spans;
     while (first !== undefined && first.change === null && isTerminal(first.state)) {
@@ -330,10 +337,10 @@ function emptyChange(): Change {
 
 const isAvailable = (span: Span): boolean => span.state === RecordState.AVAILABLE;
 
-/** Acquired, and its member has not said anything yet. */
+/** The records are acquired and not yet acknowledged. */
 const isHeld = (span: Span): boolean => span.state === RecordState.ACQUIRED && span.change === null;
 
-/** Neighbouring offsets of which the member says the same. */
+/** Yields runs of adjacent offsets with the same acknowledge type. */
 export function* runsOf({ firstOffset, lastOffset, acknowledgeTypes }: AcknowledgementBatch) {
   if (acknowledgeTypes.length === 1) {
     yield { firstOffset, lastOffset, type: acknowledgeTypes[0] as number };

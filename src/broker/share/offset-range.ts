@@ -1,10 +1,10 @@
-/** Runs of offsets, both ends included, as the protocol of share groups names them. */
+/** Inclusive offset ranges, as used by the share group protocol. */
 export interface OffsetRange {
   readonly firstOffset: number;
   readonly lastOffset: number;
 }
 
-/** As answers to ShareFetch name them. */
+/** A range as listed in a ShareFetch response. */
 export interface AcquiredRange extends OffsetRange {
   readonly deliveryCount: number;
 }
@@ -13,7 +13,7 @@ export function sizeOf({ firstOffset, lastOffset }: OffsetRange): number {
   return lastOffset - firstOffset + 1;
 }
 
-/** The parts of a range that lie outside of another one. */
+/** Returns the parts of a range that are outside another range. */
 export function outside<Range extends OffsetRange>(range: Range, other: OffsetRange): Range[] {
   if (range.lastOffset < other.firstOffset || range.firstOffset > other.lastOffset) return [range];
   const parts: Range[] = [];
@@ -22,7 +22,7 @@ export function outside<Range extends OffsetRange>(range: Range, other: OffsetRa
   return parts;
 }
 
-/** What two ranges have in common; null where there is nothing. */
+/** Returns the intersection of two ranges, or null if they are disjoint. */
 export function overlap(one: OffsetRange, other: OffsetRange): OffsetRange | null {
   const firstOffset = Math.max(one.firstOffset, other.firstOffset);
   const lastOffset = Math.min(one.lastOffset, other.lastOffset);

@@ -1,16 +1,18 @@
-/** What becomes of the records of a share group, in the numbers of the protocol and of the share coordinator's records. */
+/**
+ * Record states and acknowledge types of share groups, numbered as in the protocol and the share coordinator's records.
+ */
 
 /** Kafka's RecordState. */
 export const RecordState = {
   AVAILABLE: 0,
   ACQUIRED: 1,
   ACKNOWLEDGED: 2,
-  /** Given up, and on its way to the dead-letter topic. */
+  /** Given up, and being written to the dead-letter topic. */
   ARCHIVING: 3,
   ARCHIVED: 4,
 } as const;
 
-/** What a consumer says of an acquired offset (KIP-932, and KIP-1222 for RENEW). */
+/** How a consumer acknowledges an acquired offset (KIP-932, and KIP-1222 for RENEW). */
 export const AcknowledgeType = {
   /** There is no record at this offset. */
   GAP: 0,
@@ -20,7 +22,7 @@ export const AcknowledgeType = {
   RENEW: 4,
 } as const;
 
-/** The record is finished, whatever its outcome. */
+/** Reports whether the record is complete, whatever its outcome. */
 export function isTerminal(state: number): boolean {
   return state === RecordState.ACKNOWLEDGED || state === RecordState.ARCHIVED;
 }

@@ -1,6 +1,6 @@
 /**
- * The share coordinator of another broker. One request of each API and group is under way at a time, and what comes
- * meanwhile goes into the next one.
+ * A client for the share coordinator on another broker. One request per API and group is in flight at a time;
+ * operations that arrive meanwhile are batched into the next.
  */
 import type {
   SharePartitionKey,
@@ -54,7 +54,7 @@ interface ByTopic<Partition> {
   readonly partitions: readonly Partition[];
 }
 
-/** Version 0 of the request has no count. */
+/** Version 0 of the request has no delivery complete count. */
 type WrittenState = Omit<ShareStateChange, 'deliveryCompleteCount'> & { readonly deliveryCompleteCount?: number };
 
 type StateApi<Fields, Answer> = BrokerApi<
@@ -72,7 +72,7 @@ interface Question<Fields, Answer> {
 export class RemoteShareCoordinator implements SharePersister {
   readonly #brokerId: number;
   readonly #requests: Pick<BrokerRequests, 'send'>;
-  /** What waits for the request under way, by API and group. */
+  /** Operations queued behind the in-flight request, by API and group. */
   readonly #waiting = new Map<string, Question<unknown, unknown>[]>();
 
   constructor(brokerId: number, requests: Pick<BrokerRequests, 'send'>) {
@@ -121,7 +121,7 @@ export class RemoteShareCoordinator implements SharePersister {
     questions: Map<string, Question<Fields, Answer>[]>,
     name: string,
   ): Promise<void> {
-    // All that is asked in this turn goes into the first request.
+    // Yield first, so that all operations of this turn share the first request.
     await null;
     for (;;) {
       const waiting = questions.get(name) ?? [];
@@ -165,7 +165,7 @@ function settle<Answer>(question: Question<unknown, Answer> | undefined, answer:
   else question?.reject(new KafkaError(errorCode, errorMessage ?? errorName(errorCode)));
 }
 
-/** An answer names its partitions, so that a request has each of them only once. */
+/** Responses are matched by partition, so a request may contain each partition only once. */
 function split<Fields, Answer>(waiting: readonly Question<Fields, Answer>[]) {
   const batch = new Map<string, Question<Fields, Answer>>();
   const rest: Question<Fields, Answer>[] = [];

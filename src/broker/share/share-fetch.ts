@@ -1,6 +1,6 @@
 /**
- * A member's fetch: it gets records of the partitions of its session as soon as there are enough, and waits for them like
- * any other fetch. Its partitions take turns, so that one that is always full does not keep the others waiting.
+ * A member's share fetch: acquires records from the session's partitions once enough are available, and otherwise waits
+ * like any other fetch. Partitions are rotated, so that a busy one does not starve the others.
  */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -19,7 +19,7 @@ import type { SharePartition } from './share-partition.ts';
 
 export interface ShareFetchWish {
   readonly memberId: string;
-  /** In the order in which they are served. */
+  /** The partitions, in the order in which they are served. */
   readonly partitions: readonly SharePartition[];
   readonly settings: ShareGroupSettings;
   readonly maxWaitMs: number;
@@ -35,11 +35,11 @@ export interface SharedRecords {
   readonly from: SharePartition;
   readonly errorCode: number;
   readonly acquired: readonly AcquiredRange[];
-  /** Null where nothing was acquired. */
+  /** Null if nothing was acquired. */
   readonly records: RecordsSource | null;
 }
 
-/** What of a partition could be delivered. */
+/** The data that could be delivered from one partition. */
 interface Look {
   readonly from: SharePartition;
   readonly inFlight: InFlight;
@@ -52,7 +52,7 @@ export interface ShareFetchWorld {
   onConnectionClosed(run: () => void): () => void;
 }
 
-/** Resolves to what the member gets; with nothing once its time is over. */
+/** Resolves with the records that the member acquired, or with none on timeout. */
 export function fetchShared(
   wish: ShareFetchWish,
   { timers, onConnectionClosed }: ShareFetchWorld,
@@ -75,7 +75,7 @@ export function fetchShared(
   });
 }
 
-/** `wait` until there is news; `again` where everything that was read belongs to aborted transactions. */
+/** Returns `wait` to wait for a change, or `again` if everything read belonged to aborted transactions. */
 function attempt(wish: ShareFetchWish, isFinal: boolean): readonly SharedRecords[] | 'wait' | 'again' {
   const failed: SharedRecords[] = [];
   const looks = lookAtPartitions(wish, failed);
@@ -119,7 +119,7 @@ function lookAt(from: SharePartition, maxBytes: number, isCommittedOnly: boolean
   return { from, inFlight, slice, aborted };
 }
 
-/** Acquires records until the member has as many as it wants. */
+/** Acquires records up to the member's limit. */
 function share(wish: ShareFetchWish, looks: readonly Look[]): SharedRecords[] {
   const shared: SharedRecords[] = [];
   let left = wish.maxRecords;
@@ -133,7 +133,7 @@ function share(wish: ShareFetchWish, looks: readonly Look[]): SharedRecords[] {
   return shared;
 }
 
-/** The headers of the batches are read here, of which a damaged one fails its partition alone. */
+/** Batch headers are read here. A corrupt header fails only its own partition. */
 function shareOrFail(wish: ShareFetchWish, look: Look): SharedRecords | null {
   try {
     return shareOf(wish, look);

@@ -1,20 +1,20 @@
-/** The settings of a share group that concern the leaders of its partitions: the broker's, and the group's own. */
+/** The share group settings that partition leaders use, from the broker's and the group's configs. */
 import { isoDurationMs } from '../../base/iso-duration.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { ConfigResourceType, configsOf, type MetadataImage } from '../../metadata/image.ts';
 
-/** Where a group begins to read: `durationMs` before now, or at one end of the log. */
+/** Where a group starts reading: at either end of the log, or `durationMs` before now. */
 export type ShareOffsetReset = 'earliest' | 'latest' | { readonly durationMs: number };
 
 export interface ShareGroupSettings {
   readonly lockDurationMs: number;
-  /** How often a record is delivered before it is given up. */
+  /** How many times a record is delivered before it is given up. */
   readonly deliveryLimit: number;
-  /** How many records of a partition may be under way. */
+  /** The maximum number of in-flight records per partition. */
   readonly maxRecordLocks: number;
   /** `share.isolation.level=read_committed`. */
   readonly isCommittedOnly: boolean;
-  /** Members may keep records for longer (KIP-1222). */
+  /** Members may renew their record locks (KIP-1222). */
   readonly mayRenew: boolean;
   readonly offsetReset: ShareOffsetReset;
 }
@@ -50,7 +50,7 @@ export function shareGroupSettings(config: BrokerConfig, image: MetadataImage, g
   };
 }
 
-/** The form was checked when the config was set. */
+/** The format was validated when the config was set. */
 function offsetReset(text: string): ShareOffsetReset {
   if (text === 'earliest' || text === 'latest') return text;
   return { durationMs: isoDurationMs(text.slice(text.indexOf(':') + 1)) };

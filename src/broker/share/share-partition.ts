@@ -1,9 +1,9 @@
 /**
- * One partition as a share group reads it (Kafka's SharePartition): what is under way, the locks of its members with one
- * timer for all of them, and the share coordinator, which hears of every change before it is answered.
+ * One share group's view of a partition (Kafka's SharePartition): the in-flight records and the members' locks, with
+ * one timer for all locks. Every change is persisted with the share coordinator before the response is sent.
  *
- * It lives as long as this broker leads the partition in one epoch. Once it is closed it changes nothing any more, and whoever
- * leads next begins with what the share coordinator knows.
+ * An instance lives for one leader epoch. Once closed it changes nothing, and the next leader starts from the share
+ * coordinator's state.
  */
 import type { SharePartitionKey, SharePersister, ShareStateBatch } from '../../coordinator/share/persister.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -26,15 +26,15 @@ export interface SharePartitionOptions {
   readonly persister: SharePersister;
   readonly clock: Clock;
   readonly timers: Timers;
-  /** Left out where records that are given up go nowhere. */
+  /** Omitted if there are no dead-letter topics. */
   readonly deadLetters?: Pick<DeadLetters, 'isWanted' | 'write'>;
-  /** Those of the group, as of now. */
+  /** Returns the group's current settings. */
   readonly settings: () => ShareGroupSettings;
-  /** Where the group begins to read when it has not read this partition before. */
+  /** Returns the start offset for a group that has not read this partition before. */
   readonly initialOffset: () => number;
-  /** A member of the group has a session at this broker. */
+  /** Reports whether any member of the group has a session on this broker. */
   readonly hasMembers: () => boolean;
-  /** This state is out of date, of no more use, or could not be loaded. */
+  /** Called when this state is stale, no longer needed, or could not be loaded. */
   readonly onClosed: (sharePartition: SharePartition) => void;
 }
 
@@ -58,12 +58,12 @@ export class SharePartition implements Wakeable {
     void this.#load();
   }
 
-  /** Null while the share coordinator is asked. */
+  /** Null while the state is being loaded from the share coordinator. */
   get inFlight(): InFlight | null {
     return this.#inFlight;
   }
 
-  /** A wire error code where this state is out of date, which ends it. */
+  /** Returns an error code, and closes this share partition, if its state is stale. */
   check(): number {
     const lost = this.partition.checkLeader(this.leaderEpoch);
     if (lost !== ErrorCode.NONE) this.close(clientCode(lost));
@@ -71,8 +71,8 @@ export class SharePartition implements Wakeable {
   }
 
   /**
-   * Without members that fetch here the state is the share coordinator's alone, where it may be altered. It ends here once no
-   * record is held or on its way to the dead-letter topic, and the share coordinator knows everything.
+   * Closes this share partition if no member fetches here, no record is acquired or being archived, and all changes are
+   * persisted. The share coordinator then has the only copy of the state, where it can be altered.
    */
   closeWithoutMembers(): void {
     if (this.#options.hasMembers()) return;
@@ -80,20 +80,20 @@ export class SharePartition implements Wakeable {
     if (isIdle) this.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }
 
-  /** There is something to deliver, as far as the limit of records under way allows. */
+  /** Records can be acquired without exceeding the limit on in-flight records. */
   get canAcquire(): boolean {
     const inFlight = this.#inFlight;
     if (inFlight === null) return false;
     return inFlight.fetchOffset < inFlight.nextOffset || inFlight.size < this.#options.settings().maxRecordLocks;
   }
 
-  /** A lock for records that a member gets now. */
+  /** Creates a lock for records that a member acquires now. */
   newLock(memberId: string): Lock {
     const { clock, settings } = this.#options;
     return { memberId, untilMs: clock.monotonicMs() + settings().lockDurationMs };
   }
 
-  /** Locks were given out: the timer has to know. */
+  /** Starts the lock expiry timer. Call this after granting locks. */
   watchLocks(): void {
     if (this.#timer !== null || this.#inFlight === null || this.#closedWith !== ErrorCode.NONE) return;
     const { nextExpiryMs } = this.#inFlight;
@@ -103,13 +103,13 @@ export class SharePartition implements Wakeable {
     this.#timer = timers.after(delayMs, () => this.#expire(), { unref: true });
   }
 
-  /** The records did not leave the broker: others may have them at once. */
+  /** Releases records that were not sent, so that other members can acquire them immediately. */
   withdraw(acquired: readonly OffsetRange[]): void {
     this.#inFlight?.withdraw(acquired);
     wakeAll(this);
   }
 
-  /** Resolves once the share coordinator has what the member says of its records. */
+  /** Resolves once the share coordinator has persisted the member's acknowledgements. */
   async acknowledge(memberId: string, batches: readonly AcknowledgementBatch[]): Promise<void> {
     const inFlight = this.#checked();
     this.#chooseEnd(inFlight);
@@ -123,7 +123,7 @@ export class SharePartition implements Wakeable {
     this.#giveUp(change.batches, rejected);
   }
 
-  /** The member's session has ended: others get its records. */
+  /** Releases the records of a member whose session has ended. */
   async release(memberId: string): Promise<void> {
     if (this.check() !== ErrorCode.NONE || this.#inFlight === null) return;
     this.#chooseEnd(this.#inFlight);
@@ -154,12 +154,14 @@ export class SharePartition implements Wakeable {
       if (this.check() !== ErrorCode.NONE) return;
       this.#stateEpoch = state.stateEpoch;
       const startOffset = state.startOffset === -1 ? this.#options.initialOffset() : state.startOffset;
-      // After a power cut or an unclean election the log may end earlier: what it gets from there on is new to the group.
+      // After a power failure or an unclean election the log may be shorter. Records appended from there on are new to
+      // the group.
       const { logEndOffset } = this.partition.log;
       const lost = { firstOffset: logEndOffset, lastOffset: Number.MAX_SAFE_INTEGER };
       const known = state.stateBatches.flatMap((batch) => outside(batch, lost));
       this.#inFlight = new InFlight(Math.min(startOffset, logEndOffset), known);
-      // Chosen once: `latest` would be another offset for the next leader, behind records that nobody had.
+      // Persist the initial offset. Otherwise the next leader would resolve `latest` again and skip undelivered
+      // records.
       if (state.startOffset === -1) this.#writeBehind([]);
       this.#resumeArchiving(this.#inFlight.archiving);
       wakeAll(this);
@@ -188,13 +190,13 @@ export class SharePartition implements Wakeable {
     const { clock, settings } = this.#options;
     this.#chooseEnd(this.#inFlight);
     const ended = this.#inFlight.expire(clock.monotonicMs(), settings().deliveryLimit);
-    // The next member gets them now.
+    // The records become available immediately, without waiting for the write.
     if (ended.length > 0) this.#writeBehind(ended);
     this.#giveUp(ended);
     this.#noteNews();
   }
 
-  /** Nothing waits for this write. When it fails, the share coordinator hears of the records with their next change. */
+  /** Persists in the background. If the write fails, the records' next change updates the share coordinator. */
   #writeBehind(batches: readonly ShareStateBatch[]): void {
     const written = this.#writer.write(batches).catch(() => undefined);
     void written.then(() => this.closeWithoutMembers());
@@ -205,7 +207,10 @@ export class SharePartition implements Wakeable {
     inFlight.givenUpAs = hasLetters ? RecordState.ARCHIVING : RecordState.ARCHIVED;
   }
 
-  /** A former leader has not told whether they are in the dead-letter topic, so that they may get there twice. */
+  /**
+   * The previous leader did not record whether these records reached the dead-letter topic, so they may be written
+   * twice.
+   */
   #resumeArchiving(batches: readonly ShareStateBatch[]): void {
     const { deliveryLimit } = this.#options.settings();
     this.#giveUp(
@@ -214,7 +219,7 @@ export class SharePartition implements Wakeable {
     );
   }
 
-  /** Archives records once they are in the dead-letter topic. The member's request does not wait for that. */
+  /** Archives records once they are in the dead-letter topic. The member's request does not wait for this. */
   #giveUp(batches: readonly ShareStateBatch[], rejected: readonly OffsetRange[] = []): void {
     const ranges = givenUpRanges(batches, rejected);
     if (ranges.length > 0) void this.#archive(ranges);
@@ -225,7 +230,7 @@ export class SharePartition implements Wakeable {
     await this.#options.deadLetters?.write({ ranges, groupId: this.key.groupId, partition });
     for (const range of ranges) this.#inFlight?.archive(range, RecordState.ARCHIVING);
     const archived = ranges.map(({ reason: _, ...batch }) => ({ ...batch, deliveryState: RecordState.ARCHIVED }));
-    // When the write fails, the next leader gives them up once more.
+    // If the write fails, the next leader writes the dead letters again.
     await this.#writer.write(archived).catch(() => undefined);
     this.#noteNews();
   }
@@ -249,7 +254,7 @@ export class SharePartition implements Wakeable {
   }
 }
 
-/** The state was taken over by another leader, reset, or deleted with its group or topic. */
+/** Reports whether the state was taken over by another leader, reset, or deleted with its group or topic. */
 function isFencing(error: unknown): boolean {
   const { code } = toClientError(error);
   return (
@@ -259,7 +264,7 @@ function isFencing(error: unknown): boolean {
   );
 }
 
-/** What a client hears of an error of the share coordinator, as with Kafka. */
+/** Maps a share coordinator error to the error that the client gets, as in Kafka. */
 function toClientError(error: unknown): KafkaError {
   if (!(error instanceof KafkaError)) return new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, String(error));
   return new KafkaError(clientCode(error.code), error.message);

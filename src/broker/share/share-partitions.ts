@@ -1,6 +1,6 @@
 /**
- * The share groups on the partitions that this broker leads (Kafka's SharePartitionManager): their sessions, and the state of
- * each group in each partition while one of its members fetches here. Without share groups it is empty and does nothing.
+ * Manages share groups on the partitions that this broker leads (Kafka's SharePartitionManager): their sessions, and
+ * each group's per-partition state while one of its members fetches here. Without share groups it is empty and idle.
  */
 
 import type { BrokerConfig } from '../../config/broker-config.ts';
@@ -17,13 +17,13 @@ import { keyOf, type ShareSession, ShareSessions, type TopicIdPartition } from '
 
 export interface SharePartitionsOptions {
   readonly persister: SharePersister;
-  /** Left out where records that are given up go nowhere. */
+  /** Omitted if there are no dead-letter topics. */
   readonly deadLetters?: Pick<DeadLetters, 'isWanted' | 'write'>;
   readonly clock: Clock;
   readonly timers: Timers;
-  /** The configuration as of now. */
+  /** Returns the current configuration. */
   readonly config: () => BrokerConfig;
-  /** The committed metadata as of now. */
+  /** Returns the current committed metadata. */
   readonly image: () => MetadataImage;
 }
 
@@ -40,15 +40,15 @@ export class SharePartitions {
     return shareGroupSettings(this.#options.config(), this.#options.image(), groupId);
   }
 
-  /** Undefined where no member of the group has fetched from this leader. */
+  /** Returns undefined if no member of the group has fetched from this leader. */
   find(groupId: string, one: TopicIdPartition): SharePartition | undefined {
     return this.#byGroup.get(groupId)?.get(keyOf(one));
   }
 
-  /** The state of a group in a partition that this broker leads. It is loaded when it is first asked for. */
+  /** Returns a group's state for a partition that this broker leads, loading it on first use. */
   open(groupId: string, one: TopicIdPartition, partition: Partition): SharePartition {
     const known = this.find(groupId, one);
-    // Asking a state that is out of date takes it out of the map.
+    // `check` removes a stale state from the map.
     if (known !== undefined && known.partition === partition && known.check() === ErrorCode.NONE) return known;
     const { persister, clock, timers, deadLetters } = this.#options;
     const opened = new SharePartition({
@@ -68,7 +68,10 @@ export class SharePartitions {
     return opened;
   }
 
-  /** Begins a member's session, which lasts no longer than its connection. Null where there are too many. */
+  /**
+   * Opens a member's session, which ends with its connection at the latest. Returns null if the session limit is
+   * reached.
+   */
   join(
     requester: { readonly groupId: string; readonly memberId: string },
     partitions: readonly TopicIdPartition[],
@@ -80,7 +83,7 @@ export class SharePartitions {
     return session;
   }
 
-  /** A member is done here, or its connection has ended: others get the records that it holds. */
+  /** Ends a member's session, on request or when its connection closes, and releases the records that it holds. */
   async leave(session: ShareSession): Promise<void> {
     if (!this.sessions.isOpen(session)) return;
     this.sessions.end(session);
@@ -100,7 +103,7 @@ export class SharePartitions {
 
   #initialOffset(groupId: string, { log, epochStartOffset }: Partition): number {
     const { offsetReset } = this.settings(groupId);
-    // The high watermark of a new leader is that of an epoch before, until it has reached its own.
+    // A new leader's high watermark may be stale until it reaches the start of the leader's own epoch.
     const end = Math.max(log.highWatermark, epochStartOffset ?? 0);
     if (offsetReset === 'latest') return end;
     if (offsetReset === 'earliest') return log.logStartOffset;

@@ -1,8 +1,9 @@
 /**
- * Sessions of share consumers (KIP-932): which partitions a member fetches from this broker. A member has one session at a
+ * Share sessions (KIP-932): the partitions that each member fetches from this broker. A member has one session per
  * broker, which ends with its connection.
  *
- * Pure bookkeeping, with the rules of the epochs: 0 begins a session, -1 ends it, and every request in between names the next.
+ * This file only does bookkeeping. Epoch 0 opens a session, -1 closes it, and each request in between carries the next
+ * epoch.
  */
 import type { Uuid } from '../../base/uuid.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
@@ -20,10 +21,10 @@ export interface TopicIdPartition {
 export interface ShareSession {
   readonly groupId: string;
   readonly memberId: string;
-  /** The next one. */
+  /** The epoch expected in the next request. */
   epoch: number;
   readonly partitions: Map<string, TopicIdPartition>;
-  /** Ends the watch over the connection. */
+  /** Removes the connection-close listener. */
   takeBack: (() => void) | null;
 }
 
@@ -45,7 +46,7 @@ export class ShareSessions {
     return this.#byGroup.has(groupId);
   }
 
-  /** Begins a session, in the place of one that the member may have had. Null where there are `maxSessions` others. */
+  /** Opens a session, replacing any that the member already has. Returns null if there are `maxSessions` others. */
   begin(
     { groupId, memberId }: Omit<ShareSessionRequest, 'epoch'>,
     partitions: readonly TopicIdPartition[],
@@ -62,7 +63,7 @@ export class ShareSessions {
     return session;
   }
 
-  /** The session of a request, which moves to its next epoch unless the request is the last one. */
+  /** Returns the request's session and increments its epoch, unless this is the final request. */
   continue({ groupId, memberId, epoch }: ShareSessionRequest): ShareSession {
     const session = this.#byGroup.get(groupId)?.get(memberId);
     if (session === undefined) throw refusal(ErrorCode.SHARE_SESSION_NOT_FOUND);

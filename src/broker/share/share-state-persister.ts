@@ -1,9 +1,10 @@
 /**
- * Keeps the state of share partitions with their share coordinators (Kafka's DefaultStatePersister). The coordinator of a
- * share partition is the leader of its partition of `__share_group_state`: this broker, within the process, or another one.
- * While it moves, loads or does not exist yet, an operation is tried again.
+ * Persists share partition state with the share coordinators (Kafka's DefaultStatePersister). A share partition's
+ * coordinator is the leader of its partition of `__share_group_state`, either in this process or on another broker.
+ * Operations are retried while the coordinator is moving, loading or does not exist yet.
  *
- * Two writes under way may change their order by that. The leader of a share partition waits for one before the next.
+ * Retries can reorder two concurrent writes, so a share partition's leader waits for each write before sending the
+ * next.
  */
 import { type Backoff, backoffMs } from '../../base/backoff.ts';
 import {
@@ -24,20 +25,20 @@ export interface ShareStatePersisterOptions {
   readonly nodeId: number;
   readonly clock: Clock;
   readonly timers: Timers;
-  /** The share coordinator of this broker. */
+  /** Returns this broker's share coordinator. */
   readonly coordinator: () => SharePersister;
-  /** The broker that coordinates a share partition; undefined while none does. */
+  /** Returns the broker that coordinates a share partition, or undefined if there is none. */
   readonly coordinatorOf: (name: string) => number | undefined;
-  /** Whether this broker coordinates the group itself, and not only leads one of its partitions. */
+  /** Reports whether this broker is the group's coordinator, not just the leader of one of its partitions. */
   readonly coordinates: (groupId: string) => boolean;
-  /** Called when none does: the topic may have to be created. */
+  /** Called when there is no coordinator, because the topic may need to be created. */
   readonly onMissing: () => void;
   readonly requests: Pick<BrokerRequests, 'send'>;
 }
 
 const PATIENCE_MS = 30_000;
 const BACKOFF: Backoff = { firstMs: 20, maxMs: 1000 };
-/** The coordinator may be another one soon, or the same one may be ready. */
+/** Retriable errors: the coordinator may move or become ready soon. */
 const PASSING: ReadonlySet<number> = new Set([
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
@@ -75,14 +76,14 @@ export class ShareStatePersister implements SharePersister {
     return this.#askForGroup(key, (coordinator) => coordinator.delete(key));
   }
 
-  /** Operations under way fail with their next error. */
+  /** Stops retrying: in-flight operations fail on their next error. */
   close(): void {
     this.#isClosed = true;
   }
 
   /**
-   * A state is made and deleted for the coordinator of its group. Once that is another broker, it may have done the same, and
-   * members may have come further since: to try again would take their progress away.
+   * State is initialized and deleted on behalf of the group coordinator. If that has moved to another broker, it may
+   * have done the same and members may have made progress since, which a retry would discard.
    */
   #askForGroup(key: SharePartitionKey, ask: (coordinator: SharePersister) => Promise<void>): Promise<void> {
     return this.#ask(key, ask, () => this.#options.coordinates(key.groupId));

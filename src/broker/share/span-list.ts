@@ -1,6 +1,6 @@
 /**
- * The offsets under way of a share partition as spans: runs of offsets that share a state. Spans follow each other without
- * a gap, and neighbours that have become the same are one again, so that 10,000 records in flight are a few objects.
+ * A share partition's in-flight offsets as spans: runs of offsets with the same state. Spans are contiguous, and equal
+ * neighbours are merged, so 10,000 in-flight records take only a few objects.
  */
 import { assert } from '../../base/assert.ts';
 import type { ShareStateBatch } from '../../coordinator/share/persister.ts';
@@ -11,18 +11,20 @@ export interface Lock {
   readonly untilMs: number;
 }
 
-/** What a member has said of records, until the share coordinator has it. The records lie within the range. */
+/**
+ * A member's acknowledgements that the share coordinator has not yet persisted. The range covers all affected records.
+ */
 export interface Change extends OffsetRange {
   firstOffset: number;
   lastOffset: number;
-  /** What the share coordinator has to write. */
+  /** The state for the share coordinator to persist. */
   batches: readonly ShareStateBatch[];
 }
 
 /** The offsets that were first delivered together. */
 export interface Delivery {
   readonly size: number;
-  /** False where a leader before delivered them, in portions that are not known. */
+  /** False if a previous leader delivered them, in ranges that are unknown. */
   readonly isKnown: boolean;
 }
 
@@ -36,7 +38,7 @@ export interface Span {
   /** Null unless the records are acquired. */
   lock: Lock | null;
   change: Change | null;
-  /** The state that the change brings. */
+  /** The state after the pending change. */
   nextState: number;
 }
 
@@ -76,7 +78,7 @@ export class SpanList {
     this.#spans.length = 0;
   }
 
-  /** Calls `visit` with the spans that lie in the range, cut at its ends where `isWanted` takes them. */
+  /** Calls `visit` for each span in the range that `isWanted` accepts, splitting spans at the ends of the range. */
   change(range: OffsetRange, isWanted: (span: Span) => boolean, visit: (span: Span) => void): void {
     const from = this.#indexOf(range.firstOffset);
     let index = from;
@@ -94,7 +96,7 @@ export class SpanList {
     this.#merge(Math.max(0, from - 1), index);
   }
 
-  /** The spans that have offsets in the range. */
+  /** Yields the spans that overlap the range. */
   *within({ firstOffset, lastOffset }: OffsetRange): IterableIterator<Span> {
     for (let index = this.#indexOf(firstOffset); index < this.#spans.length; index++) {
       const span = this.#spans[index] as Span;
@@ -103,7 +105,7 @@ export class SpanList {
     }
   }
 
-  /** Index of the first span that ends at or behind the offset. */
+  /** Returns the index of the first span that ends at or after the offset. */
   #indexOf(offset: number): number {
     let [low, high] = [0, this.#spans.length];
     while (low < high) {
@@ -120,7 +122,7 @@ export class SpanList {
     span.lastOffset = at - 1;
   }
 
-  /** Joins equal neighbours among the spans from index `from` to index `to`. */
+  /** Merges equal neighbours among the spans from index `from` to index `to`. */
   #merge(from: number, to: number): void {
     const end = Math.min(to, this.#spans.length - 1);
     let kept = from;

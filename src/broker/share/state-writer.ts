@@ -1,6 +1,6 @@
 /**
- * Writes the changes of one share partition to its share coordinator, in their order: one write is under way, and what comes
- * meanwhile goes together in the next one.
+ * Writes one share partition's changes to its share coordinator, in order. One write is in flight at a time; changes
+ * that arrive meanwhile are batched into the next.
  */
 import type { ShareStateBatch } from '../../coordinator/share/persister.ts';
 import { outside } from './offset-range.ts';
@@ -24,7 +24,7 @@ export class StateWriter {
     return !this.#isWriting;
   }
 
-  /** Resolves once the share coordinator has the batches. */
+  /** Resolves once the share coordinator has persisted the batches. */
   write(batches: readonly ShareStateBatch[]): Promise<void> {
     return new Promise((done, failed) => {
       this.#waiting.push({ batches, done, failed });
@@ -47,7 +47,7 @@ export class StateWriter {
   }
 }
 
-/** Ascending and without overlaps: of an offset that was changed twice the later state counts. */
+/** Merges changes into ascending, non-overlapping batches. If an offset changed twice, the later state wins. */
 export function together(changes: readonly (readonly ShareStateBatch[])[]): readonly ShareStateBatch[] {
   const [first = []] = changes;
   if (changes.length <= 1) return first;

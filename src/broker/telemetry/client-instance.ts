@@ -1,4 +1,4 @@
-/** One client that is asked for its metrics: who it is, what it is asked for, when it has come, and what it has pushed. */
+/** The telemetry state of one client: its identity, its subscription, the times of its requests and its latest push. */
 import { javaHashCode } from '../../base/java/order.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import type { RequestContext } from '../../network/server/handler.ts';
@@ -6,7 +6,7 @@ import { crc32c } from '../../protocol/batch/crc32c.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ClientAttributes, Subscriptions, Wanted } from './subscriptions.ts';
 
-/** With these refusals the client is to ask for its subscriptions. */
+/** After these errors the client must request its subscriptions again. */
 const ASKS_ANEW: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_SUBSCRIPTION_ID,
   ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
@@ -18,13 +18,13 @@ export interface TelemetryClient {
   readonly softwareName: string;
   readonly softwareVersion: string;
   readonly address: string;
-  /** As `User:alice`. */
+  /** For example `User:alice`. */
   readonly principal: string;
 }
 
-/** The metrics as they came. */
+/** A push, stored as it was received. */
 export interface MetricsPush {
-  /** The monotonic time. */
+  /** Monotonic time. */
   readonly atMs: number;
   readonly compressionType: number;
   readonly metrics: Buffer;
@@ -33,14 +33,14 @@ export interface MetricsPush {
 export class ClientInstance {
   readonly client: TelemetryClient;
   readonly #attributes: ClientAttributes;
-  /** The subscriptions from which `wanted` was made. */
+  /** The subscriptions from which `wanted` was computed. */
   readonly subscriptions: Subscriptions;
   readonly wanted: Wanted;
-  /** Tells the client's subscriptions from others that it had before, on any broker. */
+  /** Distinguishes the client's current subscription from earlier ones, on any broker. */
   readonly subscriptionId: number;
   push: MetricsPush | null;
   isTerminating = false;
-  /** The code of the answer to the latest push. */
+  /** The error code of the latest push. */
   lastPushError: number = ErrorCode.NONE;
   seenAtMs = 0;
   #gotAtMs = Number.NEGATIVE_INFINITY;
@@ -82,18 +82,21 @@ export class ClientInstance {
     return new ClientInstance(client, attributes, subscriptions, null);
   }
 
-  /** What it keeps in memory. Clients choose how long their names are. */
+  /** The memory that this instance holds. Names are counted because clients choose their length. */
   get heldBytes(): number {
     const { clientId, softwareName, softwareVersion } = this.client;
     return clientId.length + softwareName.length + softwareVersion.length + (this.push?.metrics.length ?? 0);
   }
 
-  /** The same client under other subscriptions. It may ask and push at once, as in Kafka. */
+  /** Returns the same client with new subscriptions. As in Kafka, it may request them and push immediately. */
   under(subscriptions: Subscriptions): ClientInstance {
     return new ClientInstance(this.client, this.#attributes, subscriptions, this.push);
   }
 
-  /** Whether the client may ask for its subscriptions now: at once, when they are what its push was refused for. */
+  /**
+   * Reports whether the client may request its subscriptions now. It may do so early if its push was rejected because
+   * of them.
+   */
   mayGet(nowMs: number): boolean {
     const isDue = nowMs - Math.max(this.#gotAtMs, this.#pushedAtMs) >= this.wanted.intervalMs;
     if (isDue) this.#gotAtMs = nowMs;
@@ -102,7 +105,7 @@ export class ClientInstance {
     return true;
   }
 
-  /** The first push after such a question may come early: clients spread theirs over the interval. */
+  /** The first push after a subscription request may come early, because clients add jitter within the interval. */
   mayPush(nowMs: number): boolean {
     if (this.#gotAtMs <= this.#pushedAtMs && nowMs - this.#pushedAtMs < this.wanted.intervalMs) return false;
     this.#pushedAtMs = nowMs;

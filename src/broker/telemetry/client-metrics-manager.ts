@@ -1,10 +1,10 @@
 /**
- * Receives the metrics that clients push (KIP-714), as the cluster's subscriptions ask for them, and keeps the latest push
- * of each client. Kafka needs a plugin for that. Requests are judged as Kafka judges them.
+ * Receives the metrics that clients push (KIP-714) according to the cluster's subscriptions, and keeps each client's
+ * latest push. Kafka needs a plugin for this. Requests are validated as in Kafka.
  *
- * Pushes are kept as they came, compressed. They are read once when they come, so that damage is refused, and again when
- * their metrics are asked for. The number of clients and the bytes of all pushes and names are bounded: the client that was quiet
- * for the longest time makes room.
+ * Pushes are stored compressed, as received. They are decoded once on arrival, to reject corrupt data, and again when
+ * their metrics are read. The number of clients and the total size of pushes and names are bounded; the least recently
+ * seen client is evicted first.
  */
 import { randomUuid, type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
@@ -20,7 +20,7 @@ import type { Clock, Random, Runtime } from '../../runtime/runtime.ts';
 import { ClientInstance } from './client-instance.ts';
 import { Subscriptions } from './subscriptions.ts';
 
-/** Null unless the node is configured to receive metrics. */
+/** Returns null unless the node is configured to receive client metrics. */
 export function openClientMetrics(
   config: BrokerConfig,
   { clock, random }: Pick<Runtime, 'clock' | 'random'>,
@@ -30,12 +30,12 @@ export function openClientMetrics(
   return new ClientMetricsManager({ image, clock, random, maxPushBytes: config['telemetry.max.bytes'] });
 }
 
-/** As in Kafka. */
+/** The same limits as in Kafka. */
 const MAX_INSTANCES = 16_384;
 const LEAST_EXPIRY_MS = 60_000;
 const EXPIRY_INTERVALS = 3;
 const MAX_HELD_BYTES = 32 * 1024 * 1024;
-/** Ids that are zeros but for their last byte are Kafka's own. */
+/** Kafka reserves ids that are zero except for their last byte. */
 const RESERVED_START = 'A'.repeat(20);
 
 export interface ClientMetricsManagerOptions {
@@ -48,7 +48,7 @@ export interface ClientMetricsManagerOptions {
 
 export class ClientMetricsManager {
   readonly #options: ClientMetricsManagerOptions;
-  /** In the order of their latest requests. */
+  /** Ordered by the time of each client's latest request. */
   readonly #instances = new Map<Uuid, ClientInstance>();
   #subscriptions: Subscriptions;
   /** The configs that the subscriptions were read from. */
@@ -65,7 +65,7 @@ export class ClientMetricsManager {
     this.#configs = image.configs;
   }
 
-  /** What the client is to push. Null when it asks too soon. */
+  /** Returns the client's instance with its subscription, or null if the request comes too early. */
   subscribe(clientInstanceId: Uuid, context: RequestContext): ClientInstance | null {
     const { random, clock } = this.#options;
     const id = clientInstanceId === ZERO_UUID ? randomUuid((size) => random.bytes(size)) : clientInstanceId;
@@ -75,7 +75,7 @@ export class ClientMetricsManager {
     return null;
   }
 
-  /** Takes a push over, or returns the error code that refuses it. */
+  /** Stores a push. Returns an error code if it is rejected. */
   push(request: PushTelemetryRequest, context: RequestContext): number {
     const { clientInstanceId, compressionType, metrics } = request;
     if (clientInstanceId.startsWith(RESERVED_START)) return ErrorCode.INVALID_REQUEST;
@@ -95,7 +95,7 @@ export class ClientMetricsManager {
     return this.#instances.size;
   }
 
-  /** The clients that have pushed, the latest first. */
+  /** Returns the clients that have pushed, most recent first. */
   pushed(): ClientInstance[] {
     const nowMs = this.#options.clock.monotonicMs();
     return [...this.#instances.values()].filter((one) => one.push !== null && !hasExpired(one, nowMs)).reverse();
@@ -116,7 +116,7 @@ export class ClientMetricsManager {
     return instance;
   }
 
-  /** Other configs of the cluster change more often than subscriptions do. */
+  /** Keeps the same object unless the subscriptions changed, because other configs change far more often. */
   #current(): Subscriptions {
     const image = this.#options.image();
     if (image.configs === this.#configs) return this.#subscriptions;
@@ -126,7 +126,7 @@ export class ClientMetricsManager {
     return this.#subscriptions;
   }
 
-  /** The checks of Kafka, in its order. */
+  /** Runs Kafka's checks, in Kafka's order. */
   #judge(instance: ClientInstance, request: PushTelemetryRequest): number {
     if (instance.isTerminating) return ErrorCode.INVALID_REQUEST;
     if (!instance.mayPush(this.#options.clock.monotonicMs()) && !request.terminating) {

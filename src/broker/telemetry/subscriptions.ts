@@ -1,11 +1,11 @@
-/** The subscriptions to metrics of clients, as the cluster's configs have them, and which of them concern a client. */
+/** The cluster's client metrics subscriptions, read from its configs, and how they are matched to clients. */
 
 import { parseValue } from '../../config/config-key.ts';
 import { CLIENT_METRICS_KEYS } from '../../config/keys/group-keys.ts';
 import { type ConfigMap, ConfigResourceType, configResourceOf, type MetadataImage } from '../../metadata/image.ts';
 import { compileLinearRegex } from '../../runtime/linear-regex.ts';
 
-/** Kafka's names of what a subscription can look at. */
+/** The client attributes that a subscription can match, under Kafka's names. */
 export type ClientAttributes = ReadonlyMap<string, string>;
 
 type Matcher = (text: string) => boolean;
@@ -13,13 +13,13 @@ type Matcher = (text: string) => boolean;
 interface Subscription {
   readonly metrics: readonly string[];
   readonly intervalMs: number;
-  /** Null is an expression that cannot be run in linear time, and matches nothing. */
+  /** Null stands for a regex that cannot run in linear time. It matches nothing. */
   readonly match: ReadonlyMap<string, Matcher | null>;
 }
 
-/** What one client is asked for. */
+/** The metrics requested from one client. */
 export interface Wanted {
-  /** Prefixes of names, sorted; `*` alone means all. */
+  /** Sorted metric name prefixes. A single `*` means all metrics. */
   readonly metrics: readonly string[];
   readonly intervalMs: number;
 }
@@ -29,7 +29,7 @@ const DEFAULT_INTERVAL_MS = 300_000;
 
 export class Subscriptions {
   readonly #subscriptions: readonly Subscription[];
-  /** Equal for equal subscriptions. */
+  /** A canonical form for comparing sets of subscriptions. */
   readonly text: string;
 
   constructor(image: MetadataImage) {
@@ -38,7 +38,7 @@ export class Subscriptions {
     this.#subscriptions = all.map(readSubscription);
   }
 
-  /** The union of what concerns the client, with the shortest interval. */
+  /** Returns the union of the subscriptions that match the client, with the shortest interval. */
   of(client: ClientAttributes): Wanted {
     const metrics = new Set<string>();
     let intervalMs = DEFAULT_INTERVAL_MS;

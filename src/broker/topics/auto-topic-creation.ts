@@ -1,6 +1,6 @@
 /**
- * Creates topics on first use: those that clients name (auto.create.topics.enable) and the internal topics of the
- * coordinators. Concurrent requests for one topic share one creation.
+ * Creates topics on first use: topics that clients request (auto.create.topics.enable) and the coordinators' internal
+ * topics. Concurrent requests for a topic share one creation.
  */
 import type { Logger } from '../../base/logger.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
@@ -14,11 +14,11 @@ import type { ControllerChannel } from '../services.ts';
 import { type CreatableTopic, createTopics } from './create-topics.ts';
 
 /**
- * How long a client waits for its topics. After that it is told that they are unknown, and asks again, while the
- * creation goes on. Without this limit a missing controller would hold up every later request of the connection.
+ * How long a client waits for its topics. After that they are reported as unknown and the client retries while creation
+ * continues. Without this limit, an unavailable controller would block every later request on the connection.
  */
 const MAX_WAIT_MS = 500;
-/** Clients choose the names, so the number that is remembered is bounded. */
+/** Clients choose the names, so the number of remembered names is bounded. */
 const MAX_NAMES = 1000;
 
 export class AutoTopicCreation implements MetadataPublisher {
@@ -26,17 +26,17 @@ export class AutoTopicCreation implements MetadataPublisher {
   readonly #timers: Timers;
   readonly #config: () => BrokerConfig;
   readonly #logger: Logger;
-  /** Outcomes under way, by topic. */
+  /** Creations in progress, by topic. */
   readonly #creating = new Map<string, Promise<number>>();
-  /** Messages that were logged already, so that a client that retries does not fill the log. */
+  /** Topics whose failure was already logged, so that a retrying client does not flood the log. */
   readonly #said = new Set<string>();
-  /** Topics that were deleted, and that no client has asked for since. */
+  /** Deleted topics that no client has requested since. */
   readonly #deleted = new Set<string>();
 
   constructor(options: {
     readonly channel: ControllerChannel;
     readonly timers: Timers;
-    /** Read for each creation: a default that is altered while the node runs holds for the next topic. */
+    /** Read on each creation, so that a dynamically changed default applies to the next topic. */
     readonly config: () => BrokerConfig;
     readonly logger: Logger;
   }) {
@@ -51,11 +51,11 @@ export class AutoTopicCreation implements MetadataPublisher {
   }
 
   /**
-   * A wire error code for each name, after MAX_WAIT_MS at the latest; TOPIC_ALREADY_EXISTS counts as success. With the context of a
-   * client the controller looks at that client's rights, else at this broker's.
+   * Returns an error code for each name within MAX_WAIT_MS; TOPIC_ALREADY_EXISTS counts as success. The controller
+   * authorizes the given client, or this broker if there is none.
    *
-   * The first client that asks for a deleted topic is told at once that it is unknown, while it is created anew. A client that looks
-   * whether its deletion was done would find the topic again otherwise.
+   * The first client to request a deleted topic is told immediately that it is unknown, while the topic is recreated.
+   * Otherwise a client that checks whether its deletion succeeded would find the topic again.
    */
   async create(names: readonly string[], client: RequestContext | null = null): Promise<ReadonlyMap<string, number>> {
     const outcomes = new Map(names.map((name) => [name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION as number]));
@@ -94,7 +94,7 @@ export class AutoTopicCreation implements MetadataPublisher {
       if (code !== ErrorCode.INVALID_TOPIC_EXCEPTION) {
         this.#sayOnce(name, `${errorName(code)}: ${result?.errorMessage ?? 'no reason given'}`);
       }
-      // Clients do not expect this error in an answer to Metadata, and ask again for a topic that is unknown.
+      // Clients do not expect this error in a Metadata response, but they retry an unknown topic.
       return code === ErrorCode.THROTTLING_QUOTA_EXCEEDED ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : code;
     } catch (error) {
       this.#logger.error(`Auto topic creation of ${name} failed`, error);
@@ -114,10 +114,7 @@ export class AutoTopicCreation implements MetadataPublisher {
     this.#logger.error(`Topic ${name} could not be created: ${reason}${hint}`);
   }
 
-  /**
-   * Uses the partition count and replication factor that this broker is configured with, else leaves them to the
-   * controller.
-   */
+  /** Uses this broker's partition count and replication factor if they are set, otherwise the controller's defaults. */
   #definitionOf(name: string): CreatableTopic {
     const config = this.#config();
     const internal = internalTopic(name);

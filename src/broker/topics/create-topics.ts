@@ -1,4 +1,4 @@
-/** CreateTopics, sent by a broker that needs topics for a client or for itself. */
+/** Sends CreateTopics from a broker that needs topics for a client or for itself. */
 
 import type { RequestContext } from '../../network/server/handler.ts';
 import { createTopicsRequest, createTopicsResponse } from '../../protocol/messages/create-topics.ts';
@@ -11,7 +11,7 @@ export type CreatableTopic = Encodable<typeof createTopicsRequest>['topics'][num
 const VERSION = 7;
 const TIMEOUT_MS = 30_000;
 
-/** With the context of a client the controller looks at that client's rights, else at this broker's. */
+/** The controller authorizes the given client, or this broker if there is none. */
 export function createTopics(
   channel: ControllerChannel,
   topics: readonly CreatableTopic[],

@@ -1,4 +1,4 @@
-/** The settings of this broker and of a topic as they are now: overrides, dynamic and static broker configs merged. */
+/** Computes a topic's current settings by merging its overrides with the dynamic and static broker configs. */
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { type TopicConfig, topicConfig } from '../../config/topic-config.ts';
 import { dynamicBrokerConfigs } from '../../metadata/dynamic-broker-configs.ts';

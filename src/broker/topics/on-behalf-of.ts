@@ -1,4 +1,4 @@
-/** A request that this broker makes up for a client and forwards with the client's principal, whose rights then decide. */
+/** Builds a request that this broker forwards on a client's behalf. It is authorized against the client's principal. */
 import type { RequestContext } from '../../network/server/handler.ts';
 import { encodeRequestFrame } from '../../protocol/frames.ts';
 import type { Message } from '../../protocol/schema.ts';

@@ -1,6 +1,7 @@
 /**
- * Creates the internal topics of Kafka Streams applications, with the rights of the client whose heartbeat has named them.
- * Heartbeats do not wait for it. The next ones are told why a topic could not be created, and try again a little later.
+ * Creates the internal topics of Kafka Streams applications, authorized as the client whose heartbeat named them.
+ * Heartbeats do not wait for creation. Later heartbeats receive the reason for a failure, and creation is retried after
+ * a delay.
  */
 import type { Logger } from '../../base/logger.ts';
 import type { RequestContext } from '../../network/server/handler.ts';
@@ -10,7 +11,7 @@ import type { Clock } from '../../runtime/runtime.ts';
 import type { ControllerChannel } from '../services.ts';
 import { type CreatableTopic, createTopics } from './create-topics.ts';
 
-/** Clients choose the names, so the number that is remembered is bounded. */
+/** Clients choose the names, so the number of remembered failures is bounded. */
 const MAX_FAILURES = 1000;
 
 interface Failure {
@@ -29,7 +30,7 @@ export class StreamsTopicCreation {
   constructor(options: {
     readonly channel: ControllerChannel;
     readonly clock: Clock;
-    /** How long a topic that could not be created is left alone. */
+    /** How long to wait before retrying a failed creation. */
     readonly retryMs: () => number;
     readonly logger: Logger;
   }) {
@@ -40,8 +41,8 @@ export class StreamsTopicCreation {
   }
 
   /**
-   * Begins to create the topics. Returns why some of them could not be created of late.
-   * Without the context of a client this broker's own rights count.
+   * Starts creating the topics and returns the reasons for recent failures. Without a client, the request is authorized
+   * as this broker.
    */
   create(topics: readonly CreatableTopic[], client: RequestContext | null): ReadonlyMap<string, string> {
     const nowMs = this.#clock.monotonicMs();
@@ -65,7 +66,7 @@ export class StreamsTopicCreation {
         this.#fail(name, errorMessage || errorName(errorCode));
       }
     } catch (error) {
-      // Nobody waits for this promise, so every error ends here.
+      // Nothing awaits this promise, so every error is handled here.
       if (!(error instanceof KafkaError))
         this.#logger.error('Creating internal topics of a streams group failed', error);
       const reason = error instanceof KafkaError ? error.message : errorName(ErrorCode.UNKNOWN_SERVER_ERROR);

@@ -1,7 +1,7 @@
 /**
- * What has to happen before the transactional batches of a request are appended: partitions that are new to the producer's
- * transaction are added to it, or verified, at its coordinator. Partitions in which the transaction is open already cost
- * nothing more than a look at the log.
+ * Runs before a request's transactional batches are appended: partitions that are new to the producer's transaction are
+ * added to it, or verified, at its coordinator. Partitions where the transaction is already open need only a local
+ * check.
  */
 import { CONSUMER_OFFSETS } from '../../coordinator/internal-topics.ts';
 import type { VerificationGuard } from '../../protocol/batch/append-origin.ts';
@@ -17,7 +17,7 @@ export interface FirstBatch {
   readonly baseSequence: number;
 }
 
-/** Whether a batch may be appended, and the guard that it needs for it. */
+/** Whether a batch may be appended, and the verification guard that the append needs. */
 export interface Admission {
   readonly errorCode: number;
   readonly guard: VerificationGuard | null;
@@ -32,7 +32,7 @@ export interface Joining {
   readonly support: TransactionSupport;
 }
 
-/** One admission for each of the batches, in their order. Answers at once when the coordinator need not be asked. */
+/** Returns one admission per batch, in order. Returns synchronously if the coordinator is not needed. */
 export function joinTransaction(services: BrokerServices, joining: Joining): Admission[] | Promise<Admission[]> {
   const { batches, support } = joining;
   const isVerified = support.addsPartitions || services.config['transaction.partition.verification.enable'];
@@ -57,9 +57,9 @@ function start(services: BrokerServices, { producer, support }: Joining, batch: 
 }
 
 /**
- * The producer may begin its next transaction while the markers of the former one are still being written. Asking again
- * here is quicker than a refusal that the client answers with another request. Each time the guards are new: a marker that
- * was written meanwhile has ended those before it.
+ * The producer may start its next transaction while the previous one's markers are still being written. Retrying here
+ * is faster than returning an error and waiting for the client's retry. Each attempt takes new guards, because a marker
+ * written in the meantime invalidates the old ones.
  */
 async function askCoordinator(
   services: BrokerServices,
@@ -95,13 +95,13 @@ async function askOnce(
   });
 }
 
-/** TxnOffsetCommit from this version on leaves it to the broker to add the group's partition (KIP-890). */
+/** From this version of TxnOffsetCommit on, the broker adds the group's partition to the transaction (KIP-890). */
 const OFFSETS_ADDED_BY_BROKER_FROM = 5;
 const ABORTABLE_KNOWN_FROM = 4;
 
 /**
- * The same for offsets that a group commits in a transaction: resolves with the guard for the batch in that partition of
- * `__consumer_offsets`. Rejects with a KafkaError.
+ * Like joinTransaction, for offsets that a group commits in a transaction. Resolves with the guard for that partition
+ * of `__consumer_offsets`, or rejects with a KafkaError.
  */
 export async function joinWithOffsets(
   services: BrokerServices,

@@ -1,6 +1,6 @@
 /**
- * Producer ids for idempotent producers, from blocks that the controller hands out (AllocateProducerIds). The next
- * block is requested when nine tenths of the current one are used, so that producers need not wait for it.
+ * Allocates producer ids from blocks granted by the controller (AllocateProducerIds). The next block is requested when
+ * 90% of the current one is used, so that producers do not have to wait.
  */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -24,7 +24,7 @@ export class ProducerIdAllocator {
     this.#requestBlock = requestBlock;
   }
 
-  /** A fresh id. Throws COORDINATOR_LOAD_IN_PROGRESS, which clients retry, while no block can be obtained. */
+  /** Returns a new id. Throws the retriable COORDINATOR_LOAD_IN_PROGRESS while no block can be obtained. */
   async next(): Promise<number> {
     while (this.#next >= this.#end) {
       if (this.#following) this.#take(this.#following);

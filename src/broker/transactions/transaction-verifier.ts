@@ -1,10 +1,10 @@
 /**
- * Asks the coordinator of a transactional id whether partitions belong to the producer's transaction, or to add them
- * (Kafka's AddPartitionsToTxnManager, KIP-890). The log refuses the first transactional batch of a producer without it,
- * so that no late batch opens a transaction that nothing would end.
+ * Asks a transaction's coordinator to verify or add partitions (Kafka's AddPartitionsToTxnManager, KIP-890). The log
+ * rejects a producer's first transactional batch without this step, so that a late batch cannot open a transaction that
+ * never ends.
  *
- * A coordinator of this broker is asked directly. Another broker has one request under way at a time; what comes
- * meanwhile goes into the next one.
+ * A local coordinator is called directly. One request per remote broker is in flight at a time; verifications that
+ * arrive meanwhile are batched into the next.
  */
 import type { Logger } from '../../base/logger.ts';
 import { api } from '../../network/api.ts';
@@ -17,15 +17,15 @@ import {
 } from '../../protocol/messages/add-partitions-to-txn.ts';
 import type { BrokerRequests } from '../broker-requests.ts';
 
-/** What the client of a transactional request can do; its version tells (Kafka's TransactionSupportedOperation). */
+/** What the client supports, derived from the request version (Kafka's TransactionSupportedOperation). */
 export interface TransactionSupport {
-  /** The client has not added its partitions itself: the broker does (`transaction.version` 2). */
+  /** The broker adds partitions to the transaction instead of the client (`transaction.version` 2). */
   readonly addsPartitions: boolean;
-  /** The client knows TRANSACTION_ABORTABLE. */
+  /** The client supports TRANSACTION_ABORTABLE. */
   readonly knowsAbortable: boolean;
 }
 
-/** A producer's transaction, and partitions of it by topic. */
+/** A producer's transaction and some of its partitions, by topic. */
 export interface TransactionPartitions {
   readonly transactionalId: string;
   readonly producerId: number;
@@ -33,12 +33,12 @@ export interface TransactionPartitions {
   readonly partitions: ReadonlyMap<string, ReadonlySet<number>>;
 }
 
-/** The error code of a partition. */
+/** Returns a partition's error code. */
 export type PartitionErrors = (topic: string, partition: number) => number;
 
-/** The transaction coordinator of this broker, as the verifier uses it. */
+/** The part of the local transaction coordinator that the verifier uses. */
 export interface LocalTransactions {
-  /** Resolves with the error code for all partitions. */
+  /** Resolves with one error code for all partitions. */
   addPartitions(transaction: TransactionPartitions, clientTransactionVersion: number): Promise<number>;
   verifyPartitions(transaction: TransactionPartitions): PartitionErrors;
 }
@@ -46,7 +46,7 @@ export interface LocalTransactions {
 export interface TransactionVerifierOptions {
   readonly nodeId: number;
   readonly coordinator: LocalTransactions;
-  /** The broker that leads the id's partition of `__transaction_state`; undefined while none does. */
+  /** Returns the leader of the id's partition of `__transaction_state`, or undefined if there is none. */
   readonly coordinatorOf: (transactionalId: string) => number | undefined;
   readonly requests: Pick<BrokerRequests, 'send'>;
   readonly logger: Logger;
@@ -58,19 +58,19 @@ interface Question extends TransactionPartitions {
 }
 
 const ADD_PARTITIONS = { api: api(addPartitionsToTxnRequest, addPartitionsToTxnResponse), oldestVersion: 4 };
-/** The coordinator counts brokers as clients of this `transaction.version`. */
+/** The `transaction.version` that the coordinator assumes for requests from brokers. */
 const BROKER_TRANSACTION_VERSION = 2;
 
 export class TransactionVerifier {
   readonly #options: TransactionVerifierOptions;
-  /** Questions for the brokers that are being asked. */
+  /** Queued verifications for each broker that has a request in flight. */
   readonly #waiting = new Map<number, Question[]>();
 
   constructor(options: TransactionVerifierOptions) {
     this.#options = options;
   }
 
-  /** Never rejects: all that can go wrong is an error of the partitions, as the client knows it. */
+  /** Never rejects. Every failure is returned as a partition error that the client understands. */
   async verifyOrAdd(transaction: TransactionPartitions, support: TransactionSupport): Promise<PartitionErrors> {
     const errors = await this.#ask(transaction, !support.addsPartitions);
     return (topic, partition) => clientError(errors(topic, partition), support);
@@ -130,16 +130,16 @@ export class TransactionVerifier {
       logger.error(`Asking broker ${broker} for partitions of transactions hit an unexpected error`, error);
       return ErrorCode.UNKNOWN_SERVER_ERROR;
     }
-    // A broker before Kafka 3.5 cannot be asked: the transaction goes on without the verification, as in Kafka.
+    // Brokers before Kafka 3.5 do not support verification, so the transaction continues without it, as in Kafka.
     if (error.code === ErrorCode.UNSUPPORTED_VERSION) return ErrorCode.NONE;
     logger.warn(`Broker ${broker} did not tell whether partitions belong to transactions: ${error.message}`);
     if (error.code === ErrorCode.BROKER_NOT_AVAILABLE) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
-    // That the brokers do not trust each other is nothing that a client can mend.
+    // A client cannot fix an authorization failure between brokers.
     return error.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED ? ErrorCode.INVALID_TXN_STATE : error.code;
   }
 }
 
-/** An answer names its transactions by their id, so that a request has each of them only once. */
+/** Responses are matched by transactional id, so a request may contain each id only once. */
 function split(waiting: readonly Question[]): { readonly batch: Question[]; readonly rest: Question[] } {
   const batch = new Map<string, Question>();
   const rest: Question[] = [];

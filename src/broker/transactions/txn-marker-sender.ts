@@ -1,7 +1,7 @@
 /**
- * Sends the markers that end transactions to the leaders of their partitions (Kafka's EndMarkerChannelManager).
- * Partitions of this broker get theirs without the network. For every other broker one request is under way at a time, and
- * the next one takes all markers that have come meanwhile.
+ * Sends transaction markers to the leaders of their partitions (Kafka's TransactionMarkerChannelManager). Local
+ * partitions are written in process. One request per remote broker is in flight at a time; markers that arrive
+ * meanwhile are batched into the next.
  */
 import type { EndMarker, MarkerAnswer, MarkerSender } from '../../coordinator/transaction/marker-sender.ts';
 import type { TopicPartitions } from '../../coordinator/transaction/transaction-metadata.ts';
@@ -32,7 +32,7 @@ interface Waiting {
 
 export class TxnMarkerSender implements MarkerSender {
   readonly #options: TxnMarkerSenderOptions;
-  /** The markers that wait for the request under way, for each broker that has one. */
+  /** Queued markers for each broker that has a request in flight. */
   readonly #waiting = new Map<number, Waiting[]>();
 
   constructor(options: TxnMarkerSenderOptions) {
@@ -60,7 +60,7 @@ export class TxnMarkerSender implements MarkerSender {
     for (const [topic, indexes] of partitions) {
       for (const partition of indexes) {
         const leader = topics.byName(topic)?.partitions[partition]?.leader;
-        // A deleted partition has no readers that wait for a marker.
+        // A deleted partition has no consumers waiting for a marker.
         if (leader === undefined) answers.push({ topic, partition, errorCode: ErrorCode.NONE });
         else if (leader < 0) answers.push({ topic, partition, errorCode: ErrorCode.LEADER_NOT_AVAILABLE });
         else led(leader).push({ topic, partition });
@@ -82,7 +82,7 @@ export class TxnMarkerSender implements MarkerSender {
   }
 
   async #drain(brokerId: number): Promise<void> {
-    // All transactions that are decided in this turn go into the first request.
+    // Yield first, so that all transactions decided in this turn share the first request.
     await null;
     for (;;) {
       const batch = this.#waiting.get(brokerId) ?? [];
@@ -96,7 +96,7 @@ export class TxnMarkerSender implements MarkerSender {
     this.#waiting.delete(brokerId);
   }
 
-  /** Returns the error code of each partition. A broker that does not answer is asked again by the coordinator. */
+  /** Returns each partition's error code. If the broker does not respond, the coordinator retries. */
   async #request(brokerId: number, batch: readonly Waiting[]): Promise<(id: number, name: TopicPartition) => number> {
     const markers = batch.map(({ marker, partitions }) => ({
       ...marker,

@@ -1,6 +1,6 @@
 /**
- * Writes the markers that end transactions into the partitions that this broker leads. Each result comes once the marker
- * is committed, so that `read_committed` readers are past the transaction when its coordinator is told.
+ * Writes transaction markers to partitions that this broker leads. Each result is returned once the marker is
+ * committed, so `read_committed` consumers can read past the transaction by the time its coordinator is notified.
  */
 import { CONSUMER_OFFSETS } from '../../coordinator/internal-topics.ts';
 import { COORDINATOR_ORIGIN } from '../../protocol/batch/append-origin.ts';
@@ -16,7 +16,7 @@ export interface TopicPartition {
   readonly partition: number;
 }
 
-/** The end of one producer's transaction, and where it has to be written. */
+/** The marker for one producer's transaction, and the partitions to write it to. */
 export interface TxnMarkers extends Omit<TransactionMarker, 'timestampMs'> {
   /** `transaction.version` of the transaction. */
   readonly transactionVersion: number;
@@ -27,7 +27,7 @@ export interface MarkerResult extends TopicPartition {
   readonly errorCode: number;
 }
 
-/** One list of results for each of the markers, in their order. */
+/** Returns one list of results per marker, in order. */
 export function writeTxnMarkers(
   services: BrokerServices,
   markers: readonly TxnMarkers[],
@@ -47,7 +47,7 @@ export function writeTxnMarkers(
   );
 }
 
-/** The transaction's coordinator knows no error of groups: it is told to find the partition's leader again. */
+/** The transaction coordinator does not handle group coordinator errors, so these make it look up the leader again. */
 const NOT_READY: ReadonlySet<number> = new Set([
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,

@@ -1,4 +1,7 @@
-/** What OffsetCommit and TxnOffsetCommit share: which offsets may be committed, and the answer by topics. */
+/**
+ * Shared by OffsetCommit and TxnOffsetCommit: filters the offsets that may be committed and builds the per-topic
+ * response.
+ */
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import type { CommitTopic, PartitionsResult } from '../../../coordinator/group/offsets/group-offsets.ts';
 import type { RequestContext } from '../../../network/server/handler.ts';
@@ -10,7 +13,7 @@ import { type GroupHandlerDeps, partitionExists } from './group-handler-deps.ts'
 type PartitionCode = PartitionsResult['partitions'][number];
 
 /**
- * Splits a commit: offsets of existing partitions for the coordinator, and errors for topics that the client may not read
+ * Splits a commit into offsets of existing partitions, which go to the coordinator, and errors for unauthorized topics
  * and for unknown topics and partitions.
  */
 export function admitCommits(
@@ -53,7 +56,10 @@ export function admitCommits(
   return { admitted, answer };
 }
 
-/** What became of the admitted topics. Where the coordinator refuses them, the other topics keep their own errors. */
+/**
+ * Returns the results for the admitted topics. If the coordinator rejects the commit, the other topics keep their own
+ * errors.
+ */
 export async function committed(
   committing: Promise<readonly PartitionsResult[]>,
   admitted: readonly CommitTopic[],
@@ -72,7 +78,7 @@ export async function committed(
   }
 }
 
-/** One entry for each topic, refused partitions first. */
+/** Builds a response with one entry per topic, rejected partitions first. */
 class CommitAnswer {
   readonly topics: { name: string; topicId: Uuid; partitions: PartitionCode[] }[] = [];
   readonly #byId: boolean;

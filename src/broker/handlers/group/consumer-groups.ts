@@ -1,4 +1,4 @@
-/** ConsumerGroupHeartbeat and ConsumerGroupDescribe: groups whose partitions the broker assigns (KIP-848). */
+/** ConsumerGroupHeartbeat and ConsumerGroupDescribe: consumer groups with broker-side assignment (KIP-848). */
 import { refusedGroup } from '../../../coordinator/group/refused-group.ts';
 import { GROUP_VERSION } from '../../../metadata/features.ts';
 import { type ApiRow, apiRow } from '../../../network/server/handler.ts';

@@ -1,4 +1,4 @@
-/** DeleteGroups: groups without members, with their offsets. */
+/** DeleteGroups: deletes empty groups and their offsets. */
 import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { deleteGroupsRequest, deleteGroupsResponse } from '../../../protocol/messages/delete-groups.ts';

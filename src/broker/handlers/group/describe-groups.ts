@@ -1,4 +1,4 @@
-/** DescribeGroups: state, protocol and members of classic groups. */
+/** DescribeGroups: returns the state, protocol and members of classic groups. */
 import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { describeGroupsRequest, describeGroupsResponse } from '../../../protocol/messages/describe-groups.ts';

@@ -1,6 +1,6 @@
 /**
- * What the descriptions of groups whose partitions the broker assigns have in common: who may see a group, and which
- * operations a client may do with it.
+ * Authorization shared by the describe APIs of consumer, share and streams groups: which groups a client may see, and
+ * which operations it may perform on them.
  */
 import type { RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -14,11 +14,11 @@ interface DescribedGroup {
   readonly errorCode: number;
 }
 
-/** How one kind of group is described. */
+/** How to describe one type of group. */
 export interface GroupDescription<Group extends DescribedGroup> {
   readonly describe: (groupIds: readonly string[]) => readonly Group[];
   readonly refuse: (groupId: string, errorCode: number, errorMessage: string | null) => Group;
-  /** The names of the topics that members have or are to have. */
+  /** Returns the topics in the members' current and target assignments. */
   readonly topicsOf: (group: Group) => readonly string[];
 }
 
@@ -36,7 +36,7 @@ export function describeAllowedGroups<Group extends DescribedGroup>(
   const { GROUP } = ResourceType;
   const allowed = authorization.filterByAuthorized(context, Operation.DESCRIBE, GROUP, groupIds, (id) => id);
   const refused = groupIds.filter((groupId) => !allowed.has(groupId));
-  /** A group is told only to clients that may know all topics of its members. */
+  /** A group is described only to clients that are authorized to describe all of its members' topics. */
   const withKnownTopics = (group: Group): Group => {
     const topics = topicsOf(group).map((name) => ({ name }));
     const described = allowedTopics(authorization, context, 'DESCRIBE', topics);

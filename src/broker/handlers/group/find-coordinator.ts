@@ -1,6 +1,6 @@
 /**
- * FindCoordinator: which broker coordinates a group, a transactional id or a share partition. An internal topic that is missing is
- * created before the answer: a client that is told to come again may pause for seconds.
+ * FindCoordinator: returns the broker that coordinates a group, a transactional id or a share partition. A missing
+ * internal topic is created before responding, because a client that has to retry may back off for seconds.
  */
 
 import { INTERNAL_TOPICS, type InternalTopic } from '../../../coordinator/internal-topics.ts';
@@ -21,14 +21,14 @@ import type { GroupHandlerDeps } from './group-handler-deps.ts';
 
 type Response = Encodable<typeof findCoordinatorResponse>;
 
-/** From this version on a request names several keys. */
+/** From this version on, a request can contain several keys. */
 const BATCHED_FROM = 4;
 
-/** What a key is of. */
+/** Key types. */
 const GROUP = 0;
 const TRANSACTION = 1;
 const SHARE = 2;
-/** Older versions do not know the keys of share partitions. */
+/** Older versions do not support share partition keys. */
 const SHARE_FROM = 6;
 
 interface Found {
@@ -65,7 +65,7 @@ function handleFindCoordinator(
   const first = answer();
   if (internal === undefined || deps.image().topics.byName(internal.name) !== undefined) return first;
   const found = 'coordinators' in first ? (first.coordinators ?? []) : [first];
-  // A client without the right to describe what it names creates nothing.
+  // A client that is not authorized to describe any of its keys does not trigger topic creation.
   if (!found.some(({ errorCode }) => errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE)) return first;
   return deps.createInternalTopic(internal.name).then(answer);
 }
@@ -84,7 +84,7 @@ function shaped(request: FindCoordinatorRequest, apiVersion: number, find: (key:
   };
 }
 
-/** NONE where the client may know who coordinates the key. */
+/** Returns NONE if the client is authorized to look up the key's coordinator, otherwise an error code. */
 function coordinatorRefusal(
   { authorization }: GroupHandlerDeps,
   context: RequestContext,

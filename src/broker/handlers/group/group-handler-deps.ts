@@ -1,4 +1,4 @@
-/** What the handlers of the group APIs need. */
+/** Dependencies of the group API handlers. */
 import type { Logger } from '../../../base/logger.ts';
 import type { Requester } from '../../../coordinator/group/group-context.ts';
 import type { GroupCoordinator } from '../../../coordinator/group/group-coordinator.ts';
@@ -19,18 +19,18 @@ export interface GroupHandlerDeps {
   readonly nodeId: number;
   readonly authorization: Authorization;
   readonly coordinator: GroupCoordinator;
-  /** The committed metadata as of now. */
+  /** Returns the current committed metadata. */
   readonly image: () => MetadataImage;
-  /** Creates an internal topic. Settles after half a second at the latest, whatever has become of it. */
+  /** Creates an internal topic. Settles within half a second, whether or not creation has finished. */
   readonly createInternalTopic: (name: string) => Promise<unknown>;
-  /** Starts the creation of topics of a streams group, and returns why some of them could not be created of late. */
+  /** Starts creating a streams group's topics and returns the reasons for recent failures, by topic. */
   readonly createStreamsTopics: (
     topics: readonly CreatableTopic[],
     client: RequestContext,
   ) => ReadonlyMap<string, string>;
   /**
-   * Makes a partition of `__consumer_offsets` a part of a producer's transaction, or makes sure that it is one. Resolves
-   * with the guard for its first batch there, and rejects with a KafkaError.
+   * Adds a partition of `__consumer_offsets` to a producer's transaction, or verifies that it was added. Resolves with
+   * the verification guard for the first batch, or rejects with a KafkaError.
    */
   readonly joinTransaction: (
     transaction: Omit<TransactionPartitions, 'partitions'>,
@@ -42,7 +42,7 @@ export interface GroupHandlerDeps {
   readonly logger: Logger;
 }
 
-/** Throws GROUP_AUTHORIZATION_FAILED where the client may not do this with the group. */
+/** Throws GROUP_AUTHORIZATION_FAILED unless the client may perform the operation on the group. */
 export function authorizeGroup(
   { authorization }: Pick<GroupHandlerDeps, 'authorization'>,
   context: RequestContext,
@@ -53,7 +53,7 @@ export function authorizeGroup(
   throw new KafkaError(ErrorCode.GROUP_AUTHORIZATION_FAILED, 'Group authorization failed.');
 }
 
-/** Throws TOPIC_AUTHORIZATION_FAILED where the client may not know of all the topics. */
+/** Throws TOPIC_AUTHORIZATION_FAILED unless the client may describe all of the topics. */
 export function authorizeTopics(
   { authorization }: Pick<GroupHandlerDeps, 'authorization'>,
   context: RequestContext,
@@ -65,13 +65,13 @@ export function authorizeTopics(
   throw new KafkaError(ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'Topic authorization failed.');
 }
 
-/** The kinds of groups that `group.coordinator.rebalance.protocols` can switch off, by their features. */
+/** The group protocols that `group.coordinator.rebalance.protocols` can disable, by feature name. */
 const PROTOCOLS: ReadonlyMap<string, string> = new Map([
   [GROUP_VERSION, 'consumer'],
   [STREAMS_VERSION, 'streams'],
 ]);
 
-/** Clusters that were made before such groups existed have the feature switched off until it is upgraded. */
+/** Throws unless the group type is enabled. On clusters that predate it, the feature is off until it is upgraded. */
 export function requireFeature(
   { image, rebalanceProtocols }: Pick<GroupHandlerDeps, 'image' | 'rebalanceProtocols'>,
   feature: string,

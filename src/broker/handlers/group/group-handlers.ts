@@ -1,4 +1,4 @@
-/** The rows of the APIs of groups. */
+/** The API table rows for the group APIs. */
 import type { ApiRow } from '../../../network/server/handler.ts';
 import { consumerGroupDescribeRow, consumerGroupHeartbeatRow } from './consumer-groups.ts';
 import { deleteGroupsRow } from './delete-groups.ts';

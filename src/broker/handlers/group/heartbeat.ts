@@ -1,4 +1,4 @@
-/** Heartbeat: a member of a classic group is alive. */
+/** Heartbeat: keeps a classic group member's session alive. */
 import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { heartbeatRequest, heartbeatResponse } from '../../../protocol/messages/heartbeat.ts';
 import { authorizeGroup, type GroupHandlerDeps } from './group-handler-deps.ts';

@@ -1,4 +1,4 @@
-/** JoinGroup: answered when the generation begins. */
+/** JoinGroup: the response is sent when the new generation begins. */
 import type { JoinResult } from '../../../coordinator/group/classic/classic-member.ts';
 import { joinError } from '../../../coordinator/group/classic/classic-member.ts';
 import type { JoinRequest as Join } from '../../../coordinator/group/classic/join-group.ts';
@@ -8,7 +8,7 @@ import type { Encodable } from '../../../protocol/schema.ts';
 import { authorizeGroup, type GroupHandlerDeps, requesterOf } from './group-handler-deps.ts';
 import { whileConnected } from './waiting-request.ts';
 
-/** The first version in which a missing protocol is null; before, it is an empty name. */
+/** The first version that encodes a missing protocol as null instead of an empty string. */
 const NULL_PROTOCOL_FROM = 7;
 
 export function joinGroupRow(deps: GroupHandlerDeps): ApiRow {
@@ -34,7 +34,7 @@ function toJoin(request: JoinGroupRequest, apiVersion: number): Join {
     protocolType,
     protocols: request.protocols.map(({ name, metadata }) => ({ name, metadata: Uint8Array.from(metadata) })),
     sessionTimeoutMs,
-    // Version 0 has one timeout for the session and the rebalance.
+    // Version 0 uses the session timeout as the rebalance timeout.
     rebalanceTimeoutMs: apiVersion === 0 ? sessionTimeoutMs : request.rebalanceTimeoutMs,
     reason,
   };

@@ -1,4 +1,6 @@
-/** LeaveGroup: members leave by themselves, or are removed by an administrator; several at once from version 3 on. */
+/**
+ * LeaveGroup: members leave or are removed by an administrator. From version 3 on, a request can list several members.
+ */
 import type { LeaveResult } from '../../../coordinator/group/group-coordinator.ts';
 import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -23,7 +25,7 @@ export function leaveGroupRow(deps: GroupHandlerDeps): ApiRow {
   });
 }
 
-/** Before version 3 the answer has one error, that of the only member. */
+/** Before version 3, the response has a single error code, that of the only member. */
 function shaped({ errorCode, members }: LeaveResult, apiVersion: number): Encodable<typeof leaveGroupResponse> {
   if (apiVersion >= BATCHED_FROM || errorCode !== ErrorCode.NONE)
     return { errorCode, members: apiVersion >= BATCHED_FROM ? members : [] };

@@ -1,4 +1,4 @@
-/** ListGroups: the groups that this broker coordinates. */
+/** ListGroups: lists the groups that this broker coordinates. */
 import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { listGroupsRequest, listGroupsResponse } from '../../../protocol/messages/list-groups.ts';
@@ -6,7 +6,7 @@ import { CLUSTER_NAME, Operation, ResourceType } from '../../../security/authori
 import type { Authorization } from '../../../security/authorizer/authorization.ts';
 import type { GroupHandlerDeps } from './group-handler-deps.ts';
 
-/** All groups for clients that may describe the cluster, else those that they may describe. */
+/** Returns all groups if the client may describe the cluster, otherwise only the groups that it may describe. */
 function describedGroups<Group extends { readonly groupId: string }>(
   authorization: Authorization,
   context: RequestContext,

@@ -1,4 +1,4 @@
-/** OffsetCommit: how far a group has come. Topics go by name, and by id from version 10 on (KIP-848). */
+/** OffsetCommit: stores a group's offsets. Topics are identified by name, or by id from version 10 on (KIP-848). */
 import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
 import {
   type OffsetCommitRequest,

@@ -53,7 +53,7 @@ async function deleteOffsets(
     const known = indexes.filter((index) => partitionExists(image, name, index));
     if (known.length > 0) asked.push({ name, partitions: known });
   }
-  // The coordinator is also asked when there is nothing left to delete, because the group's own error comes first.
+  // Call the coordinator even if there is nothing to delete, because a group-level error takes precedence.
   for (const { name, partitions } of await deps.coordinator.deleteOffsets(request.groupId, asked)) {
     add(answers, name, partitions);
   }

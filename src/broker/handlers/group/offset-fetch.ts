@@ -1,6 +1,7 @@
 /**
- * OffsetFetch: what groups have committed. One group up to version 7, several from 8 on; topics by id from 10 on. Inside,
- * every version is a list of groups, each with its topics or, for everything, none.
+ * OffsetFetch: returns committed offsets. A request has one group up to version 7 and several from version 8 on, and
+ * uses topic ids from version 10 on. Internally every version is a list of groups, each with a topic list or null for
+ * all topics.
  */
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import type { FetchingMember } from '../../../coordinator/group/group.ts';
@@ -22,16 +23,16 @@ import type { GroupHandlerDeps } from './group-handler-deps.ts';
 
 type Response = Encodable<typeof offsetFetchResponse>;
 
-/** From this version on the answer has one field for an error of the group; before, every partition repeats it. */
+/** From this version on, the response has a group-level error code. Before, every partition repeats the error. */
 const GROUP_ERROR_FROM = 2;
 const SEVERAL_GROUPS_FROM = 8;
 const TOPIC_IDS_FROM = 10;
 
 interface Ask {
   readonly groupId: string;
-  /** Null asks for all topics. */
+  /** Null requests all topics. */
   readonly topics: readonly FetchTopic[] | null;
-  /** From version 9 on. */
+  /** Set from version 9 on. */
   readonly member?: FetchingMember;
 }
 
@@ -99,7 +100,7 @@ async function fetchGroup(
   }
 }
 
-/** All offsets of a group are those of the topics that the client may describe. */
+/** Filters a request for all offsets down to the topics that the client may describe. */
 function describedOnly(
   authorization: Authorization,
   context: RequestContext,
@@ -109,9 +110,7 @@ function describedOnly(
   return topics.filter(({ name }) => described.has(name));
 }
 
-/**
- * Consumers before 3.9 do not know these two errors. NOT_COORDINATOR makes them look for the coordinator and try again.
- */
+/** Consumers before 3.9 do not handle these two errors. NOT_COORDINATOR makes them find the coordinator and retry. */
 function fetchError(code: number, requireStable: boolean): number {
   const isOfTheLog = code === ErrorCode.COORDINATOR_NOT_AVAILABLE || code === ErrorCode.REQUEST_TIMED_OUT;
   return requireStable && isOfTheLog ? ErrorCode.NOT_COORDINATOR : code;
@@ -128,7 +127,7 @@ function namedTopics(image: MetadataImage, topics: readonly FetchTopic[] | null)
   return { known: topics === null ? null : known, unknown };
 }
 
-/** Leaves out the offsets of deleted topics, which have no id in the metadata. */
+/** Adds topic ids and omits the offsets of deleted topics, which have no id in the metadata. */
 function withIds(image: MetadataImage, topics: readonly FetchedTopic[]): FetchedTopic[] {
   return topics.flatMap((topic) => {
     const topicId: Uuid | undefined = image.topics.byName(topic.name)?.id;

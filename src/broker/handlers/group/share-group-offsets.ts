@@ -86,7 +86,7 @@ export function describeShareGroupOffsetsRow(deps: GroupHandlerDeps): ApiRow {
   });
 }
 
-/** Without topics in the request all of the group are described, but for those that the client may not know of. */
+/** If the request lists no topics, describes all of the group's topics that the client is authorized to describe. */
 async function describeTopics(
   { authorization, coordinator, image }: GroupHandlerDeps,
   context: RequestContext,
@@ -119,7 +119,7 @@ async function describeTopics(
     });
 }
 
-/** The answer to a change of offsets that is refused as a whole. */
+/** Builds the response to an offset change that is rejected as a whole. */
 function refusedChange(_request: unknown, errorCode: number, errorMessage: string | null) {
   return { throttleTimeMs: 0, errorCode, errorMessage, responses: [] };
 }

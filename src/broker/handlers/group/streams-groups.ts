@@ -1,6 +1,6 @@
 /**
- * StreamsGroupHeartbeat, StreamsGroupDescribe and StreamsGroupTopologyDescriptionUpdate: groups of Kafka Streams, whose tasks
- * the broker assigns, and whose internal topics it creates (KIP-1071).
+ * StreamsGroupHeartbeat, StreamsGroupDescribe and StreamsGroupTopologyDescriptionUpdate: Kafka Streams groups, for
+ * which the broker assigns tasks and creates internal topics (KIP-1071).
  */
 
 import { Status } from '../../../coordinator/group/streams/configured-topology.ts';
@@ -64,7 +64,7 @@ function heartbeatRow(deps: GroupHandlerDeps): ApiRow {
   });
 }
 
-/** A missing right needs no words beside its code. */
+/** Authorization failures carry no error message. */
 function explanation(errorCode: number, errorMessage: string | null): string | null {
   const isDenied =
     errorCode === ErrorCode.GROUP_AUTHORIZATION_FAILED || errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED;
@@ -82,7 +82,7 @@ function checkNames(topics: readonly string[]): void {
   if (invalid.length > 0) refuse(`Topic names ${invalid.join(',')} are not valid topic names.`);
 }
 
-/** Has the missing internal topics created, and adds to the status of the answer what is in the way of it. */
+/** Starts creating the missing internal topics, and adds any creation problems to the response's status. */
 function withCreation(
   deps: GroupHandlerDeps,
   context: RequestContext,
@@ -115,7 +115,7 @@ function uncreatable(
   return names.filter((name) => !allowed.has(name));
 }
 
-/** Returns why some of the topics could not be created of late; null when there is nothing to tell. */
+/** Starts the creation. Returns a description of recent failures, or null if there were none. */
 function create(deps: GroupHandlerDeps, context: RequestContext, topics: readonly InternalTopic[]): string | null {
   const wanted = topics.map(
     ({ name, partitions, replicationFactor, topicConfigs }): CreatableTopic => ({
@@ -155,7 +155,7 @@ function describeRow(deps: GroupHandlerDeps): ApiRow {
   });
 }
 
-/** A description names topics that the topology of a group does not have: those that the application writes to. */
+/** A topology description also names the application's sink topics, which the group's topology does not contain. */
 function describedTopics(description: TopologyDescription | null): string[] {
   const { subtopologies, globalStores } = description ?? { subtopologies: [], globalStores: [] };
   const nodes = [

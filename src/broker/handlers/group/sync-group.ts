@@ -1,4 +1,4 @@
-/** SyncGroup: answered when the leader has handed in the assignment. */
+/** SyncGroup: the response is sent once the group leader has submitted the assignment. */
 import { type SyncResult, syncError } from '../../../coordinator/group/classic/classic-member.ts';
 import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -7,7 +7,7 @@ import type { Encodable } from '../../../protocol/schema.ts';
 import { authorizeGroup, type GroupHandlerDeps } from './group-handler-deps.ts';
 import { whileConnected } from './waiting-request.ts';
 
-/** From this version on a member names the protocol that it believes the group to use (KIP-559). */
+/** From this version on, a member sends the protocol that it expects the group to use (KIP-559). */
 const PROTOCOL_REQUIRED_FROM = 5;
 
 export function syncGroupRow(deps: GroupHandlerDeps): ApiRow {

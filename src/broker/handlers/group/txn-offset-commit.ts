@@ -1,7 +1,7 @@
 /**
- * TxnOffsetCommit: how far a group has come, as a part of a transaction (KIP-98, KIP-447). Topics go by id from version 6
- * on. Up to version 4 the producer has added the group's partition to its transaction with AddOffsetsToTxn; from 5 on
- * the broker adds it.
+ * TxnOffsetCommit: commits a group's offsets as part of a transaction (KIP-98, KIP-447). Topics are identified by id
+ * from version 6 on. Up to version 4 the producer adds the group's partition to the transaction with AddOffsetsToTxn;
+ * from version 5 on the broker adds it.
  */
 import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -18,7 +18,7 @@ import { authorizeGroup, type GroupHandlerDeps } from './group-handler-deps.ts';
 type Response = Encodable<typeof txnOffsetCommitResponse>;
 
 const TOPIC_IDS_FROM = 6;
-/** Producers before Kafka 2.0 fail for good when a coordinator says that it is loading. */
+/** Producers before Kafka 2.0 treat COORDINATOR_LOAD_IN_PROGRESS as a fatal error. */
 const LOADING_KNOWN_FROM = 2;
 
 export function txnOffsetCommitRow(deps: GroupHandlerDeps): ApiRow {

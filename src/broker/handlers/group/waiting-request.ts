@@ -1,6 +1,6 @@
 /**
- * A request whose answer may be minutes away (JoinGroup, SyncGroup). When its connection closes first, nothing is left of
- * the request; the member stays, as in Kafka: it may come back on another connection, and its session watches over it.
+ * Waits for a response that may take minutes (JoinGroup, SyncGroup). If the connection closes first, the request is
+ * released but the member stays, as in Kafka: it may reconnect, and otherwise its session times out.
  */
 import { type HandlerResult, NO_RESPONSE, type RequestContext } from '../../../network/server/handler.ts';
 

@@ -1,4 +1,6 @@
-/** What a member says of records, with its next fetch or on its own, and what it is answered partition by partition. */
+/**
+ * Handles a member's acknowledgements, sent with ShareFetch or ShareAcknowledge, and returns a result per partition.
+ */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { BrokerServices } from '../../services.ts';
@@ -13,7 +15,7 @@ export interface PartitionAcknowledgements extends TopicIdPartition {
 
 export interface AcknowledgementOutcome extends TopicIdPartition {
   readonly errorCode: number;
-  /** Null where the code says it all: clients have a sentence of their own for each code. */
+  /** Null if the error code is sufficient. Clients have their own message for each code. */
   readonly errorMessage: string | null;
 }
 
@@ -22,7 +24,7 @@ export interface AcknowledgementRequest extends ShareRequester {
   readonly isRenewAck: boolean;
 }
 
-/** Resolves when the share coordinator has all of them, or has refused them. */
+/** Resolves once the share coordinator has persisted or rejected all acknowledgements. */
 export function acknowledgeAll(
   services: BrokerServices,
   led: LedPartitions,
@@ -53,7 +55,7 @@ export function acknowledgeAll(
   );
 }
 
-/** Batches ascend, and name one type for all of their offsets or one for each. */
+/** Batches must be in ascending order, with either one acknowledge type for all offsets or one per offset. */
 function areValid(batches: readonly AcknowledgementBatch[], isRenewAck: boolean): boolean {
   const most = isRenewAck ? AcknowledgeType.RENEW : AcknowledgeType.REJECT;
   let before = -1;

@@ -1,4 +1,4 @@
-/** ShareAcknowledge: a member says what has become of records, without fetching others. */
+/** ShareAcknowledge: acknowledges records without fetching new ones. */
 import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';

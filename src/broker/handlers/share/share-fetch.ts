@@ -1,6 +1,6 @@
 /**
- * ShareFetch: a member of a share group gets records that belong to it until it says what has become of them, which it does
- * with a later fetch or with ShareAcknowledge (KIP-932).
+ * ShareFetch: a share group member acquires records and holds them until it acknowledges them, in a later ShareFetch or
+ * in ShareAcknowledge (KIP-932).
  */
 import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -73,7 +73,7 @@ async function handleShareFetch(
   const partitions = saying.map(({ named: { acknowledgementBatches: batches }, ...one }) => ({ ...one, batches }));
   const { isRenewAck, shareSessionEpoch } = request;
   const acknowledging = acknowledgeAll(services, led, { ...requester, partitions, isRenewAck });
-  // A renewed lock could end while the member waits for other records.
+  // A renewal does not fetch, because the renewed lock could expire while the member waits for more records.
   const isFetch = shareSessionEpoch !== FINAL_EPOCH && !isRenewAck;
   const job = { services, context, request, requester, session, led };
   const [outcomes, fetched] = await Promise.all([acknowledging, isFetch ? fetchRecords(job) : NOTHING]);
@@ -108,7 +108,7 @@ async function openSession(
   }
   const session = shares.join(requester, partitions, context);
   if (session !== null) return session;
-  // The member would ask again at once.
+  // Delay the error, or the member would retry immediately.
   await new Promise<void>((resolve) => runtime.timers.after(request.maxWaitMs, resolve, { unref: true }));
   throw new KafkaError(ErrorCode.SHARE_SESSION_LIMIT_REACHED, 'This broker has no room for another share session.');
 }
@@ -138,7 +138,7 @@ async function fetchRecords(job: ShareFetchJob): Promise<Fetched> {
   const wish = {
     ...{ memberId: requester.memberId, partitions: open, settings: services.shares.settings(requester.groupId) },
     ...{ maxRecords, batchSize, maxWaitMs, minBytes, isStrict: request.shareAcquireMode === RECORD_LIMIT },
-    // Looked up with each attempt, since the memory for answers may fill up while the member waits.
+    // Evaluated on each attempt, because the memory for responses may fill up while the member waits.
     get maxBytes() {
       return Math.min(mostBytes, answerRoom(services, 'consumer'));
     },
@@ -148,13 +148,13 @@ async function fetchRecords(job: ShareFetchJob): Promise<Fetched> {
   return { ...withinQuota(services, context, shared), refused };
 }
 
-/** Another partition is the first with each request. */
+/** Rotates the partitions so that each request starts with a different one. */
 function inTurn<One>(all: readonly One[], epoch: number): readonly One[] {
   const at = all.length === 0 ? 0 : epoch % all.length;
   return [...all.slice(at), ...all.slice(0, at)];
 }
 
-/** Beyond its quota a member gets nothing, and what it would have got is there for others. */
+/** A member over its quota gets no records, and the records it acquired are released for other members. */
 function withinQuota(services: BrokerServices, context: RequestContext, shared: readonly SharedRecords[]) {
   const { clientQuotas } = services;
   const bytes = shared.reduce((sum, { records }) => sum + (records?.sizeInBytes ?? 0), 0);

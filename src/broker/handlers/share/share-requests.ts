@@ -1,4 +1,4 @@
-/** What ShareFetch and ShareAcknowledge have in common: who may ask, the session, and the partitions that are named. */
+/** Shared by ShareFetch and ShareAcknowledge: request validation, authorization and partition lookup. */
 import { SHARE_VERSION } from '../../../metadata/features.ts';
 import type { RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -8,7 +8,7 @@ import type { Partition } from '../../partition/partition.ts';
 import type { BrokerServices } from '../../services.ts';
 import type { TopicIdPartition } from '../../share/share-sessions.ts';
 
-/** That of a UUID as people read it. */
+/** The length of a UUID in its canonical text form. */
 const MAX_MEMBER_ID_LENGTH = 36;
 
 export interface ShareRequester {
@@ -16,7 +16,7 @@ export interface ShareRequester {
   readonly memberId: string;
 }
 
-/** The group and member of a request, which have to be there and to be allowed. */
+/** Returns the request's group and member ids, after validating them and authorizing the group. */
 export function requesterOf(
   services: BrokerServices,
   context: RequestContext,
@@ -38,7 +38,7 @@ export function requesterOf(
   return { groupId, memberId };
 }
 
-/** Finds the partitions that one request names, which its client may read and this broker leads. */
+/** Resolves the partitions of one request that the client may read and this broker leads. */
 export class LedPartitions {
   readonly #services: BrokerServices;
   readonly #readable: { has(name: string): boolean };
@@ -57,7 +57,7 @@ export class LedPartitions {
     );
   }
 
-  /** The partition, or the wire error code that says why it cannot be read here. */
+  /** Returns the partition, or an error code if it cannot be read here. */
   find({ topicId, partition }: TopicIdPartition): Partition | number {
     const { replicas, absentPartitionError, image } = this.#services;
     const topic = image().topics.byId(topicId);
@@ -76,14 +76,14 @@ interface NamedTopic<Named> {
   readonly partitions: readonly Named[];
 }
 
-/** The partitions of a request one by one. */
+/** Iterates over the partitions of a request. */
 export function* namedPartitions<Named>(topics: readonly NamedTopic<Named>[], idOf: (named: Named) => number) {
   for (const { topicId, partitions } of topics) {
     for (const named of partitions) yield { topicId, partition: idOf(named), named };
   }
 }
 
-/** Answers name partitions by topic, in the order in which they are added. */
+/** Groups partition responses by topic, in insertion order. */
 export function byTopic<Answer>(answers: Iterable<readonly [string, Answer]>) {
   const topics = new Map<string, { readonly topicId: string; readonly partitions: Answer[] }>();
   for (const [topicId, answer] of answers) {

@@ -1,4 +1,4 @@
-/** The rows of the APIs with which members of share groups get and acknowledge records. */
+/** The API table rows for ShareFetch and ShareAcknowledge. */
 import type { ApiRow } from '../../../network/server/handler.ts';
 import type { BrokerServices } from '../../services.ts';
 import { shareAcknowledgeRow } from './share-acknowledge.ts';

@@ -1,6 +1,6 @@
 /**
- * The APIs with which brokers reach the share coordinator. A request names partitions of one group; each is answered by
- * itself, and one that fails does not hold up the others.
+ * The APIs that brokers use to reach the share coordinator. A request lists partitions of one group. Each partition is
+ * handled independently, so one failure does not delay the others.
  */
 import type {
   SharePartitionKey,
@@ -41,7 +41,7 @@ export interface ShareStateDeps {
   readonly authorization: Authorization;
 }
 
-/** Errors of the coordinator as such. All others tell about a share partition, in words of their own. */
+/** Errors of the coordinator itself. All other errors concern one share partition and carry their own message. */
 const COORDINATOR_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
   ErrorCode.NOT_COORDINATOR,
@@ -66,9 +66,9 @@ interface Outcome {
 
 interface StateApi<Partition, Answer> {
   readonly ask: (coordinator: SharePersister, key: SharePartitionKey, partition: Partition) => Promise<Answer>;
-  /** The fields of a partition that is refused. */
+  /** The response fields of a rejected partition. */
   readonly nothing: Answer;
-  /** What could not be done, for errors that are not about the state itself. */
+  /** Names the operation in messages for coordinator errors. */
   readonly purpose: string;
 }
 
@@ -150,7 +150,7 @@ function answering<Partition extends { readonly partition: number }, Answer>(
     handle: async (request: StateRequest<Partition>, context: RequestContext) => {
       authorization.authorizeCluster(context, Operation.CLUSTER_ACTION);
       const { groupId, topics } = request;
-      // As in Kafka, there is no answer to a request that names no group, or a topic without partitions.
+      // As in Kafka, a request with no group id, or with a topic that has no partitions, gets empty results.
       if (groupId === '' || topics.some(({ partitions }) => partitions.length === 0)) return { results: [] };
       const results = topics.map(async ({ topicId, partitions }) => {
         const answers = partitions.map((of) => answer({ groupId, topicId, partition: of.partition }, of));

@@ -1,11 +1,11 @@
-/** AddOffsetsToTxn: the offsets of a group become part of a transaction, like another partition. */
+/** AddOffsetsToTxn: adds a group's partition of `__consumer_offsets` to a transaction. */
 import { CONSUMER_OFFSETS } from '../../../coordinator/internal-topics.ts';
 import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { addOffsetsToTxnRequest, addOffsetsToTxnResponse } from '../../../protocol/messages/add-offsets-to-txn.ts';
 import { authorizeGroup } from '../group/group-handler-deps.ts';
 import { authorizeTransactionalId, fencedError, type TransactionHandlerDeps } from './transaction-handler-deps.ts';
 
-/** The first version whose clients know PRODUCER_FENCED. */
+/** The first version that supports PRODUCER_FENCED. */
 const KNOWS_FENCED = 2;
 
 export function addOffsetsToTxnRow(deps: TransactionHandlerDeps): ApiRow {

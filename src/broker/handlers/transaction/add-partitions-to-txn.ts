@@ -1,6 +1,6 @@
 /**
- * AddPartitionsToTxn. Up to version 3 a client adds partitions to its transaction. From version 4 on other brokers ask for
- * many transactions at a time: they add a partition that is written to, or verify that it was added (KIP-890).
+ * AddPartitionsToTxn. Up to version 3, a client adds partitions to its transaction. From version 4 on, brokers send it
+ * for many transactions at once, to add a partition that is being written to or to verify that it was added (KIP-890).
  */
 import { isInternalTopic } from '../../../coordinator/internal-topics.ts';
 import type { TopicPartitions } from '../../../coordinator/transaction/transaction-metadata.ts';
@@ -19,7 +19,7 @@ import { partitionExists } from '../group/group-handler-deps.ts';
 import { authorizeTransactionalId, fencedError, type TransactionHandlerDeps } from './transaction-handler-deps.ts';
 
 const BATCHED_FROM = 4;
-/** The first version whose clients know PRODUCER_FENCED. */
+/** The first version that supports PRODUCER_FENCED. */
 const KNOWS_FENCED = 2;
 
 type Transaction = AddPartitionsToTxnRequest['transactions'][number];
@@ -76,7 +76,7 @@ async function add(deps: TransactionHandlerDeps, transaction: Transaction, conte
   return resultOf(transactionalId, partitions, () => fencedError(code, apiVersion, KNOWS_FENCED));
 }
 
-/** The topics that a client may write to. Brokers, which ask in later versions, have checked that already. */
+/** Returns the topics that the client may write to. Brokers, which use later versions, have already checked this. */
 function topicsOfClient(deps: TransactionHandlerDeps, transaction: Transaction, context: RequestContext) {
   authorizeTransactionalId(deps, context, transaction.transactionalId);
   const topics = transaction.topics.filter(({ name }) => !isInternalTopic(name));
@@ -84,7 +84,7 @@ function topicsOfClient(deps: TransactionHandlerDeps, transaction: Transaction, 
   return { has: (name: string) => !isInternalTopic(name) && writable.has(name) };
 }
 
-/** One partition that is refused refuses the whole transaction; the others are answered that nothing was attempted. */
+/** If any partition is rejected, the whole request fails and the other partitions get OPERATION_NOT_ATTEMPTED. */
 function refusedPartitions(
   image: MetadataImage,
   partitions: TopicPartitions,

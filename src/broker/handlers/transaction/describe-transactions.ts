@@ -1,4 +1,4 @@
-/** DescribeTransactions (KIP-664): the state of transactional ids that this broker coordinates. */
+/** DescribeTransactions (KIP-664): returns the state of transactional ids that this broker coordinates. */
 import { type DescribedTransaction, notDescribed } from '../../../coordinator/transaction/transaction-queries.ts';
 import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';

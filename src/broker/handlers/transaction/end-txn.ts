@@ -1,10 +1,13 @@
-/** EndTxn: commits or aborts a transaction. From version 5 on the answer has the identity for the next one (KIP-890). */
+/**
+ * EndTxn: commits or aborts a transaction. From version 5 on, the response has the next producer id and epoch
+ * (KIP-890).
+ */
 import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { endTxnRequest, endTxnResponse } from '../../../protocol/messages/end-txn.ts';
 import { authorizeTransactionalId, fencedError, type TransactionHandlerDeps } from './transaction-handler-deps.ts';
 
 const BUMPS_EPOCH_FROM = 5;
-/** The first version whose clients know PRODUCER_FENCED. */
+/** The first version that supports PRODUCER_FENCED. */
 const KNOWS_FENCED = 2;
 
 export function endTxnRow(deps: TransactionHandlerDeps): ApiRow {

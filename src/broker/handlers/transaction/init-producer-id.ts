@@ -1,4 +1,4 @@
-/** InitProducerId: an identity for an idempotent producer, or the only one for a transactional id. */
+/** InitProducerId: assigns a producer id and epoch to an idempotent producer or to a transactional id. */
 import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import {
@@ -9,7 +9,7 @@ import {
 import { CLUSTER_NAME, Operation, ResourceType } from '../../../security/authorizer/acl.ts';
 import { authorizeTransactionalId, fencedError, type TransactionHandlerDeps } from './transaction-handler-deps.ts';
 
-/** The first version whose clients know PRODUCER_FENCED. */
+/** The first version that supports PRODUCER_FENCED. */
 const KNOWS_FENCED = 4;
 
 export function initProducerIdRow(deps: TransactionHandlerDeps): ApiRow {
@@ -36,7 +36,7 @@ export function initProducerIdRow(deps: TransactionHandlerDeps): ApiRow {
   });
 }
 
-/** Idempotence needs no right of its own any more (KIP-679): the one to write to some topic is enough. */
+/** Idempotence needs no separate permission (KIP-679): permission to write to any topic is enough. */
 function mayProduce({ authorization }: TransactionHandlerDeps, context: RequestContext): boolean {
   const { IDEMPOTENT_WRITE, WRITE } = Operation;
   const quietly = { logIfDenied: false };

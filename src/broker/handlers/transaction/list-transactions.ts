@@ -1,4 +1,4 @@
-/** ListTransactions (KIP-664): the transactional ids that this broker coordinates, by filters. */
+/** ListTransactions (KIP-664): lists the transactional ids that this broker coordinates and that match the filters. */
 import { TRANSACTION_STATES } from '../../../coordinator/transaction/transaction-metadata.ts';
 import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';

@@ -1,4 +1,4 @@
-/** What the handlers of the transaction APIs need. */
+/** Dependencies of the transaction API handlers. */
 
 import type { ProducerIdSource } from '../../../coordinator/transaction/marker-sender.ts';
 import type { TransactionCoordinator } from '../../../coordinator/transaction/transaction-coordinator.ts';
@@ -13,13 +13,13 @@ export interface TransactionHandlerDeps {
   readonly authorization: Authorization;
   readonly coordinator: TransactionCoordinator;
   readonly producerIds: ProducerIdSource;
-  /** The committed metadata as of now. */
+  /** Returns the current committed metadata. */
   readonly image: () => MetadataImage;
-  /** The partition of `__consumer_offsets` that a group belongs to. */
+  /** Returns a group's partition of `__consumer_offsets`. */
   readonly groupPartitionOf: (groupId: string) => number;
 }
 
-/** Throws TRANSACTIONAL_ID_AUTHORIZATION_FAILED where the client may not use the id. */
+/** Throws TRANSACTIONAL_ID_AUTHORIZATION_FAILED unless the client may use the transactional id. */
 export function authorizeTransactionalId(
   { authorization }: Pick<TransactionHandlerDeps, 'authorization'>,
   context: RequestContext,
@@ -31,7 +31,7 @@ export function authorizeTransactionalId(
   throw new KafkaError(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, 'Transactional Id authorization failed.');
 }
 
-/** Clients before `knownFrom` take the older error for the same thing: another producer has taken over. */
+/** Replaces PRODUCER_FENCED with the older INVALID_PRODUCER_EPOCH for versions before `knownFrom`. */
 export function fencedError(errorCode: number, apiVersion: number, knownFrom: number): number {
   const isUnknown = errorCode === ErrorCode.PRODUCER_FENCED && apiVersion < knownFrom;
   return isUnknown ? ErrorCode.INVALID_PRODUCER_EPOCH : errorCode;

@@ -1,4 +1,4 @@
-/** The rows of the APIs that the transaction coordinator answers. */
+/** The API table rows for the transaction APIs. */
 import type { ApiRow } from '../../../network/server/handler.ts';
 import { addOffsetsToTxnRow } from './add-offsets-to-txn.ts';
 import { addPartitionsToTxnRow } from './add-partitions-to-txn.ts';
