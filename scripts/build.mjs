@@ -242,8 +242,8 @@ function withLoaded(file, text, before) {
 /** What a node loads later, and what is there by then. */
 const BEHIND = {
   'src/controller/handlers/controller-handlers.ts': 'src/server/controller/controller-node.ts',
-  'src/broker/handlers/further-rows.ts': 'src/server/broker/broker-node.ts',
-  'src/server/broker/coordinating-broker.ts': 'src/broker/handlers/further-rows.ts',
+  'src/broker/handlers/admin-apis.ts': 'src/server/broker/broker-node.ts',
+  'src/server/broker/coordinating-broker.ts': 'src/broker/handlers/admin-apis.ts',
 };
 
 /**

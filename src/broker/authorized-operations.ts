@@ -2,7 +2,7 @@
 import { CLUSTER_NAME, Operation, ResourceType } from '../security/authorizer/acl.ts';
 import type { AuthorizableContext, Authorization } from '../security/authorizer/authorization.ts';
 
-export const OPERATIONS_NOT_ASKED = -2147483648;
+export const OPERATIONS_NOT_REQUESTED = -2147483648;
 
 /** Returns no operations if the client is not authorized to describe the cluster. */
 export function clusterOperations(authorization: Authorization, context: AuthorizableContext): number {

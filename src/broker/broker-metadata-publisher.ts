@@ -24,7 +24,7 @@ import type { LogManager } from '../storage/directories/log-manager.ts';
 import type { LogConfig } from '../storage/log/log-config.ts';
 import { isOutOfSpace } from '../storage/log/log-context.ts';
 import type { UnifiedLog } from '../storage/log/unified-log.ts';
-import { Partition, type PartitionSurroundings, type TopicSettings } from './partition/partition.ts';
+import { Partition, type PartitionContext, type TopicSettings } from './partition/partition.ts';
 import type { ReplicaManager } from './partition/replica-manager.ts';
 import type { DirectoryMoves } from './replication/directory-moves.ts';
 import type { Followers } from './replication/replica-fetchers.ts';
@@ -58,7 +58,7 @@ export interface BrokerMetadataPublisherOptions {
   /** Reports to the controller that a replica is in a different directory than the metadata says. */
   readonly assignDirectory: (topicId: string, partition: number, directoryId: string) => void;
   /** Dependencies shared by all hosted partitions. */
-  readonly around: PartitionSurroundings;
+  readonly partitionContext: PartitionContext;
   /** Called when the dynamic configs of this broker, or the cluster-wide defaults, have changed. */
   readonly brokerConfigChanged: (image: MetadataImage) => void;
   readonly publish: (image: MetadataImage) => void;
@@ -67,7 +67,7 @@ export interface BrokerMetadataPublisherOptions {
 /** How long to wait before retrying log creation that failed because the disk was full. */
 const FULL_DISK_RETRY_MS = 10_000;
 /** Logs created per event-loop turn. Each takes about a third of a millisecond, during which clients wait. */
-const LOGS_TOGETHER = 64;
+const LOGS_PER_TURN = 64;
 
 interface Replica {
   readonly topic: Pick<TopicImage, 'name' | 'id'>;
@@ -80,7 +80,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
   /** The latest image. Partitions read it from here, because holding their first image would keep it in memory. */
   #image: MetadataImage = EMPTY_IMAGE;
   /** Replicas whose log could not be created because the disk was full, keyed by topic id and partition. */
-  readonly #refused = new Map<string, { readonly topicId: Uuid; readonly partitionId: number }>();
+  readonly #uncreatedReplicas = new Map<string, { readonly topicId: Uuid; readonly partitionId: number }>();
   #retryAtMs = 0;
 
   constructor(options: BrokerMetadataPublisherOptions) {
@@ -90,21 +90,21 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
   /** Creates new logs ahead of the update, because a topic with thousands of partitions takes seconds. */
   prepare(delta: MetadataDelta, image: MetadataImage): Promise<void> | undefined {
     const { nodeId, replicas } = this.#options;
-    const made: Replica[] = [];
+    const added: Replica[] = [];
     for (const topic of delta.topics.values()) {
       for (const state of topic.partitions.values()) {
         const isNew = state.replicas.includes(nodeId) && replicas.get(topic.name, state.partitionId) === undefined;
-        if (isNew) made.push({ topic, state });
+        if (isNew) added.push({ topic, state });
       }
     }
-    return made.length > LOGS_TOGETHER ? this.#makeLogs(image, made) : undefined;
+    return added.length > LOGS_PER_TURN ? this.#createLogs(image, added) : undefined;
   }
 
   /** Ignores failures: creation is retried, and the error logged, when the update is applied. */
-  async #makeLogs(image: MetadataImage, made: readonly Replica[]): Promise<void> {
+  async #createLogs(image: MetadataImage, added: readonly Replica[]): Promise<void> {
     try {
-      for (const [i, { topic, state }] of made.entries()) {
-        if (i % LOGS_TOGETHER === 0) await new Promise<void>((resolve) => this.#options.timers.soon(resolve));
+      for (const [i, { topic, state }] of added.entries()) {
+        if (i % LOGS_PER_TURN === 0) await new Promise<void>((resolve) => this.#options.timers.soon(resolve));
         this.#logOf(image, topic, state);
       }
     } catch {}
@@ -117,41 +117,41 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
     for (const topic of delta.topics.values()) {
       for (const partition of topic.partitions.values()) this.#applyPartition(image, topic, partition);
     }
-    if (this.#refused.size > 0) this.#hostRefused(image);
+    if (this.#uncreatedReplicas.size > 0) this.#retryUncreatedReplicas(image);
     this.#options.publish(image);
     this.#options.coordinators.onMetadataUpdate(delta, image);
     // ISR eligibility is decided from the published image, so re-check partitions after publishing it.
-    this.#lookAgain(delta);
+    this.#recheckPartitions(delta);
   }
 
   /**
    * Retries logs that a full disk rejected. Controllers write records continuously, so this runs even when nothing
    * changes.
    */
-  #hostRefused(image: MetadataImage): void {
-    const nowMs = this.#options.around.clock.monotonicMs();
+  #retryUncreatedReplicas(image: MetadataImage): void {
+    const nowMs = this.#options.partitionContext.clock.monotonicMs();
     if (nowMs < this.#retryAtMs) return;
     this.#retryAtMs = nowMs + FULL_DISK_RETRY_MS;
-    for (const [key, { topicId, partitionId }] of [...this.#refused]) {
-      this.#refused.delete(key);
+    for (const [key, { topicId, partitionId }] of [...this.#uncreatedReplicas]) {
+      this.#uncreatedReplicas.delete(key);
       const topic = image.topics.byId(topicId);
       const state = topic?.partitions[partitionId];
       if (topic !== undefined && state !== undefined) this.#applyPartition(image, topic, state);
       // The disk is still full, so the remaining replicas would fail too.
-      if (this.#refused.has(key)) return;
+      if (this.#uncreatedReplicas.has(key)) return;
     }
   }
 
   /** A broker or config change can complete requests that wait on partitions which are not in the delta. */
-  #lookAgain(delta: MetadataDelta): void {
+  #recheckPartitions(delta: MetadataDelta): void {
     const { replicas } = this.#options;
     if (delta.brokers.size > 0 || changesBrokerConfigs(delta)) {
-      for (const partition of replicas.all()) partition.lookAgain();
+      for (const partition of replicas.all()) partition.recheck();
       return;
     }
     for (const { type, name } of delta.configs.keys().map(configResourceOf)) {
       if (type !== ConfigResourceType.TOPIC) continue;
-      for (const partition of replicas.partitionsOf(name)) partition.lookAgain();
+      for (const partition of replicas.partitionsOf(name)) partition.recheck();
     }
   }
 
@@ -239,10 +239,10 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
     if (leader !== nodeId && leader !== NO_LEADER && !partition.isClosed) {
       this.#options.followers.follow(partition, leader, leaderEpoch);
     }
-    this.#tellCoordinators(partition, led);
+    this.#notifyCoordinators(partition, led);
   }
 
-  #tellCoordinators(partition: Partition, ledBefore: number): void {
+  #notifyCoordinators(partition: Partition, ledBefore: number): void {
     if (partition.isLeader && partition.leaderEpoch !== ledBefore) {
       this.#options.coordinators.onElected(partition.topic, partition.id, partition.leaderEpoch);
     } else if (!partition.isLeader && ledBefore >= 0) {
@@ -262,13 +262,13 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
   }
 
   #host(image: MetadataImage, topic: Replica['topic'], state: PartitionImage): Partition | null {
-    const { nodeId, logs, replicas, moves, logger, around } = this.#options;
+    const { nodeId, logs, replicas, moves, logger, partitionContext } = this.#options;
     const assigned = state.directories[state.replicas.indexOf(nodeId)];
     try {
       const log = this.#logOf(image, topic, state);
       const { name } = topic;
       const settings = () => this.effectiveConfig(this.#image, name).settings;
-      const partition = new Partition({ topic: name, id: state.partitionId, log, around, settings });
+      const partition = new Partition({ topic: name, id: state.partitionId, log, partitionContext, settings });
       replicas.add(partition);
       moves.resume(partition);
       if (log.directoryId !== assigned) this.#options.assignDirectory(topic.id, state.partitionId, log.directoryId);
@@ -277,8 +277,9 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
       logger.error(`The log of ${topic.name}-${state.partitionId} could not be opened`, error);
       if (isOutOfSpace(error)) {
         const { partitionId } = state;
-        if (this.#refused.size === 0) this.#retryAtMs = around.clock.monotonicMs() + FULL_DISK_RETRY_MS;
-        this.#refused.set(`${topic.id}:${partitionId}`, { topicId: topic.id, partitionId });
+        if (this.#uncreatedReplicas.size === 0)
+          this.#retryAtMs = partitionContext.clock.monotonicMs() + FULL_DISK_RETRY_MS;
+        this.#uncreatedReplicas.set(`${topic.id}:${partitionId}`, { topicId: topic.id, partitionId });
       } else if (assigned === UNASSIGNED_DIR || logs.liveDirectories.some(({ id }) => id === assigned)) {
         // Otherwise the controller would keep treating this replica as able to lead, and would not elect another.
         this.#options.assignDirectory(topic.id, state.partitionId, LOST_DIR);

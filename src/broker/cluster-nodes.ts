@@ -34,7 +34,7 @@ function isOnline(broker: BrokerRegistration, directory: Uuid): boolean {
   return broker.logDirs.length === 0 || broker.logDirs.includes(directory);
 }
 
-export interface PartitionAnswer {
+export interface PartitionResponse {
   readonly errorCode: number;
   readonly partitionIndex: number;
   readonly leaderId: number;
@@ -48,12 +48,12 @@ export interface PartitionAnswer {
  * Describes one partition for a Metadata response on one listener. A leader without that listener counts as no leader;
  * the dedicated error for this exists since version 6. Version 0 also reports an error for offline followers.
  */
-export function partitionAnswer(
+export function partitionResponse(
   image: MetadataImage,
   partition: PartitionImage,
   listenerName: string,
   version = NEWEST,
-): PartitionAnswer {
+): PartitionResponse {
   const leader = image.brokers.get(partition.leader);
   const endpoint = leader && !leader.fenced ? endpointOf(leader, listenerName) : undefined;
   let replicaNodes = partition.replicas;

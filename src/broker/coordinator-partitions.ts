@@ -44,8 +44,8 @@ export class CoordinatorPartitions implements PartitionWriter {
 
   append(index: number, batch: Uint8Array, leaderEpoch: number, origin = COORDINATOR_ORIGIN): AppendedBatch {
     const partition = this.#find(index);
-    const refused = partition.checkLeader(leaderEpoch);
-    if (refused !== ErrorCode.NONE) throw new KafkaError(refused, errorName(refused));
+    const rejected = partition.checkLeader(leaderEpoch);
+    if (rejected !== ErrorCode.NONE) throw new KafkaError(rejected, errorName(rejected));
     const { metrics } = partition;
     metrics.produceRequests++;
     const bytes = Buffer.from(batch.buffer, batch.byteOffset, batch.byteLength);
@@ -114,12 +114,12 @@ export class CoordinatorPartitions implements PartitionWriter {
    */
   async #whenCommitted(partition: Partition, lastOffset: number): Promise<void> {
     for (;;) {
-      partition.lookAgain();
+      partition.recheck();
       try {
         return await committed(partition, lastOffset);
       } catch (error) {
-        const isRefused = error instanceof KafkaError && error.code === ErrorCode.KAFKA_STORAGE_ERROR;
-        if (!isRefused || !partition.isLeader) throw error;
+        const isRejected = error instanceof KafkaError && error.code === ErrorCode.KAFKA_STORAGE_ERROR;
+        if (!isRejected || !partition.isLeader) throw error;
       }
       await new Promise<void>((resolve) => this.#timers.after(FULL_DISK_RETRY_MS, resolve, { unref: true }));
     }

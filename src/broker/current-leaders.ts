@@ -19,7 +19,7 @@ interface NodeEndpoint {
 }
 
 /** Reports whether a response with this error includes the current leader. */
-export function namesLeader(errorCode: number): boolean {
+export function includesLeader(errorCode: number): boolean {
   return errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER || errorCode === ErrorCode.FENCED_LEADER_EPOCH;
 }
 

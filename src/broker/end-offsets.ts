@@ -27,7 +27,7 @@ export interface EndOffsetsOptions {
   readonly requests: Pick<BrokerRequests, 'send'>;
 }
 
-interface Question {
+interface OffsetLookup {
   readonly topic: string;
   readonly partition: number;
   readonly resolve: (offset: number) => void;
@@ -37,7 +37,7 @@ interface Question {
 export class EndOffsets {
   readonly #options: EndOffsetsOptions;
   /** Lookups queued in this turn, by destination broker. */
-  readonly #questions = new Map<number, Question[]>();
+  readonly #lookups = new Map<number, OffsetLookup[]>();
 
   constructor(options: EndOffsetsOptions) {
     this.#options = options;
@@ -48,27 +48,27 @@ export class EndOffsets {
     const { nodeId, image, replicas } = this.#options;
     const topic = image().topics.byId(topicId);
     const leader = topic?.partitions[partition]?.leader;
-    if (topic === undefined || leader === undefined) throw refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-    if (leader < 0) throw refusal(ErrorCode.LEADER_NOT_AVAILABLE);
-    if (leader !== nodeId) return this.#ask(leader, topic.name, partition);
+    if (topic === undefined || leader === undefined) throw rejection(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    if (leader < 0) throw rejection(ErrorCode.LEADER_NOT_AVAILABLE);
+    if (leader !== nodeId) return this.#request(leader, topic.name, partition);
     const hosted = replicas.get(topic.name, partition);
-    if (hosted === undefined) throw refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    if (hosted === undefined) throw rejection(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     const errorCode = hosted.checkLeader(-1);
-    if (errorCode !== ErrorCode.NONE) throw refusal(errorCode);
+    if (errorCode !== ErrorCode.NONE) throw rejection(errorCode);
     const { log, epochStartOffset } = hosted;
     // A new leader's high watermark may be stale until it reaches the start of the leader's own epoch.
     if (epochStartOffset !== null && epochStartOffset > log.highWatermark)
-      throw refusal(ErrorCode.OFFSET_NOT_AVAILABLE);
+      throw rejection(ErrorCode.OFFSET_NOT_AVAILABLE);
     return log.highWatermark;
   };
 
-  #ask(broker: number, topic: string, partition: number): Promise<number> {
+  #request(broker: number, topic: string, partition: number): Promise<number> {
     return new Promise((resolve, reject) => {
-      const questions = this.#questions.get(broker);
-      const question = { topic, partition, resolve, reject };
-      if (questions !== undefined) questions.push(question);
+      const lookups = this.#lookups.get(broker);
+      const lookup = { topic, partition, resolve, reject };
+      if (lookups !== undefined) lookups.push(lookup);
       else {
-        this.#questions.set(broker, [question]);
+        this.#lookups.set(broker, [lookup]);
         void this.#send(broker);
       }
     });
@@ -76,10 +76,10 @@ export class EndOffsets {
 
   async #send(broker: number): Promise<void> {
     await null;
-    const questions = this.#questions.get(broker) ?? [];
-    this.#questions.delete(broker);
+    const lookups = this.#lookups.get(broker) ?? [];
+    this.#lookups.delete(broker);
     const topics = Array.from(
-      Map.groupBy(questions, ({ topic }) => topic),
+      Map.groupBy(lookups, ({ topic }) => topic),
       ([name, ofTopic]) => ({
         name,
         // Several groups may ask for the same partition, and the leader rejects duplicates in a request.
@@ -91,22 +91,22 @@ export class EndOffsets {
     );
     try {
       const request = { replicaId: CONSUMER, isolationLevel: READ_UNCOMMITTED, topics };
-      const answer = await this.#options.requests.send(broker, LIST_OFFSETS, request);
-      for (const question of questions) settle(question, answer);
+      const response = await this.#options.requests.send(broker, LIST_OFFSETS, request);
+      for (const lookup of lookups) settle(lookup, response);
     } catch (error) {
-      for (const { reject } of questions) reject(error);
+      for (const { reject } of lookups) reject(error);
     }
   }
 }
 
-function settle({ topic, partition, resolve, reject }: Question, { topics }: ListOffsetsResponse): void {
+function settle({ topic, partition, resolve, reject }: OffsetLookup, { topics }: ListOffsetsResponse): void {
   const found = topics
     .find(({ name }) => name === topic)
     ?.partitions.find(({ partitionIndex }) => partitionIndex === partition);
   if (found?.errorCode === ErrorCode.NONE) resolve(found.offset);
-  else reject(refusal(found?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR));
+  else reject(rejection(found?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR));
 }
 
-function refusal(code: number): KafkaError {
+function rejection(code: number): KafkaError {
   return new KafkaError(code, errorName(code));
 }

@@ -46,31 +46,32 @@ export class IneffectiveConfigs {
       found.set(same, [...(found.get(same) ?? []), this.#nameOf(resource)]);
     }
     for (const [same, [first, ...others]] of found) {
-      const whom = others.length === 0 ? first : `${first} and ${others.length} more`;
+      const resources = others.length === 0 ? first : `${first} and ${others.length} more`;
       const keys = same.slice(same.indexOf(' ') + 1);
       const why = same.startsWith(`${CLIENT_METRICS} `) ? `unless ${OWN_KEY}=true` : 'in kts so far';
-      this.#logger.warn(`altered for ${whom}, but without effect ${why}: ${keys}`);
+      this.#logger.warn(`altered for ${resources}, but without effect ${why}: ${keys}`);
     }
-    if ([...configs.keys()].some((key) => this.#isOfThisNode(configResourceOf(key)))) this.#tellExcluded(image);
+    if ([...configs.keys()].some((key) => this.#appliesToThisNode(configResourceOf(key))))
+      this.#warnAboutConflicts(image);
   }
 
   /** A cluster-wide config may have been validated by another node, which does not know this node's configs. */
-  #tellExcluded(image: MetadataImage): void {
+  #warnAboutConflicts(image: MetadataImage): void {
     const { excluded } = compatibleConfigs(this.#config, dynamicBrokerConfigs(image, this.#config.nodeId));
-    for (const [name, refusal] of excluded) {
+    for (const [name, rejection] of excluded) {
       this.#logger.warn(
-        `${name} is altered, but without effect on this node, whose other configs exclude it: ${refusal}`,
+        `${name} is altered, but without effect on this node, whose other configs exclude it: ${rejection}`,
       );
     }
   }
 
-  #isOfThisNode({ type, name }: ConfigResource): boolean {
+  #appliesToThisNode({ type, name }: ConfigResource): boolean {
     return type === BROKER && (name === '' || name === String(this.#config.nodeId));
   }
 
   #isIneffective({ type, name: of }: ConfigResource, name: string, text: string): boolean {
     if (type === BROKER) {
-      return this.#isOfThisNode({ type, name: of }) && isIneffectiveWhileRunning(name, text, this.#config);
+      return this.#appliesToThisNode({ type, name: of }) && isIneffectiveWhileRunning(name, text, this.#config);
     }
     const row = KINDS.get(type)?.[1].get(name);
     const hasEffect = row?.effect && (type !== CLIENT_METRICS || this.#config[OWN_KEY]);

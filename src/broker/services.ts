@@ -10,7 +10,7 @@ import type { Authorization } from '../security/authorizer/authorization.ts';
 import type { LogManager } from '../storage/directories/log-manager.ts';
 import type { FetchSessionCache } from './fetch/fetch-session.ts';
 import type { ReplicaManager } from './partition/replica-manager.ts';
-import type { TurnAppends } from './produce/turn-appends.ts';
+import type { WriteBatcher } from './produce/write-batcher.ts';
 import type { DirectoryMoves } from './replication/directory-moves.ts';
 import type { ReplicationQuota } from './replication/replication-quota.ts';
 import type { SharePartitions } from './share/share-partitions.ts';
@@ -49,7 +49,7 @@ export interface BrokerServices {
   /** Handlers check authorization before doing anything else. */
   readonly authorization: Authorization;
   readonly replicas: ReplicaManager;
-  readonly appends: TurnAppends;
+  readonly appends: WriteBatcher;
   readonly logs: LogManager;
   /** Moves replicas between this broker's log directories. */
   readonly moves: DirectoryMoves;

@@ -324,7 +324,7 @@ class Node implements RunningNode {
       },
     });
     this.#answer(this.#broker.rows);
-    this.#listeners.brokerTable.announce(roles.broker.announcedApis(config));
+    this.#listeners.brokerTable.announce(roles.broker.advertisedApis(config));
   }
 
   #answer(rows: readonly ApiRow[]): void {
@@ -339,7 +339,7 @@ class Node implements RunningNode {
       await import('../runtime/threads.ts');
       await this.#loadController();
       if (this.#broker === null) return;
-      for await (const rows of this.#broker.furtherRows()) this.#answer(rows);
+      for await (const rows of this.#broker.loadRemainingRows()) this.#answer(rows);
       this.#listeners.brokerTable.complete();
     })();
     return this.#restLoaded;
@@ -348,7 +348,7 @@ class Node implements RunningNode {
   #loadController(): Promise<void> {
     this.#controllerLoaded ??= (async () => {
       if (this.#controller === null) return;
-      this.#listeners.answerController(await this.#controller.furtherRows(), this.#controller.listenerDeps);
+      this.#listeners.answerController(await this.#controller.loadRemainingRows(), this.#controller.listenerDeps);
       for (const table of this.#listeners.controllerTables) table.complete();
     })();
     return this.#controllerLoaded;

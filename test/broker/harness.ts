@@ -11,11 +11,11 @@ import { alterConfigsRows } from '../../src/broker/handlers/alter-configs.ts';
 import { brokerRows } from '../../src/broker/handlers/broker-rows.ts';
 import { describeConfigsRow } from '../../src/broker/handlers/describe-configs.ts';
 import { shareRows } from '../../src/broker/handlers/share/share-rows.ts';
-import { absentPartitionError } from '../../src/broker/partition/absent-partition.ts';
 import type { IsrProposal } from '../../src/broker/partition/isr-proposal.ts';
+import { absentPartitionError } from '../../src/broker/partition/missing-partition-errors.ts';
 import type { Partition } from '../../src/broker/partition/partition.ts';
 import { ReplicaManager } from '../../src/broker/partition/replica-manager.ts';
-import { TurnAppends } from '../../src/broker/produce/turn-appends.ts';
+import { WriteBatcher } from '../../src/broker/produce/write-batcher.ts';
 import { DirectoryMoves } from '../../src/broker/replication/directory-moves.ts';
 import { ReplicationQuota, throttledRate } from '../../src/broker/replication/replication-quota.ts';
 import type { BrokerServices } from '../../src/broker/services.ts';
@@ -232,7 +232,7 @@ export class BrokerHarness {
       logger: this.logger,
       authorization: new Authorization(parts.options.authorizer ?? null),
       replicas: this.replicas,
-      appends: new TurnAppends({ clock: this.time, timers: this.time }),
+      appends: new WriteBatcher({ clock: this.time, timers: this.time }),
       logs,
       controller: {
         send: () => Promise.reject(new KafkaError(41, 'no controller')),
@@ -297,7 +297,7 @@ export class BrokerHarness {
       },
       effectiveConfig: (image, topic) => effectiveTopicConfig(this.config, image, topic),
       assignDirectory: (...assignment) => this.assigned.push(assignment),
-      around: {
+      partitionContext: {
         nodeId: 1,
         clock: this.time,
         logger: this.logger,

@@ -3,8 +3,8 @@
  * comes late, fetches and their answers are held back or lost, proposals are applied without their answer coming home.
  * After every step the promises of replication are checked.
  */
-import { lookAtPartitions, type PartitionRead } from '../../src/broker/fetch/fetch-read.ts';
-import type { IsrAnswer, IsrProposal } from '../../src/broker/partition/isr-proposal.ts';
+import { type PartitionRead, planFetch } from '../../src/broker/fetch/plan-fetch.ts';
+import type { IsrProposal, IsrResult } from '../../src/broker/partition/isr-proposal.ts';
 import { Partition, type PartitionState } from '../../src/broker/partition/partition.ts';
 import { appendFetched, followOffsets, truncateToDivergence } from '../../src/broker/partition/partition-follower.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
@@ -49,7 +49,7 @@ interface Replica {
   request: Request | null;
   answer: { readonly read: PartitionRead; readonly records: Buffer; readonly leaderEpoch: number } | null;
   proposals: IsrProposal[];
-  answers: { readonly proposal: IsrProposal; readonly answer: IsrAnswer }[];
+  answers: { readonly proposal: IsrProposal; readonly answer: IsrResult }[];
   highWatermark: number;
 }
 
@@ -157,7 +157,7 @@ export class ReplicaGroup {
           leaderThrottled: new Set(),
           followerThrottled: new Set(),
         }),
-        around: {
+        partitionContext: {
           nodeId: id,
           clock: this.#clock,
           logger: this.#logger,
@@ -214,24 +214,24 @@ export class ReplicaGroup {
       currentLeaderEpoch: request.leaderEpoch,
       maxBytes: 1 + this.#random.int(400),
     };
-    const member = { key: '', request: wanted, partition: null, highWatermark: -1, logStartOffset: -1 };
-    const reader = {
+    const entry = { key: '', request: wanted, partition: null, highWatermark: -1, logStartOffset: -1 };
+    const requester = {
       replicaId: replica.id,
       brokerEpoch: brokerEpochOf(replica.id),
       leaderOnly: true,
       isCommittedOnly: false,
     };
-    const look = lookAtPartitions(
+    const result = planFetch(
       {
         find: () => leader.partition,
         logger: this.#logger,
-        reader: { ...reader, preferredReplica: null, isThrottled: null },
+        requester: { ...requester, preferredReplica: null, isThrottled: null },
         refused: null,
       },
-      { members: [member], incremental: false },
+      { entries: [entry], incremental: false },
       { maxBytes: 1 << 20, arrivedMs: this.#clock.monotonicMs() },
     );
-    const read = look.reads[0] as PartitionRead;
+    const read = result.reads[0] as PartitionRead;
     const slice = read.records as { toBuffer(): Buffer } | null;
     const records = slice === null ? Buffer.alloc(0) : Buffer.from(slice.toBuffer());
     replica.answer = { read, records, leaderEpoch: request.leaderEpoch };
@@ -280,7 +280,7 @@ export class ReplicaGroup {
     replica.answers.push({ proposal, answer });
   }
 
-  #alter(proposal: IsrProposal): IsrAnswer {
+  #alter(proposal: IsrProposal): IsrResult {
     const { state, fenced } = this.#now;
     const refusal = { ...state, leaderId: state.leader, isr: [...state.isr] };
     if (proposal.leaderEpoch !== state.leaderEpoch) {
@@ -298,7 +298,7 @@ export class ReplicaGroup {
 
   #hear(replica: Replica): void {
     const heard = replica.answers.shift();
-    if (heard?.proposal.answered(heard.answer)) replica.proposals.push(heard.proposal);
+    if (heard?.proposal.onResult(heard.answer)) replica.proposals.push(heard.proposal);
   }
 
   /** A session runs out, or a broker comes back. Its process goes on either way. */
@@ -345,20 +345,20 @@ export class ReplicaGroup {
   }
 
   #check(): void {
-    const members = this.#replicas.filter(({ id }) => this.isr.includes(id));
+    const entries = this.#replicas.filter(({ id }) => this.isr.includes(id));
     for (const replica of this.#replicas) {
       const { highWatermark } = replica.partition.log;
       if (highWatermark < replica.highWatermark) {
         throw new Error(`the high watermark of ${replica.id} went from ${replica.highWatermark} to ${highWatermark}`);
       }
       replica.highWatermark = highWatermark;
-      for (const member of members) {
-        if (member.partition.log.logEndOffset >= highWatermark) continue;
-        throw new Error(`${replica.id} has committed up to ${highWatermark}, which ${member.id} of the ISR has not`);
+      for (const entry of entries) {
+        if (entry.partition.log.logEndOffset >= highWatermark) continue;
+        throw new Error(`${replica.id} has committed up to ${highWatermark}, which ${entry.id} of the ISR has not`);
       }
     }
     for (const { offset, leaderEpoch } of this.acked) {
-      for (const { id, partition } of members) {
+      for (const { id, partition } of entries) {
         const { log } = partition;
         if (log.logEndOffset > offset && log.leaderEpochCache.epochFor(offset) === leaderEpoch) continue;
         throw new Error(`${id} of the ISR lacks the acknowledged record ${offset} of epoch ${leaderEpoch}`);

@@ -1,7 +1,7 @@
 /** What a node loads only once it runs, for clients that ask at once. */
 import { afterAll, describe, expect, it } from 'vitest';
-import { announcedApis } from '../../src/broker/handlers/first-rows.ts';
-import { CONTROLLER_APIS } from '../../src/controller/handlers/first-rows.ts';
+import { advertisedApis } from '../../src/broker/handlers/startup-apis.ts';
+import { CONTROLLER_APIS } from '../../src/controller/handlers/startup-apis.ts';
 import { type Api, ApiKey } from '../../src/protocol/apis.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../../src/protocol/messages/api-versions.ts';
@@ -43,7 +43,7 @@ describe('a node that has just started', () => {
     await node.call(findCoordinatorRequest, findCoordinatorResponse, 3, { key: 'g', keyType: 0 });
     const named = (apis: readonly Api[]) => [ApiKey.ApiVersions, ...apis.map(({ key }) => key)].sort((a, b) => a - b);
     const why = 'UNANSWERED in first-rows.ts names what has no row';
-    expect(await advertised(node), why).toEqual(named(announcedApis(home.config())));
+    expect(await advertised(node), why).toEqual(named(advertisedApis(home.config())));
     const controller = await node.connect(node.controllerPort);
     const { apiKeys } = await controller.send(apiVersionsRequest, apiVersionsResponse, 0, {});
     controller.close();

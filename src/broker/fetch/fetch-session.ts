@@ -23,18 +23,18 @@ export interface FetchPartitionRequest {
 }
 
 /** The fields that decide whether an incremental response must include a partition. */
-export interface PartitionNews {
+export interface PartitionUpdate {
   readonly errorCode: number;
   readonly highWatermark: number;
   readonly logStartOffset: number;
   readonly hasRecords: boolean;
   readonly diverging: boolean;
   /** The client is redirected to its preferred read replica. */
-  readonly sentElsewhere: boolean;
+  readonly isRedirected: boolean;
 }
 
 /** The state of one fetched partition, kept in a session or for a single sessionless request. */
-export interface FetchMember {
+export interface CachedPartition {
   /** Empty for a request outside a session. */
   readonly key: string;
   request: FetchPartitionRequest;
@@ -59,7 +59,7 @@ function keyOf(topic: string, topicId: Uuid, partition: number, byId: boolean): 
   return `${byId ? topicId : topic}:${partition}`;
 }
 
-function memberOf(key: string, request: FetchPartitionRequest): FetchMember {
+function newEntry(key: string, request: FetchPartitionRequest): CachedPartition {
   return { key, request, partition: null, highWatermark: -1, logStartOffset: -1 };
 }
 
@@ -70,9 +70,9 @@ export class FetchSession {
   readonly isFollower: boolean;
   epoch = 1;
   lastUsedMs: number;
-  readonly #partitions = new Map<string, FetchMember>();
+  readonly #partitions = new Map<string, CachedPartition>();
   /** Cached list of the entries, dropped when their order changes. */
-  #members: readonly FetchMember[] | null = null;
+  #entries: readonly CachedPartition[] | null = null;
 
   constructor(id: number, request: SessionRequest, nowMs: number) {
     this.id = id;
@@ -86,12 +86,12 @@ export class FetchSession {
   }
 
   update(requested: readonly FetchPartitionRequest[], forgotten: readonly ForgottenPartitions[]): void {
-    if (requested.length > 0 || forgotten.length > 0) this.#members = null;
+    if (requested.length > 0 || forgotten.length > 0) this.#entries = null;
     for (const request of requested) {
       const key = keyOf(request.topic, request.topicId, request.partition, this.byTopicId);
       const known = this.#partitions.get(key);
       if (known) known.request = request;
-      else this.#partitions.set(key, memberOf(key, request));
+      else this.#partitions.set(key, newEntry(key, request));
     }
     for (const topic of forgotten) {
       for (const partition of topic.partitions) {
@@ -100,32 +100,32 @@ export class FetchSession {
     }
   }
 
-  members(): readonly FetchMember[] {
-    this.#members ??= [...this.#partitions.values()];
-    return this.#members;
+  entries(): readonly CachedPartition[] {
+    this.#entries ??= [...this.#partitions.values()];
+    return this.#entries;
   }
 
   /**
    * Reports whether the response must include the partition. Remembers the state sent, and moves a partition with
    * records to the end.
    */
-  noteAnswer(member: FetchMember, news: PartitionNews): boolean {
+  recordResponse(entry: CachedPartition, update: PartitionUpdate): boolean {
     const changed =
-      news.hasRecords ||
-      news.diverging ||
-      news.sentElsewhere ||
-      news.highWatermark !== member.highWatermark ||
-      news.logStartOffset !== member.logStartOffset;
-    member.highWatermark = news.highWatermark;
-    member.logStartOffset = news.logStartOffset;
-    if (news.errorCode !== ErrorCode.NONE) {
+      update.hasRecords ||
+      update.diverging ||
+      update.isRedirected ||
+      update.highWatermark !== entry.highWatermark ||
+      update.logStartOffset !== entry.logStartOffset;
+    entry.highWatermark = update.highWatermark;
+    entry.logStartOffset = update.logStartOffset;
+    if (update.errorCode !== ErrorCode.NONE) {
       // An error is repeated in every response until it clears.
-      member.highWatermark = -1;
+      entry.highWatermark = -1;
       return true;
     }
-    if (news.hasRecords && this.#partitions.delete(member.key)) {
-      this.#partitions.set(member.key, member);
-      this.#members = null;
+    if (update.hasRecords && this.#partitions.delete(entry.key)) {
+      this.#partitions.set(entry.key, entry);
+      this.#entries = null;
     }
     return changed;
   }
@@ -142,12 +142,12 @@ export interface SessionRequest {
 }
 
 /** How to serve one request. For a sessionless request, `session` is null and `incremental` is false. */
-export interface FetchContext {
+export interface SessionContext {
   readonly errorCode: number;
   readonly session: FetchSession | null;
   /** The response contains only changed partitions. */
   readonly incremental: boolean;
-  readonly members: readonly FetchMember[];
+  readonly entries: readonly CachedPartition[];
 }
 
 export interface FetchSessionLimits {
@@ -180,7 +180,7 @@ export class FetchSessionCache {
   }
 
   /** Finds or creates the request's session, following the epoch rules of KIP-227. */
-  open(request: SessionRequest, nowMs: number): FetchContext {
+  open(request: SessionRequest, nowMs: number): SessionContext {
     if (request.epoch === INITIAL_EPOCH || request.epoch === FINAL_EPOCH) return this.#openFull(request, nowMs);
     const session = this.#sessions.get(request.sessionId);
     if (!session) return failed(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
@@ -189,7 +189,7 @@ export class FetchSessionCache {
     session.update(request.partitions, request.forgotten);
     if (session.size === 0) {
       this.#sessions.delete(session.id);
-      return { errorCode: ErrorCode.NONE, session: null, incremental: false, members: [] };
+      return { errorCode: ErrorCode.NONE, session: null, incremental: false, entries: [] };
     }
     session.epoch = session.epoch === MAX_EPOCH ? 1 : session.epoch + 1;
     this.#touch(session, nowMs);
@@ -201,10 +201,10 @@ export class FetchSessionCache {
     this.#sessions.delete(session.id);
   }
 
-  #openFull(request: SessionRequest, nowMs: number): FetchContext {
+  #openFull(request: SessionRequest, nowMs: number): SessionContext {
     if (request.sessionId !== 0) this.#sessions.delete(request.sessionId);
-    const members = request.partitions.map((partition) => memberOf('', partition));
-    const sessionless = { errorCode: ErrorCode.NONE, session: null, incremental: false, members };
+    const entries = request.partitions.map((partition) => newEntry('', partition));
+    const sessionless = { errorCode: ErrorCode.NONE, session: null, incremental: false, entries };
     if (request.epoch === FINAL_EPOCH || request.partitions.length === 0) return sessionless;
     if (!this.#makeRoom(request.isFollower, nowMs)) return sessionless;
     const session = new FetchSession(this.#freeId(), request, nowMs);
@@ -218,10 +218,10 @@ export class FetchSessionCache {
     const oldest = this.#sessions.values().next().value;
     if (!oldest) return false;
     const isIdle = nowMs - oldest.lastUsedMs >= this.#limits.evictionMs;
-    const doomed = isIdle ? oldest : forFollower ? this.#oldestOfConsumers() : undefined;
-    if (doomed === undefined) return false;
+    const evicted = isIdle ? oldest : forFollower ? this.#oldestOfConsumers() : undefined;
+    if (evicted === undefined) return false;
     this.evictions++;
-    return this.#sessions.delete(doomed.id);
+    return this.#sessions.delete(evicted.id);
   }
 
   #oldestOfConsumers(): FetchSession | undefined {
@@ -244,10 +244,10 @@ export class FetchSessionCache {
   }
 }
 
-function contextOf(session: FetchSession, incremental: boolean): FetchContext {
-  return { errorCode: ErrorCode.NONE, session, incremental, members: session.members() };
+function contextOf(session: FetchSession, incremental: boolean): SessionContext {
+  return { errorCode: ErrorCode.NONE, session, incremental, entries: session.entries() };
 }
 
-function failed(errorCode: number): FetchContext {
-  return { errorCode, session: null, incremental: false, members: [] };
+function failed(errorCode: number): SessionContext {
+  return { errorCode, session: null, incremental: false, entries: [] };
 }

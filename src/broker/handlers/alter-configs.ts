@@ -17,8 +17,8 @@ import {
 } from '../../protocol/messages/incremental-alter-configs.ts';
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts';
 import { resourceRefusal } from '../../security/authorizer/config-rights.ts';
+import { forwardedRequest } from '../forwarded-request.ts';
 import type { BrokerServices } from '../services.ts';
-import { onBehalfOf } from '../topics/on-behalf-of.ts';
 
 const SET = 0;
 const DELETE = 1;
@@ -51,7 +51,7 @@ interface AlterRequest {
 }
 
 type AlterResponse = Encodable<typeof alterConfigsResponse>;
-type ResourceAnswer = AlterResponse['responses'][number];
+type ResourceResponse = AlterResponse['responses'][number];
 
 export function alterConfigsRows(services: BrokerServices, rules: ConfigRules): ApiRow[] {
   return [
@@ -82,7 +82,7 @@ function alterRow<Req extends Message, Res extends Message>(
     errorResponse: (request: Decoded<Req>, code, message) =>
       ({
         throttleTimeMs: 0,
-        responses: (request as AlterRequest).resources.map((resource) => resourceAnswer(resource, code, message)),
+        responses: (request as AlterRequest).resources.map((resource) => resourceResponse(resource, code, message)),
       }) as Encodable<Res>,
   });
 }
@@ -94,39 +94,44 @@ async function alter<Req extends Message, Res extends Message>(
   request: AlterRequest,
   context: RequestContext,
 ): Promise<AlterResponse> {
-  const answered = new Map<Resource, ResourceAnswer>();
+  const results = new Map<Resource, ResourceResponse>();
   for (const resource of request.resources) {
-    if (!mayTry(services, resource, context)) {
-      answered.set(resource, resourceAnswer(resource, ErrorCode.CLUSTER_AUTHORIZATION_FAILED, null));
+    if (!isAuthorized(services, resource, context)) {
+      results.set(resource, resourceResponse(resource, ErrorCode.CLUSTER_AUTHORIZATION_FAILED, null));
       continue;
     }
     try {
       // Kafka cannot alter loggers with AlterConfigs. The controller returns that error.
       if (api.isIncremental && resource.resourceType === ConfigResourceType.BROKER_LOGGER) {
         alterLoggersOf(services.nodeId, services.logger, resource, request.validateOnly);
-        answered.set(resource, resourceAnswer(resource, ErrorCode.NONE, null));
-      } else checkHere(services, rules, resource, api.isIncremental);
+        results.set(resource, resourceResponse(resource, ErrorCode.NONE, null));
+      } else validateBrokerConfigs(services, rules, resource, api.isIncremental);
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;
-      answered.set(resource, resourceAnswer(resource, error.code, error.message));
+      results.set(resource, resourceResponse(resource, error.code, error.message));
     }
   }
-  const passed = request.resources.filter((resource) => !answered.has(resource));
-  if (passed.length === 0) return { throttleTimeMs: 0, responses: [...answered.values()] };
+  const passed = request.resources.filter((resource) => !results.has(resource));
+  if (passed.length === 0) return { throttleTimeMs: 0, responses: [...results.values()] };
   const rest = { ...request, resources: passed };
-  const onward = answered.size === 0 ? context : onBehalfOf(context, api.request, context.apiVersion, rest);
-  const answer = (await services.controller.forward(onward, api.response)) as AlterResponse;
-  return { ...answer, responses: [...answered.values(), ...answer.responses] };
+  const forwarded = results.size === 0 ? context : forwardedRequest(context, api.request, context.apiVersion, rest);
+  const response = (await services.controller.forward(forwarded, api.response)) as AlterResponse;
+  return { ...response, responses: [...results.values(), ...response.responses] };
 }
 
 /** Authorizes broker resources before they are validated here. The controller authorizes all other resources. */
-function mayTry({ authorization }: BrokerServices, resource: Resource, context: RequestContext): boolean {
+function isAuthorized({ authorization }: BrokerServices, resource: Resource, context: RequestContext): boolean {
   const { resourceType } = resource;
   if (resourceType !== ConfigResourceType.BROKER && resourceType !== ConfigResourceType.BROKER_LOGGER) return true;
   return resourceRefusal(authorization, context, 'ALTER_CONFIGS', resource) === ErrorCode.NONE;
 }
 
-function checkHere(services: BrokerServices, rules: ConfigRules, resource: Resource, isIncremental: boolean): void {
+function validateBrokerConfigs(
+  services: BrokerServices,
+  rules: ConfigRules,
+  resource: Resource,
+  isIncremental: boolean,
+): void {
   const { resourceType, resourceName, configs } = resource;
   if (resourceType !== ConfigResourceType.BROKER) return;
   if (resourceName !== '') checkNodeName(services.nodeId, resourceName, 'Unexpected broker id, expected');
@@ -152,7 +157,7 @@ function changed(before: ReadonlyMap<string, string>, changes: readonly Change[]
   return after;
 }
 
-function resourceAnswer(resource: Resource, errorCode: number, errorMessage: string | null): ResourceAnswer {
+function resourceResponse(resource: Resource, errorCode: number, errorMessage: string | null): ResourceResponse {
   const { resourceType, resourceName } = resource;
   return { errorCode, errorMessage, resourceType, resourceName };
 }

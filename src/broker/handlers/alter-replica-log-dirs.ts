@@ -10,7 +10,10 @@ import { Operation } from '../../security/authorizer/acl.ts';
 import type { BrokerServices } from '../services.ts';
 
 export function alterReplicaLogDirsRow(services: BrokerServices): ApiRow {
-  const answer = (request: AlterReplicaLogDirsRequest, codeOf: (path: string, topic: string, id: number) => number) => {
+  const buildResponse = (
+    request: AlterReplicaLogDirsRequest,
+    codeOf: (path: string, topic: string, id: number) => number,
+  ) => {
     const byTopic = new Map<string, { partitionIndex: number; errorCode: number }[]>();
     for (const { path, topics } of request.dirs) {
       for (const { name, partitions } of topics) {
@@ -25,9 +28,9 @@ export function alterReplicaLogDirsRow(services: BrokerServices): ApiRow {
     response: alterReplicaLogDirsResponse,
     handle: (request, context) => {
       services.authorization.authorizeCluster(context, Operation.ALTER);
-      return answer(request, (path, topic, id) => moveOne(services, path, { topic, id }));
+      return buildResponse(request, (path, topic, id) => moveOne(services, path, { topic, id }));
     },
-    errorResponse: (request, code) => answer(request, () => code),
+    errorResponse: (request, code) => buildResponse(request, () => code),
   });
 }
 

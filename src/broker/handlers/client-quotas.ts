@@ -20,22 +20,22 @@ type Component = DescribeClientQuotasRequest['components'][number];
 /** The required name for each entity type: a name, null for the default entity, or undefined for any. */
 type Filter = ReadonlyMap<string, string | null | undefined>;
 
-function refuse(message: string, code: number = ErrorCode.INVALID_REQUEST): never {
+function reject(message: string, code: number = ErrorCode.INVALID_REQUEST): never {
   throw new KafkaError(code, message);
 }
 
 function wantedName({ matchType, match }: Component): string | null | undefined {
   switch (matchType) {
     case MATCH.exact:
-      return match ?? refuse('Request specified MATCH_TYPE_EXACT, but set match string to null.');
+      return match ?? reject('Request specified MATCH_TYPE_EXACT, but set match string to null.');
     case MATCH.default:
-      if (match !== null) refuse('Request specified MATCH_TYPE_DEFAULT, but also specified a match string.');
+      if (match !== null) reject('Request specified MATCH_TYPE_DEFAULT, but also specified a match string.');
       return null;
     case MATCH.specified:
-      if (match !== null) refuse('Request specified MATCH_TYPE_SPECIFIED, but also specified a match string.');
+      if (match !== null) reject('Request specified MATCH_TYPE_SPECIFIED, but also specified a match string.');
       return undefined;
     default:
-      return refuse(`Unknown match type ${matchType}`);
+      return reject(`Unknown match type ${matchType}`);
   }
 }
 
@@ -43,13 +43,13 @@ function filterOf({ components }: DescribeClientQuotasRequest): Filter {
   const filter = new Map<string, string | null | undefined>();
   for (const component of components) {
     const type = component.entityType;
-    if (type === '') refuse('Invalid empty entity type.');
-    if (filter.has(type)) refuse(`Entity type ${type} cannot appear more than once in the filter.`);
-    if (!TYPES.includes(type)) refuse(`Unsupported entity type ${type}`, ErrorCode.UNSUPPORTED_VERSION);
+    if (type === '') reject('Invalid empty entity type.');
+    if (filter.has(type)) reject(`Entity type ${type} cannot appear more than once in the filter.`);
+    if (!TYPES.includes(type)) reject(`Unsupported entity type ${type}`, ErrorCode.UNSUPPORTED_VERSION);
     filter.set(type, wantedName(component));
   }
   if (filter.has('ip') && filter.size > 1) {
-    refuse(
+    reject(
       'Invalid entity filter component combination. IP filter component should not be used with user or clientId filter component.',
     );
   }

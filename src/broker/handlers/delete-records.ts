@@ -19,15 +19,15 @@ import type { BrokerServices } from '../services.ts';
 
 type Response = Encodable<typeof deleteRecordsResponse>;
 
-interface PartitionAnswer {
+interface PartitionResponse {
   readonly partitionIndex: number;
   lowWatermark: number;
   errorCode: number;
 }
 
 /** A partition whose records are deleted on this leader but perhaps not yet on its followers. */
-interface PendingAnswer {
-  readonly answer: PartitionAnswer;
+interface PendingDeletion {
+  readonly result: PartitionResponse;
   readonly partition: Partition;
   readonly requested: number;
 }
@@ -43,7 +43,7 @@ export function deleteRecordsRow(services: BrokerServices): ApiRow {
       throttleTimeMs: 0,
       topics: request.topics.map((topic) => ({
         name: topic.name,
-        partitions: topic.partitions.map(({ partitionIndex }) => refusal(partitionIndex, code)),
+        partitions: topic.partitions.map(({ partitionIndex }) => rejection(partitionIndex, code)),
       })),
     }),
   });
@@ -55,13 +55,13 @@ function deleteAll(
   context: RequestContext,
 ): Response | Promise<Response> {
   const deletable = allowedTopics(services.authorization, context, 'DELETE', request.topics);
-  const pending: PendingAnswer[] = [];
+  const pending: PendingDeletion[] = [];
   const topics = request.topics.map(({ name, partitions }) => ({
     name,
     partitions: partitions.map(({ partitionIndex, offset }) =>
       deletable.has(name)
         ? deleteBefore(services, { topic: name, index: partitionIndex, offset }, pending)
-        : refusal(partitionIndex, ErrorCode.TOPIC_AUTHORIZATION_FAILED),
+        : rejection(partitionIndex, ErrorCode.TOPIC_AUTHORIZATION_FAILED),
     ),
   }));
   const response = { throttleTimeMs: 0, topics };
@@ -71,43 +71,47 @@ function deleteAll(
 function deleteBefore(
   services: BrokerServices,
   wanted: { readonly topic: string; readonly index: number; readonly offset: number },
-  pending: PendingAnswer[],
-): PartitionAnswer {
+  pending: PendingDeletion[],
+): PartitionResponse {
   const { topic, index, offset } = wanted;
   const partition = services.replicas.get(topic, index);
-  if (!partition) return refusal(index, services.absentPartitionError(topic, index));
-  if (isInternalTopic(topic)) return refusal(index, ErrorCode.INVALID_TOPIC_EXCEPTION);
+  if (!partition) return rejection(index, services.absentPartitionError(topic, index));
+  if (isInternalTopic(topic)) return rejection(index, ErrorCode.INVALID_TOPIC_EXCEPTION);
   const errorCode = partition.checkLeader(-1);
-  if (errorCode !== ErrorCode.NONE) return refusal(index, errorCode);
-  if (!partition.log.config.cleanupPolicy.delete) return refusal(index, ErrorCode.POLICY_VIOLATION);
+  if (errorCode !== ErrorCode.NONE) return rejection(index, errorCode);
+  if (!partition.log.config.cleanupPolicy.delete) return rejection(index, ErrorCode.POLICY_VIOLATION);
   try {
     const requested = partition.deleteRecordsBefore(offset);
-    const answer = { partitionIndex: index, lowWatermark: partition.lowWatermark, errorCode: ErrorCode.NONE };
-    if (answer.lowWatermark < requested) pending.push({ answer, partition, requested });
-    return answer;
+    const result = { partitionIndex: index, lowWatermark: partition.lowWatermark, errorCode: ErrorCode.NONE };
+    if (result.lowWatermark < requested) pending.push({ result, partition, requested });
+    return result;
   } catch (error) {
-    if (error instanceof KafkaError) return refusal(index, error.code);
+    if (error instanceof KafkaError) return rejection(index, error.code);
     services.logger.error(`Error while deleting records of ${topic}-${index}`, error);
-    return refusal(index, ErrorCode.UNKNOWN_SERVER_ERROR);
+    return rejection(index, ErrorCode.UNKNOWN_SERVER_ERROR);
   }
 }
 
 /**
  * Resolves when every follower has advanced its log start offset, or on timeout, which fails the unfinished partitions.
  */
-function awaitReplicas(services: BrokerServices, pending: readonly PendingAnswer[], timeoutMs: number): Promise<void> {
+function awaitReplicas(
+  services: BrokerServices,
+  pending: readonly PendingDeletion[],
+  timeoutMs: number,
+): Promise<void> {
   return new Promise((resolve) => {
     const open = new Set(pending);
     const cancels: (() => void)[] = [];
     const timer = services.runtime.timers.after(timeoutMs, () => {
       for (const cancel of cancels) cancel();
-      for (const { answer } of open) answer.errorCode = ErrorCode.REQUEST_TIMED_OUT;
+      for (const { result } of open) result.errorCode = ErrorCode.REQUEST_TIMED_OUT;
       resolve();
     });
     for (const entry of pending) {
       const cancel = entry.partition.onLowWatermark(entry.requested, (code) => {
-        entry.answer.errorCode = code;
-        entry.answer.lowWatermark = code === ErrorCode.NONE ? entry.partition.lowWatermark : INVALID_LOW_WATERMARK;
+        entry.result.errorCode = code;
+        entry.result.lowWatermark = code === ErrorCode.NONE ? entry.partition.lowWatermark : INVALID_LOW_WATERMARK;
         open.delete(entry);
         if (open.size > 0) return;
         timer.cancel();
@@ -118,6 +122,6 @@ function awaitReplicas(services: BrokerServices, pending: readonly PendingAnswer
   });
 }
 
-function refusal(partitionIndex: number, errorCode: number): PartitionAnswer {
+function rejection(partitionIndex: number, errorCode: number): PartitionResponse {
   return { partitionIndex, lowWatermark: INVALID_LOW_WATERMARK, errorCode };
 }

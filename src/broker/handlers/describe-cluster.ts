@@ -2,7 +2,7 @@
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { describeClusterRequest, describeClusterResponse } from '../../protocol/messages/describe-cluster.ts';
-import { clusterOperations, OPERATIONS_NOT_ASKED } from '../authorized-operations.ts';
+import { clusterOperations, OPERATIONS_NOT_REQUESTED } from '../authorized-operations.ts';
 import { endpointOf } from '../cluster-nodes.ts';
 import type { BrokerServices } from '../services.ts';
 
@@ -15,10 +15,10 @@ export function describeClusterRow(services: BrokerServices): ApiRow {
     response: describeClusterResponse,
     handle: (request, context) => {
       if (request.endpointType !== ENDPOINT_BROKERS) {
-        const asksControllers = request.endpointType === ENDPOINT_CONTROLLERS;
-        return refusal(
-          asksControllers ? ErrorCode.MISMATCHED_ENDPOINT_TYPE : ErrorCode.UNSUPPORTED_ENDPOINT_TYPE,
-          asksControllers
+        const wantsControllers = request.endpointType === ENDPOINT_CONTROLLERS;
+        return rejection(
+          wantsControllers ? ErrorCode.MISMATCHED_ENDPOINT_TYPE : ErrorCode.UNSUPPORTED_ENDPOINT_TYPE,
+          wantsControllers
             ? 'The request was sent to an endpoint of type BROKER, but we wanted an endpoint of type CONTROLLER'
             : `Unsupported endpoint type ${request.endpointType}`,
         );
@@ -38,13 +38,13 @@ export function describeClusterRow(services: BrokerServices): ApiRow {
         brokers,
         clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
           ? clusterOperations(services.authorization, context)
-          : OPERATIONS_NOT_ASKED,
+          : OPERATIONS_NOT_REQUESTED,
       };
     },
-    errorResponse: (_request, code, message) => refusal(code, message),
+    errorResponse: (_request, code, message) => rejection(code, message),
   });
 }
 
-function refusal(errorCode: number, errorMessage: string | null) {
+function rejection(errorCode: number, errorMessage: string | null) {
   return { throttleTimeMs: 0, errorCode, errorMessage, clusterId: '', brokers: [] };
 }

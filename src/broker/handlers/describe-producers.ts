@@ -22,7 +22,7 @@ export function describeProducersRow(services: BrokerServices): ApiRow {
           partitions: partitionIndexes.map((index) =>
             readable.has(name)
               ? describe(services, name, index)
-              : refusal(index, TOPIC_AUTHORIZATION_FAILED, refusalMessage(TOPIC_AUTHORIZATION_FAILED)),
+              : rejection(index, TOPIC_AUTHORIZATION_FAILED, refusalMessage(TOPIC_AUTHORIZATION_FAILED)),
           ),
         })),
       };
@@ -31,7 +31,7 @@ export function describeProducersRow(services: BrokerServices): ApiRow {
       throttleTimeMs: 0,
       topics: request.topics.map(({ name, partitionIndexes }) => ({
         name,
-        partitions: partitionIndexes.map((index) => refusal(index, code, message)),
+        partitions: partitionIndexes.map((index) => rejection(index, code, message)),
       })),
     }),
   });
@@ -40,7 +40,7 @@ export function describeProducersRow(services: BrokerServices): ApiRow {
 function describe(services: BrokerServices, topic: string, index: number) {
   const partition = services.replicas.get(topic, index);
   const code = partition ? partition.checkReplica(-1) : services.absentPartitionError(topic, index);
-  if (!partition || code !== ErrorCode.NONE) return refusal(index, code, messageOf(code));
+  if (!partition || code !== ErrorCode.NONE) return rejection(index, code, messageOf(code));
   const activeProducers = [...partition.log.producers.entries()].map(stateOf);
   return { partitionIndex: index, errorCode: ErrorCode.NONE, errorMessage: null, activeProducers };
 }
@@ -60,6 +60,6 @@ function stateOf(entry: ProducerEntry) {
   };
 }
 
-function refusal(partitionIndex: number, errorCode: number, errorMessage: string | null) {
+function rejection(partitionIndex: number, errorCode: number, errorMessage: string | null) {
   return { partitionIndex, errorCode, errorMessage, activeProducers: [] };
 }

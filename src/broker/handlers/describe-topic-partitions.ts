@@ -12,13 +12,13 @@ import {
 } from '../../protocol/messages/describe-topic-partitions.ts';
 import type { Encodable } from '../../protocol/schema.ts';
 import { Operation, ResourceType } from '../../security/authorizer/acl.ts';
-import { OPERATIONS_NOT_ASKED, topicOperations } from '../authorized-operations.ts';
-import { partitionAnswer } from '../cluster-nodes.ts';
-import { absentTopicError } from '../partition/absent-partition.ts';
+import { OPERATIONS_NOT_REQUESTED, topicOperations } from '../authorized-operations.ts';
+import { partitionResponse } from '../cluster-nodes.ts';
+import { absentTopicError } from '../partition/missing-partition-errors.ts';
 import type { BrokerServices } from '../services.ts';
 
 type Response = Encodable<typeof describeTopicPartitionsResponse>;
-type TopicAnswer = Response['topics'][number];
+type TopicResponse = Response['topics'][number];
 
 export function describeTopicPartitionsRow(services: BrokerServices): ApiRow {
   return apiRow({
@@ -41,11 +41,11 @@ function describePage(
   const image = services.image();
   const { cursor } = request;
   if (cursor !== null) checkCursor(cursor, request);
-  const asked = request.topics.length > 0 ? request.topics.map((topic) => topic.name) : [...image.topics.names()];
-  const names = [...new Set(asked)].sort().filter((name) => cursor === null || name >= cursor.topicName);
+  const requested = request.topics.length > 0 ? request.topics.map((topic) => topic.name) : [...image.topics.names()];
+  const names = [...new Set(requested)].sort().filter((name) => cursor === null || name >= cursor.topicName);
   let left = Math.max(1, Math.min(request.responsePartitionLimit, services.config['max.request.partition.size.limit']));
   const { authorization } = services;
-  const topics: TopicAnswer[] = [];
+  const topics: TopicResponse[] = [];
   for (const name of names) {
     if (!authorization.authorize(context, Operation.DESCRIBE, ResourceType.TOPIC, name)) {
       if (request.topics.length > 0) topics.push(hiddenTopic(name));
@@ -63,7 +63,7 @@ function describePage(
     if (left === 0) return { throttleTimeMs: 0, topics, nextCursor: { topicName: name, partitionIndex: from } };
     const upTo = Math.min(topic.partitions.length, from + left);
     const page = { from, upTo, listenerName: context.listenerName };
-    topics.push({ ...topicAnswer(image, topic, page), topicAuthorizedOperations });
+    topics.push({ ...topicResponse(image, topic, page), topicAuthorizedOperations });
     left -= upTo - from;
     if (upTo < topic.partitions.length) {
       return { throttleTimeMs: 0, topics, nextCursor: { topicName: name, partitionIndex: upTo } };
@@ -77,26 +77,26 @@ function checkCursor(
   { topicName, partitionIndex }: NonNullable<DescribeTopicPartitionsRequest['cursor']>,
   { topics }: DescribeTopicPartitionsRequest,
 ): void {
-  const refuse = (message: string): never => {
+  const reject = (message: string): never => {
     throw new KafkaError(ErrorCode.INVALID_REQUEST, `DescribeTopicPartitionsRequest ${message}`);
   };
   if (topics.length > 0 && topics.every(({ name }) => name !== topicName))
-    refuse(`topic list should contain the cursor topic: ${topicName}`);
-  if (partitionIndex < 0) refuse(`cursor partition must be valid: ${partitionIndex}`);
+    reject(`topic list should contain the cursor topic: ${topicName}`);
+  if (partitionIndex < 0) reject(`cursor partition must be valid: ${partitionIndex}`);
 }
 
-function topicAnswer(
+function topicResponse(
   image: MetadataImage,
   topic: TopicImage,
   page: { readonly from: number; readonly upTo: number; readonly listenerName: string },
-): TopicAnswer {
+): TopicResponse {
   return {
     errorCode: ErrorCode.NONE,
     name: topic.name,
     topicId: topic.id,
     isInternal: isInternalTopic(topic.name),
     partitions: topic.partitions.slice(page.from, page.upTo).map((partition) => ({
-      ...partitionAnswer(image, partition, page.listenerName),
+      ...partitionResponse(image, partition, page.listenerName),
       eligibleLeaderReplicas: partition.elr,
       lastKnownElr: partition.lastKnownElr,
     })),
@@ -104,17 +104,17 @@ function topicAnswer(
 }
 
 /** An unauthorized client learns neither whether the topic exists nor whether it is internal. */
-function hiddenTopic(name: string): TopicAnswer {
+function hiddenTopic(name: string): TopicResponse {
   return { ...failedTopic(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED), isInternal: false };
 }
 
-function failedTopic(name: string, errorCode: number): TopicAnswer {
+function failedTopic(name: string, errorCode: number): TopicResponse {
   return {
     errorCode,
     name,
     topicId: ZERO_UUID,
     isInternal: isInternalTopic(name),
     partitions: [],
-    topicAuthorizedOperations: OPERATIONS_NOT_ASKED,
+    topicAuthorizedOperations: OPERATIONS_NOT_REQUESTED,
   };
 }

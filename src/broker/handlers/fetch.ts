@@ -7,29 +7,34 @@ import { type ApiRow, apiRow, type HandlerResult, type RequestContext } from '..
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { type FetchRequest, fetchRequest, fetchResponse } from '../../protocol/messages/fetch.ts';
 import { EMPTY_BYTES, type Encodable } from '../../protocol/schema.ts';
-import { CurrentLeaders, namesLeader } from '../current-leaders.ts';
-import { answerRoom } from '../fetch/answer-room.ts';
-import { refusedMembers } from '../fetch/fetch-authorization.ts';
-import { maxBytesWithinQuota, throttledAnswer, throttleTimeOf } from '../fetch/fetch-quota.ts';
+import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer/acl.ts';
+import { CurrentLeaders, includesLeader } from '../current-leaders.ts';
+import { DelayedFetch, type Wakeable } from '../fetch/delayed-fetch.ts';
+import { maxBytesWithinQuota, maxResponseBytes, throttledResponse, throttleTimeOf } from '../fetch/fetch-limits.ts';
+import type {
+  CachedPartition,
+  FetchPartitionRequest,
+  ForgottenPartitions,
+  SessionContext,
+} from '../fetch/fetch-session.ts';
 import {
-  type FetchLook,
-  type FetchLookup,
-  type FetchReader,
-  findMember,
-  lookAtPartitions,
+  type FetchRequester,
+  type FetchResult,
+  type PartitionAccess,
   type PartitionRead,
+  planFetch,
+  preferredReplica,
+  resolvePartition,
+  selectsByRack,
   topicKey,
-} from '../fetch/fetch-read.ts';
-import type { FetchContext, FetchPartitionRequest, ForgottenPartitions } from '../fetch/fetch-session.ts';
-import { FetchWaiter, type Wakeable } from '../fetch/fetch-waiter.ts';
-import { preferredReplica, selectsByRack } from '../fetch/preferred-replica.ts';
+} from '../fetch/plan-fetch.ts';
 import { AWAITED_WAIT_MS } from '../partition/awaited-followers.ts';
 import type { Partition } from '../partition/partition.ts';
 import { isThrottled } from '../replication/replication-quota.ts';
 import type { BrokerServices } from '../services.ts';
 
 type Response = Encodable<typeof fetchResponse>;
-type PartitionAnswer = Response['responses'][number]['partitions'][number];
+type PartitionResponse = Response['responses'][number]['partitions'][number];
 
 /**
  * librdkafka stops fetching when its queue is full and then sleeps for up to a second. A broker that responds as fast
@@ -61,12 +66,12 @@ function isFollower({ replicaId, replicaState }: FetchRequest): boolean {
   return replicaId >= 0 || replicaState.replicaId >= 0;
 }
 
-interface FetchJob {
+interface FetchOperation {
   readonly services: BrokerServices;
   readonly request: FetchRequest;
   readonly context: RequestContext;
-  readonly plan: FetchContext;
-  readonly lookup: FetchLookup;
+  readonly sessionContext: SessionContext;
+  readonly access: PartitionAccess;
   readonly maxBytes: number;
 }
 
@@ -76,37 +81,38 @@ function handleFetch(
   context: RequestContext,
 ): HandlerResult<Response> | Promise<HandlerResult<Response>> {
   const byTopicId = context.apiVersion >= 13;
-  const reader = readerOf(services, request, context);
+  const requester = requesterOf(services, request, context);
   const nowMs = services.runtime.clock.monotonicMs();
-  const plan = services.fetchSessions.open(
+  const sessionContext = services.fetchSessions.open(
     {
       sessionId: request.sessionId,
       epoch: request.sessionEpoch,
       byTopicId,
-      isFollower: reader.replicaId >= 0,
+      isFollower: requester.replicaId >= 0,
       partitions: partitionRequests(request),
       forgotten: request.forgottenTopicsData as readonly ForgottenPartitions[],
     },
     nowMs,
   );
-  if (plan.errorCode !== ErrorCode.NONE)
-    return { throttleTimeMs: 0, errorCode: plan.errorCode, sessionId: 0, responses: [] };
-  const refused = services.authorization.isEnforced
-    ? refusedMembers(services, context, plan.members, reader.replicaId >= 0)
+  if (sessionContext.errorCode !== ErrorCode.NONE)
+    return { throttleTimeMs: 0, errorCode: sessionContext.errorCode, sessionId: 0, responses: [] };
+  const rejected = services.authorization.isEnforced
+    ? unauthorizedPartitions(services, context, sessionContext.entries, requester.replicaId >= 0)
     : null;
-  const lookup = { find: finder(services, byTopicId), logger: services.logger, reader, refused };
+  const access = { find: finder(services, byTopicId), logger: services.logger, requester, refused: rejected };
   // As in Kafka, `fetch.max.bytes` limits only consumers. A follower's own limit applies unchanged.
   const maxBytes =
-    reader.replicaId >= 0
+    requester.replicaId >= 0
       ? request.maxBytes
       : Math.min(request.maxBytes, services.config.fetchMaxBytes, maxBytesWithinQuota(services, context));
-  const job: FetchJob = { services, request, context, plan, lookup, maxBytes };
-  const look = lookNow(job, nowMs);
-  if (hasEnough(job, look) || plan.members.length === 0 || request.maxWaitMs <= 0) return reply(job, look);
-  return waitForMore(job);
+  const operation: FetchOperation = { services, request, context, sessionContext, access, maxBytes };
+  const result = planNow(operation, nowMs);
+  if (hasEnough(operation, result) || sessionContext.entries.length === 0 || request.maxWaitMs <= 0)
+    return reply(operation, result);
+  return waitForMore(operation);
 }
 
-function readerOf(services: BrokerServices, request: FetchRequest, context: RequestContext): FetchReader {
+function requesterOf(services: BrokerServices, request: FetchRequest, context: RequestContext): FetchRequester {
   const version = context.apiVersion;
   const replicaId = version >= 15 ? request.replicaState.replicaId : request.replicaId;
   if (replicaId < 0) {
@@ -139,58 +145,58 @@ function rackPreference(
   services: BrokerServices,
   request: FetchRequest,
   context: RequestContext,
-): FetchReader['preferredReplica'] {
+): FetchRequester['preferredReplica'] {
   if (request.rackId === '' || !selectsByRack(services.config['replica.selector.class'])) return null;
-  const place = { rack: request.rackId, listenerName: context.listenerName };
-  return (partition, fetchOffset) => preferredReplica(services.image(), place, partition, fetchOffset);
+  const location = { rack: request.rackId, listenerName: context.listenerName };
+  return (partition, fetchOffset) => preferredReplica(services.image(), location, partition, fetchOffset);
 }
 
 /** Caps `minBytes` at the current response limit, which may be lower when memory for responses is short. */
-function hasEnough(job: FetchJob, { urgent, bytes }: FetchLook): boolean {
-  return urgent || bytes >= Math.min(job.request.minBytes, maxBytesNow(job));
+function hasEnough(operation: FetchOperation, { urgent, bytes }: FetchResult): boolean {
+  return urgent || bytes >= Math.min(operation.request.minBytes, maxBytesNow(operation));
 }
 
-function maxBytesNow({ services, lookup, maxBytes }: FetchJob): number {
-  return Math.min(maxBytes, answerRoom(services, lookup.reader.replicaId >= 0 ? 'follower' : 'consumer'));
+function maxBytesNow({ services, access, maxBytes }: FetchOperation): number {
+  return Math.min(maxBytes, maxResponseBytes(services, access.requester.replicaId >= 0 ? 'follower' : 'consumer'));
 }
 
-function lookNow(job: FetchJob, arrivedMs: number | null): FetchLook {
-  return lookAtPartitions(job.lookup, job.plan, { maxBytes: maxBytesNow(job), arrivedMs });
+function planNow(operation: FetchOperation, arrivedMs: number | null): FetchResult {
+  return planFetch(operation.access, operation.sessionContext, { maxBytes: maxBytesNow(operation), arrivedMs });
 }
 
-function waitForMore(ready: FetchJob): Promise<Response> {
-  const job: FetchJob = { ...ready, lookup: afterResolving(ready.lookup) };
-  const { services, request, context, plan, lookup } = job;
+function waitForMore(ready: FetchOperation): Promise<Response> {
+  const operation: FetchOperation = { ...ready, access: afterResolving(ready.access) };
+  const { services, request, context, sessionContext, access } = operation;
   return new Promise((resolve) => {
-    const { replicaId } = lookup.reader;
+    const { replicaId } = access.requester;
     const follows = replicaId >= 0;
     const { awaited } = services.replicas;
     const maxWaitMs = awaited.has(replicaId) ? Math.min(request.maxWaitMs, AWAITED_WAIT_MS) : request.maxWaitMs;
     const sources: Wakeable[] = follows ? [awaited.parked(replicaId)] : [];
-    for (const member of plan.members) {
-      const found = findMember(lookup, member);
+    for (const entry of sessionContext.entries) {
+      const found = resolvePartition(access, entry);
       if (typeof found !== 'number') sources.push(follows ? found.appended : found);
     }
     const attempt = (final: boolean): boolean => {
-      const look = lookNow(job, null);
-      if (!final && !hasEnough(job, look)) return false;
-      takeBack();
-      resolve(reply(job, look));
+      const result = planNow(operation, null);
+      if (!final && !hasEnough(operation, result)) return false;
+      removeCloseListener();
+      resolve(reply(operation, result));
       return true;
     };
-    const waiter = new FetchWaiter({ timers: services.runtime.timers, maxWaitMs, sources, attempt });
-    const takeBack = context.onConnectionClosed(() => waiter.drop());
+    const waiter = new DelayedFetch({ timers: services.runtime.timers, maxWaitMs, sources, attempt });
+    const removeCloseListener = context.onConnectionClosed(() => waiter.drop());
   });
 }
 
-function reply(job: FetchJob, look: FetchLook): Response | Promise<Response> {
-  const throttled = job.lookup.reader.replicaId >= 0 ? null : throttledAnswer(job, look.bytes);
-  return throttled ?? paced(job, answer(job, look), look.bytes);
+function reply(operation: FetchOperation, result: FetchResult): Response | Promise<Response> {
+  const throttled = operation.access.requester.replicaId >= 0 ? null : throttledResponse(operation, result.bytes);
+  return throttled ?? paced(operation, buildResponse(operation, result), result.bytes);
 }
 
-function paced(job: FetchJob, response: Response, bytes: number): Response | Promise<Response> {
-  if (bytes <= PACED_BYTES || !job.context.clientSoftwareName.startsWith(PACED_CLIENT)) return response;
-  return new Promise((resolve) => job.services.runtime.timers.after(PACE_MS, () => resolve(response)));
+function paced(operation: FetchOperation, response: Response, bytes: number): Response | Promise<Response> {
+  if (bytes <= PACED_BYTES || !operation.context.clientSoftwareName.startsWith(PACED_CLIENT)) return response;
+  return new Promise((resolve) => operation.services.runtime.timers.after(PACE_MS, () => resolve(response)));
 }
 
 function partitionRequests(request: FetchRequest): FetchPartitionRequest[] {
@@ -212,7 +218,7 @@ function partitionRequests(request: FetchRequest): FetchPartitionRequest[] {
   return all;
 }
 
-function finder(services: BrokerServices, byTopicId: boolean): FetchLookup['find'] {
+function finder(services: BrokerServices, byTopicId: boolean): PartitionAccess['find'] {
   return (wanted) => {
     let name = wanted.topic;
     if (byTopicId) {
@@ -228,39 +234,47 @@ function finder(services: BrokerServices, byTopicId: boolean): FetchLookup['find
 /**
  * Topic ids were resolved before the wait, so a topic deleted during it gets UNKNOWN_TOPIC_OR_PARTITION, as in Kafka.
  */
-function afterResolving(lookup: FetchLookup): FetchLookup {
+function afterResolving(access: PartitionAccess): PartitionAccess {
   return {
-    ...lookup,
+    ...access,
     find: (wanted) => {
-      const found = lookup.find(wanted);
+      const found = access.find(wanted);
       return found === ErrorCode.UNKNOWN_TOPIC_ID ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : found;
     },
   };
 }
 
-function answer(job: FetchJob, look: FetchLook): Response {
-  const { plan, context } = job;
-  const topics = new Map<string, { topic: string; topicId: string; partitions: PartitionAnswer[] }>();
+function buildResponse(operation: FetchOperation, result: FetchResult): Response {
+  const { sessionContext, context } = operation;
+  const topics = new Map<string, { topic: string; topicId: string; partitions: PartitionResponse[] }>();
   let leaders: CurrentLeaders | null = null;
-  countBytes(job, look);
-  for (const read of look.reads) {
-    if (!isNews(plan, read)) continue;
-    const wanted = read.member.request;
+  countBytes(operation, result);
+  for (const read of result.reads) {
+    if (!mustInclude(sessionContext, read)) continue;
+    const wanted = read.entry.request;
     const key = topicKey(wanted);
     let topic = topics.get(key);
     if (!topic) {
       topic = { topic: wanted.topic, topicId: wanted.topicId, partitions: [] };
       topics.set(key, topic);
     }
-    let said = partitionAnswer(read);
-    if (namesLeader(read.errorCode) && context.apiVersion >= LEADERS_SINCE) {
-      leaders ??= new CurrentLeaders(job.services, context.listenerName);
-      said = { ...said, currentLeader: leaders.of(topicName(job.services, wanted), wanted.partition) };
+    let partitionData = partitionResponse(read);
+    if (includesLeader(read.errorCode) && context.apiVersion >= LEADERS_SINCE) {
+      leaders ??= new CurrentLeaders(operation.services, context.listenerName);
+      partitionData = {
+        ...partitionData,
+        currentLeader: leaders.of(topicName(operation.services, wanted), wanted.partition),
+      };
     }
-    topic.partitions.push(said);
+    topic.partitions.push(partitionData);
   }
-  const throttleTimeMs = job.lookup.reader.replicaId >= 0 ? 0 : throttleTimeOf(job, look.bytes);
-  const base = { throttleTimeMs, errorCode: 0, sessionId: plan.session?.id ?? 0, responses: [...topics.values()] };
+  const throttleTimeMs = operation.access.requester.replicaId >= 0 ? 0 : throttleTimeOf(operation, result.bytes);
+  const base = {
+    throttleTimeMs,
+    errorCode: 0,
+    sessionId: sessionContext.session?.id ?? 0,
+    responses: [...topics.values()],
+  };
   return leaders === null ? base : { ...base, nodeEndpoints: leaders.nodeEndpoints };
 }
 
@@ -268,16 +282,16 @@ function topicName(services: BrokerServices, { topic, topicId }: FetchPartitionR
   return topic !== '' ? topic : (services.image().topics.byId(topicId)?.name ?? '');
 }
 
-function countBytes(job: FetchJob, look: FetchLook): void {
-  const follows = job.lookup.reader.replicaId >= 0;
-  for (const { member, records } of look.reads) {
-    const { partition } = member;
+function countBytes(operation: FetchOperation, result: FetchResult): void {
+  const follows = operation.access.requester.replicaId >= 0;
+  for (const { entry, records } of result.reads) {
+    const { partition } = entry;
     if (records === null || partition === null) continue;
     const bytes = records.sizeInBytes;
     if (!follows) partition.metrics.bytesOut += bytes;
     else {
       partition.metrics.replicationBytesOut += bytes;
-      countThrottled(job, partition, bytes);
+      countThrottled(operation, partition, bytes);
     }
   }
 }
@@ -285,27 +299,27 @@ function countBytes(job: FetchJob, look: FetchLook): void {
 /**
  * Counts bytes sent for throttled replicas against the quota. The quota itself was checked when the fetch was planned.
  */
-function countThrottled({ services }: FetchJob, partition: Partition, bytes: number): void {
+function countThrottled({ services }: FetchOperation, partition: Partition, bytes: number): void {
   if (isThrottled(partition.settings().leaderThrottled, partition.id)) services.leaderQuota.record(bytes);
 }
 
 /** A full response includes every partition. In both cases the session records the state that was sent. */
-function isNews(plan: FetchContext, read: PartitionRead): boolean {
-  if (!plan.session) return true;
-  const changed = plan.session.noteAnswer(read.member, {
+function mustInclude(sessionContext: SessionContext, read: PartitionRead): boolean {
+  if (!sessionContext.session) return true;
+  const changed = sessionContext.session.recordResponse(read.entry, {
     errorCode: read.errorCode,
     highWatermark: read.highWatermark,
     logStartOffset: read.logStartOffset,
     hasRecords: read.records !== null,
     diverging: read.diverging !== null,
-    sentElsewhere: read.preferredReplica >= 0,
+    isRedirected: read.preferredReplica >= 0,
   });
-  return changed || !plan.incremental;
+  return changed || !sessionContext.incremental;
 }
 
-function partitionAnswer(read: PartitionRead): PartitionAnswer {
+function partitionResponse(read: PartitionRead): PartitionResponse {
   const base = {
-    partitionIndex: read.member.request.partition,
+    partitionIndex: read.entry.request.partition,
     errorCode: read.errorCode,
     highWatermark: read.highWatermark,
     lastStableOffset: read.lastStableOffset,
@@ -315,4 +329,41 @@ function partitionAnswer(read: PartitionRead): PartitionAnswer {
     records: read.records ?? EMPTY_BYTES,
   };
   return read.diverging ? { ...base, divergingEpoch: read.diverging } : base;
+}
+
+/** Error codes by partition, or null if every partition is authorized. */
+type UnauthorizedPartitions = ReadonlyMap<CachedPartition, number> | null;
+
+/** Finds the partitions that the client may not read. Runs for every request of a session, because ACLs can change. */
+function unauthorizedPartitions(
+  services: BrokerServices,
+  context: RequestContext,
+  entries: readonly CachedPartition[],
+  isFollower: boolean,
+): UnauthorizedPartitions {
+  const { authorization } = services;
+  const rejected = new Map<CachedPartition, number>();
+  if (isFollower) {
+    if (authorization.authorize(context, Operation.CLUSTER_ACTION, ResourceType.CLUSTER, CLUSTER_NAME)) return null;
+    for (const entry of entries) rejected.set(entry, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+    return rejected;
+  }
+  const { topics } = services.image();
+  const names = new Map<CachedPartition, string>();
+  for (const entry of entries) {
+    const { topic, topicId } = entry.request;
+    const name = topic !== '' ? topic : topics.byId(topicId)?.name;
+    if (name !== undefined) names.set(entry, name);
+  }
+  const readable = authorization.filterByAuthorized(
+    context,
+    Operation.READ,
+    ResourceType.TOPIC,
+    names.values(),
+    (name) => name,
+  );
+  for (const [entry, name] of names) {
+    if (!readable.has(name)) rejected.set(entry, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+  }
+  return rejected.size === 0 ? null : rejected;
 }

@@ -19,8 +19,8 @@ export function listConfigResourcesRow(services: BrokerServices): ApiRow {
     handle: (request, context) => {
       services.authorization.authorizeCluster(context, Operation.DESCRIBE_CONFIGS);
       // Version 0 lists client metrics subscriptions only.
-      const asked = context.apiVersion === 0 ? [CLIENT_METRICS] : request.resourceTypes;
-      const types = asked.length === 0 ? ALL_TYPES : [...new Set(asked)];
+      const requested = context.apiVersion === 0 ? [CLIENT_METRICS] : request.resourceTypes;
+      const types = requested.length === 0 ? ALL_TYPES : [...new Set(requested)];
       if (types.some((type) => !ALL_TYPES.includes(type))) {
         return { throttleTimeMs: 0, errorCode: ErrorCode.UNSUPPORTED_VERSION, configResources: [] };
       }

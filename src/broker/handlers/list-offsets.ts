@@ -17,8 +17,8 @@ import type { Partition } from '../partition/partition.ts';
 import type { BrokerServices } from '../services.ts';
 
 type Response = Encodable<typeof listOffsetsResponse>;
-type TopicAnswer = Response['topics'][number];
-type PartitionAnswer = TopicAnswer['partitions'][number];
+type TopicResponse = Response['topics'][number];
+type PartitionResponse = TopicResponse['partitions'][number];
 type TopicRequest = ListOffsetsRequest['topics'][number];
 type PartitionRequest = TopicRequest['partitions'][number];
 
@@ -48,34 +48,38 @@ export function listOffsetsRow(services: BrokerServices): ApiRow {
     response: listOffsetsResponse,
     handle: (request, context) => {
       const { replicaId, isolationLevel } = request;
-      const asker = { version: context.apiVersion, replicaId, isolationLevel };
+      const requester = { version: context.apiVersion, replicaId, isolationLevel };
       const described = allowedTopics(services.authorization, context, 'DESCRIBE', request.topics);
       return {
         topics: request.topics.map((topic) =>
           described.has(topic.name)
-            ? answerTopic(services, topic, asker)
-            : refusedTopic(topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED),
+            ? listTopicOffsets(services, topic, requester)
+            : rejectedTopic(topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED),
         ),
       };
     },
-    errorResponse: (request, code) => ({ topics: request.topics.map((topic) => refusedTopic(topic, code)) }),
+    errorResponse: (request, code) => ({ topics: request.topics.map((topic) => rejectedTopic(topic, code)) }),
   });
 }
 
-function answerTopic(services: BrokerServices, { name, partitions }: TopicRequest, asker: Asker): TopicAnswer {
+function listTopicOffsets(
+  services: BrokerServices,
+  { name, partitions }: TopicRequest,
+  requester: Requester,
+): TopicResponse {
   const repeated = repeatedIndexes(partitions);
   const once = partitions.filter(({ partitionIndex }) => !repeated.has(partitionIndex));
   return {
     name,
     partitions: [
-      ...[...repeated].map((index) => refusal(index, ErrorCode.INVALID_REQUEST)),
-      ...once.map((partition) => answerPartition(services, name, partition, asker)),
+      ...[...repeated].map((index) => rejection(index, ErrorCode.INVALID_REQUEST)),
+      ...once.map((partition) => partitionResult(services, name, partition, requester)),
     ],
   };
 }
 
-function refusedTopic({ name, partitions }: TopicRequest, code: number): TopicAnswer {
-  return { name, partitions: partitions.map((partition) => refusal(partition.partitionIndex, code)) };
+function rejectedTopic({ name, partitions }: TopicRequest, code: number): TopicResponse {
+  return { name, partitions: partitions.map((partition) => rejection(partition.partitionIndex, code)) };
 }
 
 function repeatedIndexes(partitions: readonly PartitionRequest[]): Set<number> {
@@ -88,42 +92,43 @@ function repeatedIndexes(partitions: readonly PartitionRequest[]): Set<number> {
   return repeated;
 }
 
-interface Asker {
+interface Requester {
   readonly version: number;
   readonly replicaId: number;
   readonly isolationLevel: number;
 }
 
-function answerPartition(
+function partitionResult(
   services: BrokerServices,
   topic: string,
   request: PartitionRequest,
-  asker: Asker,
-): PartitionAnswer {
-  const { version } = asker;
+  requester: Requester,
+): PartitionResponse {
+  const { version } = requester;
   const index = request.partitionIndex;
   const partition = services.replicas.get(topic, index);
-  if (!partition) return refusal(index, services.absentPartitionError(topic, index));
+  if (!partition) return rejection(index, services.absentPartitionError(topic, index));
   const epoch = request.currentLeaderEpoch;
-  const refused = asker.replicaId === DEBUGGING_TOOL ? partition.checkReplica(epoch) : partition.checkLeader(epoch);
-  if (refused !== ErrorCode.NONE) return refusal(index, refused);
-  const asked = boundedTime(request.timestamp);
-  if (asked < LATEST && asked !== EARLIEST) {
-    const since = KNOWN_SINCE.get(asked);
-    if (since === undefined || version < since) return refusal(index, ErrorCode.UNSUPPORTED_VERSION);
+  const rejected =
+    requester.replicaId === DEBUGGING_TOOL ? partition.checkReplica(epoch) : partition.checkLeader(epoch);
+  if (rejected !== ErrorCode.NONE) return rejection(index, rejected);
+  const requested = boundedTime(request.timestamp);
+  if (requested < LATEST && requested !== EARLIEST) {
+    const since = KNOWN_SINCE.get(requested);
+    if (since === undefined || version < since) return rejection(index, ErrorCode.UNSUPPORTED_VERSION);
   }
   try {
-    const found = offsetAt(partition, asked, asker);
+    const found = offsetAt(partition, requested, requester);
     if (found === null)
-      return refusal(index, version >= 5 ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.LEADER_NOT_AVAILABLE);
+      return rejection(index, version >= 5 ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.LEADER_NOT_AVAILABLE);
     const { timestamp, offset } = found;
     // Versions before 4 have no leader epoch field, and the encoder rejects a value that it cannot write.
     const leaderEpoch = version >= 4 ? found.leaderEpoch : -1;
     return { partitionIndex: index, errorCode: ErrorCode.NONE, timestamp, offset, leaderEpoch };
   } catch (error) {
-    if (error instanceof KafkaError) return refusal(index, error.code);
+    if (error instanceof KafkaError) return rejection(index, error.code);
     services.logger.error(`Error while listing offsets of ${topic}-${index}`, error);
-    return refusal(index, ErrorCode.UNKNOWN_SERVER_ERROR);
+    return rejection(index, ErrorCode.UNKNOWN_SERVER_ERROR);
   }
 }
 
@@ -134,22 +139,22 @@ function boundedTime(timestamp: bigint): number {
   return timestamp < -most ? -Number.MAX_SAFE_INTEGER : Number(timestamp);
 }
 
-interface OffsetAnswer {
+interface FoundOffset {
   readonly timestamp: number;
   readonly offset: number;
   readonly leaderEpoch: number;
 }
 
-const NOTHING: OffsetAnswer = { timestamp: -1, offset: -1, leaderEpoch: -1 };
+const NOTHING: FoundOffset = { timestamp: -1, offset: -1, leaderEpoch: -1 };
 
 /**
  * Returns null if the offset is not known yet. Consumers see committed records, and with `read_committed` only those of
  * completed transactions. Followers and debugging tools see all records.
  */
-function offsetAt(partition: Partition, timestamp: number, asker: Asker): OffsetAnswer | null {
+function offsetAt(partition: Partition, timestamp: number, requester: Requester): FoundOffset | null {
   const { log } = partition;
-  const isConsumer = asker.replicaId === CONSUMER;
-  const committedEnd = asker.isolationLevel === READ_COMMITTED ? log.lastStableOffset : log.highWatermark;
+  const isConsumer = requester.replicaId === CONSUMER;
+  const committedEnd = requester.isolationLevel === READ_COMMITTED ? log.lastStableOffset : log.highWatermark;
   const end = isConsumer ? committedEnd : log.logEndOffset;
   const lags = isConsumer && partition.epochStartOffset !== null && partition.epochStartOffset > log.highWatermark;
   switch (timestamp) {
@@ -174,6 +179,6 @@ function epochAt(log: Partition['log'], offset: number): number {
   return log.leaderEpochCache.epochFor(offset);
 }
 
-function refusal(partitionIndex: number, errorCode: number): PartitionAnswer {
+function rejection(partitionIndex: number, errorCode: number): PartitionResponse {
   return { partitionIndex, errorCode };
 }

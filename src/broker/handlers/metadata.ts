@@ -12,14 +12,14 @@ import { type MetadataRequest, metadataRequest, metadataResponse } from '../../p
 import type { Encodable } from '../../protocol/schema.ts';
 import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer/acl.ts';
 import { type AuthorizedNames, EVERY_NAME } from '../../security/authorizer/authorization.ts';
-import { clusterOperations, OPERATIONS_NOT_ASKED, topicOperations } from '../authorized-operations.ts';
-import { aliveNodes, partitionAnswer, topicsByName } from '../cluster-nodes.ts';
-import { absentTopicError } from '../partition/absent-partition.ts';
+import { clusterOperations, OPERATIONS_NOT_REQUESTED, topicOperations } from '../authorized-operations.ts';
+import { aliveNodes, partitionResponse, topicsByName } from '../cluster-nodes.ts';
+import { absentTopicError } from '../partition/missing-partition-errors.ts';
 import type { BrokerServices } from '../services.ts';
 
 type Response = Encodable<typeof metadataResponse>;
-type TopicAnswer = Response['topics'][number];
-type AskedTopics = NonNullable<MetadataRequest['topics']>;
+type TopicResponse = Response['topics'][number];
+type RequestedTopics = NonNullable<MetadataRequest['topics']>;
 
 export function metadataRow(services: BrokerServices): ApiRow {
   return apiRow({
@@ -45,8 +45,8 @@ function handleMetadata(
   if (missing.length === 0) return respond(services, request, context, { described, created: new Map() });
   const creatable = creatableTopics(services, missing, context);
   const wanted = missing.filter((name) => creatable.has(name));
-  const refused = missing.filter((name) => !creatable.has(name));
-  const refusals = refused.map((name) => [name, ErrorCode.TOPIC_AUTHORIZATION_FAILED] as const);
+  const rejected = missing.filter((name) => !creatable.has(name));
+  const refusals = rejected.map((name) => [name, ErrorCode.TOPIC_AUTHORIZATION_FAILED] as const);
   if (wanted.length === 0) return respond(services, request, context, { described, created: new Map(refusals) });
   return services
     .autoCreateTopics(wanted, context)
@@ -60,9 +60,9 @@ function describedTopics(services: BrokerServices, request: MetadataRequest, con
   const { authorization } = services;
   if (!authorization.isEnforced) return EVERY_NAME;
   const { topics } = services.image();
-  const isAll = asksForAll(request, context.apiVersion);
-  const asked = (request.topics ?? []).map((topic) => topics.byId(topic.topicId)?.name ?? topic.name);
-  const names = isAll ? topics.names() : asked.filter((name) => name !== null);
+  const isAll = requestsAllTopics(request, context.apiVersion);
+  const requested = (request.topics ?? []).map((topic) => topics.byId(topic.topicId)?.name ?? topic.name);
+  const names = isAll ? topics.names() : requested.filter((name) => name !== null);
   const { DESCRIBE } = Operation;
   const logged = { logIfDenied: !isAll };
   return authorization.filterByAuthorized(context, DESCRIBE, ResourceType.TOPIC, names, (name) => name, logged);
@@ -93,13 +93,13 @@ function checkTopics(request: MetadataRequest, version: number): void {
 }
 
 /** Version 0 requests all topics with an empty list, later versions with null. */
-function asksForAll(request: MetadataRequest, version: number): boolean {
+function requestsAllTopics(request: MetadataRequest, version: number): boolean {
   return request.topics === null || (version === 0 && request.topics.length === 0);
 }
 
 function missingNames(services: BrokerServices, request: MetadataRequest, version: number): string[] {
   if (!request.allowAutoTopicCreation || !services.config.autoCreateTopicsEnable) return [];
-  if (request.topics === null || asksForAll(request, version)) return [];
+  if (request.topics === null || requestsAllTopics(request, version)) return [];
   const { topics } = services.image();
   const names: string[] = [];
   for (const topic of request.topics) {
@@ -109,11 +109,11 @@ function missingNames(services: BrokerServices, request: MetadataRequest, versio
 }
 
 /** A topic requested twice appears once in the response, because clients count the partitions that they receive. */
-function distinctTopics(topics: AskedTopics): AskedTopics {
+function distinctTopics(topics: RequestedTopics): RequestedTopics {
   return [...new Map(topics.map((topic) => [`${topic.topicId} ${topic.name}`, topic])).values()];
 }
 
-interface TopicKnowledge {
+interface TopicAccess {
   readonly described: AuthorizedNames;
   /** The error code of each topic that was to be auto-created. */
   readonly created: ReadonlyMap<string, number>;
@@ -123,15 +123,15 @@ function respond(
   services: BrokerServices,
   request: MetadataRequest,
   context: RequestContext,
-  { described, created }: TopicKnowledge,
+  { described, created }: TopicAccess,
 ): Response {
   const image = services.image();
   const { authorization } = services;
   const operations = (name: string) =>
-    request.includeTopicAuthorizedOperations ? topicOperations(authorization, context, name) : OPERATIONS_NOT_ASKED;
-  const describe = (topic: TopicImage) => topicAnswer(image, topic, context, operations(topic.name));
-  let topics: TopicAnswer[];
-  if (request.topics === null || asksForAll(request, context.apiVersion)) {
+    request.includeTopicAuthorizedOperations ? topicOperations(authorization, context, name) : OPERATIONS_NOT_REQUESTED;
+  const describe = (topic: TopicImage) => topicResponse(image, topic, context, operations(topic.name));
+  let topics: TopicResponse[];
+  if (request.topics === null || requestsAllTopics(request, context.apiVersion)) {
     topics = topicsByName(image)
       .filter(({ name }) => described.has(name))
       .map(describe);
@@ -164,31 +164,31 @@ function respond(
     topics,
     clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
       ? clusterOperations(authorization, context)
-      : OPERATIONS_NOT_ASKED,
+      : OPERATIONS_NOT_REQUESTED,
   };
 }
 
-function topicAnswer(
+function topicResponse(
   image: MetadataImage,
   topic: TopicImage,
   { listenerName, apiVersion }: RequestContext,
   operations: number,
-): TopicAnswer {
+): TopicResponse {
   return {
     errorCode: ErrorCode.NONE,
     name: topic.name,
     topicId: topic.id,
     isInternal: isInternalTopic(topic.name),
-    partitions: topic.partitions.map((partition) => partitionAnswer(image, partition, listenerName, apiVersion)),
+    partitions: topic.partitions.map((partition) => partitionResponse(image, partition, listenerName, apiVersion)),
     topicAuthorizedOperations: operations,
   };
 }
 
 /** Topic ids are not secret but names are, so an unauthorized topic requested by id is returned without its name. */
-function hiddenTopic(name: string | null, topicId: string): TopicAnswer {
+function hiddenTopic(name: string | null, topicId: string): TopicResponse {
   return { ...failedTopic(name, topicId, ErrorCode.TOPIC_AUTHORIZATION_FAILED), isInternal: false };
 }
 
-function failedTopic(name: string | null, topicId: string, errorCode: number): TopicAnswer {
+function failedTopic(name: string | null, topicId: string, errorCode: number): TopicResponse {
   return { errorCode, name, topicId, isInternal: name !== null && isInternalTopic(name), partitions: [] };
 }

@@ -23,7 +23,7 @@ export function offsetForLeaderEpochRow(services: BrokerServices): ApiRow {
         topics: request.topics.map(({ topic, partitions }) => ({
           topic,
           partitions: described.has(topic)
-            ? partitions.map((partition) => answerPartition(services, topic, partition))
+            ? partitions.map((partition) => partitionResult(services, topic, partition))
             : partitions.map(({ partition }) => ({ errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, partition })),
         })),
       };
@@ -50,7 +50,7 @@ function describedTopics(
   return authorization.filterByAuthorized(context, DESCRIBE, ResourceType.TOPIC, request.topics, ({ topic }) => topic);
 }
 
-function answerPartition(services: BrokerServices, topic: string, request: PartitionRequest) {
+function partitionResult(services: BrokerServices, topic: string, request: PartitionRequest) {
   const index = request.partition;
   const partition = services.replicas.get(topic, index);
   if (!partition) return { errorCode: services.absentPartitionError(topic, index), partition: index };

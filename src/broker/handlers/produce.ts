@@ -17,13 +17,13 @@ import { type ProduceRequest, produceRequest, produceResponse } from '../../prot
 import type { Encodable } from '../../protocol/schema.ts';
 import { Operation, ResourceType } from '../../security/authorizer/acl.ts';
 import type { AuthorizedNames } from '../../security/authorizer/authorization.ts';
-import { CurrentLeaders, namesLeader } from '../current-leaders.ts';
+import { CurrentLeaders, includesLeader } from '../current-leaders.ts';
 import { admitTransactional, hasTransactionalRecords, type ProduceAdmissions } from '../produce/produce-admission.ts';
 import {
   appendPartition,
-  type MutableAnswer,
+  type MutablePartitionResponse,
   type Pending,
-  refusal,
+  rejection,
   settleHeld,
   type Waits,
 } from '../produce/produce-partition.ts';
@@ -50,7 +50,7 @@ export function produceRow(services: BrokerServices): ApiRow {
     response: produceResponse,
     handle: (request, context) => handleProduce(services, request, context),
     errorResponse: (request, code, message) =>
-      request.acks === 0 ? CLOSE_CONNECTION : refuseAll(request, code, message),
+      request.acks === 0 ? CLOSE_CONNECTION : rejectAll(request, code, message),
   });
 }
 
@@ -60,22 +60,22 @@ function handleProduce(
   context: RequestContext,
 ): HandlerResult<Response> | Promise<HandlerResult<Response>> | LaterAnswer<Response> {
   const { acks } = request;
-  if (acks < -1 || acks > 1) return refuseAll(request, ErrorCode.INVALID_REQUIRED_ACKS, null);
+  if (acks < -1 || acks > 1) return rejectAll(request, ErrorCode.INVALID_REQUIRED_ACKS, null);
   const { authorization } = services;
   if (hasTransactionalRecords(request)) {
     const { transactionalId: id } = request;
     if (id === null || !authorization.authorize(context, Operation.WRITE, ResourceType.TRANSACTIONAL_ID, id)) {
-      return refuseAll(request, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, null);
+      return rejectAll(request, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, null);
     }
   }
   const writable = authorization.isEnforced ? writableTopics(services, request, context) : null;
   if (request.transactionalId !== null) return produceInTransaction(services, request, context, writable);
   const appended = append(services, request, context, { admissions: null, writable });
   const { held, pending } = appended.waits;
-  if (held.length === 0) return answer(services, request, context, appended);
+  if (held.length === 0) return buildResponse(services, request, context, appended);
   return services.appends.whenWritten(held, () => {
     for (const one of held) settleHeld(one, acks, pending);
-    return answer(services, request, context, {
+    return buildResponse(services, request, context, {
       ...appended,
       hasFailed: appended.hasFailed || held.some(({ group }) => group.error !== null),
     });
@@ -101,7 +101,7 @@ function produceInTransaction(
   };
   const admissions = admitTransactional(services, request, context, nameOf);
   if (!(admissions instanceof Promise)) {
-    return answer(services, request, context, append(services, request, context, { admissions, writable }));
+    return buildResponse(services, request, context, append(services, request, context, { admissions, writable }));
   }
   const unknown = new Set(request.topicData.filter((topic) => topicName(services, topic, context.apiVersion) === null));
   return appendOnceAdmitted(services, request, context, { admissions, writable, unknown });
@@ -120,7 +120,7 @@ async function appendOnceAdmitted(
   } finally {
     release?.();
   }
-  return answer(services, request, context, appended);
+  return buildResponse(services, request, context, appended);
 }
 
 interface Permissions {
@@ -149,13 +149,13 @@ function append(
   let hasFailed = false;
   const responses = request.topicData.map((topic) => {
     const name = unknown?.has(topic) ? null : topicName(services, topic, context.apiVersion);
-    const isRefused = writable !== null && name !== null && !writable.has(name);
+    const isRejected = writable !== null && name !== null && !writable.has(name);
     const partitionResponses = topic.partitionData.map((data) => {
-      if (isRefused) {
+      if (isRejected) {
         hasFailed = true;
-        return refusal(data.index, ErrorCode.TOPIC_AUTHORIZATION_FAILED, null);
+        return rejection(data.index, ErrorCode.TOPIC_AUTHORIZATION_FAILED, null);
       }
-      const answered = appendPartition(
+      const partitionResponse = appendPartition(
         services,
         {
           name,
@@ -169,8 +169,8 @@ function append(
         },
         waits,
       );
-      if (answered.errorCode !== ErrorCode.NONE) hasFailed = true;
-      return answered;
+      if (partitionResponse.errorCode !== ErrorCode.NONE) hasFailed = true;
+      return partitionResponse;
     });
     return { name: topic.name, topicId: topic.topicId, partitionResponses };
   });
@@ -178,7 +178,7 @@ function append(
 }
 
 /** Builds the response. Called after all of the request's batches have been written. */
-function answer(
+function buildResponse(
   services: BrokerServices,
   { acks, timeoutMs }: ProduceRequest,
   context: RequestContext,
@@ -195,12 +195,12 @@ function withLeaders(services: BrokerServices, response: Response, context: Requ
   if (context.apiVersion < LEADERS_SINCE) return response;
   let leaders: CurrentLeaders | null = null;
   for (const topic of response.responses) {
-    for (const answer of topic.partitionResponses as MutableAnswer[]) {
-      if (!namesLeader(answer.errorCode)) continue;
+    for (const result of topic.partitionResponses as MutablePartitionResponse[]) {
+      if (!includesLeader(result.errorCode)) continue;
       const name = topicName(services, topic, context.apiVersion);
       if (name === null) continue;
       leaders ??= new CurrentLeaders(services, context.listenerName);
-      answer.currentLeader = leaders.of(name, answer.index);
+      result.currentLeader = leaders.of(name, result.index);
     }
   }
   return leaders === null ? response : { ...response, nodeEndpoints: leaders.nodeEndpoints };
@@ -226,12 +226,12 @@ function awaitCommits(services: BrokerServices, pending: readonly Pending[], tim
     const cancels: (() => void)[] = [];
     const timer = services.runtime.timers.after(timeoutMs, () => {
       for (const cancel of cancels) cancel();
-      for (const { answer } of open) answer.errorCode = ErrorCode.REQUEST_TIMED_OUT;
+      for (const { result } of open) result.errorCode = ErrorCode.REQUEST_TIMED_OUT;
       resolve();
     });
     for (const entry of pending) {
       const cancel = entry.wait((code) => {
-        entry.answer.errorCode = code;
+        entry.result.errorCode = code;
         open.delete(entry);
         if (open.size > 0) return;
         timer.cancel();
@@ -242,12 +242,12 @@ function awaitCommits(services: BrokerServices, pending: readonly Pending[], tim
   });
 }
 
-function refuseAll(request: ProduceRequest, code: number, message: string | null): HandlerResult<Response> {
+function rejectAll(request: ProduceRequest, code: number, message: string | null): HandlerResult<Response> {
   if (request.acks === 0) return CLOSE_CONNECTION;
   const responses = request.topicData.map((topic) => ({
     name: topic.name,
     topicId: topic.topicId,
-    partitionResponses: topic.partitionData.map((data) => refusal(data.index, code, message)),
+    partitionResponses: topic.partitionData.map((data) => rejection(data.index, code, message)),
   }));
   return { responses, throttleTimeMs: 0 };
 }

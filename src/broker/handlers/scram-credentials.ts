@@ -32,7 +32,7 @@ function byUser(records: VerbatimRecords): Map<string, CredentialInfo[]> {
   return users;
 }
 
-const refused = (user: string, errorCode: number, errorMessage: string) => ({
+const rejected = (user: string, errorCode: number, errorMessage: string) => ({
   user,
   errorCode,
   errorMessage: `${errorMessage}: ${user}`,
@@ -40,24 +40,24 @@ const refused = (user: string, errorCode: number, errorMessage: string) => ({
 });
 
 /** Maps each requested user to whether the request lists it more than once. */
-function askedUsers({ users }: DescribeUserScramCredentialsRequest, known: Iterable<string>): Map<string, boolean> {
-  const asked = new Map<string, boolean>();
-  if (users === null || users.length === 0) for (const name of known) asked.set(name, false);
-  for (const { name } of users ?? []) asked.set(name, asked.has(name));
-  return inMapOrder(asked);
+function requestedUsers({ users }: DescribeUserScramCredentialsRequest, known: Iterable<string>): Map<string, boolean> {
+  const requested = new Map<string, boolean>();
+  if (users === null || users.length === 0) for (const name of known) requested.set(name, false);
+  for (const { name } of users ?? []) requested.set(name, requested.has(name));
+  return inMapOrder(requested);
 }
 
 function describedUsers(records: VerbatimRecords, request: DescribeUserScramCredentialsRequest) {
   const known = byUser(records);
-  return Array.from(askedUsers(request, known.keys()), ([user, isTwice]) => {
+  return Array.from(requestedUsers(request, known.keys()), ([user, isTwice]) => {
     if (isTwice) {
       const message = 'Cannot describe SCRAM credentials for the same user twice in a single request';
-      return refused(user, ErrorCode.DUPLICATE_RESOURCE, message);
+      return rejected(user, ErrorCode.DUPLICATE_RESOURCE, message);
     }
     const infos = known.get(user)?.sort((one, other) => one.mechanism - other.mechanism);
     if (infos !== undefined) return { user, errorCode: ErrorCode.NONE, errorMessage: null, credentialInfos: infos };
     const message = 'Attempt to describe a user credential that does not exist';
-    return refused(user, ErrorCode.RESOURCE_NOT_FOUND, message);
+    return rejected(user, ErrorCode.RESOURCE_NOT_FOUND, message);
   });
 }
 

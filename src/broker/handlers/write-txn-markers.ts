@@ -24,10 +24,10 @@ export function writeTxnMarkersRow(services: BrokerServices): ApiRow {
         authorization.authorizeCluster(context, CLUSTER_ACTION);
       }
       const results = await writeTxnMarkers(services, request.markers.map(markersOf));
-      return answer(request, results);
+      return buildResponse(request, results);
     },
     errorResponse: (request, errorCode) =>
-      answer(
+      buildResponse(
         request,
         request.markers.map((marker) => partitionsOf(marker).map((each) => ({ ...each, errorCode }))),
       ),
@@ -47,7 +47,7 @@ function partitionsOf({ topics }: RequestedMarker): Omit<MarkerResult, 'errorCod
 }
 
 /** A request may repeat a producer or a topic. As in Kafka, the response lists each only once. */
-function answer(request: WriteTxnMarkersRequest, results: readonly (readonly MarkerResult[])[]): Response {
+function buildResponse(request: WriteTxnMarkersRequest, results: readonly (readonly MarkerResult[])[]): Response {
   const byProducer = new Map<number, Map<string, Map<number, number>>>();
   for (const [i, { producerId }] of request.markers.entries()) {
     const topics = byProducer.get(producerId) ?? new Map<string, Map<number, number>>();

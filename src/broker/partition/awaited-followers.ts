@@ -4,7 +4,7 @@
  * immediately, and later ones are delayed only briefly until the follower requests the partition. Kafka delays them for
  * the full replica.fetch.wait.max.ms.
  */
-import type { FetchWaiter, Wakeable } from '../fetch/fetch-waiter.ts';
+import type { DelayedFetch, Wakeable } from '../fetch/delayed-fetch.ts';
 
 /** The maximum wait for a fetch from an awaited follower. */
 export const AWAITED_WAIT_MS = 20;
@@ -22,7 +22,7 @@ export class AwaitedFollowers {
     const parked = this.parked(brokerId);
     if (parked.partitions.has(partition)) return;
     parked.partitions.add(partition);
-    for (const waiter of parked.waiters) waiter.letGo();
+    for (const waiter of parked.waiters) waiter.forceComplete();
   }
 
   delete(brokerId: number, partition: object): void {
@@ -37,7 +37,7 @@ export class AwaitedFollowers {
   parked(brokerId: number): Parked {
     let parked = this.#byBroker.get(brokerId);
     if (!parked) {
-      parked = { waiters: new Set<FetchWaiter>(), partitions: new Set() };
+      parked = { waiters: new Set<DelayedFetch>(), partitions: new Set() };
       this.#byBroker.set(brokerId, parked);
     }
     return parked;

@@ -15,9 +15,9 @@ import type { TimerHandle, Timers } from '../../runtime/runtime.ts';
 import type { Partition } from './partition.ts';
 import type { ReplicaManager } from './replica-manager.ts';
 
-const LOOK_MS = 500;
-const LOOKS_BETWEEN_LEAVES = 120;
-const MOST_LOOKS_BETWEEN_LEAVES = 64 * LOOKS_BETWEEN_LEAVES;
+const CHECK_INTERVAL_MS = 500;
+const CHECKS_BETWEEN_LEAVES = 120;
+const MAX_CHECKS_BETWEEN_LEAVES = 64 * CHECKS_BETWEEN_LEAVES;
 
 export interface FullDisksOptions {
   readonly nodeId: number;
@@ -31,12 +31,12 @@ export interface FullDisksOptions {
 
 interface Waiting {
   readonly partitionEpoch: number;
-  looks: number;
+  checks: number;
 }
 
 interface Pause {
   /** The number of checks for which the replica stays in the ISR. The backoff is forgotten after twice that number. */
-  readonly looks: number;
+  readonly checks: number;
   past: number;
 }
 
@@ -57,9 +57,9 @@ export class FullDisks {
 
   start(): void {
     this.#timer = this.#options.timers.after(
-      LOOK_MS,
+      CHECK_INTERVAL_MS,
       () => {
-        this.#look();
+        this.#check();
         this.start();
       },
       { unref: true },
@@ -71,9 +71,9 @@ export class FullDisks {
     this.#timer = null;
   }
 
-  #look(): void {
+  #check(): void {
     for (const [partition, pause] of this.#left) {
-      if (++pause.past >= 2 * pause.looks) this.#left.delete(partition);
+      if (++pause.past >= 2 * pause.checks) this.#left.delete(partition);
     }
     // Skip the scan if nothing has failed: a broker may have many thousands of partitions, and disks are rarely full.
     const refusals = this.#options.refusals();
@@ -92,17 +92,17 @@ export class FullDisks {
     const { isr, isClosed } = partition;
     if (isClosed || isr.length < 2 || !isr.includes(this.#options.nodeId)) return false;
     const pause = this.#left.get(partition);
-    return pause === undefined || pause.past >= pause.looks;
+    return pause === undefined || pause.past >= pause.checks;
   }
 
   #wait(partition: Partition): void {
     const { partitionEpoch } = partition;
     let waiting = this.#waiting.get(partition);
     if (waiting?.partitionEpoch !== partitionEpoch) {
-      waiting = { partitionEpoch, looks: 0 };
+      waiting = { partitionEpoch, checks: 0 };
       this.#waiting.set(partition, waiting);
     }
-    if (waiting.looks++ === this.#turnOf(partition)) this.#leave(partition);
+    if (waiting.checks++ === this.#turnOf(partition)) this.#leave(partition);
   }
 
   /** Returns the number of checks to wait: none for the leader, then two more for each follower in the ISR. */
@@ -115,8 +115,8 @@ export class FullDisks {
   #leave(partition: Partition): void {
     const { name, id, log } = partition;
     const { logger, assignDirectory } = this.#options;
-    const looks = 2 * (this.#left.get(partition)?.looks ?? LOOKS_BETWEEN_LEAVES / 2);
-    this.#left.set(partition, { looks: Math.min(looks, MOST_LOOKS_BETWEEN_LEAVES), past: 0 });
+    const checks = 2 * (this.#left.get(partition)?.checks ?? CHECKS_BETWEEN_LEAVES / 2);
+    this.#left.set(partition, { checks: Math.min(checks, MAX_CHECKS_BETWEEN_LEAVES), past: 0 });
     logger.warn(`The disk of ${log.directory} is full: this replica of ${name} leaves the ISR until it has caught up`);
     // The next append finds out again whether there is space.
     log.health.lacksSpace = false;

@@ -10,7 +10,7 @@ export interface IsrMember {
   readonly brokerEpoch: number;
 }
 
-export interface IsrAnswer {
+export interface IsrResult {
   /** The other fields are valid only if the error code is 0. */
   readonly errorCode: number;
   readonly leaderId: number;
@@ -30,5 +30,5 @@ export interface IsrProposal {
   /** Returns false once newer metadata has superseded the proposal, which then need not be resent. */
   isCurrent(): boolean;
   /** Handles the controller's response. Returns true if the proposal should be resent. */
-  answered(answer: IsrAnswer): boolean;
+  onResult(result: IsrResult): boolean;
 }

@@ -18,7 +18,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { UNDEFINED_EPOCH, UNDEFINED_EPOCH_OFFSET } from '../../storage/log/leader-epoch-cache.ts';
 import type { UnifiedLog } from '../../storage/log/unified-log.ts';
-import { wakeAll } from '../fetch/fetch-waiter.ts';
+import { wakeAll } from '../fetch/delayed-fetch.ts';
 import type { Partition } from './partition.ts';
 
 export interface FetchedAppend {
@@ -37,7 +37,7 @@ const NOTHING: FetchedAppend = { bytes: 0, durable: null };
  * fetch. On failure, throws a KafkaError and leaves the log unchanged.
  */
 export function appendFetched(log: UnifiedLog, records: Buffer, leaderEpoch: number): FetchedAppend {
-  const end = soundBytes(log, records, leaderEpoch);
+  const end = validBytes(log, records, leaderEpoch);
   if (end === 0) return NOTHING;
   const bytes = end === records.length ? records : records.subarray(0, end);
   startWithinFirstBatch(log, bytes);
@@ -62,12 +62,12 @@ export function followOffsets(partition: Partition, leader: { highWatermark: num
 export function truncateToDivergence(
   log: UnifiedLog,
   leader: { readonly epoch: number; readonly endOffset: number },
-  { logger, isInSync = false }: Truncating,
+  { logger, isInSync = false }: TruncationOptions,
 ): void {
   truncateFollower(log, commonOffset(log, leader), { logger, isInSync });
 }
 
-export interface Truncating {
+export interface TruncationOptions {
   readonly logger: Logger;
   /** The replica is in the ISR and may be elected leader at any time. */
   readonly isInSync?: boolean;
@@ -79,7 +79,11 @@ export interface Truncating {
  * A corrupt batch may prevent finding the offset. In that case the whole segment is dropped and fetched again, but only
  * once the replica has left the ISR: if it were elected, it would lack committed records.
  */
-export function truncateFollower(log: UnifiedLog, offset: number, { logger, isInSync = false }: Truncating): void {
+export function truncateFollower(
+  log: UnifiedLog,
+  offset: number,
+  { logger, isInSync = false }: TruncationOptions,
+): void {
   if (offset < log.highWatermark) {
     logger.warn(`Truncating ${log.name} to offset ${offset} below high watermark ${log.highWatermark}`);
   }
@@ -103,7 +107,7 @@ function commonOffset(log: UnifiedLog, leader: { readonly epoch: number; readonl
 }
 
 /** Returns the size of the leading complete, valid batches. Throws if a batch is corrupt. */
-function soundBytes(log: UnifiedLog, records: Buffer, leaderEpoch: number): number {
+function validBytes(log: UnifiedLog, records: Buffer, leaderEpoch: number): number {
   let at = 0;
   while (at < records.length) {
     const size = batchIntegrity(records, at, records.length);

@@ -12,11 +12,11 @@ import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Clock } from '../../runtime/runtime.ts';
 import type { AppendResult, UnifiedLog } from '../../storage/log/unified-log.ts';
-import { type FetchWaiter, type Wakeable, wakeAll } from '../fetch/fetch-waiter.ts';
+import { type DelayedFetch, type Wakeable, wakeAll } from '../fetch/delayed-fetch.ts';
 import type { ThrottledPartitions } from '../replication/replication-quota.ts';
 import type { AwaitedFollowers } from './awaited-followers.ts';
 import { CommitWaiters } from './commit-waiters.ts';
-import type { IsrAnswer, IsrProposal } from './isr-proposal.ts';
+import type { IsrProposal, IsrResult } from './isr-proposal.ts';
 import { PartitionReplicas, type PeerBroker } from './partition-replicas.ts';
 import { type RemoteReplica, type ReplicaFetch, UNKNOWN_OFFSET } from './remote-replica.ts';
 import { TopicMetrics } from './topic-metrics.ts';
@@ -43,7 +43,7 @@ export interface TopicSettings {
 }
 
 /** Dependencies shared by all partitions of a broker. */
-export interface PartitionSurroundings {
+export interface PartitionContext {
   readonly nodeId: number;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -74,15 +74,15 @@ export class Partition implements Wakeable {
   /** `topic-partition`. */
   readonly name: string;
   /** Delayed fetches, woken when the high watermark or the leader changes, or the partition is closed. */
-  readonly waiters = new Set<FetchWaiter>();
+  readonly waiters = new Set<DelayedFetch>();
   /** Follower fetches, woken on every append, because followers read uncommitted records too. */
-  readonly appended: Wakeable = { waiters: new Set<FetchWaiter>() };
+  readonly appended: Wakeable = { waiters: new Set<DelayedFetch>() };
   /** The topic's current settings, which can change while the partition is in use. */
   readonly settings: () => TopicSettings;
   /** The topic's metrics, set when the broker starts hosting the partition. */
   metrics = new TopicMetrics();
   #log: UnifiedLog;
-  readonly #around: PartitionSurroundings;
+  readonly #context: PartitionContext;
   readonly #replicas: PartitionReplicas;
   readonly #commitWaiters = new CommitWaiters();
   readonly #lowWatermarkWaiters = new CommitWaiters();
@@ -93,7 +93,7 @@ export class Partition implements Wakeable {
   /** The number of in-flight flushes that appended records are waiting for. */
   #flushes = 0;
   /** The last flush failed. */
-  #isFlushRefused = false;
+  #hasFlushFailed = false;
   /**
    * The error code for all requests after the topic was deleted or the log directory failed. Null while the partition
    * is open.
@@ -104,7 +104,7 @@ export class Partition implements Wakeable {
     readonly topic: string;
     readonly id: number;
     readonly log: UnifiedLog;
-    readonly around: PartitionSurroundings;
+    readonly partitionContext: PartitionContext;
     readonly settings: () => TopicSettings;
   }) {
     this.topic = options.topic;
@@ -112,12 +112,12 @@ export class Partition implements Wakeable {
     this.name = `${options.topic}-${options.id}`;
     this.#log = options.log;
     this.settings = options.settings;
-    this.#around = options.around;
-    const { nodeId } = options.around;
+    this.#context = options.partitionContext;
+    const { nodeId } = options.partitionContext;
     this.#replicas = new PartitionReplicas({
       nodeId,
-      peer: (id) => options.around.peer(id),
-      maxLagMs: () => options.around.maxLagMs(),
+      peer: (id) => options.partitionContext.peer(id),
+      maxLagMs: () => options.partitionContext.maxLagMs(),
     });
   }
 
@@ -126,8 +126,8 @@ export class Partition implements Wakeable {
   }
 
   /** Replaces the log by its copy in another directory, which holds the same records. */
-  replaceLog(twin: UnifiedLog): void {
-    this.#log = twin;
+  replaceLog(replacement: UnifiedLog): void {
+    this.#log = replacement;
   }
 
   get leader(): number {
@@ -143,7 +143,7 @@ export class Partition implements Wakeable {
   }
 
   get isLeader(): boolean {
-    return this.#closedWith === null && this.#state.leader === this.#around.nodeId;
+    return this.#closedWith === null && this.#state.leader === this.#context.nodeId;
   }
 
   get isClosed(): boolean {
@@ -196,25 +196,25 @@ export class Partition implements Wakeable {
     this.log.writeHeld();
     const isNewEpoch = state.leaderEpoch !== before.leaderEpoch;
     if (state.partitionEpoch > before.partitionEpoch || isNewEpoch) {
-      if (state.leader === this.#around.nodeId) this.#countIsrChange(before, state.isr);
+      if (state.leader === this.#context.nodeId) this.#countIsrChange(before, state.isr);
       this.#state = state;
       this.#proposal = null;
-      this.#awaitNobody();
+      this.#clearAwaitedFollowers();
       this.#replicas.assign(state.replicas, state.isr);
     }
-    const led = before.leader === this.#around.nodeId;
+    const led = before.leader === this.#context.nodeId;
     // The metadata may skip epochs, in which another broker may have led and followers may have truncated their logs.
-    const ledOn = led && state.leaderEpoch <= before.leaderEpoch + 1;
-    if (state.leader === this.#around.nodeId) this.#lead(isNewEpoch, ledOn);
+    const ledContinuously = led && state.leaderEpoch <= before.leaderEpoch + 1;
+    if (state.leader === this.#context.nodeId) this.#lead(isNewEpoch, ledContinuously);
     else this.#followFrom(led);
-    if (before.leader !== state.leader || isNewEpoch) this.#wakeEverybody();
+    if (before.leader !== state.leader || isNewEpoch) this.#wakeAllFetches();
   }
 
   /** Checks the request's leader epoch (KIP-320) and that this broker is the leader. Returns an error code, or 0. */
   checkLeader(requestEpoch: number): number {
-    const refused = this.checkReplica(requestEpoch);
-    if (refused !== ErrorCode.NONE) return refused;
-    return this.#state.leader === this.#around.nodeId ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    const rejected = this.checkReplica(requestEpoch);
+    if (rejected !== ErrorCode.NONE) return rejected;
+    return this.#state.leader === this.#context.nodeId ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
   }
 
   /** Like checkLeader, for requests that any replica may serve (KIP-392). */
@@ -282,7 +282,7 @@ export class Partition implements Wakeable {
     const { log } = this;
     const leaderEnd = log.logEndOffset;
     if (fetch.fetchOffset > leaderEnd || fetch.fetchOffset < log.logStartOffset) return ErrorCode.OFFSET_OUT_OF_RANGE;
-    if (remote.logEndOffset === UNKNOWN_OFFSET) this.#around.awaited?.delete(remote.brokerId, this);
+    if (remote.logEndOffset === UNKNOWN_OFFSET) this.#context.awaited?.delete(remote.brokerId, this);
     remote.fetched(fetch, leaderEnd);
     if (!remote.inMaximalIsr) this.#maybeExpandIsr(remote);
     if (log.highWatermark < leaderEnd) this.#advanceHighWatermark();
@@ -294,12 +294,12 @@ export class Partition implements Wakeable {
   maybeShrinkIsr(): void {
     if (!this.isLeader) return;
     const outOfSync =
-      this.#proposal === null ? this.#replicas.outOfSync(this.log.logEndOffset, this.#around.clock.monotonicMs()) : [];
+      this.#proposal === null ? this.#replicas.outOfSync(this.log.logEndOffset, this.#context.clock.monotonicMs()) : [];
     if (outOfSync.length > 0) {
       const { isr } = this.#replicas;
       this.#propose(isr.filter((id) => !outOfSync.includes(id)));
     }
-    this.lookAgain();
+    this.recheck();
   }
 
   /**
@@ -307,10 +307,10 @@ export class Partition implements Wakeable {
    * ineligible, min.insync.replicas may have been lowered, or a flush that failed on a full disk may now succeed. On an
    * idle partition no fetch or append would trigger this check.
    */
-  lookAgain(): void {
+  recheck(): void {
     if (!this.isLeader) return;
     // The disk may have free space again.
-    const durable = this.#isFlushRefused && this.#flushes === 0 ? this.log.flushIfDue() : null;
+    const durable = this.#hasFlushFailed && this.#flushes === 0 ? this.log.flushIfDue() : null;
     if (durable !== null) this.#advanceOnceDurable(durable);
     if (this.log.highWatermark < this.log.logEndOffset) this.#advanceHighWatermark();
     if (this.#lowWatermarkWaiters.size > 0) this.#settleLowWatermark();
@@ -323,7 +323,7 @@ export class Partition implements Wakeable {
       throw new KafkaError(ErrorCode.OFFSET_OUT_OF_RANGE, `offset ${offset} is above the high watermark`);
     }
     this.log.deleteRecordsBefore(before);
-    this.#wakeEverybody();
+    this.#wakeAllFetches();
     return before;
   }
 
@@ -343,9 +343,9 @@ export class Partition implements Wakeable {
     // Write buffered batches, so the log holds what it would without batching. On a failed disk this write fails.
     this.log.writeHeld();
     this.#closedWith = errorCode;
-    this.#awaitNobody();
+    this.#clearAwaitedFollowers();
     this.#settleAll(errorCode);
-    this.#wakeEverybody();
+    this.#wakeAllFetches();
   }
 
   #lead(isNewEpoch: boolean, ledBefore: boolean): void {
@@ -356,7 +356,7 @@ export class Partition implements Wakeable {
       const end = log.logEndOffset;
       log.assignEpochStartOffset(this.#state.leaderEpoch);
       this.#epochStartOffset = end;
-      this.#replicas.beginEpoch(!ledBefore, end, this.#around.clock.monotonicMs());
+      this.#replicas.beginEpoch(!ledBefore, end, this.#context.clock.monotonicMs());
     }
     this.#awaitFollowers();
     // A partition is RECOVERING after an unclean election. This leader serves its log as it is, so it reports recovery
@@ -374,21 +374,21 @@ export class Partition implements Wakeable {
     } catch (error) {
       // The disk has failed. The log directory's failure handling does the rest.
       if (!(error instanceof KafkaError)) throw error;
-      this.#around.logger.error(error.message);
+      this.#context.logger.error(error.message);
     }
   }
 
   /** Registers ISR members that have not yet fetched from this new leader, because acks=all writes wait for them. */
   #awaitFollowers(): void {
-    const { awaited } = this.#around;
+    const { awaited } = this.#context;
     if (awaited === undefined) return;
     for (const remote of this.#replicas.remotes) {
       if (remote.inMaximalIsr && remote.logEndOffset === UNKNOWN_OFFSET) awaited.add(remote.brokerId, this);
     }
   }
 
-  #awaitNobody(): void {
-    for (const remote of this.#replicas.remotes) this.#around.awaited?.delete(remote.brokerId, this);
+  #clearAwaitedFollowers(): void {
+    for (const remote of this.#replicas.remotes) this.#context.awaited?.delete(remote.brokerId, this);
   }
 
   #followFrom(ledBefore: boolean): void {
@@ -405,12 +405,12 @@ export class Partition implements Wakeable {
     durable.then(
       () => {
         this.#flushes--;
-        this.#isFlushRefused = false;
+        this.#hasFlushFailed = false;
         this.#advanceHighWatermark();
       },
       () => {
         this.#flushes--;
-        this.#isFlushRefused = true;
+        this.#hasFlushFailed = true;
         this.#commitWaiters.settleAll(ErrorCode.KAFKA_STORAGE_ERROR);
       },
     );
@@ -427,7 +427,7 @@ export class Partition implements Wakeable {
     const replicas = this.#replicas;
     if (!this.isLeader || replicas.isr.length < this.requiredInsync) return;
     const leaderEnd = log.logEndOffset;
-    const isUnsynced = this.#isFlushRefused && log.logEndOffset - log.recoveryPoint >= log.config.flushMessages;
+    const isUnsynced = this.#hasFlushFailed && log.logEndOffset - log.recoveryPoint >= log.config.flushMessages;
     const ownEnd = this.#flushes > 0 || isUnsynced ? log.recoveryPoint : leaderEnd;
     const end = replicas.remotes.length === 0 ? ownEnd : replicas.committedEnd(ownEnd, leaderEnd, this.#now);
     if (!log.maybeIncrementHighWatermark(end)) return;
@@ -435,7 +435,7 @@ export class Partition implements Wakeable {
     if (this.#commitWaiters.size > 0) this.#commitWaiters.settleBelow(end, ErrorCode.NONE);
   }
 
-  readonly #now = (): number => this.#around.clock.monotonicMs();
+  readonly #now = (): number => this.#context.clock.monotonicMs();
 
   /**
    * Proposes a follower for the ISR once it has all committed records and everything from before this leader's epoch.
@@ -448,7 +448,7 @@ export class Partition implements Wakeable {
   }
 
   #propose(isr: readonly number[]): void {
-    const { nodeId, logger } = this.#around;
+    const { nodeId, logger } = this.#context;
     const from = this.#replicas.isr;
     if (isr !== from) {
       logger.info(
@@ -463,21 +463,21 @@ export class Partition implements Wakeable {
       partitionEpoch: this.#state.partitionEpoch,
       isr: isr.map((brokerId) => ({
         brokerId,
-        brokerEpoch: brokerId === nodeId ? this.#around.brokerEpoch() : this.#replicas.brokerEpochOf(brokerId),
+        brokerEpoch: brokerId === nodeId ? this.#context.brokerEpoch() : this.#replicas.brokerEpochOf(brokerId),
       })),
       leaderRecoveryState: RECOVERED,
       isCurrent: () => this.#proposal === proposal && this.#closedWith === null,
-      answered: (answer) => this.#proposal === proposal && this.#answered(answer),
+      onResult: (result) => this.#proposal === proposal && this.#handleIsrResult(result),
     };
     this.#proposal = proposal;
     this.#replicas.propose(isr);
-    this.#around.propose(proposal);
+    this.#context.propose(proposal);
   }
 
-  #answered(answer: IsrAnswer): boolean {
-    switch (answer.errorCode) {
+  #handleIsrResult(result: IsrResult): boolean {
+    switch (result.errorCode) {
       case ErrorCode.NONE:
-        this.#committed(answer);
+        this.#committed(result);
         return false;
       case ErrorCode.OPERATION_NOT_ATTEMPTED:
       case ErrorCode.INELIGIBLE_REPLICA:
@@ -493,23 +493,23 @@ export class Partition implements Wakeable {
       case ErrorCode.INVALID_REQUEST:
       case ErrorCode.NEW_LEADER_ELECTED:
         // Newer metadata will follow. The proposal may have been applied, so its members still count until then.
-        this.#around.logger.info(`AlterPartition of ${this.name} was refused: ${errorName(answer.errorCode)}`);
+        this.#context.logger.info(`AlterPartition of ${this.name} was refused: ${errorName(result.errorCode)}`);
         return false;
       default:
-        this.#around.logger.warn(`AlterPartition of ${this.name} failed: ${errorName(answer.errorCode)}. Retrying.`);
+        this.#context.logger.warn(`AlterPartition of ${this.name} failed: ${errorName(result.errorCode)}. Retrying.`);
         return true;
     }
   }
 
-  #committed(answer: IsrAnswer): void {
+  #committed(result: IsrResult): void {
     const state = this.#state;
     // The response is for another leader or epoch, which the metadata will deliver.
-    if (answer.leaderEpoch !== state.leaderEpoch || answer.partitionEpoch < state.partitionEpoch) return;
-    const { isr, partitionEpoch, leaderRecoveryState } = answer;
+    if (result.leaderEpoch !== state.leaderEpoch || result.partitionEpoch < state.partitionEpoch) return;
+    const { isr, partitionEpoch, leaderRecoveryState } = result;
     this.#countIsrChange(state, isr);
     this.#state = { ...state, isr, partitionEpoch, leaderRecoveryState };
     this.#proposal = null;
-    this.#awaitNobody();
+    this.#clearAwaitedFollowers();
     this.#replicas.commit(isr);
     this.#awaitFollowers();
     this.#advanceHighWatermark();
@@ -524,7 +524,7 @@ export class Partition implements Wakeable {
     this.#lowWatermarkWaiters.settleAll(errorCode);
   }
 
-  #wakeEverybody(): void {
+  #wakeAllFetches(): void {
     wakeAll(this);
     wakeAll(this.appended);
   }

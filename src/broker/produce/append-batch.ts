@@ -41,7 +41,7 @@ export interface AppendRequest {
 export interface AppendOutcome {
   readonly errorCode: number;
   /** False if the batch was rejected during request validation, before it reached the log. */
-  readonly isOfLog: boolean;
+  readonly reachedLog: boolean;
   readonly message: string | null;
   readonly recordErrors: readonly { readonly batchIndex: number; readonly batchIndexErrorMessage: string }[];
   readonly baseOffset: number;
@@ -76,15 +76,15 @@ export function appendBatch(partition: Partition, records: Buffer | null, reques
   };
   const bytes = records ?? EMPTY;
   const code = validateProducedBatch(bytes, 0, bytes.length, rules, found);
-  if (code !== ErrorCode.NONE) return { ...refused(code), ...complaints(found), isOfLog: found.size > 0 };
+  if (code !== ErrorCode.NONE) return { ...rejected(code), ...validationErrors(found), reachedLog: found.size > 0 };
   if (request.origin === undefined && isTransactionalAt(bytes, 0)) {
-    return refused(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+    return rejected(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
   }
   const batch = stamped(partition, bytes, request.nowMs);
   const result = partition.append(batch, request.allReplicas, request.origin, request.mayHold);
   return {
     errorCode: ErrorCode.NONE,
-    isOfLog: true,
+    reachedLog: true,
     message: null,
     recordErrors: NO_RECORD_ERRORS,
     baseOffset: result.baseOffset,
@@ -124,10 +124,10 @@ function compressed(partition: Partition, batch: Buffer): Buffer {
   });
 }
 
-function refused(errorCode: number): AppendOutcome {
+function rejected(errorCode: number): AppendOutcome {
   return {
     errorCode,
-    isOfLog: false,
+    reachedLog: false,
     message: null,
     recordErrors: NO_RECORD_ERRORS,
     baseOffset: -1,
@@ -138,7 +138,10 @@ function refused(errorCode: number): AppendOutcome {
   };
 }
 
-function complaints({ errorMessage, recordErrors }: ProducedBatch): Pick<AppendOutcome, 'message' | 'recordErrors'> {
+function validationErrors({
+  errorMessage,
+  recordErrors,
+}: ProducedBatch): Pick<AppendOutcome, 'message' | 'recordErrors'> {
   const named = ({ batchIndex, message }: RecordError) => ({ batchIndex, batchIndexErrorMessage: message });
   return { message: errorMessage, recordErrors: recordErrors.map(named) };
 }

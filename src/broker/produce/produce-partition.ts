@@ -15,19 +15,19 @@ import type { BrokerServices } from '../services.ts';
 import { type AppendOutcome, appendBatch } from './append-batch.ts';
 import type { ProduceAdmission } from './produce-admission.ts';
 
-type Answer = Encodable<typeof produceResponse>['responses'][number]['partitionResponses'][number];
-export type MutableAnswer = { -readonly [K in keyof Answer]: Answer[K] };
+type Result = Encodable<typeof produceResponse>['responses'][number]['partitionResponses'][number];
+export type MutablePartitionResponse = { -readonly [K in keyof Result]: Result[K] };
 
 /** Records that are written but not yet committed or, with acks=1, not yet flushed as the topic requires. */
 export interface Pending {
-  readonly answer: MutableAnswer;
+  readonly result: MutablePartitionResponse;
   /** Calls `settle` with an error code when the wait ends. Returns a function that cancels the wait. */
   readonly wait: (settle: (errorCode: number) => void) => () => void;
 }
 
 /** An append that is buffered in a write batch. */
 interface Held {
-  readonly answer: MutableAnswer;
+  readonly result: MutablePartitionResponse;
   readonly partition: Partition;
   readonly group: HeldGroup;
   readonly lastOffset: number;
@@ -52,17 +52,21 @@ interface PartitionAppend {
   readonly admission: ProduceAdmission | undefined;
 }
 
-export function appendPartition(services: BrokerServices, append: PartitionAppend, waits: Waits): MutableAnswer {
+export function appendPartition(
+  services: BrokerServices,
+  append: PartitionAppend,
+  waits: Waits,
+): MutablePartitionResponse {
   const { name, index, acks, allowZstd } = append;
-  if (name === null) return refusal(index, ErrorCode.UNKNOWN_TOPIC_ID, null);
+  if (name === null) return rejection(index, ErrorCode.UNKNOWN_TOPIC_ID, null);
   const partition = services.replicas.get(name, index);
-  if (!partition) return refusal(index, services.absentPartitionError(name, index), null);
+  if (!partition) return rejection(index, services.absentPartitionError(name, index), null);
   if (isInternalTopic(name) && !append.mayWriteInternal) {
-    return refusal(index, ErrorCode.INVALID_TOPIC_EXCEPTION, `Cannot append to internal topic ${name}`);
+    return rejection(index, ErrorCode.INVALID_TOPIC_EXCEPTION, `Cannot append to internal topic ${name}`);
   }
   const { admission } = append;
   if (admission !== undefined && admission.errorCode !== ErrorCode.NONE) {
-    return refusal(index, admission.errorCode, admission.message);
+    return rejection(index, admission.errorCode, admission.message);
   }
   const { metrics } = partition;
   const bytes = append.records?.length ?? 0;
@@ -78,21 +82,24 @@ export function appendPartition(services: BrokerServices, append: PartitionAppen
     });
   } catch (error) {
     if (error instanceof KafkaError) {
-      countRefusal(metrics, error.code, bytes);
-      return { ...refusal(index, error.code, error.message), logStartOffset: startAfterRefusal(partition, error.code) };
+      countRejection(metrics, error.code, bytes);
+      return {
+        ...rejection(index, error.code, error.message),
+        logStartOffset: logStartOffsetForError(partition, error.code),
+      };
     }
-    countRefusal(metrics, ErrorCode.UNKNOWN_SERVER_ERROR, bytes);
+    countRejection(metrics, ErrorCode.UNKNOWN_SERVER_ERROR, bytes);
     services.logger.error(`Error processing append operation on partition ${name}-${index}`, error);
     const { logStartOffset } = partition.log;
-    return { ...refusal(index, ErrorCode.UNKNOWN_SERVER_ERROR, null), logStartOffset };
+    return { ...rejection(index, ErrorCode.UNKNOWN_SERVER_ERROR, null), logStartOffset };
   }
   if (outcome.errorCode !== ErrorCode.NONE) {
-    const { errorCode, message, recordErrors, isOfLog } = outcome;
-    countRefusal(metrics, errorCode, bytes);
-    const logStartOffset = isOfLog ? startAfterRefusal(partition, errorCode) : -1;
-    return { ...refusal(index, errorCode, message), recordErrors, logStartOffset };
+    const { errorCode, message, recordErrors, reachedLog } = outcome;
+    countRejection(metrics, errorCode, bytes);
+    const logStartOffset = reachedLog ? logStartOffsetForError(partition, errorCode) : -1;
+    return { ...rejection(index, errorCode, message), recordErrors, logStartOffset };
   }
-  const answer = {
+  const result = {
     index,
     errorCode: ErrorCode.NONE,
     baseOffset: outcome.baseOffset,
@@ -101,19 +108,19 @@ export function appendPartition(services: BrokerServices, append: PartitionAppen
   };
   const { lastOffset, durable, held: group } = outcome;
   if (group !== null) {
-    waits.held.push({ answer, partition, group, lastOffset, bytes });
-    return answer;
+    waits.held.push({ result, partition, group, lastOffset, bytes });
+    return result;
   }
-  countAppended(metrics, answer, lastOffset, bytes);
-  if (acks === -1) awaitCommit(answer, partition, lastOffset, waits.pending);
+  countAppended(metrics, result, lastOffset, bytes);
+  if (acks === -1) awaitCommit(result, partition, lastOffset, waits.pending);
   else if (acks === 1 && durable !== null) {
-    waits.pending.push({ answer, wait: (settle) => whenDurable(durable, settle) });
+    waits.pending.push({ result, wait: (settle) => whenDurable(durable, settle) });
   }
-  return answer;
+  return result;
 }
 
 /** Client and disk errors, which Kafka's metrics do not count as failed requests. */
-const NO_FAILURES: ReadonlySet<number> = new Set([
+const UNCOUNTED_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.MESSAGE_TOO_LARGE,
@@ -123,20 +130,25 @@ const NO_FAILURES: ReadonlySet<number> = new Set([
 ]);
 
 /** Kafka returns the log start offset only with errors that it counts as failed requests. */
-function startAfterRefusal(partition: Partition, errorCode: number): number {
-  return NO_FAILURES.has(errorCode) ? -1 : partition.log.logStartOffset;
+function logStartOffsetForError(partition: Partition, errorCode: number): number {
+  return UNCOUNTED_ERRORS.has(errorCode) ? -1 : partition.log.logStartOffset;
 }
 
-function countAppended(metrics: TopicMetrics, { baseOffset }: MutableAnswer, lastOffset: number, bytes: number): void {
+function countAppended(
+  metrics: TopicMetrics,
+  { baseOffset }: MutablePartitionResponse,
+  lastOffset: number,
+  bytes: number,
+): void {
   metrics.bytesIn += bytes;
   metrics.messagesIn += lastOffset - baseOffset + 1;
 }
 
-function countRefusal(metrics: TopicMetrics, errorCode: number, bytes: number): void {
+function countRejection(metrics: TopicMetrics, errorCode: number, bytes: number): void {
   if (errorCode === ErrorCode.MESSAGE_TOO_LARGE || errorCode === ErrorCode.RECORD_LIST_TOO_LARGE) {
     metrics.bytesRejected += bytes;
   }
-  if (!NO_FAILURES.has(errorCode)) metrics.failedProduceRequests++;
+  if (!UNCOUNTED_ERRORS.has(errorCode)) metrics.failedProduceRequests++;
 }
 
 function whenDurable(durable: Promise<void>, settle: (errorCode: number) => void): () => void {
@@ -150,7 +162,7 @@ function whenDurable(durable: Promise<void>, settle: (errorCode: number) => void
   };
 }
 
-export function refusal(index: number, errorCode: number, message: string | null): MutableAnswer {
+export function rejection(index: number, errorCode: number, message: string | null): MutablePartitionResponse {
   return {
     index,
     errorCode,
@@ -165,24 +177,29 @@ export function refusal(index: number, errorCode: number, message: string | null
  * Completes a buffered append after its write batch was written or failed. A written batch may still await its commit.
  */
 export function settleHeld(
-  { answer, partition, group, lastOffset, bytes }: Held,
+  { result, partition, group, lastOffset, bytes }: Held,
   acks: number,
   pending: Pending[],
 ): void {
   const { error } = group;
   if (error === null) {
-    countAppended(partition.metrics, answer, lastOffset, bytes);
-    if (acks === -1) awaitCommit(answer, partition, lastOffset, pending);
+    countAppended(partition.metrics, result, lastOffset, bytes);
+    if (acks === -1) awaitCommit(result, partition, lastOffset, pending);
     return;
   }
   const isKnown = error instanceof KafkaError;
   const code = isKnown ? error.code : ErrorCode.UNKNOWN_SERVER_ERROR;
-  countRefusal(partition.metrics, code, bytes);
-  const logStartOffset = startAfterRefusal(partition, code);
-  Object.assign(answer, refusal(answer.index, code, isKnown ? error.message : null), { logStartOffset });
+  countRejection(partition.metrics, code, bytes);
+  const logStartOffset = logStartOffsetForError(partition, code);
+  Object.assign(result, rejection(result.index, code, isKnown ? error.message : null), { logStartOffset });
 }
 
-function awaitCommit(answer: MutableAnswer, partition: Partition, lastOffset: number, pending: Pending[]): void {
+function awaitCommit(
+  result: MutablePartitionResponse,
+  partition: Partition,
+  lastOffset: number,
+  pending: Pending[],
+): void {
   if (partition.isCommitted(lastOffset)) return;
-  pending.push({ answer, wait: (settle) => partition.onCommitted(lastOffset, settle) });
+  pending.push({ result, wait: (settle) => partition.onCommitted(lastOffset, settle) });
 }

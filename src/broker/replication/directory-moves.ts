@@ -29,7 +29,7 @@ interface Move {
   readonly partition: Partition;
   readonly future: UnifiedLog;
   /** The future log has caught up at least once, so little is left to copy in the final step. */
-  wasLevel: boolean;
+  hasCaughtUp: boolean;
   /** The new directory has been reported to the controller. */
   isAnnounced: boolean;
 }
@@ -63,7 +63,7 @@ export class DirectoryMoves {
     if (partition.log.directory === directoryPath) return ErrorCode.NONE;
     try {
       const future = logs.futures.create(partition.log, directory);
-      this.#moves.set(partition, { partition, future, wasLevel: false, isAnnounced: false });
+      this.#moves.set(partition, { partition, future, hasCaughtUp: false, isAnnounced: false });
     } catch (error) {
       logger.error(`The log of ${partition.name} cannot be created in ${directoryPath}`, error);
       return ErrorCode.KAFKA_STORAGE_ERROR;
@@ -84,14 +84,14 @@ export class DirectoryMoves {
     const move = this.#moves.get(partition);
     if (move === undefined) return;
     this.#moves.delete(partition);
-    this.#giveUpCopy(move);
+    this.#discardCopy(move);
   }
 
   /**
    * If the current log's disk has failed, the copy may hold the only remaining records, so it is kept for the next
    * start.
    */
-  #giveUpCopy({ partition, future }: Move): void {
+  #discardCopy({ partition, future }: Move): void {
     const { logs, logger } = this.#options;
     if (partition.log.health.failure === null) {
       logs.futures.drop(future);
@@ -111,14 +111,14 @@ export class DirectoryMoves {
   /** Called when the metadata assigns the replica to this directory. */
   assigned(partition: Partition, directoryId: Uuid): void {
     const move = this.#moves.get(partition);
-    if (move === undefined || !move.wasLevel || move.future.directoryId !== directoryId) {
+    if (move === undefined || !move.hasCaughtUp || move.future.directoryId !== directoryId) {
       // The controller is sent one directory per replica at a time, so another report may have replaced that of the
       // move.
-      const hasGivenWay =
-        this.#correct(partition, directoryId) || (!move?.wasLevel && directoryId === partition.log.directoryId);
+      const wasSuperseded =
+        this.#correct(partition, directoryId) || (!move?.hasCaughtUp && directoryId === partition.log.directoryId);
       // While the metadata still names the new directory, reporting it changes nothing, so it is reported after the
       // current one.
-      if (move && hasGivenWay) move.isAnnounced = directoryId === move.future.directoryId;
+      if (move && wasSuperseded) move.isAnnounced = directoryId === move.future.directoryId;
       return;
     }
     this.#moves.delete(partition);
@@ -127,7 +127,7 @@ export class DirectoryMoves {
       else this.#postpone(move);
     } catch (error) {
       this.#options.logger.error(`The log of ${partition.name} stays where it is`, error);
-      this.#giveUpCopy(move);
+      this.#discardCopy(move);
       this.#options.assignDirectory(partition.log.topicId, partition.id, partition.log.directoryId);
     }
   }
@@ -203,7 +203,7 @@ export class DirectoryMoves {
   /** Reports the new directory to the controller once everything copied so far is durable in it. */
   #announce(move: Move): void {
     move.isAnnounced = true;
-    move.wasLevel = true;
+    move.hasCaughtUp = true;
     const { partition, future } = move;
     future.flush().then(
       () => {
@@ -233,7 +233,7 @@ export class DirectoryMoves {
    */
   #postpone(move: Move): void {
     const { partition } = move;
-    move.wasLevel = false;
+    move.hasCaughtUp = false;
     this.#moves.set(partition, move);
     this.#options.assignDirectory(partition.log.topicId, partition.id, partition.log.directoryId);
     this.#wake();

@@ -11,10 +11,10 @@ export class FollowedPartition {
   /** The followed leader's epoch. It also changes when the same leader starts a new epoch. */
   leaderEpoch: number;
   /** The last requested offset. A response to any other request is stale. */
-  askedOffset = -1;
-  askedEpoch = -1;
+  requestedOffset = -1;
+  requestedEpoch = -1;
   /** The log start offset last reported to the leader. */
-  toldLogStart = -1;
+  reportedLogStart = -1;
   /** The lag behind the leader's high watermark at the last response, or null before the first response. */
   lag: number | null = null;
   /** The number of consecutive failures. */
@@ -22,7 +22,7 @@ export class FollowedPartition {
   /** The leader has a newer epoch than this broker knows. Fetching pauses until the metadata delivers it. */
   isFenced = false;
   /** The last problem that was logged. */
-  #said = '';
+  #logged = '';
 
   constructor(partition: Partition, leaderEpoch: number) {
     this.partition = partition;
@@ -42,27 +42,27 @@ export class FollowedPartition {
   }
 
   /** The last request still matches the partition's epoch and log end offset, so its response can be used. */
-  get isAnswered(): boolean {
-    return this.askedEpoch === this.leaderEpoch && this.askedOffset === wholeEnd(this.log);
+  get matchesLastRequest(): boolean {
+    return this.requestedEpoch === this.leaderEpoch && this.requestedOffset === wholeEnd(this.log);
   }
 
   followEpoch(leaderEpoch: number): void {
     this.leaderEpoch = leaderEpoch;
     this.isFenced = false;
     this.failures = 0;
-    this.#said = '';
+    this.#logged = '';
   }
 
-  fared(lag: number): void {
+  recordSuccess(lag: number): void {
     this.lag = Math.max(0, lag);
     this.failures = 0;
-    this.#said = '';
+    this.#logged = '';
   }
 
   /** Returns true unless this message was the last one logged for the partition. */
-  isNews(text: string): boolean {
-    if (this.#said === text) return false;
-    this.#said = text;
+  shouldLog(text: string): boolean {
+    if (this.#logged === text) return false;
+    this.#logged = text;
     return true;
   }
 }

@@ -7,13 +7,13 @@ import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { wholeEnd } from '../../storage/log/unified-log.ts';
 import { truncateFollower } from '../partition/partition-follower.ts';
 import type { FollowedPartition } from './followed-partition.ts';
-import type { LeaderLink } from './leader-link.ts';
+import type { LeaderEndpoint } from './leader-endpoint.ts';
 
 const LATEST = -1n;
 const EARLIEST = -2n;
 
 export interface OutOfRange {
-  readonly leader: LeaderLink;
+  readonly leader: LeaderEndpoint;
   readonly followed: readonly FollowedPartition[];
   /** Whether the partition still follows this leader. Checked after every wait. */
   readonly isCurrent: (followed: FollowedPartition) => boolean;
@@ -22,21 +22,25 @@ export interface OutOfRange {
 
 /** Returns the partitions for which the leader returned no offset, or whose logs could not be truncated. */
 export async function resetOutOfRange(range: OutOfRange): Promise<FollowedPartition[]> {
-  const refused: FollowedPartition[] = [];
+  const rejected: FollowedPartition[] = [];
   const behind: FollowedPartition[] = [];
-  await askEach(range, { followed: range.followed, timestamp: LATEST, refused }, (one, leaderEnd) => {
-    if (leaderEnd < one.log.logEndOffset) cutToLeader(one, leaderEnd, range.logger);
-    else behind.push(one);
-  });
-  await askEach(range, { followed: behind, timestamp: EARLIEST, refused }, (one, leaderStart) => {
+  await listLeaderOffsets(
+    range,
+    { followed: range.followed, timestamp: LATEST, refused: rejected },
+    (one, leaderEnd) => {
+      if (leaderEnd < one.log.logEndOffset) truncateToLeader(one, leaderEnd, range.logger);
+      else behind.push(one);
+    },
+  );
+  await listLeaderOffsets(range, { followed: behind, timestamp: EARLIEST, refused: rejected }, (one, leaderStart) => {
     // Records that the leader has also deleted are not missing, so the records after the gap are kept.
     if (leaderStart <= wholeEnd(one.log) || one.log.closeGap(leaderStart)) return;
     startAtLeader(one, leaderStart, range.logger);
   });
-  return refused;
+  return rejected;
 }
 
-function cutToLeader(one: FollowedPartition, leaderEnd: number, logger: Logger): void {
+function truncateToLeader(one: FollowedPartition, leaderEnd: number, logger: Logger): void {
   const { log } = one;
   logger.warn(
     `Reset fetch offset for partition ${one.name} from ${log.logEndOffset} to current leader's latest offset ${leaderEnd}`,
@@ -52,21 +56,21 @@ function startAtLeader(one: FollowedPartition, leaderStart: number, logger: Logg
   log.truncateFullyAndStartAt(leaderStart);
 }
 
-interface Question {
+interface OffsetLookup {
   readonly followed: readonly FollowedPartition[];
   readonly timestamp: bigint;
   readonly refused: FollowedPartition[];
 }
 
-async function askEach(
+async function listLeaderOffsets(
   { leader, isCurrent, logger }: OutOfRange,
-  { followed, timestamp, refused }: Question,
+  { followed, timestamp, refused: rejected }: OffsetLookup,
   take: (one: FollowedPartition, offset: number) => void,
 ): Promise<void> {
   if (followed.length === 0) return;
-  const asked = new Map(followed.map((one) => [one, one.leaderEpoch]));
+  const requested = new Map(followed.map((one) => [one, one.leaderEpoch]));
   const byTopic = Map.groupBy(followed, (one) => one.topic);
-  const answer = await leader.listOffsets(
+  const response = await leader.listOffsets(
     [...byTopic].map(([name, partitions]) => ({
       name,
       partitions: partitions.map((one) => ({
@@ -76,23 +80,23 @@ async function askEach(
       })),
     })),
   );
-  const answers = new Map(answer.topics.map(({ name, partitions }) => [name, partitions]));
-  for (const [one, epoch] of asked) {
+  const byName = new Map(response.topics.map(({ name, partitions }) => [name, partitions]));
+  for (const [one, epoch] of requested) {
     if (!isCurrent(one) || one.leaderEpoch !== epoch) continue;
-    const found = answers.get(one.topic)?.find(({ partitionIndex }) => partitionIndex === one.id);
+    const found = byName.get(one.topic)?.find(({ partitionIndex }) => partitionIndex === one.id);
     const code = found?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
     if (found === undefined || code !== ErrorCode.NONE) {
-      if (one.isNews(`offsets ${code}`)) {
+      if (one.shouldLog(`offsets ${code}`)) {
         logger.info(`The leader of ${one.name} did not return its offsets: ${errorName(code)}`);
       }
-      refused.push(one);
+      rejected.push(one);
       continue;
     }
     try {
       take(one, found.offset);
     } catch (error) {
-      if (one.isNews(causeText(error))) logger.error(`${one.name} could not be truncated`, error);
-      refused.push(one);
+      if (one.shouldLog(causeText(error))) logger.error(`${one.name} could not be truncated`, error);
+      rejected.push(one);
     }
   }
 }

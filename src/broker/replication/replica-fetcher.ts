@@ -23,22 +23,22 @@ import type { Partition } from '../partition/partition.ts';
 import {
   appendFetched,
   followOffsets,
-  type Truncating,
+  type TruncationOptions,
   truncateFollower,
   truncateToDivergence,
 } from '../partition/partition-follower.ts';
 import type { FetchSettings } from './fetcher-settings.ts';
 import { FollowedPartition } from './followed-partition.ts';
-import type { FetchAnswer, FetchQuestion, LeaderLink } from './leader-link.ts';
+import type { LeaderEndpoint, ReplicaFetchRequest, ReplicaFetchResponse } from './leader-endpoint.ts';
 import { resetOutOfRange } from './out-of-range.ts';
 
-type PartitionAnswer = FetchAnswer['responses'][number]['partitions'][number];
+type PartitionResponse = ReplicaFetchResponse['responses'][number]['partitions'][number];
 
 export interface ReplicaFetcherOptions {
   readonly nodeId: number;
   readonly leaderId: number;
   readonly fetcherId: number;
-  readonly leader: LeaderLink;
+  readonly leader: LeaderEndpoint;
   readonly runtime: Runtime;
   readonly logger: Logger;
   readonly settings: () => FetchSettings;
@@ -66,7 +66,7 @@ const FIRST_EPOCH = 0;
  */
 const FIRST_BACKOFF_MS = 20;
 /** Partitions that change leader together do so within this time. */
-const HURRY_MS = 5;
+const CANCEL_DELAY_MS = 5;
 /** How long throttled partitions are omitted from requests before the quota is checked again. */
 const THROTTLED_MS = 100;
 const NO_RECORDS = Buffer.alloc(0);
@@ -79,13 +79,13 @@ const FULL_DISK_RETRY_MS = 500;
 const CHECKPOINT_MS = 50;
 
 /** The work that remains after all partitions of a response have been appended. */
-interface Afterwards {
+interface PendingWork {
   /** Flushes that must finish before the next request. */
   readonly durable: { readonly followed: FollowedPartition; readonly flush: Promise<void> }[];
   readonly outOfRange: FollowedPartition[];
   readonly refused: FollowedPartition[];
   /** Partitions whose logs were truncated below their recovery points. */
-  readonly cut: FollowedPartition[];
+  readonly truncated: FollowedPartition[];
 }
 
 export class ReplicaFetcher {
@@ -99,9 +99,9 @@ export class ReplicaFetcher {
   #failures = 0;
   #pause: { readonly timer: TimerHandle; readonly end: () => void } | null = null;
   /** A request is in flight. The leader may delay it for replica.fetch.wait.max.ms. */
-  #isAsking = false;
-  #isTakenBack = false;
-  #hurry: TimerHandle | null = null;
+  #isRequestInFlight = false;
+  #isCancelled = false;
+  #cancelTimer: TimerHandle | null = null;
   #requestCount = 0;
   readonly #requestRate: RecentRate;
 
@@ -133,11 +133,11 @@ export class ReplicaFetcher {
     const followed = known ?? new FollowedPartition(partition, leaderEpoch);
     followed.followEpoch(leaderEpoch);
     this.#followed.set(partition, followed);
-    if (this.#options.unwritten.has(followed.log)) this.#leaveOut([followed], FIRST_BACKOFF_MS);
+    if (this.#options.unwritten.has(followed.log)) this.#pausePartitions([followed], FIRST_BACKOFF_MS);
     else this.#admit(followed);
     if (this.#session.size > 0) this.#wake();
     // A partition's first leader has no records yet, so the in-flight request need not be cancelled.
-    if (leaderEpoch > 0) this.#hurryUp();
+    if (leaderEpoch > 0) this.#scheduleCancel();
   }
 
   /** After this call, no response changes the partition's log. */
@@ -152,7 +152,7 @@ export class ReplicaFetcher {
   stop(): void {
     this.#stopped = true;
     for (const partition of [...this.#followed.keys()]) this.unfollow(partition);
-    this.#hurry?.cancel();
+    this.#cancelTimer?.cancel();
     this.#options.leader.close();
     this.#pause?.end();
   }
@@ -172,14 +172,14 @@ export class ReplicaFetcher {
    * Cancels the in-flight request, because it omits a partition that has just changed leader and whose writes wait for
    * all followers. The only way to cancel a request is to close the connection.
    */
-  #hurryUp(): void {
-    if (!this.#isAsking || this.#hurry !== null) return;
-    this.#hurry = this.#options.runtime.timers.after(
-      HURRY_MS,
+  #scheduleCancel(): void {
+    if (!this.#isRequestInFlight || this.#cancelTimer !== null) return;
+    this.#cancelTimer = this.#options.runtime.timers.after(
+      CANCEL_DELAY_MS,
       () => {
-        this.#hurry = null;
-        if (!this.#isAsking || !this.#session.hasMoved) return;
-        this.#isTakenBack = true;
+        this.#cancelTimer = null;
+        if (!this.#isRequestInFlight || !this.#session.hasMoved) return;
+        this.#isCancelled = true;
         this.#options.leader.drop();
       },
       { unref: true },
@@ -203,34 +203,34 @@ export class ReplicaFetcher {
   async #round(): Promise<void> {
     const { leader } = this.#options;
     await leader.open();
-    if (this.#options.quota.isExceeded) this.#holdBack();
+    if (this.#options.quota.isExceeded) this.#pauseThrottled();
     if (this.#stopped || this.#session.size === 0) return;
-    const answer = await this.#ask();
-    if (answer === null || this.#stopped) return;
+    const response = await this.#sendFetch();
+    if (response === null || this.#stopped) return;
     this.#reached();
-    if (answer.errorCode !== ErrorCode.NONE) return this.#refusedWhole(answer.errorCode);
-    this.#session.answered(answer.sessionId);
-    await this.#finish(this.#take(answer));
+    if (response.errorCode !== ErrorCode.NONE) return this.#handleTopLevelError(response.errorCode);
+    this.#session.answered(response.sessionId);
+    await this.#finish(this.#take(response));
   }
 
   /** Sends a fetch. Returns null if the request was cancelled. */
-  async #ask(): Promise<FetchAnswer | null> {
-    this.#isAsking = true;
-    this.#isTakenBack = false;
+  async #sendFetch(): Promise<ReplicaFetchResponse | null> {
+    this.#isRequestInFlight = true;
+    this.#isCancelled = false;
     try {
-      const answer = await this.#options.leader.fetch(this.#question(this.#session.next()));
+      const response = await this.#options.leader.fetch(this.#buildRequest(this.#session.next()));
       this.#requestCount++;
-      return await inTodaysFormat(answer, FIRST_EPOCH);
+      return await inTodaysFormat(response, FIRST_EPOCH);
     } catch (error) {
-      if (!this.#isTakenBack) throw error;
+      if (!this.#isCancelled) throw error;
       this.#session.failed();
       return null;
     } finally {
-      this.#isAsking = false;
+      this.#isRequestInFlight = false;
     }
   }
 
-  #question(fetch: SessionFetch<FollowedPartition>): FetchQuestion {
+  #buildRequest(fetch: SessionFetch<FollowedPartition>): ReplicaFetchRequest {
     const { waitMaxMs, minBytes, maxBytes, responseMaxBytes } = this.#options.settings();
     const topics = [...Map.groupBy(fetch.members, (member) => member.topicId)];
     const forgotten = [...Map.groupBy(fetch.forgotten, (member) => member.topicId)];
@@ -243,7 +243,7 @@ export class ReplicaFetcher {
       sessionEpoch: fetch.sessionEpoch,
       topics: topics.map(([topicId, members]) => ({
         topicId,
-        partitions: members.map((member) => partitionQuestion(member, maxBytes)),
+        partitions: members.map((member) => partitionRequest(member, maxBytes)),
       })),
       forgottenTopicsData: forgotten.map(([topicId, members]) => ({
         topicId,
@@ -252,18 +252,18 @@ export class ReplicaFetcher {
     };
   }
 
-  #take(answer: FetchAnswer): Afterwards {
-    const after: Afterwards = { durable: [], outOfRange: [], refused: [], cut: [] };
-    for (const topic of answer.responses) {
+  #take(response: ReplicaFetchResponse): PendingWork {
+    const after: PendingWork = { durable: [], outOfRange: [], refused: [], truncated: [] };
+    for (const topic of response.responses) {
       for (const data of topic.partitions) {
         const followed = this.#session.find(sessionKey(topic.topicId, data.partitionIndex));
-        if (followed?.isAnswered) this.#takePartition(followed, data, after);
+        if (followed?.matchesLastRequest) this.#takePartition(followed, data, after);
       }
     }
     return after;
   }
 
-  #takePartition(followed: FollowedPartition, data: PartitionAnswer, after: Afterwards): void {
+  #takePartition(followed: FollowedPartition, data: PartitionResponse, after: PendingWork): void {
     if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       after.outOfRange.push(followed);
     } else if (data.errorCode === ErrorCode.FENCED_LEADER_EPOCH) {
@@ -271,14 +271,14 @@ export class ReplicaFetcher {
       followed.isFenced = true;
       this.#session.drop(followed);
     } else if (data.errorCode !== ErrorCode.NONE) {
-      this.#say(followed, `the leader answered ${errorName(data.errorCode)}`, isUsual(data.errorCode));
+      this.#logProblem(followed, `the leader answered ${errorName(data.errorCode)}`, isExpected(data.errorCode));
       after.refused.push(followed);
     } else {
       this.#takeData(followed, data, after);
     }
   }
 
-  #takeData(followed: FollowedPartition, data: PartitionAnswer, after: Afterwards): void {
+  #takeData(followed: FollowedPartition, data: PartitionResponse, after: PendingWork): void {
     const { recoveryPoint } = followed.log;
     try {
       const { gapAt } = followed.log;
@@ -287,36 +287,36 @@ export class ReplicaFetcher {
       if (data.divergingEpoch.epoch < 0 && gapAt !== null) {
         this.#session.put(followed);
         if (hasNothingInGap(followed.log, data)) return;
-        truncateFollower(followed.log, gapAt, this.#truncating(followed));
-        this.#wasCut(followed, after);
+        truncateFollower(followed.log, gapAt, this.#truncationOptions(followed));
+        this.#recordTruncation(followed, after);
         return;
       }
       if (data.divergingEpoch.epoch >= 0) this.#takeDivergence(followed, data);
       else this.#takeRecords(followed, data, after);
     } catch (error) {
-      this.#say(followed, causeText(error), false);
+      this.#logProblem(followed, causeText(error), false);
       after.refused.push(followed);
     }
-    this.#noteCut(followed, recoveryPoint, after);
+    this.#recordIfTruncated(followed, recoveryPoint, after);
   }
 
-  #truncating({ partition }: FollowedPartition): Truncating {
+  #truncationOptions({ partition }: FollowedPartition): TruncationOptions {
     return { logger: this.#logger, isInSync: partition.isr.includes(this.#options.nodeId) };
   }
 
-  #noteCut(followed: FollowedPartition, recoveryPoint: number, after: Afterwards): void {
-    if (followed.log.recoveryPoint < recoveryPoint) this.#wasCut(followed, after);
+  #recordIfTruncated(followed: FollowedPartition, recoveryPoint: number, after: PendingWork): void {
+    if (followed.log.recoveryPoint < recoveryPoint) this.#recordTruncation(followed, after);
   }
 
-  #wasCut(followed: FollowedPartition, after: Afterwards): void {
+  #recordTruncation(followed: FollowedPartition, after: PendingWork): void {
     this.#options.unwritten.add(followed.log);
-    after.cut.push(followed);
+    after.truncated.push(followed);
   }
 
-  #takeDivergence(followed: FollowedPartition, data: PartitionAnswer): void {
+  #takeDivergence(followed: FollowedPartition, data: PartitionResponse): void {
     const { log } = followed;
     const { logEndOffset, latestEpoch } = log;
-    truncateToDivergence(log, data.divergingEpoch, this.#truncating(followed));
+    truncateToDivergence(log, data.divergingEpoch, this.#truncationOptions(followed));
     this.#session.put(followed);
     if (log.logEndOffset < logEndOffset || log.latestEpoch < latestEpoch) return;
     const { epoch, endOffset } = data.divergingEpoch;
@@ -326,7 +326,7 @@ export class ReplicaFetcher {
     );
   }
 
-  #takeRecords(followed: FollowedPartition, data: PartitionAnswer, after: Afterwards): void {
+  #takeRecords(followed: FollowedPartition, data: PartitionResponse, after: PendingWork): void {
     const { log, partition } = followed;
     const records = (data.records as Buffer | null) ?? NO_RECORDS;
     const { bytes, durable } = appendFetched(log, records, followed.leaderEpoch);
@@ -335,31 +335,31 @@ export class ReplicaFetcher {
     partition.metrics.replicationBytesIn += bytes;
     if (bytes > 0 && isThrottled(followed)) this.#options.quota.record(bytes);
     // DeleteRecords on the leader waits for this log start offset, which retention may also have advanced.
-    if (bytes > 0 || log.logStartOffset !== followed.toldLogStart) this.#session.put(followed);
+    if (bytes > 0 || log.logStartOffset !== followed.reportedLogStart) this.#session.put(followed);
     if (bytes === 0 && records.length > 0) {
       throw new KafkaError(ErrorCode.CORRUPT_MESSAGE, `${records.length} bytes came without a batch to append`);
     }
-    followed.fared(data.highWatermark - log.logEndOffset);
+    followed.recordSuccess(data.highWatermark - log.logEndOffset);
   }
 
-  async #finish(after: Afterwards): Promise<void> {
+  async #finish(after: PendingWork): Promise<void> {
     try {
       if (after.outOfRange.length > 0) await this.#reset(after);
     } finally {
       if (after.refused.length > 0) this.#delay(after.refused);
-      if (after.cut.length > 0) await this.#settleCut(after.cut);
+      if (after.truncated.length > 0) await this.#checkpointTruncated(after.truncated);
     }
     if (after.durable.length > 0) await this.#settleFlushes(after.durable);
   }
 
   /** A failed flush takes the log directory and its partitions offline. On a full disk the flush is retried later. */
-  async #settleFlushes(durable: Afterwards['durable']): Promise<void> {
+  async #settleFlushes(durable: PendingWork['durable']): Promise<void> {
     const ends = await Promise.allSettled(durable.map(({ flush }) => flush));
     const refused = durable.filter((_, i) => ends[i]?.status === 'rejected').map(({ followed }) => followed);
-    if (refused.length > 0) this.#leaveOut(refused, FULL_DISK_RETRY_MS);
+    if (refused.length > 0) this.#pausePartitions(refused, FULL_DISK_RETRY_MS);
   }
 
-  async #reset(after: Afterwards): Promise<void> {
+  async #reset(after: PendingWork): Promise<void> {
     const { leader } = this.#options;
     const before = after.outOfRange.map(({ log }) => log.recoveryPoint);
     const isCurrent = (followed: FollowedPartition) =>
@@ -369,7 +369,7 @@ export class ReplicaFetcher {
       after.refused.push(...refused);
     } finally {
       for (const [i, followed] of after.outOfRange.entries()) {
-        this.#noteCut(followed, before[i] as number, after);
+        this.#recordIfTruncated(followed, before[i] as number, after);
         if (isCurrent(followed)) this.#session.put(followed);
       }
     }
@@ -379,15 +379,15 @@ export class ReplicaFetcher {
    * After a leader fails, many logs are truncated while disks are busy recovering. A checkpoint may then take seconds
    * and must not delay the untruncated partitions, whose acks=all writes all wait for this follower.
    */
-  #settleCut(cut: readonly FollowedPartition[]): Promise<void> {
-    for (const followed of cut) this.#session.drop(followed);
-    return new Promise((goOn, failed) => {
-      const timer = this.#options.runtime.timers.after(CHECKPOINT_MS, goOn, { unref: true });
-      const settled = this.#checkpoint(cut).then((written) => {
+  #checkpointTruncated(truncated: readonly FollowedPartition[]): Promise<void> {
+    for (const followed of truncated) this.#session.drop(followed);
+    return new Promise((resolve, failed) => {
+      const timer = this.#options.runtime.timers.after(CHECKPOINT_MS, resolve, { unref: true });
+      const settled = this.#checkpoint(truncated).then((written) => {
         timer.cancel();
         this.#resume(written);
-        this.#hurryUp();
-        goOn();
+        this.#scheduleCancel();
+        resolve();
       });
       settled.catch(failed);
     });
@@ -397,14 +397,14 @@ export class ReplicaFetcher {
    * Recovery trusts everything below the recovery point, so nothing may be appended until the lowered one is written.
    * Partitions on a full disk are paused until there is space. Returns the partitions that may continue.
    */
-  async #checkpoint(cut: readonly FollowedPartition[]): Promise<readonly FollowedPartition[]> {
+  async #checkpoint(truncated: readonly FollowedPartition[]): Promise<readonly FollowedPartition[]> {
     const full = await this.#options.checkpoint();
     const [held, written] = [
-      cut.filter(({ log }) => full.has(log.directory)),
-      cut.filter(({ log }) => !full.has(log.directory)),
+      truncated.filter(({ log }) => full.has(log.directory)),
+      truncated.filter(({ log }) => !full.has(log.directory)),
     ];
     for (const { log } of written) this.#options.unwritten.delete(log);
-    if (held.length > 0) this.#leaveOut(held, FULL_DISK_RETRY_MS);
+    if (held.length > 0) this.#pausePartitions(held, FULL_DISK_RETRY_MS);
     return written;
   }
 
@@ -414,17 +414,17 @@ export class ReplicaFetcher {
     const groups = Map.groupBy(refused, (followed) => backoffMs(backoff, followed.failures));
     for (const [delayMs, group] of groups) {
       for (const followed of group) followed.failures++;
-      this.#leaveOut(group, delayMs);
+      this.#pausePartitions(group, delayMs);
     }
   }
 
   /** While the quota is exceeded, pauses throttled replicas that are catching up. In-sync replicas continue. */
-  #holdBack(): void {
+  #pauseThrottled(): void {
     const held = [...this.#session.members()].filter((followed) => followed.lag !== 0 && isThrottled(followed));
-    if (held.length > 0) this.#leaveOut(held, THROTTLED_MS);
+    if (held.length > 0) this.#pausePartitions(held, THROTTLED_MS);
   }
 
-  #leaveOut(group: readonly FollowedPartition[], delayMs: number): void {
+  #pausePartitions(group: readonly FollowedPartition[], delayMs: number): void {
     for (const followed of group) this.#session.drop(followed);
     this.#options.runtime.timers.after(delayMs, () => this.#resume(group), { unref: true });
   }
@@ -453,14 +453,14 @@ export class ReplicaFetcher {
     durable.then(
       () => {
         this.#resume([followed]);
-        this.#hurryUp();
+        this.#scheduleCancel();
       },
-      () => this.#leaveOut([followed], FULL_DISK_RETRY_MS),
+      () => this.#pausePartitions([followed], FULL_DISK_RETRY_MS),
     );
   }
 
   /** Handles a top-level error, which usually means that the leader has evicted the session. */
-  async #refusedWhole(code: number): Promise<void> {
+  async #handleTopLevelError(code: number): Promise<void> {
     this.#session.refused();
     if (code === ErrorCode.FETCH_SESSION_ID_NOT_FOUND || code === ErrorCode.INVALID_FETCH_SESSION_EPOCH) return;
     await this.#unreachable(new KafkaError(code, errorName(code)));
@@ -494,10 +494,10 @@ export class ReplicaFetcher {
     });
   }
 
-  #say(followed: FollowedPartition, text: string, isUsual: boolean): void {
-    if (!followed.isNews(text)) return;
+  #logProblem(followed: FollowedPartition, text: string, isExpected: boolean): void {
+    if (!followed.shouldLog(text)) return;
     const line = `Fetching ${followed.name} from broker ${this.#options.leaderId}: ${text}`;
-    if (isUsual) this.#logger.info(line);
+    if (isExpected) this.#logger.info(line);
     else this.#logger.error(line);
   }
 }
@@ -507,16 +507,16 @@ function sessionKey(topicId: Uuid, partition: number): string {
 }
 
 /** Closes the gap if the leader's cleaner has removed every record in it. The records after the gap are kept. */
-function hasNothingInGap(log: UnifiedLog, data: PartitionAnswer): boolean {
+function hasNothingInGap(log: UnifiedLog, data: PartitionResponse): boolean {
   const records = (data.records as Buffer | null) ?? NO_RECORDS;
   return records.length >= BATCH_HEADER_BYTES && log.closeGap(baseOffsetAt(records, 0));
 }
 
-function partitionQuestion(followed: FollowedPartition, maxBytes: number) {
+function partitionRequest(followed: FollowedPartition, maxBytes: number) {
   const { log } = followed;
-  followed.askedOffset = wholeEnd(log);
-  followed.askedEpoch = followed.leaderEpoch;
-  followed.toldLogStart = log.logStartOffset;
+  followed.requestedOffset = wholeEnd(log);
+  followed.requestedEpoch = followed.leaderEpoch;
+  followed.reportedLogStart = log.logStartOffset;
   return {
     partition: followed.id,
     currentLeaderEpoch: followed.leaderEpoch,
@@ -533,7 +533,7 @@ function isThrottled({ partition }: FollowedPartition): boolean {
 }
 
 /** Errors that are expected while new metadata has not yet reached the leader or this broker. */
-function isUsual(code: number): boolean {
+function isExpected(code: number): boolean {
   return (
     code === ErrorCode.NOT_LEADER_OR_FOLLOWER ||
     code === ErrorCode.UNKNOWN_LEADER_EPOCH ||

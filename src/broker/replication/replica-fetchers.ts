@@ -11,7 +11,7 @@ import type { Runtime } from '../../runtime/runtime.ts';
 import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { ReplicaFetcherSettings } from './fetcher-settings.ts';
-import { LeaderLink } from './leader-link.ts';
+import { LeaderEndpoint } from './leader-endpoint.ts';
 import { type FollowerQuota, ReplicaFetcher } from './replica-fetcher.ts';
 
 export interface ReplicaFetchersOptions {
@@ -107,7 +107,7 @@ export class ReplicaFetchers implements Followers {
   #start(leaderId: number, fetcherId: number): ReplicaFetcher {
     const { nodeId, settings, quota, checkpoint, runtime } = this.#options;
     const logger = this.#options.logger.named('kafka.server.ReplicaFetcherThread');
-    const leader = new LeaderLink({
+    const leader = new LeaderEndpoint({
       ...this.#options,
       leaderId,
       clientId: `broker-${nodeId}-fetcher-${fetcherId}`,

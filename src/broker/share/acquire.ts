@@ -9,7 +9,7 @@ import { type AcquiredRange, type OffsetRange, outside, overlap, sizeOf } from '
 import { RecordState } from './record-state.ts';
 import type { Delivery, Lock, Span } from './span-list.ts';
 
-export interface AcquireWish {
+export interface AcquireOptions {
   readonly lock: Lock;
   readonly maxRecords: number;
   /** `record_limit` mode: never exceed `maxRecords`. Otherwise whole batches are acquired, which may exceed it. */
@@ -20,42 +20,42 @@ export interface AcquireWish {
   readonly maxRecordLocks: number;
 }
 
-const LEAST_THROTTLED_COUNT = 2;
+const MIN_THROTTLED_COUNT = 2;
 
-export function acquire(inFlight: InFlight, batches: readonly FetchedBatch[], wish: AcquireWish): AcquiredRange[] {
+export function acquire(inFlight: InFlight, batches: readonly FetchedBatch[], params: AcquireOptions): AcquiredRange[] {
   const [first] = batches;
-  if (first === undefined || wish.maxRecords <= 0) return [];
+  if (first === undefined || params.maxRecords <= 0) return [];
   const { fetchOffset } = inFlight;
   const missing = { firstOffset: fetchOffset, lastOffset: first.firstOffset - 1 };
   if (sizeOf(missing) > 0) inFlight.archive(missing, RecordState.AVAILABLE);
   const range = { firstOffset: fetchOffset, lastOffset: (batches.at(-1) as FetchedBatch).lastOffset };
-  const again = new Redelivery(wish);
-  const acquired = inFlight.acquire(range, wish.lock, (run) => again.take(run));
-  const left = Math.min(again.left, wish.maxRecordLocks - inFlight.size);
+  const again = new Redelivery(params);
+  const acquired = inFlight.acquire(range, params.lock, (run) => again.take(run));
+  const left = Math.min(again.left, params.maxRecordLocks - inFlight.size);
   if (left <= 0) return acquired;
-  const ranges = newRanges(inFlight, batches, { ...wish, maxRecords: left });
-  return [...acquired, ...inFlight.acquireNew(ranges, wish.lock, wish.isStrict ? left : undefined)];
+  const ranges = newRanges(inFlight, batches, { ...params, maxRecords: left });
+  return [...acquired, ...inFlight.acquireNew(ranges, params.lock, params.isStrict ? left : undefined)];
 }
 
 /** Counts and limits the previously delivered records that a member acquires. */
 class Redelivery {
   left: number;
   #last: Delivery | null = null;
-  readonly #wish: AcquireWish;
+  readonly #params: AcquireOptions;
 
-  constructor(wish: AcquireWish) {
-    this.#wish = wish;
-    this.left = wish.maxRecords;
+  constructor(params: AcquireOptions) {
+    this.#params = params;
+    this.left = params.maxRecords;
   }
 
   take(run: Readonly<Span>): number {
-    const { maxRecords, deliveryLimit } = this.#wish;
-    const isWhole = !this.#wish.isStrict && run.delivery.isKnown;
+    const { maxRecords, deliveryLimit } = this.#params;
+    const isWhole = !this.#params.isStrict && run.delivery.isKnown;
     // Records that were delivered together are redelivered together.
     if (this.left <= 0 && !(isWhole && run.delivery === this.#last)) return 0;
     this.#last = run.delivery;
     const count = isWhole ? sizeOf(run) : Math.min(sizeOf(run), this.left);
-    const throttledAt = Math.max(LEAST_THROTTLED_COUNT, Math.ceil(deliveryLimit / 2));
+    const throttledAt = Math.max(MIN_THROTTLED_COUNT, Math.ceil(deliveryLimit / 2));
     if (run.deliveryCount < throttledAt) {
       this.left -= count;
       return count;
@@ -72,16 +72,16 @@ function fewer({ deliveryCount, delivery }: Readonly<Span>, throttledAt: number,
   return Math.max(1, delivery.size >> (deliveryCount - throttledAt + 1));
 }
 
-function newRanges(inFlight: InFlight, batches: readonly FetchedBatch[], wish: AcquireWish): OffsetRange[] {
+function newRanges(inFlight: InFlight, batches: readonly FetchedBatch[], params: AcquireOptions): OffsetRange[] {
   const fresh = batches.filter(({ lastOffset }) => lastOffset >= inFlight.nextOffset);
   const [first] = fresh;
   if (first === undefined) return [];
   const firstOffset = Math.max(first.firstOffset, inFlight.nextOffset);
-  const lastWanted = firstOffset + wish.maxRecords - 1;
+  const lastWanted = firstOffset + params.maxRecords - 1;
   const last = fresh.find((batch) => batch.lastOffset >= lastWanted) ?? (fresh.at(-1) as FetchedBatch);
   // Whole batches become in flight, even if the member acquires only part of the last one.
   const lastOffset = last.firstOffset <= lastWanted ? last.lastOffset : lastWanted;
-  return wish.isStrict ? [{ firstOffset, lastOffset }] : split({ firstOffset, lastOffset }, fresh, wish.batchSize);
+  return params.isStrict ? [{ firstOffset, lastOffset }] : split({ firstOffset, lastOffset }, fresh, params.batchSize);
 }
 
 /** Splits a range at batch boundaries into parts of at least `batchSize` offsets. */

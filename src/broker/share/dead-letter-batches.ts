@@ -50,7 +50,7 @@ export function givenUpRanges(
   return ranges;
 }
 
-export interface DeadLetterForm {
+export interface DeadLetterFormat {
   /** `errors.deadletterqueue.copy.record.enable` */
   readonly hasCopies: boolean;
   readonly maxBatchBytes: number;
@@ -60,7 +60,7 @@ export interface DeadLetterForm {
 const READ_BYTES = 1024 * 1024;
 
 /** Yields the dead-letter batches, each as large as the topic allows. */
-export function* deadLetterBatches(givenUp: GivenUpRecords, form: DeadLetterForm): Generator<Buffer> {
+export function* deadLetterBatches(givenUp: GivenUpRecords, form: DeadLetterFormat): Generator<Buffer> {
   const builder = new BatchBuilder();
   for (const letter of letters(givenUp, form)) {
     if (builder.recordCount > 0 && builder.sizeWith(letter) > form.maxBatchBytes) {
@@ -73,7 +73,7 @@ export function* deadLetterBatches(givenUp: GivenUpRecords, form: DeadLetterForm
   yield Buffer.from(builder.seal());
 }
 
-function* letters(givenUp: GivenUpRecords, { hasCopies, nowMs }: DeadLetterForm): Generator<RecordInput> {
+function* letters(givenUp: GivenUpRecords, { hasCopies, nowMs }: DeadLetterFormat): Generator<RecordInput> {
   const originals: Iterator<RecordData> = hasCopies ? recordsIn(givenUp) : [].values();
   let next = originals.next();
   for (const range of givenUp.ranges) {

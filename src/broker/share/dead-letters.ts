@@ -20,7 +20,7 @@ import type { BrokerRequests } from '../broker-requests.ts';
 import type { Partition } from '../partition/partition.ts';
 import { appendBatch } from '../produce/append-batch.ts';
 import type { BrokerServices } from '../services.ts';
-import { type DeadLetterForm, deadLetterBatches, type GivenUpRecords } from './dead-letter-batches.ts';
+import { type DeadLetterFormat, deadLetterBatches, type GivenUpRecords } from './dead-letter-batches.ts';
 import { sizeOf } from './offset-range.ts';
 
 export interface DeadLettersOptions {
@@ -36,7 +36,7 @@ const SINCE_SHARE_VERSION = 2;
 const PERMITTED_BY = 'errors.deadletterqueue.group.enable';
 const CREATE_TOPICS_VERSION = 7;
 const PRODUCE = { api: api(produceRequest, produceResponse), oldestVersion: 9 };
-const MOST_ATTEMPTS = 5;
+const MAX_ATTEMPTS = 5;
 const BACKOFF: Backoff = { firstMs: 100, maxMs: 2000 };
 
 export class DeadLetters {
@@ -58,7 +58,7 @@ export class DeadLetters {
     const topic = this.#topicOf(givenUp.groupId);
     try {
       this.#check(topic);
-      for (const batch of deadLetterBatches(givenUp, this.#formOf(givenUp.groupId, topic))) {
+      for (const batch of deadLetterBatches(givenUp, this.#formatOf(givenUp.groupId, topic))) {
         await this.#produce(topic, givenUp.partition.id, batch);
       }
     } catch (error) {
@@ -89,7 +89,7 @@ export class DeadLetters {
     }
   }
 
-  #formOf(groupId: string, topic: string): DeadLetterForm {
+  #formatOf(groupId: string, topic: string): DeadLetterFormat {
     const { config, image, runtime } = this.#options.services;
     const own = configsOf(image(), ConfigResourceType.GROUP, groupId);
     const maxBytes = topicConfigs(image(), topic).get('max.message.bytes');
@@ -109,7 +109,7 @@ export class DeadLetters {
         if (existing === undefined) await this.#create(topic);
         else return await this.#append(existing, sourcePartition % existing.partitions.length, batch);
       } catch (error) {
-        if (!(error instanceof KafkaError) || !error.retriable || failures + 1 >= MOST_ATTEMPTS) throw error;
+        if (!(error instanceof KafkaError) || !error.retriable || failures + 1 >= MAX_ATTEMPTS) throw error;
       }
       await new Promise<void>((resolve) => timers.after(backoffMs(BACKOFF, failures), resolve, { unref: true }));
     }
@@ -121,10 +121,10 @@ export class DeadLetters {
       { name: 'message.timestamp.type', value: 'CreateTime' },
     ];
     const topics = [{ name, numPartitions: -1, replicationFactor: -1, assignments: [], configs }];
-    const answer = await this.#options.services.controller.send(
+    const response = await this.#options.services.controller.send(
       ...([createTopicsRequest, createTopicsResponse, CREATE_TOPICS_VERSION, { topics, timeoutMs: 30_000 }] as const),
     );
-    const { errorCode = ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage = null } = answer.topics[0] ?? {};
+    const { errorCode = ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage = null } = response.topics[0] ?? {};
     if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) return;
     throw new KafkaError(errorCode, errorMessage ?? errorName(errorCode));
   }

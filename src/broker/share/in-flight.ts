@@ -133,7 +133,7 @@ export class InFlight {
   acquireNew(ranges: readonly OffsetRange[], lock: Lock, most = Number.POSITIVE_INFINITY): AcquiredRange[] {
     const [first] = ranges;
     if (first === undefined) return [];
-    this.#passOver(first.firstOffset);
+    this.#skipTo(first.firstOffset);
     return ranges.map(({ firstOffset, lastOffset: end }) => {
       const delivery = { size: end - firstOffset + 1, isKnown: true };
       const lastOffset = Math.min(end, firstOffset + most - 1);
@@ -202,8 +202,8 @@ export class InFlight {
 
   /** Applies a change that the share coordinator has persisted. If the write failed, the member keeps the records. */
   settle(change: Change, isWritten: boolean): void {
-    const isOfChange = (span: Span) => span.change === change;
-    this.#spans.change(change, isOfChange, (span) => {
+    const belongsToChange = (span: Span) => span.change === change;
+    this.#spans.change(change, belongsToChange, (span) => {
       if (isWritten) Object.assign(span, { state: span.nextState, lock: null });
       Object.assign(span, { change: null, nextState: RecordState.AVAILABLE });
       this.#mayBeAvailable ||= isAvailable(span);
@@ -249,7 +249,7 @@ export class InFlight {
     this.#append({ ...FREE, ...range, state, deliveryCount, delivery });
   }
 
-  #passOver(offset: number): void {
+  #skipTo(offset: number): void {
     const missing = { size: offset - this.#nextOffset, isKnown: true };
     if (this.#spans.length > 0) this.#fill(offset, { state: RecordState.ARCHIVED, delivery: missing });
     else if (offset > this.#nextOffset) {

@@ -57,15 +57,15 @@ interface ByTopic<Partition> {
 /** Version 0 of the request has no delivery complete count. */
 type WrittenState = Omit<ShareStateChange, 'deliveryCompleteCount'> & { readonly deliveryCompleteCount?: number };
 
-type StateApi<Fields, Answer> = BrokerApi<
+type StateApi<Fields, Result> = BrokerApi<
   { readonly groupId: string; readonly topics: readonly ByTopic<Fields & { readonly partition: number }>[] },
-  { readonly results: readonly ByTopic<Answer & Outcome>[] }
+  { readonly results: readonly ByTopic<Result & Outcome>[] }
 >;
 
-interface Question<Fields, Answer> {
+interface PendingCall<Fields, Result> {
   readonly key: SharePartitionKey;
   readonly fields: Fields;
-  readonly resolve: (answer: Answer) => void;
+  readonly resolve: (result: Result) => void;
   readonly reject: (error: unknown) => void;
 }
 
@@ -73,7 +73,7 @@ export class RemoteShareCoordinator implements SharePersister {
   readonly #brokerId: number;
   readonly #requests: Pick<BrokerRequests, 'send'>;
   /** Operations queued behind the in-flight request, by API and group. */
-  readonly #waiting = new Map<string, Question<unknown, unknown>[]>();
+  readonly #waiting = new Map<string, PendingCall<unknown, unknown>[]>();
 
   constructor(brokerId: number, requests: Pick<BrokerRequests, 'send'>) {
     this.#brokerId = brokerId;
@@ -81,98 +81,102 @@ export class RemoteShareCoordinator implements SharePersister {
   }
 
   async initialize(key: SharePartitionKey, state: Pick<SharePartitionState, 'stateEpoch' | 'startOffset'>) {
-    await this.#ask(INITIALIZE, key, state);
+    await this.#request(INITIALIZE, key, state);
   }
 
   read(key: SharePartitionKey, leaderEpoch: number): Promise<SharePartitionState> {
-    return this.#ask(READ, key, { leaderEpoch });
+    return this.#request(READ, key, { leaderEpoch });
   }
 
   async write(key: SharePartitionKey, change: ShareStateChange): Promise<void> {
     const fields: WrittenState = change;
-    await this.#ask(WRITE, key, fields);
+    await this.#request(WRITE, key, fields);
   }
 
   summarize(key: SharePartitionKey, leaderEpoch: number): Promise<ShareStateSummary> {
-    return this.#ask(SUMMARIZE, key, { leaderEpoch });
+    return this.#request(SUMMARIZE, key, { leaderEpoch });
   }
 
   async delete(key: SharePartitionKey): Promise<void> {
-    await this.#ask(DELETE, key, {});
+    await this.#request(DELETE, key, {});
   }
 
-  #ask<Fields, Answer>(stateApi: StateApi<Fields, Answer>, key: SharePartitionKey, fields: Fields): Promise<Answer> {
+  #request<Fields, Result>(
+    stateApi: StateApi<Fields, Result>,
+    key: SharePartitionKey,
+    fields: Fields,
+  ): Promise<Result> {
     return new Promise((resolve, reject) => {
       const name = `${stateApi.api.request.apiKey} ${key.groupId}`;
-      const questions = this.#waiting as Map<string, Question<Fields, Answer>[]>;
-      const question = { key, fields, resolve, reject };
-      const waiting = questions.get(name);
+      const calls = this.#waiting as Map<string, PendingCall<Fields, Result>[]>;
+      const call = { key, fields, resolve, reject };
+      const waiting = calls.get(name);
       if (waiting !== undefined) {
-        waiting.push(question);
+        waiting.push(call);
         return;
       }
-      questions.set(name, [question]);
-      void this.#drain(stateApi, questions, name);
+      calls.set(name, [call]);
+      void this.#drain(stateApi, calls, name);
     });
   }
 
-  async #drain<Fields, Answer>(
-    stateApi: StateApi<Fields, Answer>,
-    questions: Map<string, Question<Fields, Answer>[]>,
+  async #drain<Fields, Result>(
+    stateApi: StateApi<Fields, Result>,
+    calls: Map<string, PendingCall<Fields, Result>[]>,
     name: string,
   ): Promise<void> {
     // Yield first, so that all operations of this turn share the first request.
     await null;
     for (;;) {
-      const waiting = questions.get(name) ?? [];
+      const waiting = calls.get(name) ?? [];
       if (waiting.length === 0) break;
       const { batch, rest } = split(waiting);
-      questions.set(name, rest);
+      calls.set(name, rest);
       await this.#send(stateApi, batch);
     }
-    questions.delete(name);
+    calls.delete(name);
   }
 
-  async #send<Fields, Answer>(
-    stateApi: StateApi<Fields, Answer>,
-    batch: ReadonlyMap<string, Question<Fields, Answer>>,
+  async #send<Fields, Result>(
+    stateApi: StateApi<Fields, Result>,
+    batch: ReadonlyMap<string, PendingCall<Fields, Result>>,
   ): Promise<void> {
-    const questions = [...batch.values()];
+    const calls = [...batch.values()];
     const topics = Array.from(
-      Map.groupBy(questions, ({ key }) => key.topicId),
+      Map.groupBy(calls, ({ key }) => key.topicId),
       ([topicId, ofTopic]) => ({
         topicId,
         partitions: ofTopic.map(({ key, fields }) => ({ ...fields, partition: key.partition })),
       }),
     );
     try {
-      const groupId = questions[0]?.key.groupId as string;
+      const groupId = calls[0]?.key.groupId as string;
       const { results } = await this.#requests.send(this.#brokerId, stateApi, { groupId, topics });
       for (const { topicId, partitions } of results) {
-        for (const answer of partitions) settle(batch.get(nameOf(topicId, answer.partition)), answer);
+        for (const result of partitions) settle(batch.get(nameOf(topicId, result.partition)), result);
       }
       const missing = new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, `broker ${this.#brokerId} gave no answer`);
-      for (const { reject } of questions) reject(missing);
+      for (const { reject } of calls) reject(missing);
     } catch (error) {
-      for (const { reject } of questions) reject(error);
+      for (const { reject } of calls) reject(error);
     }
   }
 }
 
-function settle<Answer>(question: Question<unknown, Answer> | undefined, answer: Answer & Outcome): void {
-  const { errorCode, errorMessage } = answer;
-  if (errorCode === ErrorCode.NONE) question?.resolve(answer);
-  else question?.reject(new KafkaError(errorCode, errorMessage ?? errorName(errorCode)));
+function settle<Result>(call: PendingCall<unknown, Result> | undefined, result: Result & Outcome): void {
+  const { errorCode, errorMessage } = result;
+  if (errorCode === ErrorCode.NONE) call?.resolve(result);
+  else call?.reject(new KafkaError(errorCode, errorMessage ?? errorName(errorCode)));
 }
 
 /** Responses are matched by partition, so a request may contain each partition only once. */
-function split<Fields, Answer>(waiting: readonly Question<Fields, Answer>[]) {
-  const batch = new Map<string, Question<Fields, Answer>>();
-  const rest: Question<Fields, Answer>[] = [];
-  for (const question of waiting) {
-    const name = nameOf(question.key.topicId, question.key.partition);
-    if (batch.has(name)) rest.push(question);
-    else batch.set(name, question);
+function split<Fields, Result>(waiting: readonly PendingCall<Fields, Result>[]) {
+  const batch = new Map<string, PendingCall<Fields, Result>>();
+  const rest: PendingCall<Fields, Result>[] = [];
+  for (const call of waiting) {
+    const name = nameOf(call.key.topicId, call.key.partition);
+    if (batch.has(name)) rest.push(call);
+    else batch.set(name, call);
   }
   return { batch, rest };
 }

@@ -9,7 +9,7 @@ import type { Timers } from '../../runtime/runtime.ts';
 import { EMPTY_SLICE, type FetchSlice } from '../../storage/log/fetch-slice.ts';
 import { isDiskError } from '../../storage/log/log-context.ts';
 import type { AbortedTransaction } from '../../storage/segment/transaction-index.ts';
-import { FetchWaiter } from '../fetch/fetch-waiter.ts';
+import { DelayedFetch } from '../fetch/delayed-fetch.ts';
 import { acquire, withoutAborted } from './acquire.ts';
 import { abortedBatches, batchesOf, sliceOf } from './fetched-batches.ts';
 import type { InFlight } from './in-flight.ts';
@@ -17,7 +17,7 @@ import type { AcquiredRange } from './offset-range.ts';
 import type { ShareGroupSettings } from './share-group-settings.ts';
 import type { SharePartition } from './share-partition.ts';
 
-export interface ShareFetchWish {
+export interface ShareFetchParams {
   readonly memberId: string;
   /** The partitions, in the order in which they are served. */
   readonly partitions: readonly SharePartition[];
@@ -40,74 +40,74 @@ export interface SharedRecords {
 }
 
 /** The data that could be delivered from one partition. */
-interface Look {
+interface PlannedRead {
   readonly from: SharePartition;
   readonly inFlight: InFlight;
   readonly slice: FetchSlice;
   readonly aborted: readonly AbortedTransaction[];
 }
 
-export interface ShareFetchWorld {
+export interface ShareFetchDeps {
   readonly timers: Timers;
   onConnectionClosed(run: () => void): () => void;
 }
 
 /** Resolves with the records that the member acquired, or with none on timeout. */
 export function fetchShared(
-  wish: ShareFetchWish,
-  { timers, onConnectionClosed }: ShareFetchWorld,
+  params: ShareFetchParams,
+  { timers, onConnectionClosed }: ShareFetchDeps,
 ): readonly SharedRecords[] | Promise<readonly SharedRecords[]> {
-  const now = attempt(wish, wish.maxWaitMs <= 0);
+  const now = attempt(params, params.maxWaitMs <= 0);
   if (typeof now !== 'string') return now;
   return new Promise((resolve) => {
-    const sources = wish.partitions.flatMap((one) => [one, one.partition]);
-    const look = (isFinal: boolean): boolean => {
-      const found = attempt(wish, isFinal);
+    const sources = params.partitions.flatMap((one) => [one, one.partition]);
+    const read = (isFinal: boolean): boolean => {
+      const found = attempt(params, isFinal);
       if (found === 'again') waiter.wake();
       if (typeof found === 'string') return false;
-      takeBack();
+      removeCloseListener();
       resolve(found);
       return true;
     };
-    const waiter = new FetchWaiter({ timers, maxWaitMs: wish.maxWaitMs, sources, attempt: look });
-    const takeBack = onConnectionClosed(() => waiter.drop());
+    const waiter = new DelayedFetch({ timers, maxWaitMs: params.maxWaitMs, sources, attempt: read });
+    const removeCloseListener = onConnectionClosed(() => waiter.drop());
     if (now === 'again') waiter.wake();
   });
 }
 
 /** Returns `wait` to wait for a change, or `again` if everything read belonged to aborted transactions. */
-function attempt(wish: ShareFetchWish, isFinal: boolean): readonly SharedRecords[] | 'wait' | 'again' {
+function attempt(params: ShareFetchParams, isFinal: boolean): readonly SharedRecords[] | 'wait' | 'again' {
   const failed: SharedRecords[] = [];
-  const looks = lookAtPartitions(wish, failed);
-  if (failed.length > 0 && failed.length === wish.partitions.length) return failed;
-  const bytes = looks.reduce((sum, { slice }) => sum + slice.sizeInBytes, 0);
-  if (!isFinal && bytes < Math.max(1, Math.min(wish.minBytes, wish.maxBytes))) return 'wait';
-  const before = looks.map(({ inFlight }) => inFlight.fetchOffset);
-  const shared = share(wish, looks);
+  const reads = planReads(params, failed);
+  if (failed.length > 0 && failed.length === params.partitions.length) return failed;
+  const bytes = reads.reduce((sum, { slice }) => sum + slice.sizeInBytes, 0);
+  if (!isFinal && bytes < Math.max(1, Math.min(params.minBytes, params.maxBytes))) return 'wait';
+  const before = reads.map(({ inFlight }) => inFlight.fetchOffset);
+  const shared = share(params, reads);
   if (shared.length > 0 || isFinal) return [...shared, ...failed];
-  return looks.some(({ inFlight }, at) => inFlight.fetchOffset !== before[at]) ? 'again' : 'wait';
+  return reads.some(({ inFlight }, at) => inFlight.fetchOffset !== before[at]) ? 'again' : 'wait';
 }
 
-function lookAtPartitions(wish: ShareFetchWish, failed: SharedRecords[]): Look[] {
-  const open = wish.partitions.filter((from) => {
+function planReads(params: ShareFetchParams, failed: SharedRecords[]): PlannedRead[] {
+  const open = params.partitions.filter((from) => {
     const errorCode = from.check();
     if (errorCode !== ErrorCode.NONE) failed.push({ from, errorCode, acquired: [], records: null });
     return errorCode === ErrorCode.NONE && from.canAcquire;
   });
-  const maxBytes = Math.floor(wish.maxBytes / Math.max(1, open.length));
-  const looks: Look[] = [];
+  const maxBytes = Math.floor(params.maxBytes / Math.max(1, open.length));
+  const reads: PlannedRead[] = [];
   for (const from of open) {
     try {
-      looks.push(lookAt(from, maxBytes, wish.settings.isCommittedOnly));
+      reads.push(planRead(from, maxBytes, params.settings.isCommittedOnly));
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;
       failed.push({ from, errorCode: error.code, acquired: [], records: null });
     }
   }
-  return looks;
+  return reads;
 }
 
-function lookAt(from: SharePartition, maxBytes: number, isCommittedOnly: boolean): Look {
+function planRead(from: SharePartition, maxBytes: number, isCommittedOnly: boolean): PlannedRead {
   const { log } = from.partition;
   const inFlight = from.inFlight as InFlight;
   inFlight.moveStart(log.logStartOffset);
@@ -120,12 +120,12 @@ function lookAt(from: SharePartition, maxBytes: number, isCommittedOnly: boolean
 }
 
 /** Acquires records up to the member's limit. */
-function share(wish: ShareFetchWish, looks: readonly Look[]): SharedRecords[] {
+function share(params: ShareFetchParams, reads: readonly PlannedRead[]): SharedRecords[] {
   const shared: SharedRecords[] = [];
-  let left = wish.maxRecords;
-  for (const look of looks) {
+  let left = params.maxRecords;
+  for (const read of reads) {
     if (left <= 0) break;
-    const found = shareOrFail({ ...wish, maxRecords: left }, look);
+    const found = shareOrFail({ ...params, maxRecords: left }, read);
     if (found === null) continue;
     shared.push(found);
     left -= found.acquired.reduce((sum, { firstOffset, lastOffset }) => sum + lastOffset - firstOffset + 1, 0);
@@ -134,22 +134,22 @@ function share(wish: ShareFetchWish, looks: readonly Look[]): SharedRecords[] {
 }
 
 /** Batch headers are read here. A corrupt header fails only its own partition. */
-function shareOrFail(wish: ShareFetchWish, look: Look): SharedRecords | null {
+function shareOrFail(params: ShareFetchParams, read: PlannedRead): SharedRecords | null {
   try {
-    return shareOf(wish, look);
+    return shareOf(params, read);
   } catch (error) {
     const isKnown = error instanceof KafkaError || isDiskError(error);
     if (!isKnown) throw error;
     const errorCode = error instanceof KafkaError ? error.code : ErrorCode.KAFKA_STORAGE_ERROR;
-    return { from: look.from, errorCode, acquired: [], records: null };
+    return { from: read.from, errorCode, acquired: [], records: null };
   }
 }
 
-function shareOf(wish: ShareFetchWish, { from, inFlight, slice, aborted }: Look): SharedRecords | null {
+function shareOf(params: ShareFetchParams, { from, inFlight, slice, aborted }: PlannedRead): SharedRecords | null {
   if (slice.sizeInBytes === 0) return null;
-  const batches = batchesOf(slice, inFlight.nextOffset + wish.maxRecords);
-  const lock = from.newLock(wish.memberId);
-  const taken = acquire(inFlight, batches, { ...wish, ...wish.settings, lock });
+  const batches = batchesOf(slice, inFlight.nextOffset + params.maxRecords);
+  const lock = from.newLock(params.memberId);
+  const taken = acquire(inFlight, batches, { ...params, ...params.settings, lock });
   const acquired = withoutAborted(inFlight, taken, abortedBatches(batches, aborted));
   from.watchLocks();
   const [first] = acquired;

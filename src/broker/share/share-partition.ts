@@ -9,7 +9,7 @@ import type { SharePartitionKey, SharePersister, ShareStateBatch } from '../../c
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Clock, TimerHandle, Timers } from '../../runtime/runtime.ts';
-import { type FetchWaiter, type Wakeable, wakeAll } from '../fetch/fetch-waiter.ts';
+import { type DelayedFetch, type Wakeable, wakeAll } from '../fetch/delayed-fetch.ts';
 import type { Partition } from '../partition/partition.ts';
 import { type GivenUpRange, givenUpRanges } from './dead-letter-batches.ts';
 import type { DeadLetters } from './dead-letters.ts';
@@ -42,7 +42,7 @@ export class SharePartition implements Wakeable {
   readonly key: SharePartitionKey;
   readonly partition: Partition;
   readonly leaderEpoch: number;
-  readonly waiters = new Set<FetchWaiter>();
+  readonly waiters = new Set<DelayedFetch>();
   readonly #options: SharePartitionOptions;
   readonly #writer = new StateWriter((batches) => this.#write(batches));
   #inFlight: InFlight | null = null;
@@ -112,7 +112,7 @@ export class SharePartition implements Wakeable {
   /** Resolves once the share coordinator has persisted the member's acknowledgements. */
   async acknowledge(memberId: string, batches: readonly AcknowledgementBatch[]): Promise<void> {
     const inFlight = this.#checked();
-    this.#chooseEnd(inFlight);
+    this.#chooseGivenUpState(inFlight);
     const { deliveryLimit, mayRenew } = this.#options.settings();
     const renewed = mayRenew ? this.newLock(memberId) : null;
     const change = inFlight.acknowledge(batches, { memberId, deliveryLimit, renewed });
@@ -126,7 +126,7 @@ export class SharePartition implements Wakeable {
   /** Releases the records of a member whose session has ended. */
   async release(memberId: string): Promise<void> {
     if (this.check() !== ErrorCode.NONE || this.#inFlight === null) return;
-    this.#chooseEnd(this.#inFlight);
+    this.#chooseGivenUpState(this.#inFlight);
     const change = this.#inFlight.release(memberId, this.#options.settings().deliveryLimit);
     await this.#settle(change);
     this.#giveUp(change.batches);
@@ -142,8 +142,9 @@ export class SharePartition implements Wakeable {
   }
 
   #checked(): InFlight {
-    const refused = this.check();
-    if (refused !== ErrorCode.NONE) throw new KafkaError(refused, `the state of ${this.partition.name} is out of date`);
+    const rejected = this.check();
+    if (rejected !== ErrorCode.NONE)
+      throw new KafkaError(rejected, `the state of ${this.partition.name} is out of date`);
     if (this.#inFlight !== null) return this.#inFlight;
     throw new KafkaError(ErrorCode.INVALID_RECORD_STATE, `no records of ${this.partition.name} are acquired`);
   }
@@ -180,7 +181,7 @@ export class SharePartition implements Wakeable {
       inFlight.settle(change, false);
       throw toClientError(error);
     } finally {
-      this.#noteNews();
+      this.#onStateChanged();
     }
   }
 
@@ -188,12 +189,12 @@ export class SharePartition implements Wakeable {
     this.#timer = null;
     if (this.check() !== ErrorCode.NONE || this.#inFlight === null) return;
     const { clock, settings } = this.#options;
-    this.#chooseEnd(this.#inFlight);
+    this.#chooseGivenUpState(this.#inFlight);
     const ended = this.#inFlight.expire(clock.monotonicMs(), settings().deliveryLimit);
     // The records become available immediately, without waiting for the write.
     if (ended.length > 0) this.#writeBehind(ended);
     this.#giveUp(ended);
-    this.#noteNews();
+    this.#onStateChanged();
   }
 
   /** Persists in the background. If the write fails, the records' next change updates the share coordinator. */
@@ -202,7 +203,7 @@ export class SharePartition implements Wakeable {
     void written.then(() => this.closeWithoutMembers());
   }
 
-  #chooseEnd(inFlight: InFlight): void {
+  #chooseGivenUpState(inFlight: InFlight): void {
     const hasLetters = this.#options.deadLetters?.isWanted(this.key.groupId) ?? false;
     inFlight.givenUpAs = hasLetters ? RecordState.ARCHIVING : RecordState.ARCHIVED;
   }
@@ -232,10 +233,10 @@ export class SharePartition implements Wakeable {
     const archived = ranges.map(({ reason: _, ...batch }) => ({ ...batch, deliveryState: RecordState.ARCHIVED }));
     // If the write fails, the next leader writes the dead letters again.
     await this.#writer.write(archived).catch(() => undefined);
-    this.#noteNews();
+    this.#onStateChanged();
   }
 
-  #noteNews(): void {
+  #onStateChanged(): void {
     this.watchLocks();
     wakeAll(this);
     this.closeWithoutMembers();

@@ -79,7 +79,7 @@ export class SharePartitions {
   ): ShareSession | null {
     const maxSessions = this.#options.config()['group.share.max.share.sessions'];
     const session = this.sessions.begin(requester, partitions, maxSessions);
-    if (session !== null) session.takeBack = connection.onConnectionClosed(() => void this.leave(session));
+    if (session !== null) session.removeCloseListener = connection.onConnectionClosed(() => void this.leave(session));
     return session;
   }
 

@@ -25,7 +25,7 @@ export interface ShareSession {
   epoch: number;
   readonly partitions: Map<string, TopicIdPartition>;
   /** Removes the connection-close listener. */
-  takeBack: (() => void) | null;
+  removeCloseListener: (() => void) | null;
 }
 
 export interface ShareSessionRequest {
@@ -52,10 +52,10 @@ export class ShareSessions {
     partitions: readonly TopicIdPartition[],
     maxSessions: number,
   ): ShareSession | null {
-    const former = this.#byGroup.get(groupId)?.get(memberId);
-    if (former !== undefined) this.end(former);
+    const previous = this.#byGroup.get(groupId)?.get(memberId);
+    if (previous !== undefined) this.end(previous);
     if (this.#size >= maxSessions) return null;
-    const session: ShareSession = { groupId, memberId, epoch: 1, partitions: new Map(), takeBack: null };
+    const session: ShareSession = { groupId, memberId, epoch: 1, partitions: new Map(), removeCloseListener: null };
     add(session, partitions);
     const members = this.#byGroup.get(groupId) ?? new Map<string, ShareSession>();
     this.#byGroup.set(groupId, members.set(memberId, session));
@@ -66,9 +66,9 @@ export class ShareSessions {
   /** Returns the request's session and increments its epoch, unless this is the final request. */
   continue({ groupId, memberId, epoch }: ShareSessionRequest): ShareSession {
     const session = this.#byGroup.get(groupId)?.get(memberId);
-    if (session === undefined) throw refusal(ErrorCode.SHARE_SESSION_NOT_FOUND);
+    if (session === undefined) throw rejection(ErrorCode.SHARE_SESSION_NOT_FOUND);
     if (epoch === FINAL_EPOCH) return session;
-    if (epoch !== session.epoch) throw refusal(ErrorCode.INVALID_SHARE_SESSION_EPOCH);
+    if (epoch !== session.epoch) throw rejection(ErrorCode.INVALID_SHARE_SESSION_EPOCH);
     session.epoch = epoch === MAX_EPOCH ? 1 : epoch + 1;
     return session;
   }
@@ -83,7 +83,7 @@ export class ShareSessions {
     members?.delete(session.memberId);
     if (members?.size === 0) this.#byGroup.delete(session.groupId);
     this.#size--;
-    session.takeBack?.();
+    session.removeCloseListener?.();
   }
 }
 
@@ -104,6 +104,6 @@ export function keyOf({ topicId, partition }: TopicIdPartition): string {
   return `${topicId}:${partition}`;
 }
 
-function refusal(code: number): KafkaError {
+function rejection(code: number): KafkaError {
   return new KafkaError(code, errorName(code));
 }

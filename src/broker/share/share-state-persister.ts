@@ -36,10 +36,10 @@ export interface ShareStatePersisterOptions {
   readonly requests: Pick<BrokerRequests, 'send'>;
 }
 
-const PATIENCE_MS = 30_000;
+const RETRY_TIMEOUT_MS = 30_000;
 const BACKOFF: Backoff = { firstMs: 20, maxMs: 1000 };
 /** Retriable errors: the coordinator may move or become ready soon. */
-const PASSING: ReadonlySet<number> = new Set([
+const RETRIABLE: ReadonlySet<number> = new Set([
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
   ErrorCode.NOT_COORDINATOR,
@@ -57,23 +57,23 @@ export class ShareStatePersister implements SharePersister {
   }
 
   initialize(key: SharePartitionKey, state: Pick<SharePartitionState, 'stateEpoch' | 'startOffset'>): Promise<void> {
-    return this.#askForGroup(key, (coordinator) => coordinator.initialize(key, state));
+    return this.#requestForGroup(key, (coordinator) => coordinator.initialize(key, state));
   }
 
   read(key: SharePartitionKey, leaderEpoch: number): Promise<SharePartitionState> {
-    return this.#ask(key, (coordinator) => coordinator.read(key, leaderEpoch));
+    return this.#request(key, (coordinator) => coordinator.read(key, leaderEpoch));
   }
 
   write(key: SharePartitionKey, change: ShareStateChange): Promise<void> {
-    return this.#ask(key, (coordinator) => coordinator.write(key, change));
+    return this.#request(key, (coordinator) => coordinator.write(key, change));
   }
 
   summarize(key: SharePartitionKey, leaderEpoch: number): Promise<ShareStateSummary> {
-    return this.#ask(key, (coordinator) => coordinator.summarize(key, leaderEpoch));
+    return this.#request(key, (coordinator) => coordinator.summarize(key, leaderEpoch));
   }
 
   delete(key: SharePartitionKey): Promise<void> {
-    return this.#askForGroup(key, (coordinator) => coordinator.delete(key));
+    return this.#requestForGroup(key, (coordinator) => coordinator.delete(key));
   }
 
   /** Stops retrying: in-flight operations fail on their next error. */
@@ -85,24 +85,24 @@ export class ShareStatePersister implements SharePersister {
    * State is initialized and deleted on behalf of the group coordinator. If that has moved to another broker, it may
    * have done the same and members may have made progress since, which a retry would discard.
    */
-  #askForGroup(key: SharePartitionKey, ask: (coordinator: SharePersister) => Promise<void>): Promise<void> {
-    return this.#ask(key, ask, () => this.#options.coordinates(key.groupId));
+  #requestForGroup(key: SharePartitionKey, ask: (coordinator: SharePersister) => Promise<void>): Promise<void> {
+    return this.#request(key, ask, () => this.#options.coordinates(key.groupId));
   }
 
-  async #ask<Answer>(
+  async #request<Result>(
     key: SharePartitionKey,
-    ask: (coordinator: SharePersister) => Promise<Answer>,
+    ask: (coordinator: SharePersister) => Promise<Result>,
     mayRepeat = () => true,
-  ): Promise<Answer> {
+  ): Promise<Result> {
     const { clock, timers } = this.#options;
-    const giveUpAtMs = clock.monotonicMs() + PATIENCE_MS;
+    const giveUpAtMs = clock.monotonicMs() + RETRY_TIMEOUT_MS;
     for (let failures = 0; ; failures++) {
       const pauseMs = backoffMs(BACKOFF, failures);
       try {
         return await ask(this.#coordinatorOf(key));
       } catch (error) {
-        const isPassing = error instanceof KafkaError && PASSING.has(error.code);
-        if (!isPassing || this.#isClosed || clock.monotonicMs() + pauseMs > giveUpAtMs) throw error;
+        const isRetriable = error instanceof KafkaError && RETRIABLE.has(error.code);
+        if (!isRetriable || this.#isClosed || clock.monotonicMs() + pauseMs > giveUpAtMs) throw error;
       }
       await new Promise<void>((resolve) => timers.after(pauseMs, resolve, { unref: true }));
       if (!mayRepeat()) throw new KafkaError(ErrorCode.NOT_COORDINATOR, 'Another broker coordinates the group by now.');

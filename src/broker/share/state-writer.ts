@@ -37,7 +37,7 @@ export class StateWriter {
     while (this.#waiting.length > 0) {
       const written = this.#waiting.splice(0);
       try {
-        await this.#write(together(written.map(({ batches }) => batches)));
+        await this.#write(mergeChanges(written.map(({ batches }) => batches)));
         for (const { done } of written) done();
       } catch (error) {
         for (const { failed } of written) failed(error);
@@ -48,7 +48,7 @@ export class StateWriter {
 }
 
 /** Merges changes into ascending, non-overlapping batches. If an offset changed twice, the later state wins. */
-export function together(changes: readonly (readonly ShareStateBatch[])[]): readonly ShareStateBatch[] {
+export function mergeChanges(changes: readonly (readonly ShareStateBatch[])[]): readonly ShareStateBatch[] {
   const [first = []] = changes;
   if (changes.length <= 1) return first;
   let all: ShareStateBatch[] = [];

@@ -4,10 +4,10 @@ import type { Uuid } from '../../base/uuid.ts';
 import type { RequestContext } from '../../network/server/handler.ts';
 import { crc32c } from '../../protocol/batch/crc32c.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import type { ClientAttributes, Subscriptions, Wanted } from './subscriptions.ts';
+import type { ClientAttributes, RequestedMetrics, Subscriptions } from './subscriptions.ts';
 
 /** After these errors the client must request its subscriptions again. */
-const ASKS_ANEW: ReadonlySet<number> = new Set([
+const RESUBSCRIBE_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_SUBSCRIPTION_ID,
   ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
 ]);
@@ -35,7 +35,7 @@ export class ClientInstance {
   readonly #attributes: ClientAttributes;
   /** The subscriptions from which `wanted` was computed. */
   readonly subscriptions: Subscriptions;
-  readonly wanted: Wanted;
+  readonly wanted: RequestedMetrics;
   /** Distinguishes the client's current subscription from earlier ones, on any broker. */
   readonly subscriptionId: number;
   push: MetricsPush | null;
@@ -100,7 +100,7 @@ export class ClientInstance {
   mayGet(nowMs: number): boolean {
     const isDue = nowMs - Math.max(this.#gotAtMs, this.#pushedAtMs) >= this.wanted.intervalMs;
     if (isDue) this.#gotAtMs = nowMs;
-    else if (!ASKS_ANEW.has(this.lastPushError)) return false;
+    else if (!RESUBSCRIBE_ERRORS.has(this.lastPushError)) return false;
     this.lastPushError = ErrorCode.NONE;
     return true;
   }

@@ -32,7 +32,7 @@ export function openClientMetrics(
 
 /** The same limits as in Kafka. */
 const MAX_INSTANCES = 16_384;
-const LEAST_EXPIRY_MS = 60_000;
+const MIN_EXPIRY_MS = 60_000;
 const EXPIRY_INTERVALS = 3;
 const MAX_HELD_BYTES = 32 * 1024 * 1024;
 /** Kafka reserves ids that are zero except for their last byte. */
@@ -80,7 +80,7 @@ export class ClientMetricsManager {
     const { clientInstanceId, compressionType, metrics } = request;
     if (clientInstanceId.startsWith(RESERVED_START)) return ErrorCode.INVALID_REQUEST;
     const instance = this.#instance(clientInstanceId, context);
-    const errorCode = this.#judge(instance, request) || this.#unreadable(compressionType, metrics);
+    const errorCode = this.#validate(instance, request) || this.#unreadable(compressionType, metrics);
     instance.isTerminating = request.terminating;
     instance.lastPushError = errorCode;
     if (errorCode !== ErrorCode.NONE) return errorCode;
@@ -103,12 +103,12 @@ export class ClientMetricsManager {
 
   #instance(id: Uuid, context: RequestContext): ClientInstance {
     const subscriptions = this.#current();
-    const former = this.#instances.get(id);
-    const isCurrent = former?.subscriptions === subscriptions;
+    const previous = this.#instances.get(id);
+    const isCurrent = previous?.subscriptions === subscriptions;
     const instance = isCurrent
-      ? former
-      : (former?.under(subscriptions) ?? ClientInstance.of(id, context, subscriptions));
-    if (former === undefined) this.#heldBytes += instance.heldBytes;
+      ? previous
+      : (previous?.under(subscriptions) ?? ClientInstance.of(id, context, subscriptions));
+    if (previous === undefined) this.#heldBytes += instance.heldBytes;
     instance.seenAtMs = this.#options.clock.monotonicMs();
     this.#instances.delete(id);
     this.#instances.set(id, instance);
@@ -127,7 +127,7 @@ export class ClientMetricsManager {
   }
 
   /** Runs Kafka's checks, in Kafka's order. */
-  #judge(instance: ClientInstance, request: PushTelemetryRequest): number {
+  #validate(instance: ClientInstance, request: PushTelemetryRequest): number {
     if (instance.isTerminating) return ErrorCode.INVALID_REQUEST;
     if (!instance.mayPush(this.#options.clock.monotonicMs()) && !request.terminating) {
       this.throttled++;
@@ -164,5 +164,5 @@ export class ClientMetricsManager {
 }
 
 function hasExpired({ seenAtMs, wanted }: ClientInstance, nowMs: number): boolean {
-  return nowMs - seenAtMs > Math.max(LEAST_EXPIRY_MS, wanted.intervalMs * EXPIRY_INTERVALS);
+  return nowMs - seenAtMs > Math.max(MIN_EXPIRY_MS, wanted.intervalMs * EXPIRY_INTERVALS);
 }

@@ -18,7 +18,7 @@ interface Subscription {
 }
 
 /** The metrics requested from one client. */
-export interface Wanted {
+export interface RequestedMetrics {
   /** Sorted metric name prefixes. A single `*` means all metrics. */
   readonly metrics: readonly string[];
   readonly intervalMs: number;
@@ -39,11 +39,11 @@ export class Subscriptions {
   }
 
   /** Returns the union of the subscriptions that match the client, with the shortest interval. */
-  of(client: ClientAttributes): Wanted {
+  of(client: ClientAttributes): RequestedMetrics {
     const metrics = new Set<string>();
     let intervalMs = DEFAULT_INTERVAL_MS;
     for (const subscription of this.#subscriptions) {
-      if (!concerns(subscription, client)) continue;
+      if (!matches(subscription, client)) continue;
       for (const metric of subscription.metrics) metrics.add(metric);
       intervalMs = Math.min(intervalMs, subscription.intervalMs);
     }
@@ -66,23 +66,23 @@ function readSubscription(configs: ConfigMap): Subscription {
   };
   const match = new Map<string, Matcher | null>();
   for (const pattern of read('match') as readonly string[]) {
-    const [attribute = '', expression = ''] = pattern.split('=');
-    match.set(attribute.trim(), wholeText(expression.trim()));
+    const [attribute = '', regex = ''] = pattern.split('=');
+    match.set(attribute.trim(), compileMatcher(regex.trim()));
   }
   return { metrics: read('metrics') as readonly string[], intervalMs: read('interval.ms') as number, match };
 }
 
-function wholeText(expression: string): Matcher | null {
+function compileMatcher(regex: string): Matcher | null {
   try {
-    return compileLinearRegex(expression);
+    return compileLinearRegex(regex);
   } catch {
     return null;
   }
 }
 
-function concerns({ match }: Subscription, client: ClientAttributes): boolean {
-  return [...match].every(([name, expression]) => {
+function matches({ match }: Subscription, client: ClientAttributes): boolean {
+  return [...match].every(([name, regex]) => {
     const attribute = client.get(name);
-    return attribute !== undefined && expression?.(attribute) === true;
+    return attribute !== undefined && regex?.(attribute) === true;
   });
 }

@@ -29,7 +29,7 @@ export class AutoTopicCreation implements MetadataPublisher {
   /** Creations in progress, by topic. */
   readonly #creating = new Map<string, Promise<number>>();
   /** Topics whose failure was already logged, so that a retrying client does not flood the log. */
-  readonly #said = new Set<string>();
+  readonly #logged = new Set<string>();
   /** Deleted topics that no client has requested since. */
   readonly #deleted = new Set<string>();
 
@@ -86,13 +86,13 @@ export class AutoTopicCreation implements MetadataPublisher {
 
   async #createTopic(name: string, client: RequestContext | null): Promise<number> {
     try {
-      const answer = await createTopics(this.#channel, [this.#definitionOf(name)], client);
-      const result = answer.topics[0];
+      const response = await createTopics(this.#channel, [this.#definitionOf(name)], client);
+      const result = response.topics[0];
       const code = result?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
       if (code === ErrorCode.NONE || code === ErrorCode.TOPIC_ALREADY_EXISTS) return ErrorCode.NONE;
       // An invalid name is the client's mistake and is not logged.
       if (code !== ErrorCode.INVALID_TOPIC_EXCEPTION) {
-        this.#sayOnce(name, `${errorName(code)}: ${result?.errorMessage ?? 'no reason given'}`);
+        this.#logOnce(name, `${errorName(code)}: ${result?.errorMessage ?? 'no reason given'}`);
       }
       // Clients do not expect this error in a Metadata response, but they retry an unknown topic.
       return code === ErrorCode.THROTTLING_QUOTA_EXCEEDED ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : code;
@@ -102,9 +102,9 @@ export class AutoTopicCreation implements MetadataPublisher {
     }
   }
 
-  #sayOnce(name: string, reason: string): void {
-    if (this.#said.has(name)) return;
-    remember(this.#said, name);
+  #logOnce(name: string, reason: string): void {
+    if (this.#logged.has(name)) return;
+    remember(this.#logged, name);
     const internal = internalTopic(name);
     const hint =
       internal === undefined

@@ -3,8 +3,8 @@
 import type { RequestContext } from '../../network/server/handler.ts';
 import { createTopicsRequest, createTopicsResponse } from '../../protocol/messages/create-topics.ts';
 import type { Decoded, Encodable } from '../../protocol/schema.ts';
+import { forwardedRequest } from '../forwarded-request.ts';
 import type { ControllerChannel } from '../services.ts';
-import { onBehalfOf } from './on-behalf-of.ts';
 
 export type CreatableTopic = Encodable<typeof createTopicsRequest>['topics'][number];
 
@@ -20,5 +20,5 @@ export function createTopics(
   const request = { topics: [...topics], timeoutMs: TIMEOUT_MS };
   return client === null
     ? channel.send(createTopicsRequest, createTopicsResponse, VERSION, request)
-    : channel.forward(onBehalfOf(client, createTopicsRequest, VERSION, request), createTopicsResponse);
+    : channel.forward(forwardedRequest(client, createTopicsRequest, VERSION, request), createTopicsResponse);
 }

@@ -60,8 +60,8 @@ export class StreamsTopicCreation {
   async #create(topics: readonly CreatableTopic[], client: RequestContext | null): Promise<void> {
     for (const { name } of topics) this.#creating.add(name);
     try {
-      const answer = await createTopics(this.#channel, topics, client);
-      for (const { name, errorCode, errorMessage } of answer.topics) {
+      const response = await createTopics(this.#channel, topics, client);
+      for (const { name, errorCode, errorMessage } of response.topics) {
         if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) continue;
         this.#fail(name, errorMessage || errorName(errorCode));
       }

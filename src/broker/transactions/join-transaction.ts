@@ -38,7 +38,7 @@ export function joinTransaction(services: BrokerServices, joining: Joining): Adm
   const isVerified = support.addsPartitions || services.config['transaction.partition.verification.enable'];
   if (!isVerified) return batches.map(() => ({ errorCode: ErrorCode.NONE, guard: null }));
   const admissions = batches.map((batch) => start(services, joining, batch));
-  return admissions.some(({ guard }) => guard !== null) ? askCoordinator(services, joining, admissions) : admissions;
+  return admissions.some(({ guard }) => guard !== null) ? verifyWithRetries(services, joining, admissions) : admissions;
 }
 
 function start(services: BrokerServices, { producer, support }: Joining, batch: FirstBatch): Admission {
@@ -61,7 +61,7 @@ function start(services: BrokerServices, { producer, support }: Joining, batch: 
  * is faster than returning an error and waiting for the client's retry. Each attempt takes new guards, because a marker
  * written in the meantime invalidates the old ones.
  */
-async function askCoordinator(
+async function verifyWithRetries(
   services: BrokerServices,
   joining: Joining,
   admissions: readonly Admission[],
@@ -71,21 +71,21 @@ async function askCoordinator(
   const pauseMs = config['add.partitions.to.txn.retry.backoff.ms'];
   const giveUpAtMs = runtime.clock.monotonicMs() + maxMs;
   for (let guarded = admissions; ; guarded = joining.batches.map((batch) => start(services, joining, batch))) {
-    const answered = await askOnce(joining, guarded);
-    const isBusy = answered.some(({ errorCode }) => errorCode === ErrorCode.CONCURRENT_TRANSACTIONS);
-    if (!isBusy || !joining.support.addsPartitions || runtime.clock.monotonicMs() >= giveUpAtMs) return answered;
+    const results = await verifyOnce(joining, guarded);
+    const isBusy = results.some(({ errorCode }) => errorCode === ErrorCode.CONCURRENT_TRANSACTIONS);
+    if (!isBusy || !joining.support.addsPartitions || runtime.clock.monotonicMs() >= giveUpAtMs) return results;
     await new Promise<void>((resolve) => runtime.timers.after(pauseMs, resolve));
   }
 }
 
-async function askOnce(
+async function verifyOnce(
   { verifier, producer, batches, support }: Joining,
   admissions: readonly Admission[],
 ): Promise<Admission[]> {
-  const asked = batches.filter((_, i) => admissions[i]?.guard !== null);
-  if (asked.length === 0) return [...admissions];
+  const requested = batches.filter((_, i) => admissions[i]?.guard !== null);
+  if (requested.length === 0) return [...admissions];
   const partitions = new Map<string, Set<number>>();
-  for (const { topic, partition } of asked) {
+  for (const { topic, partition } of requested) {
     partitions.set(topic, (partitions.get(topic) ?? new Set()).add(partition));
   }
   const errors = await verifier.verifyOrAdd({ ...producer, partitions }, support);

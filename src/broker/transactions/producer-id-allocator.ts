@@ -18,7 +18,7 @@ export class ProducerIdAllocator {
   #end = 0;
   #prefetchAt = 0;
   #following: ProducerIdBlock | null = null;
-  #asking: Promise<void> | null = null;
+  #pendingBlock: Promise<void> | null = null;
 
   constructor(requestBlock: () => Promise<ProducerIdBlock>) {
     this.#requestBlock = requestBlock;
@@ -28,10 +28,10 @@ export class ProducerIdAllocator {
   async next(): Promise<number> {
     while (this.#next >= this.#end) {
       if (this.#following) this.#take(this.#following);
-      else await this.#ask();
+      else await this.#fetchNextBlock();
     }
     const id = this.#next++;
-    if (this.#next >= this.#prefetchAt && !this.#following) this.#ask().catch(() => undefined);
+    if (this.#next >= this.#prefetchAt && !this.#following) this.#fetchNextBlock().catch(() => undefined);
     return id;
   }
 
@@ -42,8 +42,8 @@ export class ProducerIdAllocator {
     this.#following = null;
   }
 
-  #ask(): Promise<void> {
-    this.#asking ??= this.#requestBlock()
+  #fetchNextBlock(): Promise<void> {
+    this.#pendingBlock ??= this.#requestBlock()
       .then((block) => {
         this.#following = block;
       })
@@ -52,8 +52,8 @@ export class ProducerIdAllocator {
         throw new KafkaError(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, message, { cause });
       })
       .finally(() => {
-        this.#asking = null;
+        this.#pendingBlock = null;
       });
-    return this.#asking;
+    return this.#pendingBlock;
   }
 }

@@ -52,9 +52,9 @@ export interface TransactionVerifierOptions {
   readonly logger: Logger;
 }
 
-interface Question extends TransactionPartitions {
+interface PendingCall extends TransactionPartitions {
   readonly verifyOnly: boolean;
-  readonly answer: (errors: PartitionErrors) => void;
+  readonly resolve: (errors: PartitionErrors) => void;
 }
 
 const ADD_PARTITIONS = { api: api(addPartitionsToTxnRequest, addPartitionsToTxnResponse), oldestVersion: 4 };
@@ -64,7 +64,7 @@ const BROKER_TRANSACTION_VERSION = 2;
 export class TransactionVerifier {
   readonly #options: TransactionVerifierOptions;
   /** Queued verifications for each broker that has a request in flight. */
-  readonly #waiting = new Map<number, Question[]>();
+  readonly #waiting = new Map<number, PendingCall[]>();
 
   constructor(options: TransactionVerifierOptions) {
     this.#options = options;
@@ -72,32 +72,32 @@ export class TransactionVerifier {
 
   /** Never rejects. Every failure is returned as a partition error that the client understands. */
   async verifyOrAdd(transaction: TransactionPartitions, support: TransactionSupport): Promise<PartitionErrors> {
-    const errors = await this.#ask(transaction, !support.addsPartitions);
+    const errors = await this.#route(transaction, !support.addsPartitions);
     return (topic, partition) => clientError(errors(topic, partition), support);
   }
 
-  #ask(transaction: TransactionPartitions, verifyOnly: boolean): Promise<PartitionErrors> {
+  #route(transaction: TransactionPartitions, verifyOnly: boolean): Promise<PartitionErrors> {
     const { nodeId, coordinator, coordinatorOf } = this.#options;
     const broker = coordinatorOf(transaction.transactionalId);
     if (broker === undefined) return Promise.resolve(always(ErrorCode.COORDINATOR_NOT_AVAILABLE));
     if (broker !== nodeId) {
-      return new Promise((answer) => this.#enqueue(broker, { ...transaction, verifyOnly, answer }));
+      return new Promise((resolve) => this.#enqueue(broker, { ...transaction, verifyOnly, resolve }));
     }
     if (verifyOnly) return Promise.resolve(coordinator.verifyPartitions(transaction));
     return coordinator.addPartitions(transaction, BROKER_TRANSACTION_VERSION).then(always);
   }
 
-  #enqueue(broker: number, question: Question): void {
+  #enqueue(broker: number, call: PendingCall): void {
     const waiting = this.#waiting.get(broker);
     if (waiting !== undefined) {
-      waiting.push(question);
+      waiting.push(call);
       return;
     }
-    this.#waiting.set(broker, [question]);
-    void this.#askBroker(broker);
+    this.#waiting.set(broker, [call]);
+    void this.#drain(broker);
   }
 
-  async #askBroker(broker: number): Promise<void> {
+  async #drain(broker: number): Promise<void> {
     for (;;) {
       const waiting = this.#waiting.get(broker) ?? [];
       if (waiting.length === 0) break;
@@ -108,8 +108,8 @@ export class TransactionVerifier {
     this.#waiting.delete(broker);
   }
 
-  async #send(broker: number, batch: readonly Question[]): Promise<void> {
-    const transactions = batch.map(({ partitions, answer: _answer, ...transaction }) => ({
+  async #send(broker: number, batch: readonly PendingCall[]): Promise<void> {
+    const transactions = batch.map(({ partitions, resolve: _answer, ...transaction }) => ({
       ...transaction,
       topics: Array.from(partitions, ([name, indexes]) => ({ name, partitions: [...indexes] })),
     }));
@@ -117,10 +117,10 @@ export class TransactionVerifier {
       const response = await this.#options.requests.send(broker, ADD_PARTITIONS, { transactions });
       if (response.errorCode !== ErrorCode.NONE)
         throw new KafkaError(response.errorCode, errorName(response.errorCode));
-      for (const question of batch) question.answer(resultsOf(response, question.transactionalId));
+      for (const call of batch) call.resolve(resultsOf(response, call.transactionalId));
     } catch (error) {
       const code = this.#failure(broker, error);
-      for (const question of batch) question.answer(always(code));
+      for (const call of batch) call.resolve(always(code));
     }
   }
 
@@ -140,12 +140,12 @@ export class TransactionVerifier {
 }
 
 /** Responses are matched by transactional id, so a request may contain each id only once. */
-function split(waiting: readonly Question[]): { readonly batch: Question[]; readonly rest: Question[] } {
-  const batch = new Map<string, Question>();
-  const rest: Question[] = [];
-  for (const question of waiting) {
-    if (batch.has(question.transactionalId)) rest.push(question);
-    else batch.set(question.transactionalId, question);
+function split(waiting: readonly PendingCall[]): { readonly batch: PendingCall[]; readonly rest: PendingCall[] } {
+  const batch = new Map<string, PendingCall>();
+  const rest: PendingCall[] = [];
+  for (const call of waiting) {
+    if (batch.has(call.transactionalId)) rest.push(call);
+    else batch.set(call.transactionalId, call);
   }
   return { batch: [...batch.values()], rest };
 }

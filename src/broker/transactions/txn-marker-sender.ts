@@ -3,7 +3,7 @@
  * partitions are written in process. One request per remote broker is in flight at a time; markers that arrive
  * meanwhile are batched into the next.
  */
-import type { EndMarker, MarkerAnswer, MarkerSender } from '../../coordinator/transaction/marker-sender.ts';
+import type { EndMarker, MarkerSender, PartitionMarkerResult } from '../../coordinator/transaction/marker-sender.ts';
 import type { TopicPartitions } from '../../coordinator/transaction/transaction-metadata.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { api } from '../../network/api.ts';
@@ -21,13 +21,16 @@ export interface TxnMarkerSenderOptions {
   readonly image: () => MetadataImage;
   readonly requests: Pick<BrokerRequests, 'send'>;
   /** Writes a marker into partitions that this broker leads. */
-  readonly writeHere: (marker: EndMarker, partitions: readonly TopicPartition[]) => Promise<readonly MarkerAnswer[]>;
+  readonly writeHere: (
+    marker: EndMarker,
+    partitions: readonly TopicPartition[],
+  ) => Promise<readonly PartitionMarkerResult[]>;
 }
 
 interface Waiting {
   readonly marker: EndMarker;
   readonly partitions: readonly TopicPartition[];
-  readonly resolve: (answers: readonly MarkerAnswer[]) => void;
+  readonly resolve: (results: readonly PartitionMarkerResult[]) => void;
 }
 
 export class TxnMarkerSender implements MarkerSender {
@@ -39,19 +42,19 @@ export class TxnMarkerSender implements MarkerSender {
     this.#options = options;
   }
 
-  async send(marker: EndMarker, partitions: TopicPartitions): Promise<readonly MarkerAnswer[]> {
+  async send(marker: EndMarker, partitions: TopicPartitions): Promise<readonly PartitionMarkerResult[]> {
     const { nodeId, writeHere } = this.#options;
-    const { byLeader, answers } = this.#locate(partitions);
+    const { byLeader, results } = this.#locate(partitions);
     const sent = Array.from(byLeader, ([leader, led]) =>
       leader === nodeId ? writeHere(marker, led) : this.#sendTo(leader, marker, led),
     );
-    return [...answers, ...(await Promise.all(sent)).flat()];
+    return [...results, ...(await Promise.all(sent)).flat()];
   }
 
   #locate(partitions: TopicPartitions) {
     const topics = this.#options.image().topics;
     const byLeader = new Map<number, TopicPartition[]>();
-    const answers: MarkerAnswer[] = [];
+    const results: PartitionMarkerResult[] = [];
     const led = (leader: number): TopicPartition[] => {
       const known = byLeader.get(leader) ?? [];
       byLeader.set(leader, known);
@@ -61,16 +64,16 @@ export class TxnMarkerSender implements MarkerSender {
       for (const partition of indexes) {
         const leader = topics.byName(topic)?.partitions[partition]?.leader;
         // A deleted partition has no consumers waiting for a marker.
-        if (leader === undefined) answers.push({ topic, partition, errorCode: ErrorCode.NONE });
-        else if (leader < 0) answers.push({ topic, partition, errorCode: ErrorCode.LEADER_NOT_AVAILABLE });
+        if (leader === undefined) results.push({ topic, partition, errorCode: ErrorCode.NONE });
+        else if (leader < 0) results.push({ topic, partition, errorCode: ErrorCode.LEADER_NOT_AVAILABLE });
         else led(leader).push({ topic, partition });
       }
     }
-    return { byLeader, answers };
+    return { byLeader, results };
   }
 
   #sendTo(brokerId: number, marker: EndMarker, partitions: readonly TopicPartition[]) {
-    return new Promise<readonly MarkerAnswer[]>((resolve) => {
+    return new Promise<readonly PartitionMarkerResult[]>((resolve) => {
       const waiting = this.#waiting.get(brokerId);
       if (waiting !== undefined) {
         waiting.push({ marker, partitions, resolve });
@@ -104,7 +107,7 @@ export class TxnMarkerSender implements MarkerSender {
       topics: byTopic(partitions),
     }));
     try {
-      return answered(await this.#options.requests.send(brokerId, WRITE_TXN_MARKERS, { markers }));
+      return errorCodesOf(await this.#options.requests.send(brokerId, WRITE_TXN_MARKERS, { markers }));
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;
       return () => ErrorCode.NETWORK_EXCEPTION;
@@ -119,7 +122,9 @@ function byTopic(partitions: readonly TopicPartition[]) {
   );
 }
 
-function answered({ markers }: Decoded<typeof writeTxnMarkersResponse>): (id: number, name: TopicPartition) => number {
+function errorCodesOf({
+  markers,
+}: Decoded<typeof writeTxnMarkersResponse>): (id: number, name: TopicPartition) => number {
   const codes = new Map<string, number>();
   for (const { producerId, topics } of markers) {
     for (const { name, partitions } of topics) {

@@ -8,7 +8,7 @@ export interface EndMarker extends Omit<TransactionMarker, 'timestampMs'> {
   readonly transactionVersion: number;
 }
 
-export interface MarkerAnswer {
+export interface PartitionMarkerResult {
   readonly topic: string;
   readonly partition: number;
   /** NONE also for a partition that does not exist any more: it needs no marker. */
@@ -17,7 +17,7 @@ export interface MarkerAnswer {
 
 export interface MarkerSender {
   /** Writes the marker once into each partition, wherever it is led. Resolves with one answer for each; never rejects. */
-  send(marker: EndMarker, partitions: TopicPartitions): Promise<readonly MarkerAnswer[]>;
+  send(marker: EndMarker, partitions: TopicPartitions): Promise<readonly PartitionMarkerResult[]>;
 }
 
 /** Fresh producer ids. Rejects with a KafkaError that clients retry while none can be obtained. */

@@ -11,7 +11,7 @@ import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { CoordinatorResult, ShardContext } from '../coordinator-shard.ts';
 import { Deadline } from '../deadlines.ts';
-import type { EndMarker, MarkerAnswer, MarkerSender } from './marker-sender.ts';
+import type { EndMarker, MarkerSender, PartitionMarkerResult } from './marker-sender.ts';
 import type { TopicPartitions, TransactionMetadata } from './transaction-metadata.ts';
 import type { TransactionRecord } from './transaction-records.ts';
 
@@ -111,7 +111,7 @@ export class TransactionCompletion {
     };
   }
 
-  #unanswered({ transactionalId }: Ending, answers: readonly MarkerAnswer[]): TopicPartitions {
+  #unanswered({ transactionalId }: Ending, answers: readonly PartitionMarkerResult[]): TopicPartitions {
     const remaining = new Map<string, Set<number>>();
     for (const { topic, partition, errorCode } of answers) {
       if (isDone(errorCode)) continue;

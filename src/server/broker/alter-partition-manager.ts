@@ -5,7 +5,7 @@
  * the leader of the partition allows for.
  */
 import type { Logger } from '../../base/logger.ts';
-import type { IsrAnswer, IsrProposal } from '../../broker/partition/isr-proposal.ts';
+import type { IsrProposal, IsrResult } from '../../broker/partition/isr-proposal.ts';
 import type { ControllerChannel } from '../../broker/services.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import {
@@ -134,10 +134,10 @@ function unanswered(batch: ReadonlyMap<string, IsrProposal>, response: AlterPart
     for (const partition of partitions) {
       const key = keyOf(topicId, partition.partitionIndex);
       const proposal = again.get(key);
-      const answer: IsrAnswer = partition;
+      const answer: IsrResult = partition;
       if (answer.errorCode !== ErrorCode.NONE) refused = true;
       try {
-        if (proposal?.answered(answer) === false) again.delete(key);
+        if (proposal?.onResult(answer) === false) again.delete(key);
       } catch (error) {
         logger.error(`The answer to AlterPartition of ${key} could not be taken`, error);
       }

@@ -10,13 +10,13 @@ import type { BrokerRequests } from '../../broker/broker-requests.ts';
 import { endpointOf } from '../../broker/cluster-nodes.ts';
 import type { Coordinators } from '../../broker/coordinators.ts';
 import { FetchSessionCache } from '../../broker/fetch/fetch-session.ts';
-import { firstRows } from '../../broker/handlers/first-rows.ts';
-import { absentPartitionError } from '../../broker/partition/absent-partition.ts';
+import { startupRows } from '../../broker/handlers/startup-apis.ts';
 import { FullDisks } from '../../broker/partition/full-disks.ts';
 import { IsrExpiration } from '../../broker/partition/isr-expiration.ts';
-import type { PartitionSurroundings } from '../../broker/partition/partition.ts';
+import { absentPartitionError } from '../../broker/partition/missing-partition-errors.ts';
+import type { PartitionContext } from '../../broker/partition/partition.ts';
 import { ReplicaManager } from '../../broker/partition/replica-manager.ts';
-import { TurnAppends } from '../../broker/produce/turn-appends.ts';
+import { WriteBatcher } from '../../broker/produce/write-batcher.ts';
 import { DirectoryMoves } from '../../broker/replication/directory-moves.ts';
 import { replicaFetcherSettings } from '../../broker/replication/fetcher-settings.ts';
 import { ReplicaFetchers } from '../../broker/replication/replica-fetchers.ts';
@@ -63,7 +63,7 @@ import { BrokerLifecycle } from './broker-lifecycle.ts';
 import { cleanerSettings, cordonDirectories, openBrokerLogs, producerSettings } from './broker-logs.ts';
 import type { CoordinatingBrokerOptions } from './coordinating-broker.ts';
 
-export { announcedApis } from '../../broker/handlers/first-rows.ts';
+export { advertisedApis } from '../../broker/handlers/startup-apis.ts';
 
 /** How long an idle fetch session is kept at least. */
 const SESSION_EVICTION_MS = 120_000;
@@ -165,18 +165,16 @@ export class BrokerNode {
 
   /** The rows that a start needs. */
   get rows(): ApiRow[] {
-    return firstRows(this.#services);
+    return startupRows(this.#services);
   }
 
   /** Loads the code of all other APIs, in parts between which requests have their turn. */
-  async *furtherRows(): AsyncGenerator<readonly ApiRow[]> {
+  async *loadRemainingRows(): AsyncGenerator<readonly ApiRow[]> {
     const { config, configRules, runtime, quorum, logger } = this.#options;
-    const { furtherRows, openClientMetrics, IneffectiveConfigs } = await import(
-      '../../broker/handlers/further-rows.ts'
-    );
+    const { adminRows, openClientMetrics, IneffectiveConfigs } = await import('../../broker/handlers/admin-apis.ts');
     quorum.loader.addPublisher(new IneffectiveConfigs(config, logger.named('kafka.server.DynamicBrokerConfig')));
     this.#clientMetrics = openClientMetrics(config, runtime, () => this.#image);
-    yield furtherRows(this.#services, config, configRules);
+    yield adminRows(this.#services, config, configRules);
     const { BrokerRequests, CoordinatingBroker, ProducerIdAllocator } = await import('./coordinating-broker.ts');
     const requests = new BrokerRequests({
       nodeId: config.nodeId,
@@ -198,7 +196,7 @@ export class BrokerNode {
     yield rows;
   }
 
-  /** Null until `furtherRows` is through. */
+  /** Null until `loadRemainingRows` is through. */
   get parts(): BrokerParts | null {
     if (this.#coordinators === null) return null;
     const state = this.#lifecycle?.state ?? 0;
@@ -340,7 +338,7 @@ export class BrokerNode {
       logger: logger.named('kafka.server.KafkaApis'),
       authorization: this.#options.authorization,
       replicas,
-      appends: new TurnAppends(runtime),
+      appends: new WriteBatcher(runtime),
       logs,
       moves: this.#moves,
       controller: {
@@ -397,7 +395,7 @@ export class BrokerNode {
         onMetadataUpdate: (...update) => this.#coordinators?.onMetadataUpdate(...update),
       },
       effectiveConfig: (image, topic) => effectiveTopicConfig(config, image, topic),
-      around: this.#surroundings(replicas),
+      partitionContext: this.#surroundings(replicas),
       brokerConfigChanged: (image) => {
         this.#config = withDynamicConfigs(config, dynamicBrokerConfigs(image, config.nodeId));
         logs.producerSettings = producerSettings(this.#config);
@@ -449,7 +447,7 @@ export class BrokerNode {
     return replicationQuota(side, { clock: runtime.clock, config, image: () => this.#image });
   }
 
-  #surroundings(replicas: ReplicaManager): PartitionSurroundings {
+  #surroundings(replicas: ReplicaManager): PartitionContext {
     const { config, runtime, logger } = this.#options;
     return {
       nodeId: config.nodeId,

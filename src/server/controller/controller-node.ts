@@ -10,7 +10,7 @@ import { SECURITY_PROTOCOLS } from '../../config/listeners.ts';
 import type { ConfigRules } from '../../config/rules/config-rules.ts';
 import { Controller } from '../../controller/controller.ts';
 import type { ControllerConfig, TokenConfig } from '../../controller/controller-config.ts';
-import { firstRows } from '../../controller/handlers/first-rows.ts';
+import { startupRows } from '../../controller/handlers/startup-apis.ts';
 import type { ClientQuotas } from '../../network/quotas/client-quotas.ts';
 import type { ApiRow } from '../../network/server/handler.ts';
 import type { VoterEndpoint } from '../../raft/voters.ts';
@@ -24,7 +24,7 @@ import { raftRows } from '../quorum/raft-rows.ts';
 import { BrokerLiveness } from './broker-liveness.ts';
 import { ControllerRegistrationSender } from './controller-registration.ts';
 
-export { CONTROLLER_APIS } from '../../controller/handlers/first-rows.ts';
+export { CONTROLLER_APIS } from '../../controller/handlers/startup-apis.ts';
 
 export interface ControllerNodeOptions {
   readonly config: BrokerConfig;
@@ -66,7 +66,7 @@ export class ControllerNode {
     });
     this.#liveness = this.#makeLiveness();
     const deps = { controller: this.controller, authorization: options.authorization };
-    this.rows = firstRows(deps, raftRows(quorum.raft), (rows) => this.#watched(rows));
+    this.rows = startupRows(deps, raftRows(quorum.raft), (rows) => this.#watched(rows));
   }
 
   get listenerDeps(): ListenerDeps {
@@ -74,7 +74,7 @@ export class ControllerNode {
   }
 
   /** Loads the code of all other APIs. */
-  async furtherRows(): Promise<readonly ApiRow[]> {
+  async loadRemainingRows(): Promise<readonly ApiRow[]> {
     const { quorum, authorization, quotas } = this.#options;
     const { controllerHandlers } = await import('../../controller/handlers/controller-handlers.ts');
     const deps = { controller: this.controller, raft: quorum.raft, authorization, quotas, node: this.#options };

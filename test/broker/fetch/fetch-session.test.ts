@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import {
-  type FetchMember,
+  type CachedPartition,
   type FetchPartitionRequest,
   FetchSessionCache,
-  type PartitionNews,
+  type PartitionUpdate,
 } from '../../../src/broker/fetch/fetch-session.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 
@@ -13,13 +13,13 @@ function wanted(topic: string, partition: number, fetchOffset = 0): FetchPartiti
   return { topic, topicId: ZERO_UUID, partition, fetchOffset, ...common };
 }
 
-const QUIET: PartitionNews = {
+const QUIET: PartitionUpdate = {
   errorCode: 0,
   highWatermark: 5,
   logStartOffset: 0,
   hasRecords: false,
   diverging: false,
-  sentElsewhere: false,
+  isRedirected: false,
 };
 
 function cacheOf(slots: number) {
@@ -47,31 +47,31 @@ describe('fetch sessions', () => {
     const cache = cacheOf(10);
     const first = full(cache, [wanted('a', 0), wanted('a', 1)]);
     const { session } = first;
-    const [zero] = first.members as [FetchMember, FetchMember];
-    expect(session?.noteAnswer(zero, QUIET)).toBe(true);
+    const [zero] = first.entries as [CachedPartition, CachedPartition];
+    expect(session?.recordResponse(zero, QUIET)).toBe(true);
     const next = cache.open(
       { sessionId: 1, epoch: 1, byTopicId: false, isFollower: false, partitions: [], forgotten: [] },
       0,
     );
     expect(next.incremental).toBe(true);
-    expect(next.members.map(({ request }) => request.partition)).toEqual([0, 1]);
-    expect(session?.noteAnswer(zero, QUIET)).toBe(false);
-    expect(session?.noteAnswer(zero, { ...QUIET, sentElsewhere: true })).toBe(true);
-    expect(session?.noteAnswer(zero, { ...QUIET, highWatermark: 6 })).toBe(true);
-    expect(session?.noteAnswer(zero, { ...QUIET, highWatermark: 6, hasRecords: true })).toBe(true);
-    expect(session?.members().map(({ request }) => request.partition)).toEqual([1, 0]);
+    expect(next.entries.map(({ request }) => request.partition)).toEqual([0, 1]);
+    expect(session?.recordResponse(zero, QUIET)).toBe(false);
+    expect(session?.recordResponse(zero, { ...QUIET, isRedirected: true })).toBe(true);
+    expect(session?.recordResponse(zero, { ...QUIET, highWatermark: 6 })).toBe(true);
+    expect(session?.recordResponse(zero, { ...QUIET, highWatermark: 6, hasRecords: true })).toBe(true);
+    expect(session?.entries().map(({ request }) => request.partition)).toEqual([1, 0]);
   });
 
   it('repeats an error until it is gone, and then tells that it is gone', () => {
     const cache = cacheOf(10);
-    const { session, members } = full(cache, [wanted('a', 0)]);
-    const member = members[0] as FetchMember;
-    expect(session?.noteAnswer(member, QUIET)).toBe(true);
+    const { session, entries } = full(cache, [wanted('a', 0)]);
+    const entry = entries[0] as CachedPartition;
+    expect(session?.recordResponse(entry, QUIET)).toBe(true);
     const failed = { ...QUIET, errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER };
-    expect(session?.noteAnswer(member, failed)).toBe(true);
-    expect(session?.noteAnswer(member, failed)).toBe(true);
-    expect(session?.noteAnswer(member, QUIET)).toBe(true);
-    expect(session?.noteAnswer(member, QUIET)).toBe(false);
+    expect(session?.recordResponse(entry, failed)).toBe(true);
+    expect(session?.recordResponse(entry, failed)).toBe(true);
+    expect(session?.recordResponse(entry, QUIET)).toBe(true);
+    expect(session?.recordResponse(entry, QUIET)).toBe(false);
   });
 
   it('refuses unknown sessions, wrong epochs and a change between names and ids', () => {

@@ -1,7 +1,7 @@
 /** Metadata, DescribeCluster and DescribeTopicPartitions: what clients are told of brokers and topics. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { LOST_DIR, UNASSIGNED_DIR, ZERO_UUID } from '../../../src/base/uuid.ts';
-import { OPERATIONS_NOT_ASKED } from '../../../src/broker/authorized-operations.ts';
+import { OPERATIONS_NOT_REQUESTED } from '../../../src/broker/authorized-operations.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import {
   type Asking,
@@ -163,7 +163,7 @@ describe('Metadata', () => {
     expect(answer.topics[0].topicAuthorizedOperations).toBe(TOPIC_OPERATIONS);
     expect(answer.clusterAuthorizedOperations).toBe(CLUSTER_OPERATIONS);
     expect((await metadata(8, ['nobody'], flags)).topics[0].topicAuthorizedOperations).toBe(TOPIC_OPERATIONS);
-    expect((await metadata(8, ['b'])).topics[0].topicAuthorizedOperations).toBe(OPERATIONS_NOT_ASKED);
+    expect((await metadata(8, ['b'])).topics[0].topicAuthorizedOperations).toBe(OPERATIONS_NOT_REQUESTED);
   });
 });
 
@@ -218,7 +218,7 @@ describe('DescribeCluster', () => {
       clusterId: 'c',
       controllerId: 1,
       brokers: [{ brokerId: 1, host: 'host1', port: 9092, rack: null }],
-      clusterAuthorizedOperations: OPERATIONS_NOT_ASKED,
+      clusterAuthorizedOperations: OPERATIONS_NOT_REQUESTED,
     });
   });
 

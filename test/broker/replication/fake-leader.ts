@@ -21,7 +21,7 @@ export interface LedPartition {
   spoil: ((records: Buffer) => Buffer) | null;
 }
 
-interface PartitionAnswer {
+interface PartitionResponse {
   readonly partitionIndex: number;
   readonly errorCode: number;
   readonly highWatermark: number;
@@ -54,7 +54,7 @@ class FakeSession {
     }
   }
 
-  isNews({ topicId, partition }: Wanted, answer: PartitionAnswer): boolean {
+  isNews({ topicId, partition }: Wanted, answer: PartitionResponse): boolean {
     const key = `${topicId}:${partition}`;
     const before = this.#told.get(key);
     const now = `${answer.highWatermark} ${answer.logStartOffset}`;
@@ -189,7 +189,7 @@ export class FakeLeader {
     });
   }
 
-  #look(wanted: Wanted): PartitionAnswer {
+  #look(wanted: Wanted): PartitionResponse {
     const led = this.#led.get(`${wanted.topicId}:${wanted.partition}`);
     const answer = { partitionIndex: wanted.partition, abortedTransactions: null, records: NO_RECORDS };
     const refused = { highWatermark: -1, logStartOffset: -1 };

@@ -100,7 +100,7 @@ export class FollowerWorld {
       topic: log.topic,
       id: 0,
       log,
-      around: {
+      partitionContext: {
         nodeId: 1,
         clock: this.time,
         logger: this.context.logger,

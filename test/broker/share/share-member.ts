@@ -55,7 +55,7 @@ export class ShareMember {
   /** What was acquired, as `first-last xdeliveries`. */
   async fetch(options: FetchOptions = {}): Promise<string[]> {
     const answer = await this.ask(options).answer;
-    return answer.responses.flatMap(({ partitions }: { partitions: PartitionAnswer[] }) =>
+    return answer.responses.flatMap(({ partitions }: { partitions: PartitionResponse[] }) =>
       partitions.flatMap(({ acquiredRecords }) =>
         acquiredRecords.map(
           ({ firstOffset, lastOffset, deliveryCount }) => `${firstOffset}-${lastOffset} x${deliveryCount}`,
@@ -89,7 +89,7 @@ export class ShareMember {
   }
 }
 
-interface PartitionAnswer {
+interface PartitionResponse {
   readonly acquiredRecords: readonly {
     readonly firstOffset: number;
     readonly lastOffset: number;

@@ -1,5 +1,5 @@
 /** A persister that keeps the states in a map, for tests of those who use one. `failNext` makes the next call fail. */
-import { together } from '../../../src/broker/share/state-writer.ts';
+import { mergeChanges } from '../../../src/broker/share/state-writer.ts';
 import type {
   SharePartitionKey,
   SharePartitionState,
@@ -37,7 +37,7 @@ export class MemoryPersister implements SharePersister {
     this.#check();
     const { stateBatches } = this.#state(key);
     const behind = stateBatches.filter(({ lastOffset }) => lastOffset >= change.startOffset);
-    this.states.set(nameOf(key), { ...change, stateBatches: together([behind, change.stateBatches]) });
+    this.states.set(nameOf(key), { ...change, stateBatches: mergeChanges([behind, change.stateBatches]) });
   }
 
   async summarize(key: SharePartitionKey) {

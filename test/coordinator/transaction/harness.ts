@@ -6,7 +6,11 @@ import { SILENT_LOGGER } from '../../../src/base/logger.ts';
 import { partitionFor } from '../../../src/coordinator/partition-for.ts';
 import { buildRecordBatch } from '../../../src/coordinator/record-batches.ts';
 import type { ProducerAnswer } from '../../../src/coordinator/transaction/decision.ts';
-import type { EndMarker, MarkerAnswer, MarkerSender } from '../../../src/coordinator/transaction/marker-sender.ts';
+import type {
+  EndMarker,
+  MarkerSender,
+  PartitionMarkerResult,
+} from '../../../src/coordinator/transaction/marker-sender.ts';
 import type { TransactionCoordinatorConfig } from '../../../src/coordinator/transaction/transaction-config.ts';
 import { TransactionCoordinator } from '../../../src/coordinator/transaction/transaction-coordinator.ts';
 import {
@@ -47,9 +51,9 @@ export class FakePartitions implements MarkerSender {
   isHolding = false;
   #held: (() => void)[] = [];
 
-  async send(marker: EndMarker, partitions: TopicPartitions): Promise<readonly MarkerAnswer[]> {
+  async send(marker: EndMarker, partitions: TopicPartitions): Promise<readonly PartitionMarkerResult[]> {
     if (this.isHolding) await new Promise<void>((resolve) => this.#held.push(resolve));
-    const answers: MarkerAnswer[] = [];
+    const answers: PartitionMarkerResult[] = [];
     for (const [topic, indexes] of partitions) {
       for (const partition of indexes) {
         const name = `${topic}-${partition}`;

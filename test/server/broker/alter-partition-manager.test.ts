@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { IsrAnswer, IsrProposal } from '../../../src/broker/partition/isr-proposal.ts';
+import type { IsrProposal, IsrResult } from '../../../src/broker/partition/isr-proposal.ts';
 import type { ControllerChannel } from '../../../src/broker/services.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
@@ -53,7 +53,7 @@ function proposal(partition: number, again: readonly number[] = []): Proposed {
     answers,
     overtaken: false,
     isCurrent: () => !proposed.overtaken,
-    answered: ({ errorCode }: IsrAnswer) => {
+    onResult: ({ errorCode }: IsrResult) => {
       answers.push(errorCode);
       return again.includes(errorCode);
     },
@@ -123,7 +123,7 @@ describe('what leaders propose', () => {
     const [one, two] = [proposal(0), proposal(1)];
     const later = (left: number): unknown =>
       left === 0 ? alterations.propose(two) : void Promise.resolve().then(() => later(left - 1));
-    alterations.propose({ ...one, answered: () => later(steps) === null });
+    alterations.propose({ ...one, onResult: () => later(steps) === null });
     await settled();
     asked[0]?.settle(answer({ 0: 0 }));
     await settled();
@@ -171,9 +171,9 @@ describe('what leaders propose', () => {
     const broken = proposal(0);
     const one: IsrProposal = {
       ...broken,
-      answered: (it) => {
+      onResult: (it) => {
         if (fails) throw new Error('out of order');
-        return broken.answered(it);
+        return broken.onResult(it);
       },
     };
     const two = proposal(1);

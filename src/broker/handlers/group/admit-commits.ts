@@ -23,37 +23,37 @@ export function admitCommits(
   byId: boolean,
 ) {
   const image = deps.image();
-  const answer = new CommitAnswer(byId);
+  const builder = new CommitResponseBuilder(byId);
   const named = topics.map((topic) => ({ name: (byId ? image.topics.byId(topic.topicId)?.name : topic.name) ?? '' }));
-  const asked = named.filter(({ name }) => name !== '');
-  const readable = allowedTopics(deps.authorization, context, 'READ', asked);
+  const requested = named.filter(({ name }) => name !== '');
+  const readable = allowedTopics(deps.authorization, context, 'READ', requested);
   const admitted: CommitTopic[] = [];
   for (const [i, topic] of topics.entries()) {
     const known = byId ? image.topics.byId(topic.topicId) : image.topics.byName(topic.name);
-    const refuse = (code: number) =>
-      answer.add(
+    const reject = (code: number) =>
+      builder.add(
         topic.name,
         topic.topicId,
         topic.partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: code })),
       );
     const wanted = named[i]?.name ?? '';
     if (wanted !== '' && !readable.has(wanted)) {
-      refuse(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+      reject(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
       continue;
     }
     if (known === undefined) {
-      refuse(byId ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+      reject(byId ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
       continue;
     }
     const { name, id: topicId } = known;
     const partitions = topic.partitions.filter(({ partitionIndex }) => partitionExists(image, name, partitionIndex));
     for (const { partitionIndex } of topic.partitions) {
       if (partitionExists(image, name, partitionIndex)) continue;
-      answer.add(name, topicId, [{ partitionIndex, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }]);
+      builder.add(name, topicId, [{ partitionIndex, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }]);
     }
     if (partitions.length > 0) admitted.push({ name, topicId, partitions });
   }
-  return { admitted, answer };
+  return { admitted, builder };
 }
 
 /**
@@ -79,7 +79,7 @@ export async function committed(
 }
 
 /** Builds a response with one entry per topic, rejected partitions first. */
-class CommitAnswer {
+class CommitResponseBuilder {
   readonly topics: { name: string; topicId: Uuid; partitions: PartitionCode[] }[] = [];
   readonly #byId: boolean;
   readonly #index = new Map<string, PartitionCode[]>();

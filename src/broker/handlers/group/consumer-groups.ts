@@ -12,7 +12,7 @@ import {
   consumerGroupHeartbeatResponse,
 } from '../../../protocol/messages/consumer-group-heartbeat.ts';
 import { allowedTopics } from '../../../security/authorizer/allowed-topics.ts';
-import { describeAllowedGroups } from './described-groups.ts';
+import { describeAllowedGroups } from './describe-authorization.ts';
 import {
   authorizeGroup,
   authorizeTopics,
@@ -39,8 +39,8 @@ export function consumerGroupHeartbeatRow(deps: GroupHandlerDeps): ApiRow {
             topics.map((name) => ({ name })),
           ),
       };
-      const answer = await deps.coordinator.consumers.heartbeat(requester, request);
-      return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, ...answer };
+      const result = await deps.coordinator.consumers.heartbeat(requester, request);
+      return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, ...result };
     },
     errorResponse: (_request, errorCode, errorMessage) => {
       return { throttleTimeMs: 0, errorCode, errorMessage, memberEpoch: 0, heartbeatIntervalMs: 0 };

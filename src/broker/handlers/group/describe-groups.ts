@@ -3,7 +3,7 @@ import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { describeGroupsRequest, describeGroupsResponse } from '../../../protocol/messages/describe-groups.ts';
 import { Operation, ResourceType } from '../../../security/authorizer/acl.ts';
-import { OPERATIONS_NOT_ASKED } from '../../authorized-operations.ts';
+import { OPERATIONS_NOT_REQUESTED } from '../../authorized-operations.ts';
 import type { GroupHandlerDeps } from './group-handler-deps.ts';
 
 export function describeGroupsRow({ authorization, coordinator }: GroupHandlerDeps): ApiRow {
@@ -28,10 +28,10 @@ export function describeGroupsRow({ authorization, coordinator }: GroupHandlerDe
           authorizedOperations:
             includeAuthorizedOperations && group.errorCode === ErrorCode.NONE
               ? operations(group.groupId)
-              : OPERATIONS_NOT_ASKED,
+              : OPERATIONS_NOT_REQUESTED,
         }));
-      const refused = groups.filter((groupId) => !described.has(groupId));
-      return { groups: [...refused.map((id) => failedGroup(id, ErrorCode.GROUP_AUTHORIZATION_FAILED)), ...known] };
+      const rejected = groups.filter((groupId) => !described.has(groupId));
+      return { groups: [...rejected.map((id) => failedGroup(id, ErrorCode.GROUP_AUTHORIZATION_FAILED)), ...known] };
     },
     errorResponse: (request, errorCode) => ({
       groups: request.groups.map((groupId) => failedGroup(groupId, errorCode)),

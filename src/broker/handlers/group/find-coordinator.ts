@@ -16,7 +16,7 @@ import {
 import type { Encodable } from '../../../protocol/schema.ts';
 import { Operation, ResourceType } from '../../../security/authorizer/acl.ts';
 import { refusalMessage } from '../../../security/authorizer/refusals.ts';
-import { endpointOf, partitionAnswer } from '../../cluster-nodes.ts';
+import { endpointOf, partitionResponse } from '../../cluster-nodes.ts';
 import type { GroupHandlerDeps } from './group-handler-deps.ts';
 
 type Response = Encodable<typeof findCoordinatorResponse>;
@@ -45,7 +45,7 @@ export function findCoordinatorRow(deps: GroupHandlerDeps): ApiRow {
     response: findCoordinatorResponse,
     handle: (request, context) => handleFindCoordinator(deps, request, context),
     errorResponse: (request, code, message, context) =>
-      shaped(request, context.apiVersion, () => notFound(code, message ?? errorName(code))),
+      toResponse(request, context.apiVersion, () => notFound(code, message ?? errorName(code))),
   });
 }
 
@@ -55,22 +55,22 @@ function handleFindCoordinator(
   context: RequestContext,
 ): Response | Promise<Response> {
   const internal = INTERNAL_TOPICS.find(({ keyType }) => keyType === request.keyType);
-  const answer = () =>
-    shaped(request, context.apiVersion, (key) => {
-      const refusal = coordinatorRefusal(deps, context, request.keyType, key);
-      if (refusal !== ErrorCode.NONE) return notFound(refusal, null);
+  const buildResponse = () =>
+    toResponse(request, context.apiVersion, (key) => {
+      const rejection = authorizeKey(deps, context, request.keyType, key);
+      if (rejection !== ErrorCode.NONE) return notFound(rejection, null);
       if (internal === undefined) return notFound(ErrorCode.INVALID_REQUEST, null);
       return findOn(deps.image(), internal, key, context.listenerName);
     });
-  const first = answer();
+  const first = buildResponse();
   if (internal === undefined || deps.image().topics.byName(internal.name) !== undefined) return first;
   const found = 'coordinators' in first ? (first.coordinators ?? []) : [first];
   // A client that is not authorized to describe any of its keys does not trigger topic creation.
   if (!found.some(({ errorCode }) => errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE)) return first;
-  return deps.createInternalTopic(internal.name).then(answer);
+  return deps.createInternalTopic(internal.name).then(buildResponse);
 }
 
-function shaped(request: FindCoordinatorRequest, apiVersion: number, find: (key: string) => Found): Response {
+function toResponse(request: FindCoordinatorRequest, apiVersion: number, find: (key: string) => Found): Response {
   if (apiVersion < BATCHED_FROM) {
     const found = find(request.key);
     const message = found.errorMessage ?? refusalMessage(found.errorCode) ?? errorName(found.errorCode);
@@ -85,7 +85,7 @@ function shaped(request: FindCoordinatorRequest, apiVersion: number, find: (key:
 }
 
 /** Returns NONE if the client is authorized to look up the key's coordinator, otherwise an error code. */
-function coordinatorRefusal(
+function authorizeKey(
   { authorization }: GroupHandlerDeps,
   context: RequestContext,
   keyType: number,
@@ -109,11 +109,11 @@ function findOn(image: MetadataImage, internal: InternalTopic, key: string, list
   const topic = image.topics.byName(internal.name);
   if (topic === undefined) return notFound(ErrorCode.COORDINATOR_NOT_AVAILABLE, null);
   const partition = topic.partitions[internal.partitionFor(key, topic.partitions.length)];
-  const leaderId = partition === undefined ? -1 : partitionAnswer(image, partition, listenerName).leaderId;
-  return brokerAnswer(image, leaderId, listenerName);
+  const leaderId = partition === undefined ? -1 : partitionResponse(image, partition, listenerName).leaderId;
+  return coordinatorAt(image, leaderId, listenerName);
 }
 
-function brokerAnswer(image: MetadataImage, nodeId: number, listenerName: string): Found {
+function coordinatorAt(image: MetadataImage, nodeId: number, listenerName: string): Found {
   const broker = image.brokers.get(nodeId);
   const endpoint = broker === undefined ? undefined : endpointOf(broker, listenerName);
   if (endpoint === undefined) return notFound(ErrorCode.COORDINATOR_NOT_AVAILABLE, null);

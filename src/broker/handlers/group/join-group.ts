@@ -6,7 +6,7 @@ import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { type JoinGroupRequest, joinGroupRequest, joinGroupResponse } from '../../../protocol/messages/join-group.ts';
 import type { Encodable } from '../../../protocol/schema.ts';
 import { authorizeGroup, type GroupHandlerDeps, requesterOf } from './group-handler-deps.ts';
-import { whileConnected } from './waiting-request.ts';
+import { whileConnected } from './while-connected.ts';
 
 /** The first version that encodes a missing protocol as null instead of an empty string. */
 const NULL_PROTOCOL_FROM = 7;
@@ -19,9 +19,9 @@ export function joinGroupRow(deps: GroupHandlerDeps): ApiRow {
       const { apiVersion } = context;
       authorizeGroup(deps, context, 'READ', request.groupId);
       const result = deps.coordinator.joinGroup(requesterOf(context), toJoin(request, apiVersion));
-      return whileConnected(context, result, (joined) => shaped(joined, apiVersion));
+      return whileConnected(context, result, (joined) => toResponse(joined, apiVersion));
     },
-    errorResponse: (_request, code, _message, context) => shaped(joinError(code), context.apiVersion),
+    errorResponse: (_request, code, _message, context) => toResponse(joinError(code), context.apiVersion),
   });
 }
 
@@ -40,7 +40,7 @@ function toJoin(request: JoinGroupRequest, apiVersion: number): Join {
   };
 }
 
-function shaped(result: JoinResult, apiVersion: number): Encodable<typeof joinGroupResponse> {
+function toResponse(result: JoinResult, apiVersion: number): Encodable<typeof joinGroupResponse> {
   const name = result.protocolName ?? '';
   return { ...result, protocolName: name === '' && apiVersion >= NULL_PROTOCOL_FROM ? null : name };
 }

@@ -19,14 +19,14 @@ export function leaveGroupRow(deps: GroupHandlerDeps): ApiRow {
       authorizeGroup(deps, context, 'READ', request.groupId);
       const single = { memberId: request.memberId, groupInstanceId: null, reason: null };
       const members = apiVersion < BATCHED_FROM ? [single] : request.members;
-      return shaped(await deps.coordinator.leaveGroup(request.groupId, members), apiVersion);
+      return toResponse(await deps.coordinator.leaveGroup(request.groupId, members), apiVersion);
     },
     errorResponse: (_request, errorCode) => ({ errorCode }),
   });
 }
 
 /** Before version 3, the response has a single error code, that of the only member. */
-function shaped({ errorCode, members }: LeaveResult, apiVersion: number): Encodable<typeof leaveGroupResponse> {
+function toResponse({ errorCode, members }: LeaveResult, apiVersion: number): Encodable<typeof leaveGroupResponse> {
   if (apiVersion >= BATCHED_FROM || errorCode !== ErrorCode.NONE)
     return { errorCode, members: apiVersion >= BATCHED_FROM ? members : [] };
   return { errorCode: members[0]?.errorCode ?? ErrorCode.NONE };

@@ -35,7 +35,7 @@ async function commit(
 ): Promise<Response> {
   const { apiVersion } = context;
   authorizeGroup(deps, context, 'READ', request.groupId);
-  const { admitted, answer } = admitCommits(deps, context, request.topics, apiVersion >= TOPIC_IDS_FROM);
+  const { admitted, builder } = admitCommits(deps, context, request.topics, apiVersion >= TOPIC_IDS_FROM);
   if (admitted.length > 0) {
     const committing = deps.coordinator.commitOffsets(apiVersion, {
       groupId: request.groupId,
@@ -46,7 +46,7 @@ async function commit(
       topics: admitted,
     });
     const results = await committed(committing, admitted);
-    for (const { name, topicId, partitions } of results) answer.add(name, topicId, partitions);
+    for (const { name, topicId, partitions } of results) builder.add(name, topicId, partitions);
   }
-  return { topics: answer.topics };
+  return { topics: builder.topics };
 }

@@ -31,14 +31,14 @@ async function deleteOffsets(
   authorizeGroup(deps, context, 'DELETE', request.groupId);
   const readable = allowedTopics(deps.authorization, context, 'READ', request.topics);
   const image = deps.image();
-  const asked: { name: string; partitions: number[] }[] = [];
-  const answers = new Map<string, PartitionCode[]>();
+  const requested: { name: string; partitions: number[] }[] = [];
+  const results = new Map<string, PartitionCode[]>();
   for (const { name, partitions } of request.topics) {
     const indexes = partitions.map(({ partitionIndex }) => partitionIndex);
     if (!readable.has(name)) {
       const errorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
       add(
-        answers,
+        results,
         name,
         indexes.map((partitionIndex) => ({ partitionIndex, errorCode })),
       );
@@ -46,26 +46,26 @@ async function deleteOffsets(
     }
     const unknown = indexes.filter((index) => !partitionExists(image, name, index));
     add(
-      answers,
+      results,
       name,
       unknown.map((partitionIndex) => ({ partitionIndex, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION })),
     );
     const known = indexes.filter((index) => partitionExists(image, name, index));
-    if (known.length > 0) asked.push({ name, partitions: known });
+    if (known.length > 0) requested.push({ name, partitions: known });
   }
   // Call the coordinator even if there is nothing to delete, because a group-level error takes precedence.
-  for (const { name, partitions } of await deps.coordinator.deleteOffsets(request.groupId, asked)) {
-    add(answers, name, partitions);
+  for (const { name, partitions } of await deps.coordinator.deleteOffsets(request.groupId, requested)) {
+    add(results, name, partitions);
   }
   return {
     errorCode: ErrorCode.NONE,
     throttleTimeMs: 0,
-    topics: Array.from(answers, ([name, partitions]) => ({ name, partitions })),
+    topics: Array.from(results, ([name, partitions]) => ({ name, partitions })),
   };
 }
 
-function add(answers: Map<string, PartitionCode[]>, name: string, partitions: readonly PartitionCode[]): void {
-  const existing = answers.get(name);
-  if (existing === undefined) answers.set(name, [...partitions]);
+function add(results: Map<string, PartitionCode[]>, name: string, partitions: readonly PartitionCode[]): void {
+  const existing = results.get(name);
+  if (existing === undefined) results.set(name, [...partitions]);
   else existing.push(...partitions);
 }

@@ -28,7 +28,7 @@ const GROUP_ERROR_FROM = 2;
 const SEVERAL_GROUPS_FROM = 8;
 const TOPIC_IDS_FROM = 10;
 
-interface Ask {
+interface GroupQuery {
   readonly groupId: string;
   /** Null requests all topics. */
   readonly topics: readonly FetchTopic[] | null;
@@ -48,19 +48,19 @@ export function offsetFetchRow(deps: GroupHandlerDeps): ApiRow {
     response: offsetFetchResponse,
     handle: async (request, context) => {
       const { apiVersion } = context;
-      const asks = asksOf(request, apiVersion);
-      const groups = await Promise.all(asks.map((ask) => fetchGroup(deps, ask, context, request.requireStable)));
-      return shaped(groups, apiVersion);
+      const queries = queriesOf(request, apiVersion);
+      const groups = await Promise.all(queries.map((query) => fetchGroup(deps, query, context, request.requireStable)));
+      return toResponse(groups, apiVersion);
     },
     errorResponse: (request, code, _message, { apiVersion }) =>
-      shaped(
-        asksOf(request, apiVersion).map((ask) => groupError(ask, code, apiVersion)),
+      toResponse(
+        queriesOf(request, apiVersion).map((query) => groupError(query, code, apiVersion)),
         apiVersion,
       ),
   });
 }
 
-function asksOf(request: OffsetFetchRequest, apiVersion: number): Ask[] {
+function queriesOf(request: OffsetFetchRequest, apiVersion: number): GroupQuery[] {
   if (apiVersion >= SEVERAL_GROUPS_FROM) {
     return request.groups.map(({ groupId, topics, memberId, memberEpoch }) => {
       return { groupId, topics, member: { memberId, memberEpoch } };
@@ -72,31 +72,31 @@ function asksOf(request: OffsetFetchRequest, apiVersion: number): Ask[] {
 
 async function fetchGroup(
   deps: GroupHandlerDeps,
-  ask: Ask,
+  query: GroupQuery,
   context: RequestContext,
   requireStable: boolean,
 ): Promise<Fetched> {
   const { apiVersion } = context;
   const { authorization } = deps;
-  const { groupId } = ask;
+  const { groupId } = query;
   if (!authorization.authorize(context, Operation.DESCRIBE, ResourceType.GROUP, groupId)) {
-    return groupError(ask, ErrorCode.GROUP_AUTHORIZATION_FAILED, apiVersion);
+    return groupError(query, ErrorCode.GROUP_AUTHORIZATION_FAILED, apiVersion);
   }
   const image = deps.image();
   const byId = apiVersion >= TOPIC_IDS_FROM;
-  const { known, unknown } = byId ? namedTopics(image, ask.topics) : { known: ask.topics, unknown: [] };
+  const { known, unknown } = byId ? namedTopics(image, query.topics) : { known: query.topics, unknown: [] };
   const described = allowedTopics(authorization, context, 'DESCRIBE', known ?? []);
   const wanted = known?.filter(({ name }) => described.has(name)) ?? null;
-  const refused = known?.filter(({ name }) => !described.has(name)) ?? [];
+  const rejected = known?.filter(({ name }) => !described.has(name)) ?? [];
   try {
-    const fetched = await deps.coordinator.fetchOffsets(groupId, wanted, requireStable, ask.member);
+    const fetched = await deps.coordinator.fetchOffsets(groupId, wanted, requireStable, query.member);
     const topics = wanted === null ? describedOnly(authorization, context, fetched) : fetched;
     const identified = byId && wanted === null ? withIds(image, topics) : topics;
-    const failures = refused.map((topic) => failed(topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
+    const failures = rejected.map((topic) => failed(topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
     return { groupId, errorCode: ErrorCode.NONE, topics: [...identified, ...unknown, ...failures] };
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error;
-    return groupError(ask, fetchError(error.code, requireStable), apiVersion);
+    return groupError(query, fetchError(error.code, requireStable), apiVersion);
   }
 }
 
@@ -112,8 +112,8 @@ function describedOnly(
 
 /** Consumers before 3.9 do not handle these two errors. NOT_COORDINATOR makes them find the coordinator and retry. */
 function fetchError(code: number, requireStable: boolean): number {
-  const isOfTheLog = code === ErrorCode.COORDINATOR_NOT_AVAILABLE || code === ErrorCode.REQUEST_TIMED_OUT;
-  return requireStable && isOfTheLog ? ErrorCode.NOT_COORDINATOR : code;
+  const isLogError = code === ErrorCode.COORDINATOR_NOT_AVAILABLE || code === ErrorCode.REQUEST_TIMED_OUT;
+  return requireStable && isLogError ? ErrorCode.NOT_COORDINATOR : code;
 }
 
 function namedTopics(image: MetadataImage, topics: readonly FetchTopic[] | null) {
@@ -135,7 +135,7 @@ function withIds(image: MetadataImage, topics: readonly FetchedTopic[]): Fetched
   });
 }
 
-function groupError({ groupId, topics }: Ask, errorCode: number, apiVersion: number): Fetched {
+function groupError({ groupId, topics }: GroupQuery, errorCode: number, apiVersion: number): Fetched {
   if (apiVersion >= GROUP_ERROR_FROM) return { groupId, errorCode, topics: [] };
   return { groupId, errorCode: ErrorCode.NONE, topics: (topics ?? []).map((topic) => failed(topic, errorCode)) };
 }
@@ -154,7 +154,7 @@ function failed({ name, topicId, partitionIndexes }: FetchTopic, errorCode: numb
   };
 }
 
-function shaped(groups: readonly Fetched[], apiVersion: number): Response {
+function toResponse(groups: readonly Fetched[], apiVersion: number): Response {
   if (apiVersion >= SEVERAL_GROUPS_FROM) return { groups };
   const [group] = groups;
   return {

@@ -26,31 +26,31 @@ import { authorizeGroup, type GroupHandlerDeps, requireFeature } from './group-h
 type DescribedGroup = Encodable<typeof describeShareGroupOffsetsResponse>['groups'][number];
 type DescribedTopic = DescribedGroup['topics'][number];
 type DescribedPartition = DescribedTopic['partitions'][number];
-type AskedGroup = DescribeShareGroupOffsetsRequest['groups'][number];
+type RequestedGroup = DescribeShareGroupOffsetsRequest['groups'][number];
 
-interface Refusal {
+interface ErrorFields {
   readonly errorCode: number;
   readonly errorMessage: string | null;
 }
 
 const GROUPS = 'Share groups';
 
-const NO_REFUSAL: Refusal = { errorCode: ErrorCode.NONE, errorMessage: null };
-const NOT_ALLOWED: Refusal = {
+const NO_ERROR: ErrorFields = { errorCode: ErrorCode.NONE, errorMessage: null };
+const NOT_ALLOWED: ErrorFields = {
   errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
   errorMessage: 'Topic authorization failed.',
 };
-const UNKNOWN: Refusal = {
+const UNKNOWN: ErrorFields = {
   errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   errorMessage: 'This server does not host this topic-partition.',
 };
-const NOTHING_TO_DELETE: Refusal = {
+const NOTHING_TO_DELETE: ErrorFields = {
   errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   errorMessage: 'There is no offset information to delete.',
 };
-const NOT_BEGUN: ShareOffset = { startOffset: -1, leaderEpoch: 0, lag: -1 };
+const NO_SHARE_OFFSET: ShareOffset = { startOffset: -1, leaderEpoch: 0, lag: -1 };
 
-const refusalOf = ({ code, message }: KafkaError): Refusal => ({ errorCode: code, errorMessage: message });
+const errorFieldsOf = ({ code, message }: KafkaError): ErrorFields => ({ errorCode: code, errorMessage: message });
 
 export function describeShareGroupOffsetsRow(deps: GroupHandlerDeps): ApiRow {
   return apiRow({
@@ -66,15 +66,15 @@ export function describeShareGroupOffsetsRow(deps: GroupHandlerDeps): ApiRow {
         groups,
         ({ groupId }) => groupId,
       );
-      const describe = async (group: AskedGroup): Promise<DescribedGroup> => {
+      const describe = async (group: RequestedGroup): Promise<DescribedGroup> => {
         const { groupId } = group;
-        const refused = { groupId, topics: [], errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED, errorMessage: null };
-        if (!allowed.has(groupId)) return refused;
+        const rejected = { groupId, topics: [], errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED, errorMessage: null };
+        if (!allowed.has(groupId)) return rejected;
         try {
-          return { groupId, topics: await describeTopics(deps, context, group), ...NO_REFUSAL };
+          return { groupId, topics: await describeTopics(deps, context, group), ...NO_ERROR };
         } catch (error) {
           if (!(error instanceof KafkaError)) throw error;
-          return { ...refused, ...refusalOf(error) };
+          return { ...rejected, ...errorFieldsOf(error) };
         }
       };
       return { throttleTimeMs: 0, groups: await Promise.all(groups.map(describe)) };
@@ -90,37 +90,37 @@ export function describeShareGroupOffsetsRow(deps: GroupHandlerDeps): ApiRow {
 async function describeTopics(
   { authorization, coordinator, image }: GroupHandlerDeps,
   context: RequestContext,
-  { groupId, topics }: AskedGroup,
+  { groupId, topics }: RequestedGroup,
 ): Promise<DescribedTopic[]> {
   const existing = image().topics;
-  const asked =
+  const requested =
     topics?.map(({ topicName, partitions }) => ({ name: topicName, partitions: new Set(partitions) })) ??
     Array.from(coordinator.shares.partitionsOf(groupId), ([topicId, partitions]) => {
       return { name: existing.byId(topicId)?.name ?? '', partitions };
     }).filter(({ name }) => name !== '');
-  const described = allowedTopics(authorization, context, 'DESCRIBE', asked);
+  const described = allowedTopics(authorization, context, 'DESCRIBE', requested);
   const known = new Map<Uuid, ReadonlySet<number>>();
-  for (const { name, partitions } of asked) {
+  for (const { name, partitions } of requested) {
     const topic = existing.byName(name);
     if (topic !== undefined && described.has(name)) known.set(topic.id, partitions);
   }
   const { answers, errors } = await coordinator.shares.offsets.describe(groupId, known);
-  return asked
+  return requested
     .filter(({ name }) => topics !== null || described.has(name))
     .map(({ name, partitions }) => {
       const topicId = described.has(name) ? (existing.byName(name)?.id ?? ZERO_UUID) : ZERO_UUID;
       const describePartition = (partitionIndex: number): DescribedPartition => {
-        const offset = answers.get(topicId)?.get(partitionIndex) ?? NOT_BEGUN;
+        const offset = answers.get(topicId)?.get(partitionIndex) ?? NO_SHARE_OFFSET;
         const error = errors.get(topicId)?.get(partitionIndex);
         if (!described.has(name)) return { partitionIndex, ...offset, ...NOT_ALLOWED };
-        return { partitionIndex, ...offset, ...(error === undefined ? NO_REFUSAL : refusalOf(error)) };
+        return { partitionIndex, ...offset, ...(error === undefined ? NO_ERROR : errorFieldsOf(error)) };
       };
       return { topicName: name, topicId, partitions: Array.from(partitions, describePartition) };
     });
 }
 
 /** Builds the response to an offset change that is rejected as a whole. */
-function refusedChange(_request: unknown, errorCode: number, errorMessage: string | null) {
+function rejectedChange(_request: unknown, errorCode: number, errorMessage: string | null) {
   return { throttleTimeMs: 0, errorCode, errorMessage, responses: [] };
 }
 
@@ -142,15 +142,15 @@ export function alterShareGroupOffsetsRow(deps: GroupHandlerDeps): ApiRow {
           offsets.set(topic.id, new Map(known.map(({ partitionIndex, startOffset }) => [partitionIndex, startOffset])));
       }
       const { errors } = await deps.coordinator.shares.offsets.alter(groupId, offsets);
-      const resultOf = (name: string, topicId: Uuid, partitionIndex: number): Refusal => {
+      const resultOf = (name: string, topicId: Uuid, partitionIndex: number): ErrorFields => {
         if (!readable.has(name)) return NOT_ALLOWED;
         if (offsets.get(topicId)?.has(partitionIndex) !== true) return UNKNOWN;
         const error = errors.get(topicId)?.get(partitionIndex);
-        return error === undefined ? NO_REFUSAL : refusalOf(error);
+        return error === undefined ? NO_ERROR : errorFieldsOf(error);
       };
       return {
         throttleTimeMs: 0,
-        ...NO_REFUSAL,
+        ...NO_ERROR,
         responses: named.map(({ name, partitions }) => {
           const topicId = existing.byName(name)?.id ?? ZERO_UUID;
           return {
@@ -163,7 +163,7 @@ export function alterShareGroupOffsetsRow(deps: GroupHandlerDeps): ApiRow {
         }),
       };
     },
-    errorResponse: refusedChange,
+    errorResponse: rejectedChange,
   });
 }
 
@@ -184,7 +184,7 @@ export function deleteShareGroupOffsetsRow(deps: GroupHandlerDeps): ApiRow {
         }),
       );
       const codes = await deps.coordinator.shares.offsets.delete(groupId, [...ids.values()]);
-      const resultOf = (name: string): Refusal => {
+      const resultOf = (name: string): ErrorFields => {
         if (!readable.has(name)) return NOT_ALLOWED;
         const topicId = ids.get(name);
         if (topicId === undefined) return UNKNOWN;
@@ -193,7 +193,7 @@ export function deleteShareGroupOffsetsRow(deps: GroupHandlerDeps): ApiRow {
       };
       return {
         throttleTimeMs: 0,
-        ...NO_REFUSAL,
+        ...NO_ERROR,
         responses: names.map(({ name }) => {
           const result = resultOf(name);
           const topicId = result.errorCode === ErrorCode.NONE ? (ids.get(name) ?? ZERO_UUID) : ZERO_UUID;
@@ -201,6 +201,6 @@ export function deleteShareGroupOffsetsRow(deps: GroupHandlerDeps): ApiRow {
         }),
       };
     },
-    errorResponse: refusedChange,
+    errorResponse: rejectedChange,
   });
 }

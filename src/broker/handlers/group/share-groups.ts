@@ -11,7 +11,7 @@ import {
   shareGroupHeartbeatRequest,
   shareGroupHeartbeatResponse,
 } from '../../../protocol/messages/share-group-heartbeat.ts';
-import { describeAllowedGroups } from './described-groups.ts';
+import { describeAllowedGroups } from './describe-authorization.ts';
 import {
   authorizeGroup,
   authorizeTopics,
@@ -28,8 +28,8 @@ export function shareGroupHeartbeatRow(deps: GroupHandlerDeps): ApiRow {
       requireFeature(deps, SHARE_VERSION, 'Share groups');
       authorizeGroup(deps, context, 'READ', request.groupId);
       authorizeTopics(deps, context, request.subscribedTopicNames ?? []);
-      const answer = await deps.coordinator.shares.heartbeat(requesterOf(context), request);
-      return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, ...answer };
+      const result = await deps.coordinator.shares.heartbeat(requesterOf(context), request);
+      return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, ...result };
     },
     errorResponse: (_request, errorCode, errorMessage) => {
       return { throttleTimeMs: 0, errorCode, errorMessage, memberEpoch: 0, heartbeatIntervalMs: 0 };

@@ -28,7 +28,7 @@ import {
 import { topicNameProblem } from '../../../protocol/topic-name.ts';
 import { CLUSTER_NAME, Operation, ResourceType } from '../../../security/authorizer/acl.ts';
 import type { CreatableTopic } from '../../topics/create-topics.ts';
-import { describeAllowedGroups } from './described-groups.ts';
+import { describeAllowedGroups } from './describe-authorization.ts';
 import {
   authorizeGroup,
   authorizeTopics,
@@ -53,8 +53,8 @@ function heartbeatRow(deps: GroupHandlerDeps): ApiRow {
       const topics = namedTopics(request.topology);
       checkNames(topics);
       authorizeTopics(deps, context, topics);
-      const answer = await deps.coordinator.streams.heartbeat(requesterOf(context), request);
-      return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, ...withCreation(deps, context, answer) };
+      const result = await deps.coordinator.streams.heartbeat(requesterOf(context), request);
+      return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, ...withCreation(deps, context, result) };
     },
     errorResponse: (_request, errorCode, errorMessage) => ({
       ...{ throttleTimeMs: 0, errorCode, errorMessage: explanation(errorCode, errorMessage) },
@@ -72,14 +72,14 @@ function explanation(errorCode: number, errorMessage: string | null): string | n
 }
 
 function checkNames(topics: readonly string[]): void {
-  const refuse = (message: string) => {
+  const reject = (message: string) => {
     throw new KafkaError(ErrorCode.STREAMS_INVALID_TOPOLOGY, message);
   };
   const internal = topics.filter(isInternalTopic);
   if (internal.length > 0)
-    refuse(`Use of Kafka internal topics ${internal.join(',')} in a Kafka Streams topology is prohibited.`);
+    reject(`Use of Kafka internal topics ${internal.join(',')} in a Kafka Streams topology is prohibited.`);
   const invalid = topics.filter((name) => topicNameProblem(name) !== null);
-  if (invalid.length > 0) refuse(`Topic names ${invalid.join(',')} are not valid topic names.`);
+  if (invalid.length > 0) reject(`Topic names ${invalid.join(',')} are not valid topic names.`);
 }
 
 /** Starts creating the missing internal topics, and adds any creation problems to the response's status. */
@@ -89,10 +89,10 @@ function withCreation(
   { response, missingTopics, settledIntervalMs }: StreamsHeartbeatAnswer,
 ): StreamsHeartbeatAnswer['response'] {
   if (missingTopics.length === 0) return response;
-  const refused = uncreatable(deps, context, missingTopics);
+  const rejected = unauthorizedTopics(deps, context, missingTopics);
   const detail =
-    refused.length > 0
-      ? `Unauthorized to CREATE on topics ${refused.join(', ')}.`
+    rejected.length > 0
+      ? `Unauthorized to CREATE on topics ${rejected.join(', ')}.`
       : create(deps, context, missingTopics);
   if (detail === null) return response;
   const status = (response.status ?? []).map((one) =>
@@ -103,7 +103,7 @@ function withCreation(
   return { ...response, status, heartbeatIntervalMs: settledIntervalMs };
 }
 
-function uncreatable(
+function unauthorizedTopics(
   { authorization }: GroupHandlerDeps,
   context: RequestContext,
   topics: readonly InternalTopic[],

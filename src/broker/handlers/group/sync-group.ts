@@ -5,7 +5,7 @@ import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { syncGroupRequest, syncGroupResponse } from '../../../protocol/messages/sync-group.ts';
 import type { Encodable } from '../../../protocol/schema.ts';
 import { authorizeGroup, type GroupHandlerDeps } from './group-handler-deps.ts';
-import { whileConnected } from './waiting-request.ts';
+import { whileConnected } from './while-connected.ts';
 
 /** From this version on, a member sends the protocol that it expects the group to use (KIP-559). */
 const PROTOCOL_REQUIRED_FROM = 5;
@@ -17,18 +17,18 @@ export function syncGroupRow(deps: GroupHandlerDeps): ApiRow {
     handle: (request, context) => {
       const { protocolType, protocolName } = request;
       if (context.apiVersion >= PROTOCOL_REQUIRED_FROM && (protocolType === null || protocolName === null)) {
-        return shaped(syncError(ErrorCode.INCONSISTENT_GROUP_PROTOCOL));
+        return toResponse(syncError(ErrorCode.INCONSISTENT_GROUP_PROTOCOL));
       }
       authorizeGroup(deps, context, 'READ', request.groupId);
       const assignments = new Map(
         request.assignments.map(({ memberId, assignment }) => [memberId, Uint8Array.from(assignment)]),
       );
-      return whileConnected(context, deps.coordinator.syncGroup({ ...request, assignments }), shaped);
+      return whileConnected(context, deps.coordinator.syncGroup({ ...request, assignments }), toResponse);
     },
-    errorResponse: (_request, code) => shaped(syncError(code)),
+    errorResponse: (_request, code) => toResponse(syncError(code)),
   });
 }
 
-function shaped(result: SyncResult): Encodable<typeof syncGroupResponse> {
+function toResponse(result: SyncResult): Encodable<typeof syncGroupResponse> {
   return { ...result };
 }

@@ -53,8 +53,8 @@ async function commit(
   const { apiVersion } = context;
   authorizeTransactionalId(deps, context, request.transactionalId);
   authorizeGroup(deps, context, 'READ', request.groupId);
-  const { admitted, answer } = admitCommits(deps, context, request.topics, apiVersion >= TOPIC_IDS_FROM);
-  if (admitted.length === 0) return { throttleTimeMs: 0, topics: answer.topics };
+  const { admitted, builder } = admitCommits(deps, context, request.topics, apiVersion >= TOPIC_IDS_FROM);
+  if (admitted.length === 0) return { throttleTimeMs: 0, topics: builder.topics };
   const { transactionalId, producerId, producerEpoch } = request;
   const transaction = { transactionalId, producerId, producerEpoch };
   const committing = deps.coordinator.commitTransactionalOffsets(
@@ -70,6 +70,6 @@ async function commit(
     (partition) => deps.joinTransaction(transaction, partition, apiVersion),
   );
   const results = await committed(committing, admitted, (code) => knownError(code, apiVersion));
-  for (const { name, topicId, partitions } of results) answer.add(name, topicId, partitions);
-  return { throttleTimeMs: 0, topics: answer.topics };
+  for (const { name, topicId, partitions } of results) builder.add(name, topicId, partitions);
+  return { throttleTimeMs: 0, topics: builder.topics };
 }

@@ -8,7 +8,7 @@ import {
   shareAcknowledgeResponse,
 } from '../../../protocol/messages/share-acknowledge.ts';
 import type { Encodable } from '../../../protocol/schema.ts';
-import { CurrentLeaders, namesLeader } from '../../current-leaders.ts';
+import { CurrentLeaders, includesLeader } from '../../current-leaders.ts';
 import type { BrokerServices } from '../../services.ts';
 import { FINAL_EPOCH, INITIAL_EPOCH } from '../../share/share-sessions.ts';
 import { type AcknowledgementOutcome, acknowledgeAll } from './acknowledgements.ts';
@@ -61,10 +61,12 @@ async function handleShareAcknowledge(
 function named(services: BrokerServices, context: RequestContext, outcomes: readonly AcknowledgementOutcome[]) {
   const leaders = new CurrentLeaders(services, context.listenerName);
   const { topics } = services.image();
-  const answers = outcomes.map(({ topicId, partition: partitionIndex, errorCode, errorMessage }) => {
+  const results = outcomes.map(({ topicId, partition: partitionIndex, errorCode, errorMessage }) => {
     const name = topics.byId(topicId)?.name ?? '';
-    const currentLeader = namesLeader(errorCode) ? leaders.of(name, partitionIndex) : { leaderId: 0, leaderEpoch: 0 };
+    const currentLeader = includesLeader(errorCode)
+      ? leaders.of(name, partitionIndex)
+      : { leaderId: 0, leaderEpoch: 0 };
     return [topicId, { partitionIndex, errorCode, errorMessage, currentLeader }] as const;
   });
-  return { responses: byTopic(answers), nodeEndpoints: leaders.nodeEndpoints };
+  return { responses: byTopic(results), nodeEndpoints: leaders.nodeEndpoints };
 }

@@ -11,9 +11,8 @@ import {
   shareFetchResponse,
 } from '../../../protocol/messages/share-fetch.ts';
 import { EMPTY_BYTES, type Encodable } from '../../../protocol/schema.ts';
-import { CurrentLeaders, namesLeader } from '../../current-leaders.ts';
-import { answerRoom } from '../../fetch/answer-room.ts';
-import { maxBytesWithinQuota } from '../../fetch/fetch-quota.ts';
+import { CurrentLeaders, includesLeader } from '../../current-leaders.ts';
+import { maxBytesWithinQuota, maxResponseBytes } from '../../fetch/fetch-limits.ts';
 import type { BrokerServices } from '../../services.ts';
 import { fetchShared, type SharedRecords } from '../../share/share-fetch.ts';
 import type { SharePartition } from '../../share/share-partition.ts';
@@ -29,12 +28,12 @@ import { type AcknowledgementOutcome, acknowledgeAll } from './acknowledgements.
 import { byTopic, LedPartitions, namedPartitions, requesterOf, type ShareRequester } from './share-requests.ts';
 
 type Response = Encodable<typeof shareFetchResponse>;
-type PartitionAnswer = Response['responses'][number]['partitions'][number];
+type PartitionResponse = Response['responses'][number]['partitions'][number];
 
 /** `record_limit` of KIP-1206. */
 const RECORD_LIMIT = 1;
 
-interface ShareFetchJob {
+interface ShareFetchOperation {
   readonly services: BrokerServices;
   readonly context: RequestContext;
   readonly request: ShareFetchRequest;
@@ -69,16 +68,19 @@ async function handleShareFetch(
   const named = [...namedPartitions(request.topics, ({ partitionIndex }) => partitionIndex)];
   const session = await openSession({ services, context, request, requester }, named);
   const led = new LedPartitions(services, context, [...session.partitions.values(), ...named]);
-  const saying = named.filter((one) => one.named.acknowledgementBatches.length > 0);
-  const partitions = saying.map(({ named: { acknowledgementBatches: batches }, ...one }) => ({ ...one, batches }));
+  const acknowledged = named.filter((one) => one.named.acknowledgementBatches.length > 0);
+  const partitions = acknowledged.map(({ named: { acknowledgementBatches: batches }, ...one }) => ({
+    ...one,
+    batches,
+  }));
   const { isRenewAck, shareSessionEpoch } = request;
   const acknowledging = acknowledgeAll(services, led, { ...requester, partitions, isRenewAck });
   // A renewal does not fetch, because the renewed lock could expire while the member waits for more records.
   const isFetch = shareSessionEpoch !== FINAL_EPOCH && !isRenewAck;
-  const job = { services, context, request, requester, session, led };
-  const [outcomes, fetched] = await Promise.all([acknowledging, isFetch ? fetchRecords(job) : NOTHING]);
+  const operation = { services, context, request, requester, session, led };
+  const [outcomes, fetched] = await Promise.all([acknowledging, isFetch ? fetchRecords(operation) : NOTHING]);
   if (shareSessionEpoch === FINAL_EPOCH) void services.shares.leave(session);
-  return answer(job, outcomes, fetched);
+  return buildResponse(operation, outcomes, fetched);
 }
 
 function checkRenewal({ maxBytes, minBytes, maxRecords, maxWaitMs }: ShareFetchRequest): void {
@@ -92,7 +94,7 @@ function checkRenewal({ maxBytes, minBytes, maxRecords, maxWaitMs }: ShareFetchR
 type NamedPartition = TopicIdPartition & { readonly named: { readonly acknowledgementBatches: readonly unknown[] } };
 
 async function openSession(
-  { services, context, request, requester }: Omit<ShareFetchJob, 'session' | 'led'>,
+  { services, context, request, requester }: Omit<ShareFetchOperation, 'session' | 'led'>,
   named: readonly NamedPartition[],
 ): Promise<ShareSession> {
   const { shares, runtime } = services;
@@ -122,34 +124,34 @@ interface Fetched {
 
 const NOTHING: Fetched = { throttleTimeMs: 0, shared: [], refused: [] };
 
-async function fetchRecords(job: ShareFetchJob): Promise<Fetched> {
-  const { services, context, request, requester, session, led } = job;
+async function fetchRecords(operation: ShareFetchOperation): Promise<Fetched> {
+  const { services, context, request, requester, session, led } = operation;
   const open: SharePartition[] = [];
-  const refused: Fetched['refused'][number][] = [];
-  for (const one of inTurn([...session.partitions.values()], request.shareSessionEpoch)) {
+  const rejected: Fetched['refused'][number][] = [];
+  for (const one of rotated([...session.partitions.values()], request.shareSessionEpoch)) {
     const found = led.find(one);
-    if (typeof found === 'number') refused.push({ ...one, errorCode: found });
+    if (typeof found === 'number') rejected.push({ ...one, errorCode: found });
     else open.push(services.shares.open(requester.groupId, one, found));
   }
   const { maxRecords, batchSize, maxWaitMs, minBytes } = request;
   const allowed = Math.min(services.config.fetchMaxBytes, maxBytesWithinQuota(services, context));
-  const mostBytes = Math.min(request.maxBytes, allowed);
-  if (open.length === 0 || maxRecords <= 0 || mostBytes <= 0) return { ...NOTHING, refused };
-  const wish = {
+  const limitBytes = Math.min(request.maxBytes, allowed);
+  if (open.length === 0 || maxRecords <= 0 || limitBytes <= 0) return { ...NOTHING, refused: rejected };
+  const params = {
     ...{ memberId: requester.memberId, partitions: open, settings: services.shares.settings(requester.groupId) },
     ...{ maxRecords, batchSize, maxWaitMs, minBytes, isStrict: request.shareAcquireMode === RECORD_LIMIT },
     // Evaluated on each attempt, because the memory for responses may fill up while the member waits.
     get maxBytes() {
-      return Math.min(mostBytes, answerRoom(services, 'consumer'));
+      return Math.min(limitBytes, maxResponseBytes(services, 'consumer'));
     },
   };
   const { timers } = services.runtime;
-  const shared = await fetchShared(wish, { timers, onConnectionClosed: (run) => context.onConnectionClosed(run) });
-  return { ...withinQuota(services, context, shared), refused };
+  const shared = await fetchShared(params, { timers, onConnectionClosed: (run) => context.onConnectionClosed(run) });
+  return { ...withinQuota(services, context, shared), refused: rejected };
 }
 
 /** Rotates the partitions so that each request starts with a different one. */
-function inTurn<One>(all: readonly One[], epoch: number): readonly One[] {
+function rotated<One>(all: readonly One[], epoch: number): readonly One[] {
   const at = all.length === 0 ? 0 : epoch % all.length;
   return [...all.slice(at), ...all.slice(0, at)];
 }
@@ -165,41 +167,46 @@ function withinQuota(services: BrokerServices, context: RequestContext, shared: 
   return { throttleTimeMs, shared: [] };
 }
 
-function answer(
-  { services, context, requester }: ShareFetchJob,
+function buildResponse(
+  { services, context, requester }: ShareFetchOperation,
   outcomes: readonly AcknowledgementOutcome[],
-  { throttleTimeMs, shared, refused }: Fetched,
+  { throttleTimeMs, shared, refused: rejected }: Fetched,
 ): Response {
-  const answers = new Map<string, readonly [string, PartitionAnswer]>();
+  const responses = new Map<string, readonly [string, PartitionResponse]>();
   const leaders = new CurrentLeaders(services, context.listenerName);
   const { topics } = services.image();
-  const add = ({ topicId, partition }: TopicIdPartition, said: Partial<PartitionAnswer> & { errorCode: number }) => {
+  const add = (
+    { topicId, partition }: TopicIdPartition,
+    partitionData: Partial<PartitionResponse> & { errorCode: number },
+  ) => {
     const name = topics.byId(topicId)?.name ?? '';
-    const currentLeader = namesLeader(said.errorCode) ? leaders.of(name, partition) : NO_NEWS.currentLeader;
-    answers.set(keyOf({ topicId, partition }), [
+    const currentLeader = includesLeader(partitionData.errorCode)
+      ? leaders.of(name, partition)
+      : EMPTY_PARTITION.currentLeader;
+    responses.set(keyOf({ topicId, partition }), [
       topicId,
-      { ...NO_NEWS, partitionIndex: partition, currentLeader, ...said },
+      { ...EMPTY_PARTITION, partitionIndex: partition, currentLeader, ...partitionData },
     ]);
   };
-  for (const { errorCode, ...one } of refused) add(one, { errorCode });
+  for (const { errorCode, ...one } of rejected) add(one, { errorCode });
   for (const { from, errorCode, acquired, records } of shared) {
     from.partition.metrics.bytesOut += records?.sizeInBytes ?? 0;
     add(from.key, { errorCode, acquiredRecords: [...acquired], records: records ?? EMPTY_BYTES });
   }
   for (const { errorCode: acknowledgeErrorCode, errorMessage: acknowledgeErrorMessage, ...one } of outcomes) {
-    const [, said] = answers.get(keyOf(one)) ?? [];
-    add(one, { errorCode: ErrorCode.NONE, ...said, acknowledgeErrorCode, acknowledgeErrorMessage });
+    const [, partitionData] = responses.get(keyOf(one)) ?? [];
+    add(one, { errorCode: ErrorCode.NONE, ...partitionData, acknowledgeErrorCode, acknowledgeErrorMessage });
   }
   return {
     throttleTimeMs,
     errorCode: ErrorCode.NONE,
     acquisitionLockTimeoutMs: services.shares.settings(requester.groupId).lockDurationMs,
-    responses: byTopic(answers.values()),
+    responses: byTopic(responses.values()),
     nodeEndpoints: leaders.nodeEndpoints,
   };
 }
 
-const NO_NEWS = {
+const EMPTY_PARTITION = {
   errorMessage: null,
   acknowledgeErrorCode: ErrorCode.NONE,
   acknowledgeErrorMessage: null,

@@ -66,8 +66,8 @@ export class LedPartitions {
     if (topic.partitions[partition] === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     const hosted = replicas.get(topic.name, partition);
     if (hosted === undefined) return absentPartitionError(topic.name, partition);
-    const refused = hosted.checkLeader(-1);
-    return refused === ErrorCode.NONE ? hosted : refused;
+    const rejected = hosted.checkLeader(-1);
+    return rejected === ErrorCode.NONE ? hosted : rejected;
   }
 }
 
@@ -84,11 +84,11 @@ export function* namedPartitions<Named>(topics: readonly NamedTopic<Named>[], id
 }
 
 /** Groups partition responses by topic, in insertion order. */
-export function byTopic<Answer>(answers: Iterable<readonly [string, Answer]>) {
-  const topics = new Map<string, { readonly topicId: string; readonly partitions: Answer[] }>();
-  for (const [topicId, answer] of answers) {
+export function byTopic<Result>(results: Iterable<readonly [string, Result]>) {
+  const topics = new Map<string, { readonly topicId: string; readonly partitions: Result[] }>();
+  for (const [topicId, result] of results) {
     const topic = topics.get(topicId) ?? { topicId, partitions: [] };
-    topic.partitions.push(answer);
+    topic.partitions.push(result);
     topics.set(topicId, topic);
   }
   return [...topics.values()];

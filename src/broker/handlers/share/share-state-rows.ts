@@ -64,10 +64,10 @@ interface Outcome {
   readonly errorMessage: string | null;
 }
 
-interface StateApi<Partition, Answer> {
-  readonly ask: (coordinator: SharePersister, key: SharePartitionKey, partition: Partition) => Promise<Answer>;
+interface StateApi<Partition, Result> {
+  readonly ask: (coordinator: SharePersister, key: SharePartitionKey, partition: Partition) => Promise<Result>;
   /** The response fields of a rejected partition. */
-  readonly nothing: Answer;
+  readonly nothing: Result;
   /** Names the operation in messages for coordinator errors. */
   readonly purpose: string;
 }
@@ -83,7 +83,7 @@ export function shareStateRows(deps: ShareStateDeps): ApiRow[] {
     apiRow({
       request: initializeShareGroupStateRequest,
       response: initializeShareGroupStateResponse,
-      ...answering(deps, {
+      ...stateHandlers(deps, {
         ask: (coordinator, key, initial: Initial) => coordinator.initialize(key, initial),
         nothing: undefined,
         purpose: 'initialize share group state',
@@ -92,7 +92,7 @@ export function shareStateRows(deps: ShareStateDeps): ApiRow[] {
     apiRow({
       request: readShareGroupStateRequest,
       response: readShareGroupStateResponse,
-      ...answering(deps, {
+      ...stateHandlers(deps, {
         ask: (coordinator, key, { leaderEpoch }: OfLeader) => coordinator.read(key, leaderEpoch),
         nothing: NO_STATE,
         purpose: 'read share group state',
@@ -101,7 +101,7 @@ export function shareStateRows(deps: ShareStateDeps): ApiRow[] {
     apiRow({
       request: writeShareGroupStateRequest,
       response: writeShareGroupStateResponse,
-      ...answering(deps, {
+      ...stateHandlers(deps, {
         ask: (coordinator, key, change: ShareStateChange & { readonly partition: number }) =>
           coordinator.write(key, change),
         nothing: undefined,
@@ -111,7 +111,7 @@ export function shareStateRows(deps: ShareStateDeps): ApiRow[] {
     apiRow({
       request: deleteShareGroupStateRequest,
       response: deleteShareGroupStateResponse,
-      ...answering(deps, {
+      ...stateHandlers(deps, {
         ask: (coordinator, key, _partition: { readonly partition: number }) => coordinator.delete(key),
         nothing: undefined,
         purpose: 'delete share group state',
@@ -120,7 +120,7 @@ export function shareStateRows(deps: ShareStateDeps): ApiRow[] {
     apiRow({
       request: readShareGroupStateSummaryRequest,
       response: readShareGroupStateSummaryResponse,
-      ...answering(deps, {
+      ...stateHandlers(deps, {
         ask: (coordinator, key, { leaderEpoch }: OfLeader) => coordinator.summarize(key, leaderEpoch),
         nothing: NO_SUMMARY,
         purpose: 'read share group state summary',
@@ -129,21 +129,21 @@ export function shareStateRows(deps: ShareStateDeps): ApiRow[] {
   ];
 }
 
-function answering<Partition extends { readonly partition: number }, Answer>(
+function stateHandlers<Partition extends { readonly partition: number }, Result>(
   { coordinator, authorization }: ShareStateDeps,
-  { ask, nothing, purpose }: StateApi<Partition, Answer>,
+  { ask, nothing, purpose }: StateApi<Partition, Result>,
 ) {
-  const refused = (partition: number, errorCode: number, errorMessage: string | null): Answer & Outcome => {
+  const rejected = (partition: number, errorCode: number, errorMessage: string | null): Result & Outcome => {
     return { ...nothing, partition, errorCode, errorMessage };
   };
-  const answer = async (key: SharePartitionKey, of: Partition): Promise<Answer & Outcome> => {
+  const handlePartition = async (key: SharePartitionKey, of: Partition): Promise<Result & Outcome> => {
     const { partition } = of;
     try {
       return { ...(await ask(coordinator, key, of)), partition, errorCode: ErrorCode.NONE, errorMessage: null };
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;
       const isAboutState = !COORDINATOR_ERRORS.has(error.code);
-      return refused(partition, error.code, isAboutState ? error.message : `Unable to ${purpose}: ${error.message}`);
+      return rejected(partition, error.code, isAboutState ? error.message : `Unable to ${purpose}: ${error.message}`);
     }
   };
   return {
@@ -153,8 +153,8 @@ function answering<Partition extends { readonly partition: number }, Answer>(
       // As in Kafka, a request with no group id, or with a topic that has no partitions, gets empty results.
       if (groupId === '' || topics.some(({ partitions }) => partitions.length === 0)) return { results: [] };
       const results = topics.map(async ({ topicId, partitions }) => {
-        const answers = partitions.map((of) => answer({ groupId, topicId, partition: of.partition }, of));
-        return { topicId, partitions: await Promise.all(answers) };
+        const results = partitions.map((of) => handlePartition({ groupId, topicId, partition: of.partition }, of));
+        return { topicId, partitions: await Promise.all(results) };
       });
       return { results: await Promise.all(results) };
     },
@@ -162,7 +162,7 @@ function answering<Partition extends { readonly partition: number }, Answer>(
       results: topics.map(({ topicId, partitions }) => ({
         topicId,
         partitions: partitions.map(({ partition }) =>
-          refused(partition, errorCode, refusalMessage(errorCode) ?? errorMessage),
+          rejected(partition, errorCode, refusalMessage(errorCode) ?? errorMessage),
         ),
       })),
     }),

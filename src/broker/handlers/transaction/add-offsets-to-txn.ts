@@ -6,7 +6,7 @@ import { authorizeGroup } from '../group/group-handler-deps.ts';
 import { authorizeTransactionalId, fencedError, type TransactionHandlerDeps } from './transaction-handler-deps.ts';
 
 /** The first version that supports PRODUCER_FENCED. */
-const KNOWS_FENCED = 2;
+const PRODUCER_FENCED_FROM = 2;
 
 export function addOffsetsToTxnRow(deps: TransactionHandlerDeps): ApiRow {
   const { coordinator, groupPartitionOf } = deps;
@@ -19,7 +19,7 @@ export function addOffsetsToTxnRow(deps: TransactionHandlerDeps): ApiRow {
       authorizeGroup(deps, context, 'READ', groupId);
       const partitions = new Map([[CONSUMER_OFFSETS.name, new Set([groupPartitionOf(groupId)])]]);
       const code = await coordinator.addPartitions({ transactionalId, producerId, producerEpoch, partitions }, 0);
-      return { throttleTimeMs: 0, errorCode: fencedError(code, apiVersion, KNOWS_FENCED) };
+      return { throttleTimeMs: 0, errorCode: fencedError(code, apiVersion, PRODUCER_FENCED_FROM) };
     },
     errorResponse: (_request, errorCode) => ({ throttleTimeMs: 0, errorCode }),
   });

@@ -20,7 +20,7 @@ import { authorizeTransactionalId, fencedError, type TransactionHandlerDeps } fr
 
 const BATCHED_FROM = 4;
 /** The first version that supports PRODUCER_FENCED. */
-const KNOWS_FENCED = 2;
+const PRODUCER_FENCED_FROM = 2;
 
 type Transaction = AddPartitionsToTxnRequest['transactions'][number];
 type CodeOf = (topic: string, partition: number) => number;
@@ -31,16 +31,19 @@ export function addPartitionsToTxnRow(deps: TransactionHandlerDeps): ApiRow {
     response: addPartitionsToTxnResponse,
     handle: async (request, context) => {
       const { apiVersion } = context;
-      const isOfClient = apiVersion < BATCHED_FROM;
-      if (!isOfClient) deps.authorization.authorizeCluster(context, Operation.CLUSTER_ACTION);
-      const transactions = isOfClient ? [transactionOfClient(request)] : request.transactions;
+      const isFromClient = apiVersion < BATCHED_FROM;
+      if (!isFromClient) deps.authorization.authorizeCluster(context, Operation.CLUSTER_ACTION);
+      const transactions = isFromClient ? [transactionOfClient(request)] : request.transactions;
       const results = await Promise.all(transactions.map((transaction) => add(deps, transaction, context)));
-      return answer(results, apiVersion);
+      return buildResponse(results, apiVersion);
     },
     errorResponse: (request, errorCode, _message, { apiVersion }) => {
       if (apiVersion >= BATCHED_FROM) return { throttleTimeMs: 0, errorCode, resultsByTransaction: [] };
       const transaction = transactionOfClient(request);
-      return answer([resultOf(transaction.transactionalId, partitionsOf(transaction), () => errorCode)], apiVersion);
+      return buildResponse(
+        [resultOf(transaction.transactionalId, partitionsOf(transaction), () => errorCode)],
+        apiVersion,
+      );
     },
   });
 }
@@ -68,12 +71,12 @@ async function add(deps: TransactionHandlerDeps, transaction: Transaction, conte
   const { transactionalId, producerId, producerEpoch, verifyOnly } = transaction;
   const partitions = partitionsOf(transaction);
   const writable = apiVersion < BATCHED_FROM ? topicsOfClient(deps, transaction, context) : EVERY_NAME;
-  const refusal = refusedPartitions(deps.image(), partitions, writable);
-  if (refusal !== null) return resultOf(transactionalId, partitions, refusal);
+  const rejection = rejectedPartitions(deps.image(), partitions, writable);
+  if (rejection !== null) return resultOf(transactionalId, partitions, rejection);
   const request = { transactionalId, producerId, producerEpoch, partitions };
   if (verifyOnly) return resultOf(transactionalId, partitions, deps.coordinator.verifyPartitions(request));
   const code = await deps.coordinator.addPartitions(request, apiVersion < BATCHED_FROM ? 0 : 2);
-  return resultOf(transactionalId, partitions, () => fencedError(code, apiVersion, KNOWS_FENCED));
+  return resultOf(transactionalId, partitions, () => fencedError(code, apiVersion, PRODUCER_FENCED_FROM));
 }
 
 /** Returns the topics that the client may write to. Brokers, which use later versions, have already checked this. */
@@ -85,7 +88,7 @@ function topicsOfClient(deps: TransactionHandlerDeps, transaction: Transaction, 
 }
 
 /** If any partition is rejected, the whole request fails and the other partitions get OPERATION_NOT_ATTEMPTED. */
-function refusedPartitions(
+function rejectedPartitions(
   image: MetadataImage,
   partitions: TopicPartitions,
   writable: AuthorizedNames,
@@ -94,10 +97,10 @@ function refusedPartitions(
     if (!writable.has(topic)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
     return partitionExists(image, topic, partition) ? ErrorCode.NONE : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   };
-  const isRefused = [...partitions].some(([topic, indexes]) =>
+  const isRejected = [...partitions].some(([topic, indexes]) =>
     [...indexes].some((index) => codeOf(topic, index) !== ErrorCode.NONE),
   );
-  if (!isRefused) return null;
+  if (!isRejected) return null;
   return (topic, partition) => codeOf(topic, partition) || ErrorCode.OPERATION_NOT_ATTEMPTED;
 }
 
@@ -112,7 +115,7 @@ function resultOf(transactionalId: string, partitions: TopicPartitions, codeOf: 
   return { transactionalId, topicResults };
 }
 
-function answer(results: readonly ReturnType<typeof resultOf>[], apiVersion: number) {
+function buildResponse(results: readonly ReturnType<typeof resultOf>[], apiVersion: number) {
   return apiVersion < BATCHED_FROM
     ? { throttleTimeMs: 0, resultsByTopicV3AndBelow: results[0]?.topicResults ?? [] }
     : { throttleTimeMs: 0, errorCode: ErrorCode.NONE, resultsByTransaction: results };

@@ -8,7 +8,7 @@ import { authorizeTransactionalId, fencedError, type TransactionHandlerDeps } fr
 
 const BUMPS_EPOCH_FROM = 5;
 /** The first version that supports PRODUCER_FENCED. */
-const KNOWS_FENCED = 2;
+const PRODUCER_FENCED_FROM = 2;
 
 export function endTxnRow(deps: TransactionHandlerDeps): ApiRow {
   return apiRow({
@@ -17,14 +17,18 @@ export function endTxnRow(deps: TransactionHandlerDeps): ApiRow {
     handle: async ({ transactionalId, producerId, producerEpoch, committed }, context) => {
       const { apiVersion } = context;
       authorizeTransactionalId(deps, context, transactionalId);
-      const answer = await deps.coordinator.endTransaction({
+      const result = await deps.coordinator.endTransaction({
         transactionalId,
         producerId,
         producerEpoch,
         isCommit: committed,
         clientTransactionVersion: apiVersion >= BUMPS_EPOCH_FROM ? 2 : 0,
       });
-      return { throttleTimeMs: 0, ...answer, errorCode: fencedError(answer.errorCode, apiVersion, KNOWS_FENCED) };
+      return {
+        throttleTimeMs: 0,
+        ...result,
+        errorCode: fencedError(result.errorCode, apiVersion, PRODUCER_FENCED_FROM),
+      };
     },
     errorResponse: (_request, errorCode) => ({ throttleTimeMs: 0, errorCode }),
   });

@@ -10,7 +10,7 @@ import { CLUSTER_NAME, Operation, ResourceType } from '../../../security/authori
 import { authorizeTransactionalId, fencedError, type TransactionHandlerDeps } from './transaction-handler-deps.ts';
 
 /** The first version that supports PRODUCER_FENCED. */
-const KNOWS_FENCED = 4;
+const PRODUCER_FENCED_FROM = 4;
 
 export function initProducerIdRow(deps: TransactionHandlerDeps): ApiRow {
   return apiRow({
@@ -22,17 +22,21 @@ export function initProducerIdRow(deps: TransactionHandlerDeps): ApiRow {
       if (transactionalId !== null) {
         authorizeTransactionalId(deps, context, transactionalId);
         if (request.enable2Pc) authorizeTransactionalId(deps, context, transactionalId, 'TWO_PHASE_COMMIT');
-      } else if (!mayProduce(deps, context)) return refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+      } else if (!mayProduce(deps, context)) return rejection(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
       const isKnown = request.producerId !== -1;
-      if (isKnown !== (request.producerEpoch !== -1)) return refusal(ErrorCode.INVALID_REQUEST);
+      if (isKnown !== (request.producerEpoch !== -1)) return rejection(ErrorCode.INVALID_REQUEST);
       if (request.transactionalId === null) {
         const producerId = await deps.producerIds.next();
         return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, producerId, producerEpoch: 0 };
       }
-      const answer = await deps.coordinator.initProducerId(asked(request, request.transactionalId));
-      return { throttleTimeMs: 0, ...answer, errorCode: fencedError(answer.errorCode, apiVersion, KNOWS_FENCED) };
+      const result = await deps.coordinator.initProducerId(requested(request, request.transactionalId));
+      return {
+        throttleTimeMs: 0,
+        ...result,
+        errorCode: fencedError(result.errorCode, apiVersion, PRODUCER_FENCED_FROM),
+      };
     },
-    errorResponse: (_request, code) => refusal(code),
+    errorResponse: (_request, code) => rejection(code),
   });
 }
 
@@ -46,7 +50,7 @@ function mayProduce({ authorization }: TransactionHandlerDeps, context: RequestC
   );
 }
 
-function asked(request: InitProducerIdRequest, transactionalId: string) {
+function requested(request: InitProducerIdRequest, transactionalId: string) {
   const { producerId, producerEpoch } = request;
   return {
     transactionalId,
@@ -57,6 +61,6 @@ function asked(request: InitProducerIdRequest, transactionalId: string) {
   };
 }
 
-function refusal(errorCode: number) {
+function rejection(errorCode: number) {
   return { throttleTimeMs: 0, errorCode, producerId: -1, producerEpoch: -1 };
 }

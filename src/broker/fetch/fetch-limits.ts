@@ -1,5 +1,5 @@
 /**
- * Enforces a consumer's fetch quota. A client over its quota gets an immediate response without records. Every response
+ * Limits the size of fetch responses by client quota and by available memory. A client over its quota gets an immediate response without records. Every response
  * carries the throttle time. Followers have separate quotas (`replication-quota.ts`).
  */
 import type { RequestContext } from '../../network/server/handler.ts';
@@ -7,7 +7,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { fetchResponse } from '../../protocol/messages/fetch.ts';
 import type { Encodable } from '../../protocol/schema.ts';
 import type { BrokerServices } from '../services.ts';
-import type { FetchContext } from './fetch-session.ts';
+import type { SessionContext } from './fetch-session.ts';
 
 /**
  * Returns the largest response that the quota allows. A larger one would always be throttled, so the consumer would
@@ -20,18 +20,18 @@ export function maxBytesWithinQuota({ clientQuotas }: BrokerServices, context: R
 interface ConsumerFetch {
   readonly services: BrokerServices;
   readonly context: RequestContext;
-  readonly plan: FetchContext;
+  readonly sessionContext: SessionContext;
 }
 
 /** Returns an empty, throttled response, or null if the client may receive these bytes now. */
-export function throttledAnswer(
-  { services, context, plan }: ConsumerFetch,
+export function throttledResponse(
+  { services, context, sessionContext }: ConsumerFetch,
   bytes: number,
 ): Encodable<typeof fetchResponse> | null {
   const { clientQuotas, fetchSessions } = services;
   const throttleTimeMs = clientQuotas.fetch.isSet && bytes > 0 ? clientQuotas.fetching(context, bytes) : 0;
   if (throttleTimeMs === 0) return null;
-  const { session, incremental } = plan;
+  const { session, incremental } = sessionContext;
   // A session's first response must list every partition, so close the session and let the client start again.
   if (session !== null && !incremental) fetchSessions.close(session);
   const sessionId = incremental && session !== null ? session.id : 0;
@@ -42,4 +42,18 @@ export function throttledAnswer(
 export function throttleTimeOf({ services, context }: ConsumerFetch, bytes: number): number {
   const { clientQuotas } = services;
   return clientQuotas.fetch.isSet && bytes > 0 ? clientQuotas.fetched(context, bytes) : 0;
+}
+
+// Limits the record bytes in a response as the memory for responses fills up.
+//
+// Every fetch gets a minimum, even while slow consumers exhaust that memory. With only one batch per fetch, fast
+// consumers would crawl and followers would fall behind, which delays writes.
+
+const MIN_RESPONSE_BYTES = { consumer: 64 * 1024, follower: 1024 * 1024 } as const;
+
+export function maxResponseBytes(
+  services: Pick<BrokerServices, 'responseBytesLeft'>,
+  requester: keyof typeof MIN_RESPONSE_BYTES,
+): number {
+  return Math.max(services.responseBytesLeft(), MIN_RESPONSE_BYTES[requester]);
 }

@@ -19,12 +19,12 @@ const OLDEST_FETCH = 13;
 /** The first version in which the leader's epoch is checked. */
 const OLDEST_LIST_OFFSETS = 4;
 
-export type FetchAnswer = Decoded<typeof fetchResponse>;
-export type FetchQuestion = Omit<Encodable<typeof fetchRequest>, 'replicaId' | 'replicaState'>;
-export type ListOffsetsAnswer = Decoded<typeof listOffsetsResponse>;
+export type ReplicaFetchResponse = Decoded<typeof fetchResponse>;
+export type ReplicaFetchRequest = Omit<Encodable<typeof fetchRequest>, 'replicaId' | 'replicaState'>;
+export type ListOffsetsResult = Decoded<typeof listOffsetsResponse>;
 export type ListOffsetsTopics = Encodable<typeof listOffsetsRequest>['topics'];
 
-export interface LeaderLinkOptions {
+export interface LeaderEndpointOptions {
   readonly leaderId: number;
   readonly nodeId: number;
   readonly clientId: string;
@@ -38,13 +38,13 @@ export interface LeaderLinkOptions {
   readonly timeoutMs: number;
 }
 
-export class LeaderLink {
-  readonly #options: LeaderLinkOptions;
+export class LeaderEndpoint {
+  readonly #options: LeaderEndpointOptions;
   readonly #client: NetworkClient;
-  readonly #answers = new AnswerBuffer();
+  readonly #responses = new ResponseBuffer();
   #link: Link | null = null;
 
-  constructor(options: LeaderLinkOptions) {
+  constructor(options: LeaderEndpointOptions) {
     this.#options = options;
     const { timeoutMs } = options;
     this.#client = new NetworkClient({ ...options, connectTimeoutMs: timeoutMs, requestTimeoutMs: timeoutMs });
@@ -56,20 +56,20 @@ export class LeaderLink {
     const { endpointOf, leaderId } = this.#options;
     const address = endpointOf(leaderId);
     if (address === undefined) throw new Error(`the metadata has no address of broker ${leaderId}`);
-    this.#link = await this.#client.connect(address, { allocate: (bytes) => this.#answers.take(bytes) });
+    this.#link = await this.#client.connect(address, { allocate: (bytes) => this.#responses.take(bytes) });
   }
 
-  async fetch(question: FetchQuestion): Promise<FetchAnswer> {
+  async fetch(request: ReplicaFetchRequest): Promise<ReplicaFetchResponse> {
     const { nodeId, brokerEpoch, timeoutMs } = this.#options;
-    const { link, version } = this.#speaking(FETCH, OLDEST_FETCH);
+    const { link, version } = this.#negotiate(FETCH, OLDEST_FETCH);
     const replica =
       version >= 15 ? { replicaState: { replicaId: nodeId, replicaEpoch: brokerEpoch() } } : { replicaId: nodeId };
-    return link.send(FETCH, version, { ...question, ...replica }, timeoutMs);
+    return link.send(FETCH, version, { ...request, ...replica }, timeoutMs);
   }
 
-  async listOffsets(topics: ListOffsetsTopics): Promise<ListOffsetsAnswer> {
+  async listOffsets(topics: ListOffsetsTopics): Promise<ListOffsetsResult> {
     const { nodeId, timeoutMs } = this.#options;
-    const { link, version } = this.#speaking(LIST_OFFSETS, OLDEST_LIST_OFFSETS);
+    const { link, version } = this.#negotiate(LIST_OFFSETS, OLDEST_LIST_OFFSETS);
     return link.send(LIST_OFFSETS, version, { replicaId: nodeId, isolationLevel: 0, topics }, timeoutMs);
   }
 
@@ -85,7 +85,7 @@ export class LeaderLink {
     this.#client.close();
   }
 
-  #speaking<In, Out>(which: Api<In, Out>, oldest: number): { link: Link; version: number } {
+  #negotiate<In, Out>(which: Api<In, Out>, oldest: number): { link: Link; version: number } {
     const link = this.#link;
     if (link === null) throw new Error('the connection was closed');
     const version = link.version(which as Api<unknown, unknown>);
@@ -104,7 +104,7 @@ const KEPT_BYTES = 1024 * 1024;
  * response cost half the CPU of three brokers under load, all in garbage collection (measured: 35 full collections
  * instead of 2 for 200 MB).
  */
-class AnswerBuffer {
+class ResponseBuffer {
   #bytes: Buffer = Buffer.allocUnsafeSlow(0);
 
   take(size: number): Buffer {

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { FetchWaiter } from '../../src/broker/fetch/fetch-waiter.ts';
-import type { IsrProposal } from '../../src/broker/partition/isr-proposal.ts';
-import { Partition, type PartitionState } from '../../src/broker/partition/partition.ts';
-import { RECOVERING } from '../../src/metadata/image.ts';
-import { ErrorCode } from '../../src/protocol/error-codes.ts';
+import { DelayedFetch } from '../../../src/broker/fetch/delayed-fetch.ts';
+import type { IsrProposal } from '../../../src/broker/partition/isr-proposal.ts';
+import { Partition, type PartitionState } from '../../../src/broker/partition/partition.ts';
+import { RECOVERING } from '../../../src/metadata/image.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import {
   batch,
   LineLogger,
@@ -12,8 +12,8 @@ import {
   TOPIC_ID,
   temporaryDirectory,
   testContext,
-} from '../storage/support.ts';
-import { ManualTime } from '../support/manual-time.ts';
+} from '../../storage/support.ts';
+import { ManualTime } from '../../support/manual-time.ts';
 
 const MAX_LAG_MS = 30_000;
 
@@ -42,7 +42,7 @@ beforeEach(() => {
       leaderThrottled: new Set(),
       followerThrottled: new Set(),
     }),
-    around: {
+    partitionContext: {
       nodeId: 1,
       clock: time,
       logger: new LineLogger(),
@@ -87,7 +87,7 @@ const highWatermark = () => partition.log.highWatermark;
 
 /** The controller accepts the last proposal. */
 function accept(proposal = proposals.at(-1) as IsrProposal): boolean {
-  return proposal.answered({
+  return proposal.onResult({
     errorCode: 0,
     leaderId: 1,
     leaderEpoch: proposal.leaderEpoch,
@@ -98,7 +98,7 @@ function accept(proposal = proposals.at(-1) as IsrProposal): boolean {
 }
 
 function refuse(errorCode: number, proposal = proposals.at(-1) as IsrProposal): boolean {
-  return proposal.answered({
+  return proposal.onResult({
     errorCode,
     leaderId: -1,
     leaderEpoch: -1,
@@ -202,10 +202,10 @@ describe('the high watermark of a leader', () => {
     fetched(2, 2);
     const answers: number[] = [];
     partition.onCommitted(1, (code) => answers.push(code));
-    partition.lookAgain();
+    partition.recheck();
     expect(highWatermark()).toBe(1);
     peers.set(3, peer);
-    partition.lookAgain();
+    partition.recheck();
     expect([highWatermark(), answers]).toEqual([2, [0]]);
   });
 
@@ -567,7 +567,7 @@ describe('who waits', () => {
     metadata();
     const woken: string[] = [];
     const wait = (name: string, source: Partition | Partition['appended']) =>
-      new FetchWaiter({
+      new DelayedFetch({
         timers: time,
         maxWaitMs: 500,
         sources: [source],

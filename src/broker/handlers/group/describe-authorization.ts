@@ -6,7 +6,7 @@ import type { RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { Operation, ResourceType } from '../../../security/authorizer/acl.ts';
 import { allowedTopics } from '../../../security/authorizer/allowed-topics.ts';
-import { OPERATIONS_NOT_ASKED } from '../../authorized-operations.ts';
+import { OPERATIONS_NOT_REQUESTED } from '../../authorized-operations.ts';
 import type { GroupHandlerDeps } from './group-handler-deps.ts';
 
 interface DescribedGroup {
@@ -31,25 +31,25 @@ export function describeAllowedGroups<Group extends DescribedGroup>(
   { authorization }: Pick<GroupHandlerDeps, 'authorization'>,
   context: RequestContext,
   { groupIds, includeAuthorizedOperations }: DescribeRequest,
-  { describe, refuse, topicsOf }: GroupDescription<Group>,
+  { describe, refuse: reject, topicsOf }: GroupDescription<Group>,
 ): (Group & { readonly authorizedOperations: number })[] {
   const { GROUP } = ResourceType;
   const allowed = authorization.filterByAuthorized(context, Operation.DESCRIBE, GROUP, groupIds, (id) => id);
-  const refused = groupIds.filter((groupId) => !allowed.has(groupId));
+  const rejected = groupIds.filter((groupId) => !allowed.has(groupId));
   /** A group is described only to clients that are authorized to describe all of its members' topics. */
   const withKnownTopics = (group: Group): Group => {
     const topics = topicsOf(group).map((name) => ({ name }));
     const described = allowedTopics(authorization, context, 'DESCRIBE', topics);
     if (topics.every(({ name }) => described.has(name))) return group;
     const message = 'The group has described topic(s) that the client is not authorized to describe.';
-    return refuse(group.groupId, ErrorCode.TOPIC_AUTHORIZATION_FAILED, message);
+    return reject(group.groupId, ErrorCode.TOPIC_AUTHORIZATION_FAILED, message);
   };
   const operationsOf = ({ groupId, errorCode }: Group) =>
     includeAuthorizedOperations && errorCode === ErrorCode.NONE
       ? authorization.authorizedOperations(context, { type: GROUP, name: groupId })
-      : OPERATIONS_NOT_ASKED;
+      : OPERATIONS_NOT_REQUESTED;
   return [
-    ...refused.map((groupId) => refuse(groupId, ErrorCode.GROUP_AUTHORIZATION_FAILED, null)),
+    ...rejected.map((groupId) => reject(groupId, ErrorCode.GROUP_AUTHORIZATION_FAILED, null)),
     ...describe(groupIds.filter((groupId) => allowed.has(groupId))).map(withKnownTopics),
   ].map((group) => ({ ...group, authorizedOperations: operationsOf(group) }));
 }

@@ -13,20 +13,20 @@ import { produceRow } from './produce.ts';
  * APIs that Kafka's brokers support and kts does not by default. ApiVersions must omit them even before all handlers
  * load.
  */
-const UNANSWERED: ReadonlySet<ApiName> = new Set<ApiName>(['GetTelemetrySubscriptions', 'PushTelemetry']);
+const UNSUPPORTED: ReadonlySet<ApiName> = new Set<ApiName>(['GetTelemetrySubscriptions', 'PushTelemetry']);
 
-const OF_TELEMETRY = ['GetTelemetrySubscriptions', 'PushTelemetry', 'DescribeClientMetrics'] as const;
+const TELEMETRY_APIS = ['GetTelemetrySubscriptions', 'PushTelemetry', 'DescribeClientMetrics'] as const;
 
 const ALWAYS: readonly Api[] = APIS.filter(
   ({ name, listeners }) =>
-    name !== 'ApiVersions' && listeners.some((kind) => kind === 'broker') && !UNANSWERED.has(name),
+    name !== 'ApiVersions' && listeners.some((kind) => kind === 'broker') && !UNSUPPORTED.has(name),
 );
 
 /** Returns every API that this broker serves once all handlers are loaded. */
-export function announcedApis(config: BrokerConfig): readonly Api[] {
-  return config[CLIENT_METRICS] ? [...ALWAYS, ...OF_TELEMETRY.map((name) => apiOf(ApiKey[name]) as Api)] : ALWAYS;
+export function advertisedApis(config: BrokerConfig): readonly Api[] {
+  return config[CLIENT_METRICS] ? [...ALWAYS, ...TELEMETRY_APIS.map((name) => apiOf(ApiKey[name]) as Api)] : ALWAYS;
 }
 
-export function firstRows(services: BrokerServices): ApiRow[] {
+export function startupRows(services: BrokerServices): ApiRow[] {
   return [produceRow(services), fetchRow(services), listOffsetsRow(services), metadataRow(services)];
 }

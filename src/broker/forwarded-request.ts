@@ -1,11 +1,11 @@
 /** Builds a request that this broker forwards on a client's behalf. It is authorized against the client's principal. */
-import type { RequestContext } from '../../network/server/handler.ts';
-import { encodeRequestFrame } from '../../protocol/frames.ts';
-import type { Message } from '../../protocol/schema.ts';
+import type { RequestContext } from '../network/server/handler.ts';
+import { encodeRequestFrame } from '../protocol/frames.ts';
+import type { Message } from '../protocol/schema.ts';
 
 const FRAME_SIZE_BYTES = 4;
 
-export function onBehalfOf(
+export function forwardedRequest(
   context: RequestContext,
   message: Message,
   apiVersion: number,

@@ -186,7 +186,7 @@ describe('replicas', () => {
     partition.remoteFetched({ ...at, fetchOffset: 1 });
     const proposal = broker.proposals.at(-1) as IsrProposal;
     const refused = { leaderId: -1, leaderEpoch: -1, isr: [], leaderRecoveryState: 0, partitionEpoch: -1 };
-    proposal.answered({ ...refused, errorCode: ErrorCode.INELIGIBLE_REPLICA });
+    proposal.onResult({ ...refused, errorCode: ErrorCode.INELIGIBLE_REPLICA });
     broker.append('t', 'b');
     expect(partition.log.highWatermark).toBe(1);
     broker.apply(metadataRecord('brokerRegistrationChange', 2, { brokerId: 2, brokerEpoch: 5, fenced: 1 }));

@@ -15,7 +15,7 @@ export const CONTROLLER_APIS: readonly Api[] = APIS.filter(
 );
 
 /** See `controllerHandlers`. */
-export function firstRows(
+export function startupRows(
   deps: Pick<ControllerDeps, 'controller' | 'authorization'>,
   beyond: readonly ApiRow[],
   watch: (rows: readonly ApiRow[]) => readonly ApiRow[],

@@ -1,10 +1,10 @@
 /** A leader where every record is synced before it counts. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import { KafkaError } from '../../src/protocol/kafka-error.ts';
-import { batch, logConfig } from '../storage/support.ts';
-import { turn } from './harness.ts';
-import { FollowerWorld } from './replication/follower-world.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { KafkaError } from '../../../src/protocol/kafka-error.ts';
+import { batch, logConfig } from '../../storage/support.ts';
+import { turn } from '../harness.ts';
+import { FollowerWorld } from '../replication/follower-world.ts';
 
 let world: FollowerWorld;
 

@@ -13,6 +13,6 @@ import { describeConfigsRow } from './describe-configs.ts';
 export { IneffectiveConfigs } from '../ineffective-configs.ts';
 export { openClientMetrics } from '../telemetry/client-metrics-manager.ts';
 
-export function furtherRows(services: BrokerServices, config: BrokerConfig, configRules: ConfigRules): ApiRow[] {
+export function adminRows(services: BrokerServices, config: BrokerConfig, configRules: ConfigRules): ApiRow[] {
   return [...brokerRows(services), describeConfigsRow(services, config), ...alterConfigsRows(services, configRules)];
 }

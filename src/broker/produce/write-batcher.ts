@@ -4,17 +4,17 @@
  */
 import { type HandlerResult, LaterAnswer } from '../../network/server/handler.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
-import { wakeAll } from '../fetch/fetch-waiter.ts';
+import { wakeAll } from '../fetch/delayed-fetch.ts';
 import type { Partition } from '../partition/partition.ts';
 
-export class TurnAppends {
+export class WriteBatcher {
   readonly #runtime: Pick<Runtime, 'clock' | 'timers'>;
   readonly #end = (): void => this.#endTurn();
   /** The number of requests in this turn so far. `#isBusy` is set if the previous turn had several. */
   #requests = 0;
   #isBusy = false;
   readonly #partitions = new Set<Partition>();
-  #answers: { due(busyMs: number): void }[] = [];
+  #responses: { due(busyMs: number): void }[] = [];
 
   constructor(runtime: Pick<Runtime, 'clock' | 'timers'>) {
     this.#runtime = runtime;
@@ -33,26 +33,26 @@ export class TurnAppends {
     compute: () => HandlerResult<Res> | Promise<HandlerResult<Res>>,
   ): LaterAnswer<Res> {
     for (const { partition } of held) this.#partitions.add(partition);
-    const answer = new LaterAnswer(compute);
-    this.#answers.push(answer);
-    return answer;
+    const response = new LaterAnswer(compute);
+    this.#responses.push(response);
+    return response;
   }
 
   #endTurn(): void {
     this.#isBusy = this.#requests > 1;
     this.#requests = 0;
-    const answers = this.#answers;
-    if (answers.length === 0) return;
-    this.#answers = [];
+    const responses = this.#responses;
+    if (responses.length === 0) return;
+    this.#responses = [];
     const { clock } = this.#runtime;
     const startMs = clock.monotonicMs();
     for (const partition of this.#partitions) {
       partition.log.writeHeld();
-      partition.lookAgain();
+      partition.recheck();
       if (partition.appended.waiters.size > 0) wakeAll(partition.appended);
     }
     this.#partitions.clear();
-    const busyMs = (clock.monotonicMs() - startMs) / answers.length;
-    for (const answer of answers) answer.due(busyMs);
+    const busyMs = (clock.monotonicMs() - startMs) / responses.length;
+    for (const response of responses) response.due(busyMs);
   }
 }

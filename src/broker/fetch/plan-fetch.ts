@@ -4,16 +4,19 @@
  */
 import type { Logger } from '../../base/logger.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
+import type { MetadataImage } from '../../metadata/image.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { RecordsSource } from '../../protocol/schema.ts';
 import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 import type { AbortedTransaction } from '../../storage/segment/transaction-index.ts';
+import { endpointOf } from '../cluster-nodes.ts';
 import type { Partition } from '../partition/partition.ts';
-import type { FetchMember, FetchPartitionRequest } from './fetch-session.ts';
+import type { RemoteReplica } from '../partition/remote-replica.ts';
+import type { CachedPartition, FetchPartitionRequest, SessionContext } from './fetch-session.ts';
 
 export interface PartitionRead {
-  readonly member: FetchMember;
+  readonly entry: CachedPartition;
   readonly errorCode: number;
   readonly highWatermark: number;
   readonly lastStableOffset: number;
@@ -31,7 +34,7 @@ export interface PartitionRead {
  * The sender of a fetch. Followers read up to the leader's log end offset, and the leader records their position.
  * Consumers read only committed records, from any replica if the request version allows it (KIP-392).
  */
-export interface FetchReader {
+export interface FetchRequester {
   /** The follower's broker id, or a negative number for a consumer. */
   readonly replicaId: number;
   /** The follower's broker epoch, or -1 before version 15. */
@@ -45,23 +48,23 @@ export interface FetchReader {
   readonly isThrottled: ((partition: Partition) => boolean) | null;
 }
 
-export interface FetchLook {
+export interface FetchResult {
   readonly reads: readonly PartitionRead[];
   readonly bytes: number;
   /** The response must be sent immediately because of an error, a diverging epoch or a redirect to another replica. */
   readonly urgent: boolean;
 }
 
-export interface FetchLookup {
+export interface PartitionAccess {
   /** Returns the hosted partition, or an error code if it is not hosted here. */
   find(request: FetchPartitionRequest): Partition | number;
   readonly logger: Logger;
-  readonly reader: FetchReader;
+  readonly requester: FetchRequester;
   /** Error codes for the partitions that the client is not authorized to read, or null if it may read all of them. */
-  readonly refused: ReadonlyMap<FetchMember, number> | null;
+  readonly refused: ReadonlyMap<CachedPartition, number> | null;
 }
 
-export interface FetchLimits {
+export interface ReadLimits {
   /** The maximum size of the whole response. The first batch is sent even if it is larger. */
   readonly maxBytes: number;
   /**
@@ -78,39 +81,38 @@ interface Budget {
   readonly arrivedMs: number | null;
 }
 
-export interface FetchPlan {
-  readonly members: readonly FetchMember[];
-  /** The request is incremental, so partitions whose state the client already knows can be skipped early. */
-  readonly incremental: boolean;
-}
-
-export function lookAtPartitions(lookup: FetchLookup, plan: FetchPlan, limits: FetchLimits): FetchLook {
+export function planFetch(
+  access: PartitionAccess,
+  sessionContext: Pick<SessionContext, 'entries' | 'incremental'>,
+  limits: ReadLimits,
+): FetchResult {
   const reads: PartitionRead[] = [];
   let bytes = 0;
   let urgent = false;
-  for (const member of plan.members) {
-    const refusal = lookup.refused?.get(member);
-    if (refusal !== undefined) {
+  for (const entry of sessionContext.entries) {
+    const rejection = access.refused?.get(entry);
+    if (rejection !== undefined) {
       urgent = true;
-      reads.push(failedRead(member, refusal));
+      reads.push(failedRead(entry, rejection));
       continue;
     }
-    if (plan.incremental && isQuiet(member, lookup.reader, limits.arrivedMs)) {
-      countRequest(member, limits);
+    // In an incremental fetch, skip a partition whose state the client already knows.
+    if (sessionContext.incremental && isUnchanged(entry, access.requester, limits.arrivedMs)) {
+      countRequest(entry, limits);
       continue;
     }
     const budget = { bytesLeft: limits.maxBytes - bytes, first: bytes === 0, arrivedMs: limits.arrivedMs };
-    const read = lookAtPartition(lookup, member, budget);
+    const read = planPartition(access, entry, budget);
     if (read.errorCode !== ErrorCode.NONE || read.diverging || read.preferredReplica >= 0) urgent = true;
     if (read.records) bytes += read.records.sizeInBytes;
     reads.push(read);
-    countRequest(member, limits);
+    countRequest(entry, limits);
   }
   return { reads, bytes, urgent };
 }
 
 /** Counts a fetch request once, although a delayed fetch may check its partitions several times. */
-function countRequest({ partition }: FetchMember, { arrivedMs }: FetchLimits): void {
+function countRequest({ partition }: CachedPartition, { arrivedMs }: ReadLimits): void {
   if (partition !== null && arrivedMs !== null) partition.metrics.fetchRequests++;
 }
 
@@ -118,97 +120,102 @@ function countRequest({ partition }: FetchMember, { arrivedMs }: FetchLimits): v
  * Reports whether the client is at the log end and already knows the current offsets. This is the fast path: a session
  * with a thousand partitions has changes in only a few, yet is checked after every append to any of them.
  */
-function isQuiet(member: FetchMember, reader: FetchReader, arrivedMs: number | null): boolean {
-  const { partition, request } = member;
-  if (partition === null || reader.preferredReplica !== null) return false;
+function isUnchanged(entry: CachedPartition, requester: FetchRequester, arrivedMs: number | null): boolean {
+  const { partition, request } = entry;
+  if (partition === null || requester.preferredReplica !== null) return false;
   const { log } = partition;
-  if (request.fetchOffset !== log.logEndOffset || member.logStartOffset !== log.logStartOffset) return false;
-  if (!agrees(log, request)) return false;
+  if (request.fetchOffset !== log.logEndOffset || entry.logStartOffset !== log.logStartOffset) return false;
+  if (!logsMatch(log, request)) return false;
   const epoch = request.currentLeaderEpoch;
-  if ((reader.leaderOnly ? partition.checkLeader(epoch) : partition.checkReplica(epoch)) !== ErrorCode.NONE)
+  if ((requester.leaderOnly ? partition.checkLeader(epoch) : partition.checkReplica(epoch)) !== ErrorCode.NONE)
     return false;
-  const follows = reader.replicaId >= 0 && arrivedMs !== null;
-  if (follows && noteFollower(partition, request, reader, arrivedMs) !== ErrorCode.NONE) return false;
-  return member.highWatermark === log.highWatermark;
+  const follows = requester.replicaId >= 0 && arrivedMs !== null;
+  if (follows && recordFollowerFetch(partition, request, requester, arrivedMs) !== ErrorCode.NONE) return false;
+  return entry.highWatermark === log.highWatermark;
 }
 
 /** Reports whether the client's log matches this log up to the fetch offset. */
-function agrees(log: UnifiedLog, { fetchOffset, lastFetchedEpoch }: FetchPartitionRequest): boolean {
+function logsMatch(log: UnifiedLog, { fetchOffset, lastFetchedEpoch }: FetchPartitionRequest): boolean {
   if (lastFetchedEpoch < 0 || lastFetchedEpoch === log.latestEpoch) return true;
   const end = log.endOffsetForEpoch(lastFetchedEpoch);
   return end.leaderEpoch === lastFetchedEpoch && end.endOffset >= fetchOffset;
 }
 
 /** Returns the requested partition, or an error code if it is not hosted here. */
-export function findMember(lookup: FetchLookup, member: FetchMember): Partition | number {
-  if (member.partition?.isClosed === false) return member.partition;
-  const found = lookup.find(member.request);
-  member.partition = typeof found === 'number' ? null : found;
+export function resolvePartition(access: PartitionAccess, entry: CachedPartition): Partition | number {
+  if (entry.partition?.isClosed === false) return entry.partition;
+  const found = access.find(entry.request);
+  entry.partition = typeof found === 'number' ? null : found;
   return found;
 }
 
-function lookAtPartition(lookup: FetchLookup, member: FetchMember, budget: Budget): PartitionRead {
-  const partition = findMember(lookup, member);
-  if (typeof partition === 'number') return failedRead(member, partition);
-  const { reader } = lookup;
-  const epoch = member.request.currentLeaderEpoch;
-  const refused = reader.leaderOnly ? partition.checkLeader(epoch) : partition.checkReplica(epoch);
-  if (refused !== ErrorCode.NONE) return failedRead(member, refused);
+function planPartition(access: PartitionAccess, entry: CachedPartition, budget: Budget): PartitionRead {
+  const partition = resolvePartition(access, entry);
+  if (typeof partition === 'number') return failedRead(entry, partition);
+  const { requester } = access;
+  const epoch = entry.request.currentLeaderEpoch;
+  const rejected = requester.leaderOnly ? partition.checkLeader(epoch) : partition.checkReplica(epoch);
+  if (rejected !== ErrorCode.NONE) return failedRead(entry, rejected);
   try {
-    return readPartition(partition, member, reader, budget);
+    return readPartition(partition, entry, requester, budget);
   } catch (error) {
     if (error instanceof KafkaError) {
       if (error.code === ErrorCode.CORRUPT_MESSAGE) partition.metrics.failedFetchRequests++;
-      sayOnce(lookup.logger, partition, error);
-      return failedRead(member, error.code);
+      logOnce(access.logger, partition, error);
+      return failedRead(entry, error.code);
     }
     partition.metrics.failedFetchRequests++;
-    lookup.logger.error(`Error processing fetch of partition ${partition.topic}-${partition.id}`, error);
-    return failedRead(member, ErrorCode.UNKNOWN_SERVER_ERROR);
+    access.logger.error(`Error processing fetch of partition ${partition.topic}-${partition.id}`, error);
+    return failedRead(entry, ErrorCode.UNKNOWN_SERVER_ERROR);
   }
 }
 
 /** The last error logged for each partition. Consumers repeat a failing fetch until the corruption is repaired. */
-const said = new WeakMap<Partition, string>();
+const lastLogged = new WeakMap<Partition, string>();
 
 /** Logs corrupt records and disk failures, which need an operator. An out-of-range offset concerns only the client. */
-function sayOnce(logger: Logger, partition: Partition, error: KafkaError): void {
+function logOnce(logger: Logger, partition: Partition, error: KafkaError): void {
   if (error.code !== ErrorCode.CORRUPT_MESSAGE && error.code !== ErrorCode.KAFKA_STORAGE_ERROR) return;
-  if (said.get(partition) === error.message) return;
-  said.set(partition, error.message);
+  if (lastLogged.get(partition) === error.message) return;
+  lastLogged.set(partition, error.message);
   logger.error(`Error processing fetch of partition ${partition.name}`, error);
 }
 
-function readPartition(partition: Partition, member: FetchMember, reader: FetchReader, budget: Budget): PartitionRead {
+function readPartition(
+  partition: Partition,
+  entry: CachedPartition,
+  requester: FetchRequester,
+  budget: Budget,
+): PartitionRead {
   const { log } = partition;
-  const { request } = member;
+  const { request } = entry;
   const { fetchOffset, lastFetchedEpoch } = request;
   const diverging = lastFetchedEpoch >= 0 ? divergence(log, fetchOffset, lastFetchedEpoch) : null;
   if (diverging === null && (fetchOffset < log.logStartOffset || fetchOffset > log.logEndOffset)) {
-    return failedRead(member, ErrorCode.OFFSET_OUT_OF_RANGE);
+    return failedRead(entry, ErrorCode.OFFSET_OUT_OF_RANGE);
   }
-  const follows = reader.replicaId >= 0;
+  const follows = requester.replicaId >= 0;
   if (follows && diverging === null && budget.arrivedMs !== null) {
-    const refused = noteFollower(partition, request, reader, budget.arrivedMs);
-    if (refused !== ErrorCode.NONE) return failedRead(member, refused);
+    const rejected = recordFollowerFetch(partition, request, requester, budget.arrivedMs);
+    if (rejected !== ErrorCode.NONE) return failedRead(entry, rejected);
   }
   const { highWatermark, lastStableOffset, logStartOffset } = log;
   const preferredReplica =
-    diverging === null && reader.preferredReplica !== null ? reader.preferredReplica(partition, fetchOffset) : -1;
-  const committedEnd = reader.isCommittedOnly ? lastStableOffset : highWatermark;
+    diverging === null && requester.preferredReplica !== null ? requester.preferredReplica(partition, fetchOffset) : -1;
+  const committedEnd = requester.isCommittedOnly ? lastStableOffset : highWatermark;
   const maxOffset = follows ? log.logEndOffset : committedEnd;
-  const aborted: AbortedTransaction[] | null = reader.isCommittedOnly ? [] : null;
+  const aborted: AbortedTransaction[] | null = requester.isCommittedOnly ? [] : null;
   const maxBytes = Math.min(request.maxBytes, budget.bytesLeft);
   let records: RecordsSource | null = null;
   if (fetchOffset < maxOffset && diverging === null && preferredReplica < 0 && (maxBytes > 0 || budget.first)) {
-    if (reader.isThrottled?.(partition) !== true) {
+    if (requester.isThrottled?.(partition) !== true) {
       const result = log.read(fetchOffset, Math.max(0, maxBytes), { maxOffset, minOneBatch: budget.first, aborted });
       if (result.sizeInBytes > 0) records = result;
     }
   }
   const errorCode = ErrorCode.NONE;
   return {
-    member,
+    entry,
     errorCode,
     highWatermark,
     lastStableOffset,
@@ -233,13 +240,13 @@ function divergence(log: UnifiedLog, fetchOffset: number, lastFetchedEpoch: numb
 }
 
 /** Records the follower's position on the leader, which may advance the high watermark and change the ISR. */
-function noteFollower(
+function recordFollowerFetch(
   partition: Partition,
   request: FetchPartitionRequest,
-  reader: FetchReader,
+  requester: FetchRequester,
   nowMs: number,
 ): number {
-  const { replicaId, brokerEpoch } = reader;
+  const { replicaId, brokerEpoch } = requester;
   const { fetchOffset, logStartOffset } = request;
   const code = partition.remoteFetched({ replicaId, brokerEpoch, fetchOffset, logStartOffset, nowMs });
   // Without a leader epoch in the request, it is unknown whether the client or this broker has the stale assignment.
@@ -249,9 +256,9 @@ function noteFollower(
   return code;
 }
 
-function failedRead(member: FetchMember, errorCode: number): PartitionRead {
+function failedRead(entry: CachedPartition, errorCode: number): PartitionRead {
   return {
-    member,
+    entry,
     errorCode,
     highWatermark: -1,
     lastStableOffset: -1,
@@ -266,4 +273,47 @@ function failedRead(member: FetchMember, errorCode: number): PartitionRead {
 /** Returns the key that groups a response by topic: the topic id, or the name in versions without ids. */
 export function topicKey(request: FetchPartitionRequest): string {
   return request.topicId === ZERO_UUID ? request.topic : request.topicId;
+}
+
+// Selects a consumer's read replica (KIP-392) like Kafka's RackAwareReplicaSelector: the leader if it is in the
+// consumer's rack, otherwise the most caught-up ISR member in that rack, otherwise the leader.
+
+const RACK_AWARE = 'org.apache.kafka.common.replica.RackAwareReplicaSelector';
+
+/** Whether `replica.selector.class` names the rack-aware selector. Kafka's other selector always chooses the leader. */
+export function selectsByRack(selectorClass: string | null): boolean {
+  return selectorClass === RACK_AWARE;
+}
+
+interface ConsumerLocation {
+  readonly rack: string;
+  readonly listenerName: string;
+}
+
+/**
+ * Returns the broker id of the follower that a consumer should read, or -1 for the leader. Only the leader redirects.
+ */
+export function preferredReplica(
+  image: MetadataImage,
+  location: ConsumerLocation,
+  partition: Partition,
+  fetchOffset: number,
+): number {
+  if (!partition.isLeader || image.brokers.get(partition.leader)?.rack === location.rack) return -1;
+  let best: RemoteReplica | null = null;
+  for (const follower of partition.followers) {
+    const broker = image.brokers.get(follower.brokerId);
+    if (!broker || broker.fenced || broker.rack !== location.rack || !endpointOf(broker, location.listenerName))
+      continue;
+    if (!partition.isr.includes(follower.brokerId)) continue;
+    if (follower.logEndOffset < fetchOffset || follower.logStartOffset > fetchOffset) continue;
+    if (best === null || isAhead(follower, best)) best = follower;
+  }
+  return best?.brokerId ?? -1;
+}
+
+function isAhead(one: RemoteReplica, other: RemoteReplica): boolean {
+  if (one.logEndOffset !== other.logEndOffset) return one.logEndOffset > other.logEndOffset;
+  if (one.lastCaughtUpMs !== other.lastCaughtUpMs) return one.lastCaughtUpMs > other.lastCaughtUpMs;
+  return one.brokerId > other.brokerId;
 }

@@ -10,14 +10,14 @@ export function whileConnected<Result, Response>(
   shape: (result: Result) => Response,
 ): Promise<HandlerResult<Response>> {
   return new Promise((resolve, reject) => {
-    const takeBack = context.onConnectionClosed(() => resolve(NO_RESPONSE));
+    const removeCloseListener = context.onConnectionClosed(() => resolve(NO_RESPONSE));
     result.then(
       (value) => {
-        takeBack();
+        removeCloseListener();
         resolve(shape(value));
       },
       (error: unknown) => {
-        takeBack();
+        removeCloseListener();
         reject(error);
       },
     );

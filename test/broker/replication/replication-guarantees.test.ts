@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ReplicaGroup } from './replica-group.ts';
+import { ReplicaGroup } from '../replica-group.ts';
 
 const SEEDS = 50;
 const STEPS = 600;

@@ -9,10 +9,10 @@ import type { TimerHandle, Timers } from '../../runtime/runtime.ts';
 
 /** An event source that wakes delayed fetches, such as a partition or its appends. */
 export interface Wakeable {
-  readonly waiters: Set<FetchWaiter>;
+  readonly waiters: Set<DelayedFetch>;
 }
 
-export interface FetchWaiterOptions {
+export interface DelayedFetchOptions {
   readonly timers: Timers;
   readonly maxWaitMs: number;
   readonly sources: readonly Wakeable[];
@@ -20,16 +20,16 @@ export interface FetchWaiterOptions {
   readonly attempt: (final: boolean) => boolean;
 }
 
-export class FetchWaiter {
-  readonly #options: FetchWaiterOptions;
+export class DelayedFetch {
+  readonly #options: DelayedFetchOptions;
   readonly #timer: TimerHandle;
   #scheduled = false;
   #ended = false;
 
-  constructor(options: FetchWaiterOptions) {
+  constructor(options: DelayedFetchOptions) {
     this.#options = options;
     for (const source of options.sources) source.waiters.add(this);
-    this.#timer = options.timers.after(options.maxWaitMs, () => this.#look(true), { unref: true });
+    this.#timer = options.timers.after(options.maxWaitMs, () => this.#attempt(true), { unref: true });
   }
 
   /** Called when a partition has changed. Several calls in one event-loop turn cause a single attempt. */
@@ -38,14 +38,14 @@ export class FetchWaiter {
     this.#scheduled = true;
     this.#options.timers.soon(() => {
       this.#scheduled = false;
-      this.#look(false);
+      this.#attempt(false);
     });
   }
 
   /** Completes the fetch with whatever is available, after pending events have run. */
-  letGo(): void {
+  forceComplete(): void {
     if (this.#ended) return;
-    this.#options.timers.soon(() => this.#look(true));
+    this.#options.timers.soon(() => this.#attempt(true));
   }
 
   /** Ends the fetch without a response, for example because the client's connection has closed. */
@@ -56,7 +56,7 @@ export class FetchWaiter {
     for (const source of this.#options.sources) source.waiters.delete(this);
   }
 
-  #look(final: boolean): void {
+  #attempt(final: boolean): void {
     if (this.#ended) return;
     if (this.#options.attempt(final) || final) this.drop();
   }
