@@ -1,7 +1,7 @@
 /** The errors of a client that cannot reach a broker, and the tests that recognise them. */
 import { AddressError } from '../base/address-error.ts';
 import { EXIT, KtsError } from '../base/kts-error.ts';
-import type { Address } from '../network/address.ts';
+import { type Address, addressText } from '../network/address.ts';
 import { LinkError } from '../network/client/link.ts';
 import { errorRow } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
@@ -14,6 +14,15 @@ export class UnreachableError extends KtsError {
   constructor(message: string, hint: string, doing: string, cause: unknown) {
     super(message, { hint, exitCode: EXIT.unreachable, cause });
     this.doing = doing;
+  }
+}
+
+/** The cause of UNSUPPORTED_VERSION when a request for brokers was sent to a controller listener. */
+export class ControllerListenerError extends KtsError {
+  constructor(address: Address) {
+    super(`${addressText(address)} is a controller listener, but this request must go to a broker`, {
+      hint: "give a broker's address as --bootstrap-server (usually port 9092)",
+    });
   }
 }
 

@@ -381,8 +381,7 @@ function mapOf(properties: ClientProperties): ReadonlyMap<string, string> {
 function fromProperties(kind: ClientKind, properties: ClientProperties, options: FromPropertiesOptions) {
   const { warn = emitWarning, logger } = checkOptions('createAdmin()', options);
   const world = { env: nodeProcesses.env, files: nodeRuntime.files };
-  const read = (path: string) => world.files.readFileSync(path).toString('utf8');
-  const resolved = withLibrdkafkaKeys(resolveProviders(mapOf(properties), world), read);
+  const resolved = withLibrdkafkaKeys(resolveProviders(mapOf(properties), world), world.files);
   refuseOtherAddresses(resolved);
   const values = clientValues(kind, resolved);
   const cluster = newCluster({ settings: clientSettings(values, world.env['KAFKA_OPTS']), logger });

@@ -1,69 +1,179 @@
 /**
- * Short texts over HTTP or HTTPS, such as the tokens and keys of an identity provider. Redirects are not followed: the
- * address was allowed, not another.
+ * Fetches short texts over HTTP or HTTPS, such as an identity provider's tokens and keys. Redirects are followed as Java's
+ * HttpURLConnection follows them: never to another protocol, and without credentials to another origin.
  */
-import type { IncomingMessage, RequestOptions } from 'node:http';
+import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
+import type { Socket } from 'node:net';
+import type { ConnectionOptions } from 'node:tls';
 import type { ClientTls } from './runtime.ts';
 
-export interface HttpAddress {
-  readonly url: string;
-  readonly timeoutMs: number;
-  /** Whom to trust, where that is not who Node trusts. */
-  readonly tls?: ClientTls | undefined;
+export interface HttpProxy {
+  readonly host: string;
+  readonly port: number;
 }
 
-export interface HttpForm extends HttpAddress {
+/** How to reach a server. */
+export interface HttpRoute {
+  /** Absent: the CAs that Node trusts. */
+  readonly tls?: ClientTls | undefined;
+  /** Returns the proxy for a URL, or undefined for a direct connection. */
+  readonly proxyFor?: ((url: URL) => HttpProxy | undefined) | undefined;
+}
+
+export interface HttpTarget extends HttpRoute {
+  readonly url: string;
+  /** Covers the whole exchange, including redirects. */
+  readonly timeoutMs: number;
+}
+
+export interface HttpForm extends HttpTarget {
   readonly headers: Readonly<Record<string, string>>;
   readonly fields: Readonly<Record<string, string>>;
 }
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number;
   readonly text: string;
+  /** From a Retry-After header that holds seconds. */
+  readonly retryAfterMs: number | undefined;
 }
 
-const AGENT = 'kts';
-const MAX_BYTES = 1024 * 1024;
+interface HttpRequest {
+  readonly url: URL;
+  readonly method: 'GET' | 'POST';
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+}
 
-/** Throws for any status but success. */
-export async function httpGet(address: HttpAddress): Promise<string> {
-  // Some firewalls refuse requests that do not say what sends them.
-  const { status, text } = await ask(address, { method: 'GET', headers: { accept: '*/*', 'user-agent': AGENT } });
-  if (status < 200 || status > 299) throw new Error(`${address.url} answered ${status}`);
+/** Some firewalls reject requests that have no User-Agent. */
+const USER_AGENT = { 'user-agent': 'kts' };
+const MAX_BYTES = 1024 * 1024;
+/** Java's default for `http.maxRedirects`. */
+const MAX_REDIRECTS = 20;
+const REDIRECTS: readonly unknown[] = [301, 302, 303, 307, 308];
+
+/** Throws for any status other than 2xx. */
+export async function httpGet(target: HttpTarget): Promise<string> {
+  const headers = { accept: '*/*', ...USER_AGENT };
+  const { status, text } = await exchange({ url: new URL(target.url), method: 'GET', headers, body: '' }, target);
+  if (status < 200 || status > 299) throw new Error(`HTTP status ${status}`);
   return text;
 }
 
-export function httpPost({ headers, fields, ...address }: HttpForm): Promise<HttpAnswer> {
+export async function httpPost({ headers, fields, ...target }: HttpForm): Promise<HttpResponse> {
   const all = {
     accept: 'application/json',
-    'user-agent': AGENT,
     'content-type': 'application/x-www-form-urlencoded',
+    ...USER_AGENT,
     ...headers,
   };
-  return ask(address, { method: 'POST', headers: all }, new URLSearchParams(fields).toString());
+  const body = new URLSearchParams(fields).toString();
+  return exchange({ url: new URL(target.url), method: 'POST', headers: all, body }, target);
 }
 
-async function ask({ url, timeoutMs, tls }: HttpAddress, question: RequestOptions, body = ''): Promise<HttpAnswer> {
-  const isSecure = new URL(url).protocol === 'https:';
-  const { request } = isSecure ? await import('node:https') : await import('node:http');
-  const options = { ...question, ...(tls && trustOf(tls)), signal: AbortSignal.timeout(timeoutMs) };
-  const answer = await new Promise<IncomingMessage>((resolve, reject) => {
-    request(url, options, resolve).on('error', reject).end(body);
-  });
-  const pieces: Buffer[] = [];
-  let size = 0;
-  for await (const piece of answer) {
-    pieces.push(piece);
-    size += piece.length;
-    if (size > MAX_BYTES) throw new Error(`${url} sent more than ${MAX_BYTES} bytes`);
+async function exchange(first: HttpRequest, target: HttpTarget): Promise<HttpResponse> {
+  const signal = AbortSignal.timeout(target.timeoutMs);
+  let request = first;
+  for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
+    const proxy = target.proxyFor?.(request.url);
+    try {
+      const response = await send(request, { tls: target.tls, proxy, signal });
+      if (!REDIRECTS.includes(response.statusCode) || response.headers.location === undefined) {
+        return await readResponse(response);
+      }
+      response.destroy();
+      request = redirected(request, response);
+    } catch (error) {
+      const { message, code } = error as NodeJS.ErrnoException;
+      // An AggregateError, which Node throws for a host with several addresses, has a code but no message.
+      const reason = signal.aborted ? `no response within ${target.timeoutMs} ms` : message || code;
+      const route = proxy === undefined ? '' : ` (through proxy ${proxy.host}:${proxy.port})`;
+      throw new Error(`${reason}${route}`, { cause: error });
+    }
   }
-  return { status: answer.statusCode ?? 0, text: Buffer.concat(pieces).toString('utf8') };
+  throw new Error(`more than ${MAX_REDIRECTS} redirects`);
 }
 
-function trustOf({ verifyHostName, ca, ...rest }: ClientTls): object {
+function redirected(request: HttpRequest, { statusCode = 0, headers }: IncomingMessage): HttpRequest {
+  const url = new URL(headers.location ?? '', request.url);
+  if (url.protocol !== request.url.protocol) {
+    throw new Error(`redirected to ${url.protocol}//${url.host}${url.pathname}, which uses another protocol`);
+  }
+  const keepsBody = statusCode >= 307;
+  const dropped = [
+    ...(url.origin === request.url.origin ? [] : ['authorization']),
+    ...(keepsBody ? [] : ['content-type']),
+  ];
+  const kept = Object.fromEntries(Object.entries(request.headers).filter(([name]) => !dropped.includes(name)));
+  return keepsBody ? { ...request, url, headers: kept } : { url, method: 'GET', headers: kept, body: '' };
+}
+
+interface Transport {
+  readonly tls: ClientTls | undefined;
+  readonly proxy: HttpProxy | undefined;
+  readonly signal: AbortSignal;
+}
+
+async function send({ url, method, headers, body }: HttpRequest, transport: Transport): Promise<IncomingMessage> {
+  const { proxy, signal } = transport;
+  const options: RequestOptions = { method, headers, signal };
+  if (url.protocol !== 'https:') {
+    const { request } = await import('node:http');
+    const viaProxy = proxy && {
+      hostname: proxy.host,
+      port: proxy.port,
+      path: url.href,
+      headers: { ...headers, host: url.host },
+    };
+    return responseTo(request(url, { ...options, ...viaProxy }), body);
+  }
+  const [{ request }, { connect }, { clientOptions }] = await Promise.all([
+    import('node:https'),
+    import('node:tls'),
+    import('./node/node-tls.ts'),
+  ]);
+  const host = url.hostname.replace(/^\[|\]$/g, '');
+  const port = Number(url.port || 443);
+  const secure: ConnectionOptions = { host, port, ...clientOptions(host, transport.tls) };
+  const tunnel = proxy && { socket: await openTunnel(`${url.hostname}:${port}`, proxy, signal) };
+  // Node's agent would reuse a connection that was verified against another trust store.
+  const createConnection = (): Socket => connect({ ...secure, ...tunnel });
+  return responseTo(request(url, { ...options, defaultPort: 443, createConnection }), body);
+}
+
+function responseTo(request: ClientRequest, body: string): Promise<IncomingMessage> {
+  return new Promise((resolve, reject) => {
+    request.on('response', resolve).on('error', reject).end(body);
+  });
+}
+
+async function openTunnel(authority: string, { host, port }: HttpProxy, signal: AbortSignal): Promise<Socket> {
+  const { request } = await import('node:http');
+  const headers = { host: authority, ...USER_AGENT };
+  return new Promise((resolve, reject) => {
+    request({ host, port, method: 'CONNECT', path: authority, headers, signal })
+      .on('connect', ({ statusCode }, socket) => {
+        if (statusCode === 200) return resolve(socket);
+        socket.destroy();
+        reject(new Error(`the proxy rejected the tunnel with HTTP status ${statusCode}`));
+      })
+      .on('error', reject)
+      .end();
+  });
+}
+
+async function readResponse(response: IncomingMessage): Promise<HttpResponse> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of response) {
+    chunks.push(chunk);
+    size += chunk.length;
+    if (size > MAX_BYTES) throw new Error(`the response is larger than ${MAX_BYTES} bytes`);
+  }
+  const retryAfter = response.headers['retry-after'] ?? '';
   return {
-    ...rest,
-    ...(ca === undefined ? {} : { ca: [ca].flat() }),
-    ...(verifyHostName === false ? { checkServerIdentity: () => undefined } : {}),
+    status: response.statusCode ?? 0,
+    text: Buffer.concat(chunks).toString('utf8'),
+    retryAfterMs: /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1000 : undefined,
   };
 }

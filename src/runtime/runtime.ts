@@ -108,6 +108,10 @@ export interface TlsOptions {
   readonly ciphers?: string;
   readonly minVersion?: TlsVersion;
   readonly maxVersion?: TlsVersion;
+  /** OpenSSL's security level. 1 also accepts RSA keys of 1,024 bits, and 0 also SHA-1 signatures. Absent: Node's default. */
+  readonly securityLevel?: number;
+  /** Treats each entry of `ca` as Java does: a root may have expired, and a CA's extended key usage is not checked. */
+  readonly hasJavaAnchors?: boolean;
 }
 
 export type TlsVersion = 'TLSv1' | 'TLSv1.1' | 'TLSv1.2' | 'TLSv1.3';

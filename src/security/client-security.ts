@@ -7,6 +7,7 @@ import type { SecurityProtocol } from '../config/listeners.ts';
 import type { ClientTls, Runtime } from '../runtime/runtime.ts';
 import { plainLogin, type SaslLogin, scramLogin, scramMechanism } from './sasl/client-login.ts';
 import type { JaasModule } from './sasl/jaas.ts';
+import { withDefaultStore } from './tls/default-stores.ts';
 
 /** The text of a key with its default; null when it has none. */
 export type KeyValue = (name: string) => string | null;
@@ -18,6 +19,8 @@ export interface ClientSecurityOptions {
   readonly value: KeyValue;
   readonly jaas: () => JaasModule;
   readonly runtime: Runtime;
+  /** The system properties in KAFKA_OPTS, which may name a proxy and a default trust store. */
+  readonly systemProperties?: ReadonlyMap<string, string> | undefined;
   /** Called when certificates were replaced by what cannot be read, and the former ones go on being used. */
   readonly certificatesKept?: ((failure: unknown) => void) | undefined;
 }
@@ -34,12 +37,19 @@ export async function clientSecurity(options: ClientSecurityOptions): Promise<Cl
   if (!protocol.endsWith('SSL')) return { login };
   const { followedTls } = await import('./tls/followed-tls.ts');
   const { files, clock } = runtime;
-  return { login, tls: followedTls(value, { files, clock, kept: options.certificatesKept }) };
+  const trusting = withDefaultStore('trustStore', value, options.systemProperties);
+  return { login, tls: followedTls(trusting, { files, clock, kept: options.certificatesKept }) };
 }
 
 const KNOWN = 'PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER';
 
-async function loginOf({ mechanism, value, jaas, runtime }: ClientSecurityOptions): Promise<SaslLogin> {
+async function loginOf({
+  mechanism,
+  value,
+  jaas,
+  runtime,
+  systemProperties,
+}: ClientSecurityOptions): Promise<SaslLogin> {
   if (mechanism === 'GSSAPI') {
     throw new ConfigError('sasl.mechanism GSSAPI needs the Kerberos libraries of the system, and kts uses none', {
       hint: `set sasl.mechanism to ${KNOWN}`,
@@ -54,7 +64,7 @@ async function loginOf({ mechanism, value, jaas, runtime }: ClientSecurityOption
     });
   }
   const { tokenLogin } = await import('./sasl/token-login.ts');
-  return tokenLogin({ value, module: jaas(), runtime });
+  return tokenLogin({ value, module: jaas(), runtime, systemProperties });
 }
 
 function credentials({ options }: JaasModule, mechanism: string) {

@@ -69,7 +69,7 @@ it.each([
     'USERS',
     user('alice-secret'),
     4,
-    'its certificate comes from an authority that is not trusted here',
+    'certificate was issued by a CA that this client does not trust',
   ],
   ['no TLS', 'USERS', { ...user('alice-secret'), 'security.protocol': 'SASL_PLAINTEXT' }, 5, 'it speaks TLS'],
   ['no user', 'USERS', { 'security.protocol': 'SSL', ...TRUST }, 5, 'it wants SASL (PLAIN)'],

@@ -289,6 +289,6 @@ describe('a certificate that comes as a dynamic config', () => {
     await second.stop();
     await second.start(storeOf('node'));
     await vi.waitUntil(() => cluster.activeController(), 30_000);
-    expect(linesWith(first, 'its certificate is not for 127.0.0.1')).toHaveLength(1);
+    expect(linesWith(first, 'certificate is not for 127.0.0.1')).toHaveLength(1);
   });
 });

@@ -126,7 +126,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@peculiar/asn1-rsa': ['commands'],
   '@peculiar/asn1-schema': ['commands'],
   '@peculiar/asn1-x509': ['commands'],
-  jose: ['security'],
+  'jose/jws/compact/verify': ['security'],
   chalk: ['console', 'commands'],
   ora: ['console', 'commands'],
   'cli-table3': ['console', 'commands'],

@@ -6,8 +6,9 @@ import { type Address, addressText } from '../../network/address.ts';
 import { type Api, api } from '../../network/api.ts';
 import { type Link, LinkError, type OpenLink } from '../../network/client/link.ts';
 import type { ConnectOptions } from '../../network/client/network-client.ts';
+import { ApiKey } from '../../protocol/apis.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { MissingFieldError } from '../../protocol/kafka-error.ts';
+import { KafkaError, MissingFieldError } from '../../protocol/kafka-error.ts';
 import { type MetadataResponse, metadataRequest, metadataResponse } from '../../protocol/messages/metadata.ts';
 import { Deadline } from '../../runtime/deadline.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
@@ -15,7 +16,7 @@ import { toKafkaError } from '../error-text.ts';
 import { Reporter, type ReporterOptions } from '../events/reporter.ts';
 import { type ClientSettings, DEFAULT_SETTINGS } from '../settings.ts';
 import { Telemetry } from '../telemetry/telemetry.ts';
-import { isUnreachable, type UnreachableError } from '../unreachable-error.ts';
+import { ControllerListenerError, isUnreachable, type UnreachableError } from '../unreachable-error.ts';
 import { whileInCluster } from './broker-liveness.ts';
 import { ClusterConnections } from './cluster-connections.ts';
 import { Metadata } from './metadata.ts';
@@ -281,5 +282,10 @@ function versionOf(link: Link, which: Api<unknown, unknown>, { maxVersion, minVe
   // The API's name in the form that Kafka's clients use, such as METADATA or CREATE_TOPICS.
   const name = which.request.name.replace(/Request$/, '').replace(/(?<=[a-z])(?=[A-Z])/g, '_');
   const needed = version === undefined ? '' : ` in version ${minVersion}`;
-  throw toKafkaError(ErrorCode.UNSUPPORTED_VERSION, `The node does not support ${name.toUpperCase()}${needed}`);
+  const message = `The node does not support ${name.toUpperCase()}${needed}`;
+  // Only controller listeners serve Vote.
+  if (version !== undefined || link.range?.(ApiKey.Vote) === undefined) {
+    throw toKafkaError(ErrorCode.UNSUPPORTED_VERSION, message);
+  }
+  throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, message, { cause: new ControllerListenerError(link.address) });
 }

@@ -5,7 +5,7 @@
 import { KtsError } from '../../base/kts-error.ts';
 import { type Address, addressText, parseAddresses } from '../../network/address.ts';
 import { builtOnUse, PLAINTEXT } from '../../network/client/channel-security.ts';
-import { type Link, LinkError, type OpenLink, reasonOf } from '../../network/client/link.ts';
+import { isTokenFailure, type Link, LinkError, type OpenLink, reasonOf } from '../../network/client/link.ts';
 import type { LinkTraffic } from '../../network/client/link-traffic.ts';
 import { type ConnectionEvents, type ConnectOptions, NetworkClient } from '../../network/client/network-client.ts';
 import type { AuthenticationError } from '../../protocol/authentication-error.ts';
@@ -130,7 +130,7 @@ export class ClusterConnections {
       if (refused !== undefined) throw refused;
       const text = addressText(broker);
       const isGiven = this.#bootstrap.some((address) => addressText(address) === text);
-      if (isGiven || !(error instanceof LinkError)) throw error;
+      if (isGiven || isTokenFailure(error) || !(error instanceof LinkError)) throw error;
       const message = `broker ${broker.id} names ${text} as its address, and that cannot be reached: ${reasonOf(error)}`;
       throw new LinkError(message, { cause: error, ...(error.hint === undefined ? {} : { hint: error.hint }) });
     }
@@ -153,7 +153,7 @@ export class ClusterConnections {
       if (this.isClosed) throw new KtsError('the client is closed');
       const isOnlyAddress = !this.#answered && this.#bootstrap.length === 1;
       if (isOnlyAddress && isUnknownHost(last)) throw unknownHost(this.#bootstrap);
-      const until = found.isSlow ? deadline : patience;
+      const until = found.isSlow || (isTokenFailure(last) && last.tokenRetry === 'scheduled') ? deadline : patience;
       await pauseBeforeRetry(this.#options, attempt, until);
       if (until.passed) throw this.unreachable({ doing }, last);
     }
@@ -230,6 +230,7 @@ export class ClusterConnections {
     { node, doing = 'connect' }: { readonly node?: number | 'any' | 'controller'; readonly doing?: string },
     cause: unknown,
   ): UnreachableError {
+    if (isTokenFailure(cause)) return new UnreachableError(cause.reason, cause.hint ?? '', doing, cause);
     const { metadata } = this.#options;
     const id = node === 'controller' && metadata.controllerId >= 0 ? metadata.controllerId : node;
     if (typeof id === 'number') {

@@ -9,6 +9,7 @@ import { ConfigError } from '../../config/config-error.ts';
 import type { ConfigKeys, ConfigValue, NamesOf } from '../../config/config-key.ts';
 import { ConfigValues } from '../../config/config-values.ts';
 import { ADMIN_KEYS, type ClientKeyValues, CONSUMER_KEYS, PRODUCER_KEYS } from '../../config/keys/client-keys.ts';
+import { SECURITY_LEVEL } from '../../config/keys/kts-keys.ts';
 import type { SecurityProtocol } from '../../config/listeners.ts';
 import type { ClientSettings } from '../settings.ts';
 
@@ -149,7 +150,7 @@ export function clientReport({ kind, values, properties }: ClientValues): string
   for (const name of [...properties.keys()].sort()) {
     const row = keys.get(name);
     if (row === undefined) {
-      if (isOtherKind(name) || PLUGIN_PREFIX.test(name)) continue;
+      if (name === SECURITY_LEVEL || isOtherKind(name) || PLUGIN_PREFIX.test(name)) continue;
       const nearest = nearestWord(name, keys.keys());
       const hint = nearest === undefined ? '' : `; did you mean ${nearest}?`;
       lines.push(`unknown configuration ${name} is ignored${hint}`);

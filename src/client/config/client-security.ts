@@ -1,5 +1,7 @@
 /** Java's keys for TLS and SASL, as a client's channel. Loaded only where `security.protocol` asks for it. */
+import { SECURITY_LEVEL } from '../../config/keys/kts-keys.ts';
 import type { SecurityProtocol } from '../../config/listeners.ts';
+import { systemProperties } from '../../config/sources/java-options.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
 import { secureChannel } from '../../network/client/secure-channel.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
@@ -15,11 +17,13 @@ export interface JavaSecurityOptions {
 }
 
 export async function javaSecurity(
-  { values }: ClientValues,
+  { values, properties }: ClientValues,
   { protocol, javaOptions, runtime }: JavaSecurityOptions,
 ): Promise<ChannelSecurity> {
-  const value = (name: string): string | null => values.canonical(name);
+  const value = (name: string): string | null =>
+    name === SECURITY_LEVEL ? (properties.get(name) ?? null) : values.canonical(name);
   const jaas = () => clientModule({ config: value('sasl.jaas.config'), javaOptions, files: runtime.files });
   const mechanism = value('sasl.mechanism') ?? '';
-  return secureChannel(await clientSecurity({ protocol, mechanism, value, jaas, runtime }));
+  const options = { protocol, mechanism, value, jaas, runtime, systemProperties: systemProperties(javaOptions) };
+  return secureChannel(await clientSecurity(options));
 }

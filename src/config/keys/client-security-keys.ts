@@ -38,8 +38,8 @@ export const CLIENT_SECURITY_ROWS = [
   key('sasl.login.class', 'CLASS', null, 'MEDIUM'),
   key('sasl.login.connect.timeout.ms', 'INT', null, 'LOW'),
   key('sasl.login.read.timeout.ms', 'INT', null, 'LOW', { effect: true }),
-  key('sasl.login.retry.backoff.max.ms', 'LONG', '10000', 'LOW'),
-  key('sasl.login.retry.backoff.ms', 'LONG', '100', 'LOW'),
+  key('sasl.login.retry.backoff.max.ms', 'LONG', '10000', 'LOW', { effect: true }),
+  key('sasl.login.retry.backoff.ms', 'LONG', '100', 'LOW', { effect: true }),
   key(
     'sasl.oauthbearer.jwt.retriever.class',
     'CLASS',

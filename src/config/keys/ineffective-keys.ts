@@ -17,7 +17,7 @@ const OF_MECHANISMS = new Set(['sasl.jaas.config', 'sasl.server.callback.handler
  * start of a node loads.
  */
 export const OF_TOKENS =
-  /^sasl\.(?:login\.(?:callback\.handler\.class|read\.timeout\.ms|refresh\.window\.factor)|oauthbearer\.(?:(?:assertion|client\.credentials)\..+|header\.urlencode|jwt\.retriever\.class|scope|token\.endpoint\.url))$/;
+  /^sasl\.(?:login\.(?:callback\.handler\.class|read\.timeout\.ms|refresh\.window\.factor|retry\.backoff\.(?:max\.)?ms)|oauthbearer\.(?:(?:assertion|client\.credentials)\..+|header\.urlencode|jwt\.retriever\.class|scope|token\.endpoint\.url))$/;
 
 const speaksTls = ({ securityProtocol }: Endpoint): boolean => securityProtocol.endsWith('SSL');
 

@@ -28,7 +28,14 @@ export const CLIENT_METRICS = 'kts.client.metrics';
  */
 export const TOPOLOGY_DESCRIPTIONS = 'kts.streams.topology.descriptions';
 
+/**
+ * OpenSSL's security level for certificates that Java still accepts: 1 allows RSA keys of 1,024 bits, and 0 also SHA-1 signatures.
+ * Clients take the same key.
+ */
+export const SECURITY_LEVEL = 'kts.ssl.security.level';
+
 const ROWS = [
+  key(SECURITY_LEVEL, 'INT', null, 'LOW', { effect: true, internal: true }),
   key(FAST_FAILURE_DETECTION, 'BOOLEAN', 'true', 'MEDIUM', { effect: true, internal: true }),
   key(CLIENT_METRICS, 'BOOLEAN', 'false', 'MEDIUM', { effect: true, internal: true }),
   key(TOPOLOGY_DESCRIPTIONS, 'BOOLEAN', 'false', 'MEDIUM', { effect: true, internal: true }),

@@ -2,6 +2,9 @@
  * TLS and SASL as librdkafka's clients (Python, Go, Node, kcat) name them. They are taken for Kafka's own keys, so that a
  * configuration that works there works here.
  */
+import { join } from 'node:path';
+import type { Files } from '../../runtime/runtime.ts';
+import { ConfigError } from '../config-error.ts';
 import type { Properties } from '../config-values.ts';
 
 /** The login modules by mechanism: librdkafka has no JAAS text. */
@@ -14,8 +17,30 @@ const HOST_CHECK = 'ssl.endpoint.identification.algorithm';
 
 const quoted = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
 
+type PemFiles = Pick<Files, 'readFileSync' | 'statSync' | 'listSync'>;
+
+/** `ssl.ca.location` may name a directory of certificates, such as /etc/ssl/certs. */
+function readPem(key: string, path: string, files: PemFiles): string {
+  const read = (file: string): string => files.readFileSync(file).toString('utf8');
+  let text: string;
+  try {
+    if (key !== 'ssl.ca.location' || !files.statSync(path)?.isDirectory) return read(path);
+    const entries = files.listSync(path).filter((name) => /\.(?:pem|crt|cer|\d+)$/i.test(name));
+    const paths = entries.map((name) => join(path, name)).filter((file) => files.statSync(file)?.isDirectory === false);
+    // OpenSSL's hashed names are links to the other files, so most certificates appear twice.
+    const pattern = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
+    text = [...new Set(paths.sort().flatMap((file) => read(file).match(pattern) ?? []))].join('\n');
+  } catch (error) {
+    throw new ConfigError(`cannot read ${key} '${path}': ${(error as Error).message}`);
+  }
+  if (text !== '') return text;
+  throw new ConfigError(`the directory '${path}' in ${key} has no certificates`, {
+    hint: 'add PEM files whose names end in .pem, .crt or .cer',
+  });
+}
+
 /** The same map when there is nothing to take over. Kafka's own keys count first. */
-export function withLibrdkafkaKeys(given: Properties, readFile: (path: string) => string): Properties {
+export function withLibrdkafkaKeys(given: Properties, files: PemFiles): Properties {
   // No host names are checked; Java leaves the value empty for that.
   const isUnchecked = given.get(HOST_CHECK) === 'none';
   if (!isUnchecked && ![...given.keys()].some((name) => FOREIGN.test(name))) return given;
@@ -26,7 +51,9 @@ export function withLibrdkafkaKeys(given: Properties, readFile: (path: string) =
   };
   const pem = (name: string): string | undefined => {
     const path = given.get(`ssl.${name}.location`);
-    return given.get(`ssl.${name}.pem`) ?? (path === undefined ? undefined : readFile(path));
+    // With `probe`, librdkafka looks for the system's CAs. Node has its own list.
+    const isAbsent = path === undefined || (name === 'ca' && path === 'probe');
+    return given.get(`ssl.${name}.pem`) ?? (isAbsent ? undefined : readPem(`ssl.${name}.location`, path, files));
   };
   set('sasl.mechanism', given.get('sasl.mechanisms'));
   const [username, password] = [given.get('sasl.username'), given.get('sasl.password')];

@@ -60,8 +60,10 @@ export async function checkProperties(
   if (properties.size === 0) return undefined;
   const { clientReport, clientSettings, clientValues } = await import('../../client/config/client-config.ts');
   const { withLibrdkafkaKeys } = await import('../../config/keys/librdkafka-keys.ts');
-  const read = (path: string) => context.runtime.files.readFileSync(path).toString('utf8');
-  const values = clientValues(kind, withLibrdkafkaKeys(await withProviders(context, properties), read));
+  const values = clientValues(
+    kind,
+    withLibrdkafkaKeys(await withProviders(context, properties), context.runtime.files),
+  );
   const settings = clientSettings(values, context.env['KAFKA_OPTS']);
   // A node's server.properties may stand for the client's, as add-controller wants it, and has few keys of clients.
   const isReported = context.mode === 'default' && !properties.has('process.roles');

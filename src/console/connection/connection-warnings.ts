@@ -4,7 +4,7 @@
  */
 import type { Attempt } from '../../client/events/reporter.ts';
 import { addressText } from '../../network/address.ts';
-import { reasonOf } from '../../network/client/link.ts';
+import { isTokenFailure, reasonOf } from '../../network/client/link.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
 import type { CommandContext } from '../command.ts';
 import { lineStart } from '../output.ts';
@@ -32,7 +32,7 @@ export class ConnectionWarnings {
       this.#failing.set(text, undefined);
       const why = reasonOf(error);
       this.#say(
-        `${text} cannot be reached: ${why}; trying again`,
+        isTokenFailure(error) ? `${why}; trying again` : `${text} cannot be reached: ${why}; trying again`,
         `Connection to node ${text} could not be established. Node may not be available. (${why})`,
       );
     };

@@ -2,7 +2,7 @@
 import { AddressError } from '../../base/address-error.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
-import { UnreachableError } from '../../client/unreachable-error.ts';
+import { ControllerListenerError, UnreachableError } from '../../client/unreachable-error.ts';
 import { CONFIG_EXCEPTION, ConfigError } from '../../config/config-error.ts';
 import { AuthenticationError } from '../../protocol/authentication-error.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -75,6 +75,16 @@ export function toCommandError(error: unknown, table: ToolTable): CommandError |
       strictText: error.kafkaMessage,
       cause: error.ofKafka,
       hint: error.hint,
+    });
+  }
+  if (error instanceof KafkaError && error.cause instanceof ControllerListenerError) {
+    const { message, hint } = error.cause;
+    return new CommandError(message, {
+      stage: 'run',
+      exitCode: EXIT.refused,
+      strictText: error.message,
+      cause: error,
+      hint,
     });
   }
   if (error instanceof KafkaError) {

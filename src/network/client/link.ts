@@ -1,5 +1,6 @@
 /** One connection to a broker, as the client sees it. */
 import type { Runtime } from '../../runtime/runtime.ts';
+import type { TokenError } from '../../security/sasl/client-login.ts';
 import { type Address, addressText } from '../address.ts';
 import type { Api } from '../api.ts';
 import type { ChannelSecurity } from './channel-security.ts';
@@ -66,6 +67,7 @@ interface LinkErrorOptions {
   readonly isOtherNode?: boolean;
   readonly hint?: string;
   readonly theirWords?: string;
+  readonly tokenRetry?: TokenError['retry'];
 }
 
 /** The connection failed, or ended before the answer came: whether the request was seen is unknown. */
@@ -83,6 +85,8 @@ export class LinkError extends Error {
   readonly hint: string | undefined;
   /** The message that the broker has sent with its refusal. */
   readonly theirWords: string | undefined;
+  /** Set if the source of OAuth tokens failed, and not the broker. `reason` then names that source. */
+  readonly tokenRetry: TokenError['retry'] | undefined;
 
   constructor(reason: string, options: LinkErrorOptions = {}) {
     const where = options.address === undefined ? '' : `broker ${addressText(options.address)}: `;
@@ -93,12 +97,18 @@ export class LinkError extends Error {
     this.isOtherNode = options.isOtherNode ?? false;
     this.hint = options.hint;
     this.theirWords = options.theirWords;
+    this.tokenRetry = options.tokenRetry;
   }
 
   /** Another attempt will not help. */
   get isFinal(): boolean {
     return this.isRefused || this.speaks !== undefined;
   }
+}
+
+/** Whether a connection failed because no OAuth token could be obtained. The broker must not be blamed for that. */
+export function isTokenFailure(error: unknown): error is LinkError {
+  return error instanceof LinkError && error.tokenRetry !== undefined;
 }
 
 /** Why a broker could not be reached, for people. */

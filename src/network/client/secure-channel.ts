@@ -2,12 +2,13 @@
  * What connections pass with TLS, SASL or both: the handshakes, and why they fail, in words that name the cause and the
  * way out. An end that does not accept the other one will not do so at another attempt: such errors say `isRefused`.
  */
+import { SECURITY_LEVEL } from '../../config/keys/kts-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { saslAuthenticateRequest, saslAuthenticateResponse } from '../../protocol/messages/sasl-authenticate.ts';
 import { saslHandshakeRequest, saslHandshakeResponse } from '../../protocol/messages/sasl-handshake.ts';
 import type { ClientTls } from '../../runtime/runtime.ts';
-import type { SaslLogin } from '../../security/sasl/client-login.ts';
+import { type SaslLogin, TokenError } from '../../security/sasl/client-login.ts';
 import { type Address, addressText } from '../address.ts';
 import { api } from '../api.ts';
 import { type ChannelSecurity, PLAINTEXT } from './channel-security.ts';
@@ -47,31 +48,64 @@ export function secureChannel({ tls, login }: SecureChannelOptions): ChannelSecu
 
 // ---- TLS ----
 
-const TRUST = 'give the authority that has signed it as ssl.truststore.location (ca in a program)';
+const UNTRUSTED = "the broker's certificate was issued by a CA that this client does not trust";
+const TRUST = 'add the issuing CA to ssl.truststore.location (ca in a program)';
 
-/** Node's codes for a certificate that is not accepted: the reason, and the way out. */
-const CERTIFICATE_FAULTS: ReadonlyMap<string, readonly [reason: string, hint: string]> = new Map([
+type Fault = readonly [reason: string, hint: string];
+
+/** The reason and the remedy for each of Node's certificate verification errors. */
+const CERTIFICATE_FAULTS: ReadonlyMap<string, Fault> = new Map([
   [
     'CERT_HAS_EXPIRED',
-    ['its certificate has expired', 'the broker needs a new one; is the clock of this machine right?'],
+    [
+      "the broker's certificate, or a CA certificate in its chain, has expired",
+      "renew it, or check this machine's clock",
+    ],
   ],
-  ['CERT_NOT_YET_VALID', ['its certificate is not valid yet', 'is the clock of this machine right?']],
-  ['CERT_REVOKED', ['its certificate was revoked', 'the broker needs a new one']],
-  ['DEPTH_ZERO_SELF_SIGNED_CERT', ['its certificate is self-signed, and not trusted here', TRUST]],
-  ['SELF_SIGNED_CERT_IN_CHAIN', ['its certificate comes from an authority that is not trusted here', TRUST]],
-  ['UNABLE_TO_GET_ISSUER_CERT', ['its certificate comes from an authority that is not trusted here', TRUST]],
-  ['UNABLE_TO_GET_ISSUER_CERT_LOCALLY', ['its certificate comes from an authority that is not trusted here', TRUST]],
-  ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', ['its certificate comes from an authority that is not trusted here', TRUST]],
+  ['CERT_NOT_YET_VALID', ["the broker's certificate is not valid yet", "check this machine's clock"]],
+  ['CERT_REVOKED', ["the broker's certificate was revoked", 'issue a new certificate for the broker']],
+  [
+    'DEPTH_ZERO_SELF_SIGNED_CERT',
+    ["the broker's certificate is self-signed, and this client does not trust it", TRUST],
+  ],
+  ['SELF_SIGNED_CERT_IN_CHAIN', [UNTRUSTED, TRUST]],
+  ['UNABLE_TO_GET_ISSUER_CERT', [UNTRUSTED, TRUST]],
+  ['UNABLE_TO_GET_ISSUER_CERT_LOCALLY', [UNTRUSTED, TRUST]],
+  ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', [UNTRUSTED, TRUST]],
+  [
+    'INVALID_PURPOSE',
+    [
+      "the key usage of the broker's certificate, or of a CA in its chain, does not allow serverAuth",
+      'reissue the certificate, or add the restricted CA itself to the trust store',
+    ],
+  ],
 ]);
 
+/** Node has no codes for weak keys and signatures, so OpenSSL's message identifies them. */
+function otherCertificateFault({ message }: Error): Fault {
+  const reason = `the broker's certificate was rejected: ${message}`;
+  if (message.includes('key too weak')) {
+    return [reason, `reissue it with an RSA key of 2048 bits, or set ${SECURITY_LEVEL}=1 to accept 1024 bits`];
+  }
+  if (message.includes('digest algorithm too weak')) {
+    return [reason, `reissue it with SHA-256, or set ${SECURITY_LEVEL}=0 to accept SHA-1`];
+  }
+  return [reason, "inspect the broker's key store with kts certificates show"];
+}
+
 /**
- * Alerts by which a broker refuses the certificate of this client, or wants one. A broker of kts can refuse one that was
- * shown only in clear behind the handshake, where the alert is a broken record to OpenSSL.
+ * The alerts with which a broker rejects this client's certificate or demands one. Older kts brokers send the alert unencrypted
+ * after the handshake, which OpenSSL reports as a bad record.
  */
 const CLIENT_CERTIFICATE =
-  /ALERT_(?:CERTIFICATE_REQUIRED|BAD_CERTIFICATE|CERTIFICATE_UNKNOWN|UNKNOWN_CA|CERTIFICATE_EXPIRED)|BAD_RECORD_(?:TYPE|MAC)|certificate required|unknown ca|bad certificate/i;
+  /ALERT_(?:CERTIFICATE_REQUIRED|(?:BAD|UNSUPPORTED)_CERTIFICATE|CERTIFICATE_UNKNOWN|UNKNOWN_CA|CERTIFICATE_EXPIRED)|BAD_RECORD_(?:TYPE|MAC)|certificate required|unknown ca|bad certificate/i;
 
-function explained(error: Error & { readonly code?: string }, address: Address): Error {
+interface TlsError extends Error {
+  readonly code?: string;
+  readonly isCertificateError?: boolean;
+}
+
+function explained(error: TlsError, address: Address): Error {
   const refused = (reason: string, hint: string) => {
     return new LinkError(reason, { address, hint, isRefused: true, cause: error });
   };
@@ -79,29 +113,37 @@ function explained(error: Error & { readonly code?: string }, address: Address):
   if (fault !== undefined) return refused(...fault);
   if (error.code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     const names = /.*altnames: (.*)$/.exec(error.message)?.[1] ?? 'another host';
-    const hint = `connect to a name that it has, or give the broker a certificate for ${address.host}`;
-    return refused(`its certificate is not for ${address.host}, but for ${names}`, hint);
+    const hint = `connect to one of those names, or give the broker a certificate for ${address.host}`;
+    return refused(`the broker's certificate is not for ${address.host}, but for ${names}`, hint);
   }
+  if (error.isCertificateError) return refused(...otherCertificateFault(error));
   if (CLIENT_CERTIFICATE.test(`${error.code} ${error.message}`)) {
+    const alert = /ALERT_(\w+)$/.exec(error.code ?? '')?.[1]?.toLowerCase();
     return refused(
-      'it does not accept the certificate of this client, or wants one',
-      'give one that the broker trusts as ssl.keystore.location (cert and key in a program)',
+      `the client certificate is missing or was rejected${alert === undefined ? '' : ` (TLS alert ${alert})`}`,
+      "set ssl.keystore.location (cert and key in a program) to a certificate that the broker trusts; the broker's log has the reason",
     );
   }
   if (error.code?.endsWith('ALERT_HANDSHAKE_FAILURE')) {
     return refused(
-      'it refuses the TLS handshake: it wants a certificate of this client, or shares no cipher suite with it',
-      'give a certificate as ssl.keystore.location (cert and key in a program), or look at ssl.cipher.suites',
+      'the TLS handshake was rejected: a client certificate is required, or there is no common cipher suite',
+      'set ssl.keystore.location (cert and key in a program), or check ssl.cipher.suites',
+    );
+  }
+  if (/ALERT_PROTOCOL_VERSION$|UNSUPPORTED_PROTOCOL$/.test(error.code ?? '')) {
+    return refused(
+      'the broker and this client have no TLS version in common',
+      'check ssl.enabled.protocols on both sides',
     );
   }
   return IN_CLEAR.has(error.code ?? '') ? isPlaintext(address) : error;
 }
 
-/** Some plain servers answer the greeting in clear. */
+/** OpenSSL's errors for a server that responds to the ClientHello in plaintext. */
 const IN_CLEAR: ReadonlySet<string> = new Set(['ERR_SSL_WRONG_VERSION_NUMBER', 'ERR_SSL_PACKET_LENGTH_TOO_LONG']);
 
 function isPlaintext(address: Address): LinkError {
-  const hint = 'name a listener with TLS, or take security.protocol=PLAINTEXT or SASL_PLAINTEXT';
+  const hint = 'connect to a TLS listener, or set security.protocol=PLAINTEXT or SASL_PLAINTEXT';
   return new LinkError('it speaks no TLS', { address, hint, speaks: 'plaintext' });
 }
 
@@ -146,6 +188,10 @@ async function logIn(link: Link, login: SaslLogin, timeoutMs: number): Promise<n
     if (lifetimeMs > 0 || sends === 0 || !login.isToken) return lifetimeMs;
     throw new KafkaError(ErrorCode.DELEGATION_TOKEN_EXPIRED, 'the delegation token has expired');
   } catch (error) {
+    if (error instanceof TokenError) {
+      const { message, hint, retry } = error;
+      throw new LinkError(message, { hint, tokenRetry: retry, isRefused: retry === 'never' });
+    }
     if (!(error instanceof KafkaError)) throw error;
     const isTheirs = error instanceof BrokerRefusal;
     const reason = isTheirs ? `it refuses the log-in: ${error.message}` : error.message;

@@ -9,64 +9,17 @@ import {
   connect,
   createSecureContext,
   createServer,
-  DEFAULT_CIPHERS,
   type SecureContext,
-  type SecureContextOptions,
   type Server,
   type TLSSocket,
 } from 'node:tls';
-import type { ClientTls, Connection, ConnectOptions, ServerTls, TlsOptions } from '../runtime.ts';
+import type { ClientTls, Connection, ConnectOptions, ServerTls } from '../runtime.ts';
 import { NodeConnection, ReadPath } from './node-connection.ts';
 import { nodeTimers } from './node-timers.ts';
+import { ALERT, encryptedAlert, plainAlert } from './tls-alerts.ts';
+import { cachedContexts } from './tls-context.ts';
 
-const copied = (texts: string | readonly string[] | undefined): string | string[] | undefined =>
-  typeof texts === 'object' ? [...texts] : texts;
-
-function contextOptions({
-  cert,
-  key,
-  ca,
-  passphrase,
-  ciphers,
-  minVersion,
-  maxVersion,
-}: TlsOptions): SecureContextOptions {
-  const lists = { cert: copied(cert), key: copied(key), ca: copied(ca) };
-  const given = Object.entries({ ...lists, passphrase, ciphers, minVersion, maxVersion });
-  // A certificate that is named as trusted needs no authority above it, as in Java.
-  const trust = { allowPartialTrustChain: true };
-  return { ...Object.fromEntries(given.filter(([, value]) => value !== undefined)), ...trust };
-}
-
-/**
- * Java takes RSA keys of 1,024 bits, which old certificates still have. OpenSSL does so on a lower level of security only,
- * which is not for others.
- */
-function withShortKeys<T>(options: SecureContextOptions, make: (options: SecureContextOptions) => T): T {
-  try {
-    return make(options);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ERR_SSL_EE_KEY_TOO_SMALL') throw error;
-    const ciphers = options.ciphers ?? DEFAULT_CIPHERS;
-    // The level stands in the list for TLS 1.2, which has to name a suite even where only TLS 1.3 is wanted.
-    if (!ciphers.split(':').every((name) => name.startsWith('TLS_'))) {
-      return make({ ...options, ciphers: `${ciphers}:@SECLEVEL=1` });
-    }
-    const all = `${ciphers}:ECDHE-RSA-AES256-GCM-SHA384:@SECLEVEL=1`;
-    return make({ ...options, ciphers: all, minVersion: 'TLSv1.3' });
-  }
-}
-
-const clientContexts = new WeakMap<ClientTls, SecureContext>();
-
-function clientContext(tls: ClientTls): SecureContext {
-  let context = clientContexts.get(tls);
-  if (context === undefined) {
-    context = withShortKeys(contextOptions(tls), createSecureContext);
-    clientContexts.set(tls, context);
-  }
-  return context;
-}
+const clientContext = cachedContexts<ClientTls, SecureContext>((options) => createSecureContext(options));
 
 /**
  * Throws an error in OpenSSL's words where it refuses the settings, for instance a key that is not that of the certificate.
@@ -83,6 +36,17 @@ function refusedPlainly(make: () => unknown): void {
   }
 }
 
+/** Node's options for a TLS connection to `host`. */
+export function clientOptions(host: string, tls: ClientTls | undefined): ConnectionOptions {
+  const isAddress = /^[\d.]+$|:/.test(host);
+  const servername = tls?.servername ?? (isAddress ? undefined : host);
+  return {
+    ...(tls && { secureContext: clientContext(tls), rejectUnauthorized: tls.rejectUnauthorized ?? true }),
+    ...(servername === undefined ? {} : { servername }),
+    ...(tls?.verifyHostName === false ? { checkServerIdentity: () => undefined } : {}),
+  };
+}
+
 /** Opens the connection and does the client's part of the handshake. The caller bounds the time. */
 export function connectTls(
   { host, port }: ConnectOptions,
@@ -92,22 +56,11 @@ export function connectTls(
   readonly secured: Promise<Connection>;
 } {
   const path = new ReadPath();
-  const isAddress = /^[\d.]+$|:/.test(host);
-  const servername = tls.servername ?? (isAddress ? undefined : host);
-  const options = {
-    host,
-    port,
-    noDelay: true,
-    keepAlive: true,
-    onread: path.onread,
-    secureContext: clientContext(tls),
-    rejectUnauthorized: tls.rejectUnauthorized ?? true,
-    ...(servername === undefined ? {} : { servername }),
-    ...(tls.verifyHostName === false ? { checkServerIdentity: () => undefined } : {}),
-  };
+  const options = { host, port, noDelay: true, keepAlive: true, onread: path.onread, ...clientOptions(host, tls) };
   const socket = connect(options as ConnectionOptions);
   const secured = new Promise<Connection>((resolve, reject) => {
-    const failed = (error: Error): void => reject(plainFailure(error));
+    const failed = (error: Error): void =>
+      reject(Object.assign(plainFailure(error), { isCertificateError: Boolean(socket.authorizationError) }));
     socket.once('error', failed);
     socket.once('secureConnect', () => {
       endWithBrokenRecord(socket);
@@ -133,37 +86,21 @@ interface HandshakeServer {
   readonly context: SecureContext;
 }
 
-const servers = new WeakMap<ServerTls, HandshakeServer>();
+/** The server never listens. It is handed each connection, so that a listener can change its certificates between connections. */
+const serverFor = cachedContexts<ServerTls, HandshakeServer>((options, { clientAuth }) => {
+  const server = createServer({
+    ...options,
+    requestCert: clientAuth !== 'none',
+    // OpenSSL itself rejects a client that presents no certificate, with the matching alert.
+    rejectUnauthorized: clientAuth === 'required',
+  });
+  if (clientAuth !== 'none') server.on('keylog', () => {});
+  return { server, context: createSecureContext({ ...options, sessionIdContext: 'kts' }) };
+});
 
-/** Never listens: it is given each connection, so that a listener may change its certificates from one to the next. */
-function serverFor(tls: ServerTls): HandshakeServer {
-  let made = servers.get(tls);
-  if (made === undefined) {
-    made = withShortKeys(contextOptions(tls), (options) => ({
-      server: createServer({
-        ...options,
-        requestCert: tls.clientAuth !== 'none',
-        // A client that shows no certificate is refused by OpenSSL itself, with the alert that says so.
-        rejectUnauthorized: tls.clientAuth === 'required',
-      }),
-      context: createSecureContext({ ...options, sessionIdContext: 'kts' }),
-    }));
-    if (tls.clientAuth === 'required') made.server.on('keylog', () => {});
-    servers.set(tls, made);
-  }
-  return made;
-}
-
-/** Alerts that OpenSSL does not send here, by their numbers in TLS. */
-const UNEXPECTED_MESSAGE = 10;
-const CERTIFICATE_EXPIRED = 45;
-const UNKNOWN_CA = 48;
-const INTERNAL_ERROR = 80;
-const CERTIFICATE_REQUIRED = 116;
-
-/** Ends a connection with a fatal alert, so that its client sees a refusal and not a failure that another attempt may mend. */
+/** Ends a connection with a fatal alert, so that the client sees a rejection and not a failure that is worth retrying. */
 function endWithAlert(plain: Connection, alert: number): void {
-  plain.write(Buffer.from([0x15, 3, 3, 0, 2, 2, alert]));
+  plain.write(plainAlert(alert));
   plain.end();
 }
 
@@ -173,15 +110,11 @@ export async function startTls(accepted: Socket, plain: Connection, tls: ServerT
     checkServerTls(tls);
   } catch (error) {
     // Without an answer the client would wait, and both ends would keep the connection.
-    endWithAlert(plain, INTERNAL_ERROR);
+    endWithAlert(plain, ALERT.internalError);
     throw error;
   }
   const secured = await secure(accepted, plain, tls);
-  const certificate = peerCertificate(secured);
-  const refusal = judge(secured, certificate, tls);
-  if (refusal === null) return new NodeConnection(secured, readPathOf(secured), certificate, plain);
-  endWithAlert(plain, refusal.alert);
-  throw new Error(refusal.reason);
+  return new NodeConnection(secured, readPathOf(secured), peerCertificate(secured), plain);
 }
 
 /** Connections that OpenSSL has, and whose handshake is not over. */
@@ -202,29 +135,46 @@ async function secure(accepted: Socket, plain: Connection, tls: ServerTls): Prom
   if (accepted.destroyed) throw hangUp();
   handedOver++;
   try {
-    return await handshake(accepted, plain, serverFor(tls));
+    return await handshake(accepted, plain, tls);
   } finally {
     handedOver--;
   }
 }
 
-/**
- * Null for a client that may go on. The handshake is over by then, and so its client takes the alert for a broken record:
- * that is as final to it, where the end of a connection would make it try again and again.
- */
-function judge(
-  { authorized, authorizationError }: TLSSocket,
-  certificate: Uint8Array | undefined,
-  { clientAuth }: ServerTls,
-): { readonly alert: number; readonly reason: string } | null {
-  if (certificate === undefined) {
-    if (clientAuth !== 'required') return null;
-    return { alert: CERTIFICATE_REQUIRED, reason: NO_CERTIFICATE };
+interface Rejection {
+  readonly alert: number;
+  readonly reason: string;
+}
+
+/** The alerts for OpenSSL's verification errors. UNSPECIFIED covers weak keys and signatures. All others get unknown_ca. */
+const ALERTS: Readonly<Record<string, number>> = {
+  CERT_HAS_EXPIRED: ALERT.certificateExpired,
+  CERT_NOT_YET_VALID: ALERT.badCertificate,
+  INVALID_PURPOSE: ALERT.unsupportedCertificate,
+  UNSPECIFIED: ALERT.badCertificate,
+};
+
+/** Returns null if the client may continue. */
+function checkClientCertificate(secured: TLSSocket, { clientAuth }: ServerTls): Rejection | null {
+  if (secured.authorized) return null;
+  if (peerCertificate(secured) === undefined) {
+    return clientAuth === 'required' ? { alert: ALERT.certificateRequired, reason: NO_CERTIFICATE } : null;
   }
-  if (authorized) return null;
-  const code = String(authorizationError);
-  const alert = code === 'CERT_HAS_EXPIRED' ? CERTIFICATE_EXPIRED : UNKNOWN_CA;
-  return { alert, reason: `the certificate of the client is not trusted: ${code}` };
+  const code = String(secured.authorizationError);
+  // Node's public API has only the code, which is UNSPECIFIED for several errors.
+  const detail = (secured as { _handle?: { verifyError?: () => Error | null } })._handle?.verifyError?.()?.message;
+  const reason = `the client's certificate is not trusted: ${code}${detail ? ` (${detail})` : ''}`;
+  return { alert: ALERTS[code] ?? ALERT.unknownCa, reason };
+}
+
+/**
+ * Must run within the event that ends the handshake. At that point OpenSSL's last flight (TLS 1.2's Finished, or TLS 1.3's session
+ * tickets) has not reached the socket yet, so the alert is the next record that the client reads.
+ */
+function rejectClient(plain: Connection, secured: TLSSocket, alert: number, trafficSecret: Buffer | undefined): void {
+  const encrypted = trafficSecret && encryptedAlert(alert, secured.getCipher().standardName, trafficSecret);
+  plain.write(encrypted ?? plainAlert(alert));
+  plain.end();
 }
 
 /**
@@ -284,18 +234,32 @@ function firstBytes(accepted: Socket): Promise<Buffer | null> {
  * gets a server of its own that differs from the real one only in who hears the events, and in the context. That of a
  * server does not take every option; should a later Node not look for it there, fewer clients are trusted, never more.
  *
- * Node would end the connection of a client with an untrusted certificate without a word, and `judge` has one to say. The
- * keys' event is the only one that brings the socket before that; the keys themselves go nowhere.
+ * Node would close the connection of a client with an untrusted certificate without an alert. `keylog` is the only event that
+ * provides the socket before that. It also provides the secret that encrypts the alert, which is used for nothing else.
  */
-function handshake(accepted: Socket, plain: Connection, { server, context }: HandshakeServer): Promise<TLSSocket> {
+function handshake(accepted: Socket, plain: Connection, tls: ServerTls): Promise<TLSSocket> {
+  const { server, context } = serverFor(tls);
   return new Promise((resolve, reject) => {
+    let trafficSecret: Buffer | undefined;
+    const finish = (secured: TLSSocket): void => {
+      // A corrupt record may arrive with the end of the handshake, before a promise could deliver the socket.
+      endWithBrokenRecord(secured);
+      const rejection = checkClientCertificate(secured, tls);
+      if (rejection === null) resolve(secured);
+      else {
+        reject(new Error(rejection.reason));
+        rejectClient(plain, secured, rejection.alert, trafficSecret);
+      }
+      trafficSecret = undefined;
+    };
     const emit = (event: string, first: unknown, socket?: object): boolean => {
-      if (event === 'secureConnection') {
-        // The broken record may come with the end of the handshake: a promise would hear of the socket too late.
-        endWithBrokenRecord(first as TLSSocket);
-        resolve(first as TLSSocket);
-      } else if (event === 'tlsClientError') reject(refusalOf(first as NodeJS.ErrnoException, plain));
-      else if (event === 'keylog') Object.assign(socket as object, { _rejectUnauthorized: false });
+      if (event === 'secureConnection') finish(first as TLSSocket);
+      else if (event === 'tlsClientError') reject(refusalOf(first as NodeJS.ErrnoException, plain));
+      else if (event === 'keylog') {
+        Object.assign(socket as object, { _rejectUnauthorized: false });
+        const [label, , secret = ''] = String(first).trim().split(' ');
+        if (label === 'SERVER_TRAFFIC_SECRET_0') trafficSecret = Buffer.from(secret, 'hex');
+      }
       return true;
     };
     const own = Object.create(server, { emit: { value: emit }, _sharedCreds: { value: context } }) as Server;
@@ -313,17 +277,17 @@ const NOT_TLS: ReadonlySet<unknown> = new Set([
 /** Node closes the socket once this has returned. */
 function refusalOf(error: NodeJS.ErrnoException, plain: Connection): Error {
   if (!NOT_TLS.has(error.code)) return plainFailure(error);
-  endWithAlert(plain, UNEXPECTED_MESSAGE);
+  endWithAlert(plain, ALERT.unexpectedMessage);
   return new Error('the client speaks plaintext', { cause: error });
 }
 
-const NO_CERTIFICATE = 'the client has shown no certificate, and one is required';
+const NO_CERTIFICATE = 'the client presented no certificate, but one is required';
 
 /** OpenSSL's message has its source files in it; `reason` is the part for people. */
 function plainFailure(error: Error & { reason?: unknown; code?: unknown }): Error {
   if (error.code === 'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE') return new Error(NO_CERTIFICATE, { cause: error });
   if (typeof error.reason !== 'string') return error;
-  const alert = /^(?:tls|ssl)v[\d.]+ alert (.*)$/.exec(error.reason)?.[1];
-  const message = alert === undefined ? error.reason : `the other end refuses it with "${alert}"`;
+  const alert = /^(?:(?:tls|ssl)v[\d.]+|ssl\/tls) alert (.*)$/.exec(error.reason)?.[1];
+  const message = alert === undefined ? error.reason : `the peer rejected the handshake with the alert "${alert}"`;
   return Object.assign(new Error(message, { cause: error }), { code: error.code });
 }

@@ -20,6 +20,20 @@ export interface SaslLogin {
   begin(): AsyncGenerator<Uint8Array, void, Uint8Array>;
 }
 
+/** No token could be obtained, so the failure is not the broker's. */
+export class TokenError extends Error {
+  override readonly name = 'TokenError';
+  readonly hint: string;
+  /** `scheduled`: the token source is within its retry period, and the caller should wait for it. */
+  readonly retry: 'never' | 'possible' | 'scheduled';
+
+  constructor(message: string, details: Pick<TokenError, 'hint' | 'retry'> & ErrorOptions) {
+    super(message, details);
+    this.hint = details.hint;
+    this.retry = details.retry;
+  }
+}
+
 export interface Credentials {
   readonly username: string;
   readonly password: string;

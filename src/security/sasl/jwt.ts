@@ -11,8 +11,8 @@ export interface Jwt {
   readonly algorithm: string;
   readonly keyId: string | undefined;
   readonly claims: Claims;
-  /** What the signature covers. */
-  readonly signed: string;
+  /** The whole token, in compact serialization. */
+  readonly text: string;
   readonly signature: Buffer;
 }
 
@@ -23,22 +23,11 @@ export interface VerificationKey {
   readonly key: KeyObject;
 }
 
-interface Algorithm {
-  readonly keyTypes: readonly string[];
-  readonly hash: string | null;
-  readonly isPss?: boolean;
-}
-
-const RSA = ['rsa', 'rsa-pss'];
-const EC = ['ec'];
-const ALGORITHMS: ReadonlyMap<string, Algorithm> = new Map([
-  ...['256', '384', '512'].flatMap((bits): [string, Algorithm][] => [
-    [`RS${bits}`, { keyTypes: RSA, hash: `sha${bits}` }],
-    [`PS${bits}`, { keyTypes: RSA, hash: `sha${bits}`, isPss: true }],
-    [`ES${bits}`, { keyTypes: EC, hash: `sha${bits}` }],
-  ]),
-  ['EdDSA', { keyTypes: ['ed25519', 'ed448'], hash: null }],
-]);
+/** The asymmetric algorithms that Kafka accepts. */
+const ALGORITHMS = [
+  'EdDSA',
+  ...['RS', 'PS', 'ES'].flatMap((family) => ['256', '384', '512'].map((bits) => family + bits)),
+];
 
 function objectOf(part: string): Claims | undefined {
   try {
@@ -62,22 +51,33 @@ export function readJwt(token: string): Jwt | undefined {
     algorithm,
     keyId: textOf(header?.['kid']),
     claims,
-    signed: `${head}.${body}`,
+    text: token,
     signature: Buffer.from(signature, 'base64url'),
   };
 }
 
-export function isSignedBy({ algorithm, keyId, signed, signature }: Jwt, candidate: VerificationKey): boolean {
-  const how = ALGORITHMS.get(algorithm);
-  if (how === undefined || (keyId !== undefined && keyId !== candidate.keyId)) return false;
-  if (candidate.algorithm !== undefined && candidate.algorithm !== algorithm) return false;
-  const { key } = candidate;
-  if (!how.keyTypes.includes(key.asymmetricKeyType ?? '')) return false;
-  const { constants, verify } = cryptoModule();
-  const padding = how.isPss
-    ? { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_DIGEST }
-    : {};
-  return verify(how.hash, Buffer.from(signed), { key, dsaEncoding: 'ieee-p1363', ...padding }, signature);
+export type SignatureVerifier = (token: Jwt, keys: readonly VerificationKey[]) => Promise<boolean>;
+
+/** Loads jose, which only listeners that verify signed tokens need. */
+export async function signatureVerifier(): Promise<SignatureVerifier> {
+  const { compactVerify } = await import('jose/jws/compact/verify');
+  const isSignedBy = async ({ text, algorithm, signature }: Jwt, key: KeyObject): Promise<boolean> => {
+    // Kafka accepts Ed448, which jose does not implement.
+    if (algorithm === 'EdDSA' && key.asymmetricKeyType === 'ed448') {
+      return cryptoModule().verify(null, Buffer.from(text.slice(0, text.lastIndexOf('.'))), key, signature);
+    }
+    return compactVerify(text, key, { algorithms: ALGORITHMS }).then(
+      () => true,
+      () => false,
+    );
+  };
+  return async (token, keys) => {
+    for (const { keyId, algorithm = token.algorithm, key } of keys) {
+      const isCandidate = algorithm === token.algorithm && (token.keyId === undefined || token.keyId === keyId);
+      if (isCandidate && (await isSignedBy(token, key))) return true;
+    }
+    return false;
+  };
 }
 
 /**

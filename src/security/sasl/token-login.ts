@@ -1,7 +1,10 @@
 /** OAUTHBEARER, the client's half: the mechanism, and where Java's keys say that its tokens come from. */
+import { KtsError } from '../../base/kts-error.ts';
+import { causeText } from '../../base/logger.ts';
 import { ConfigError } from '../../config/config-error.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
-import type { SaslLogin } from './client-login.ts';
+import { type SaslLogin, TokenError } from './client-login.ts';
 import type { JaasModule } from './jaas.ts';
 
 export interface BearerToken {
@@ -19,7 +22,7 @@ export function bearerLogin(token: () => Promise<BearerToken>): SaslLogin {
     mechanism: 'OAUTHBEARER',
     hint: 'check where the token comes from, and whether it has expired',
     async *begin() {
-      const { value, extensions = {} } = await token();
+      const { value, extensions = {} } = await obtainToken(token);
       const more = Object.entries(extensions).map(([name, text]) => `${name}=${text}\x01`);
       const refusal = yield Buffer.from(`n,,\x01auth=Bearer ${value}\x01${more.join('')}\x01`, 'utf8');
       if (refusal.length > 0) yield UNDERSTOOD;
@@ -27,10 +30,22 @@ export function bearerLogin(token: () => Promise<BearerToken>): SaslLogin {
   };
 }
 
+async function obtainToken(token: () => Promise<BearerToken>): Promise<BearerToken> {
+  try {
+    return await token();
+  } catch (error) {
+    if (error instanceof TokenError || error instanceof KafkaError || error instanceof KtsError) throw error;
+    const details = { hint: 'check the source of the token', retry: 'possible', cause: error } as const;
+    throw new TokenError(`cannot obtain an OAuth token: ${causeText(error)}`, details);
+  }
+}
+
 export interface TokenLoginOptions {
   readonly value: (name: string) => string | null;
   readonly module: JaasModule;
   readonly runtime: Runtime;
+  /** The system properties in KAFKA_OPTS. */
+  readonly systemProperties?: ReadonlyMap<string, string> | undefined;
 }
 
 /** Kafka's own class for the log-in with an identity provider, in the packages in which it was. */

@@ -6,7 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { causeText } from '../../base/logger.ts';
 import type { ListenerValues } from '../../config/listener-values.ts';
-import type { ClientTls, Clock, Files } from '../../runtime/runtime.ts';
+import type { HttpRoute } from '../../runtime/http-text.ts';
+import type { Clock, Files } from '../../runtime/runtime.ts';
 import { DownloadedKeys, FileKeys, type KeySource } from './jwks.ts';
 import { scopeOf } from './jwt.ts';
 import { signedTokens, unsignedTokens, type ValidateToken } from './token-validators.ts';
@@ -14,7 +15,7 @@ import { signedTokens, unsignedTokens, type ValidateToken } from './token-valida
 export interface TokenSurroundings {
   readonly clock: Clock;
   readonly files: Pick<Files, 'readFileSync' | 'statSync'>;
-  readonly download: (url: string, tls: ClientTls | undefined) => Promise<string>;
+  readonly download: (url: string, route: HttpRoute) => Promise<string>;
   /** Those of KAFKA_OPTS, which allow addresses. */
   readonly systemProperties: ReadonlyMap<string, string>;
   /** For what is allowed and dangerous. */
@@ -126,9 +127,13 @@ function downloader(
   options: ReadonlyMap<string, string>,
   surroundings: TokenSurroundings,
 ): () => Promise<string> {
-  let tls: (() => ClientTls | undefined) | undefined;
+  let route: (() => HttpRoute) | undefined;
   return async () => {
-    tls ??= (await import('./provider-tls.ts')).providerTls(options, surroundings);
-    return surroundings.download(url, tls());
+    route ??= (await import('./provider-route.ts')).providerRoute(url, options, surroundings);
+    try {
+      return await surroundings.download(url, route());
+    } catch (error) {
+      throw new Error(`cannot fetch signing keys from identity provider ${url}: ${causeText(error)}`, { cause: error });
+    }
   };
 }

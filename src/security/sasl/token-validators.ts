@@ -4,7 +4,7 @@
  */
 import type { Clock } from '../../runtime/runtime.ts';
 import type { KeySource } from './jwks.ts';
-import { type Claims, isSignedBy, readJwt, scopeOf } from './jwt.ts';
+import { type Claims, readJwt, scopeOf, signatureVerifier } from './jwt.ts';
 
 export interface ValidToken {
   readonly name: string;
@@ -35,8 +35,9 @@ export interface SignedTokenRules extends TokenRules {
 
 const INVALID: InvalidToken = { status: 'invalid_token' };
 
-/** Seconds since 1970, in ms; NaN for what is no time. */
-const timeOf = (value: unknown): number => (typeof value === 'number' ? value * 1000 : Number.NaN);
+/** Converts a NumericDate, which may have a fraction, to whole milliseconds. Returns NaN for any other value. */
+const timeOf = (value: unknown): number =>
+  typeof value === 'number' ? Math.min(Math.round(value * 1000), Number.MAX_SAFE_INTEGER) : Number.NaN;
 
 function nameOf(claims: Claims, claim: string): string {
   const value = claims[claim];
@@ -57,10 +58,11 @@ function isScope(value: unknown): boolean {
 
 export function signedTokens(rules: SignedTokenRules): ValidateToken {
   const { keys, audiences, issuer, subClaim, scopeClaim, clock, skewMs } = rules;
+  const verifier = signatureVerifier();
   return async (text) => {
     const token = readJwt(text);
     if (token === undefined) return INVALID;
-    const isSigned = (await keys.keysFor(token)).some((key) => isSignedBy(token, key));
+    const isSigned = await (await verifier)(token, await keys.keysFor(token));
     const { claims } = token;
     const own = [claims['aud']].flat();
     const isForUs = audiences.length === 0 || own.some((one) => typeof one === 'string' && audiences.includes(one));

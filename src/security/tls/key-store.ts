@@ -50,7 +50,10 @@ export function readKeyStore(file: StoreFile): StoreEntry[] {
     if (file.bytes[0] === SEQUENCE) return readPkcs12(file);
   } catch (error) {
     if (error instanceof WrongPasswordError) throw wrongPassword(failed, error, file);
-    throw Object.assign(new ConfigError(`${failed}: ${(error as Error).message}`), { cause: error });
+    // The parsers' own errors have no code. Any other error comes from reading past the end or from a missing ASN.1 value.
+    const isDescribed = error instanceof RangeError && !('code' in error);
+    const reason = isDescribed ? error.message : 'the file is corrupt or truncated';
+    throw Object.assign(new ConfigError(`${failed}: ${reason}`), { cause: error });
   }
   const hint = formatHint(file.bytes);
   throw new ConfigError(`${failed}: Invalid keystore format`, hint === undefined ? {} : { hint });

@@ -2,6 +2,7 @@
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { parseValue } from '../../config/config-key.ts';
 import { brokerKey, STORE_KEYS } from '../../config/config-layers.ts';
+import { SECURITY_LEVEL } from '../../config/keys/kts-keys.ts';
 import { ListenerValues } from '../../config/listener-values.ts';
 import type { SslValue } from './tls-settings.ts';
 
@@ -16,6 +17,7 @@ export const SSL_KEYS: readonly string[] = [
   CLIENT_AUTH,
   'ssl.enabled.protocols',
   'ssl.cipher.suites',
+  SECURITY_LEVEL,
 ];
 
 /**
@@ -40,6 +42,7 @@ export function listenerValue(config: BrokerConfig, listener: string, hasSasl = 
 export function alteredValue(ofFile: SslValue, altered: SslValue, isOfControllers: boolean): SslValue {
   return (name) => {
     const [before, after] = [ofFile(name), altered(name)];
+    if (name === SECURITY_LEVEL) return before;
     if (name === CLIENT_AUTH && BY_STRICTNESS.indexOf(after) < BY_STRICTNESS.indexOf(before)) return before;
     return isOfControllers && SSL_KEYS.includes(name) && !STORE_KEYS.has(name) ? before : after;
   };

@@ -8,6 +8,7 @@ import type { BrokerConfig } from '../../config/broker-config.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { cryptoModule } from '../../runtime/builtin-modules.ts';
 import type { Clock, Files, ServerTls } from '../../runtime/runtime.ts';
+import { withDefaultStore } from './default-stores.ts';
 import { distrust, purposeProblem, timeProblem } from './distrust.ts';
 import { FollowedStores } from './followed-stores.ts';
 import { alteredValue, ENGINE, listenerValue, SSL_KEYS } from './listener-keys.ts';
@@ -23,6 +24,8 @@ export interface ListenerTlsOptions {
   readonly files: Pick<Files, 'readFileSync' | 'statSync'>;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** The system properties in KAFKA_OPTS, which may name a default trust store. */
+  readonly systemProperties?: ReadonlyMap<string, string> | undefined;
 }
 
 type Peers = 'brokers' | 'nodes';
@@ -111,8 +114,8 @@ export class ListenerTls {
   }
 
   #givenIn(config: BrokerConfig): SslValue {
-    const { listener, hasSasl } = this.#options;
-    return listenerValue(config, listener, hasSasl);
+    const { listener, hasSasl, systemProperties } = this.#options;
+    return withDefaultStore('trustStore', listenerValue(config, listener, hasSasl), systemProperties);
   }
 
   #valueIn(config: BrokerConfig): SslValue {

@@ -92,12 +92,18 @@ function decryptPbes2(parameters: DerValue, encrypted: Uint8Array, password: str
   const scheme = derChild(parameters, 1);
   const cipher = PBES2_CIPHERS[derObjectIdentifier(derChild(scheme, 0))];
   if (cipher === undefined) throw new RangeError('unknown cipher of PBES2');
-  const [salt, iterations, ...rest] = derChildren(derivation) as [DerValue, DerValue, ...DerValue[]];
-  const named = rest.find(({ tag }) => tag === DER.sequence);
-  const digest = named === undefined ? 'sha1' : digestName(derObjectIdentifier(derChild(named, 0)));
-  const { pbkdf2Sync } = cryptoModule();
-  const key = pbkdf2Sync(password, derOctets(salt), iterationCount(iterations), cipher.keySize, digest);
+  const key = pbkdf2Key(derivation, password, cipher.keySize);
   return decipher(cipher.name, { key, iv: derOctets(derChild(scheme, 1)) }, encrypted);
+}
+
+/** Derives a key from PBKDF2-params (RFC 8018, appendix A.2). */
+export function pbkdf2Key(parameters: DerValue, password: string, size: number): Buffer {
+  const [salt, iterations] = [derOctets(derChild(parameters, 0)), iterationCount(derChild(parameters, 1))];
+  const named = derChildren(parameters)
+    .slice(2)
+    .find(({ tag }) => tag === DER.sequence);
+  const digest = named === undefined ? 'sha1' : digestName(derObjectIdentifier(derChild(named, 0)));
+  return cryptoModule().pbkdf2Sync(password, salt, iterations, size, digest);
 }
 
 function decipher(name: string, { key, iv }: { key: Uint8Array; iv: Uint8Array }, encrypted: Uint8Array): Buffer {

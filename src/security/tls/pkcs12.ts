@@ -1,13 +1,27 @@
 /** PKCS12 (RFC 7292) as Java's keytool, OpenSSL 1 and 3, and others write it. */
 import { cryptoModule } from '../../runtime/builtin-modules.ts';
-import { type DerValue, derChild, derChildren, derObjectIdentifier, derOctets, readDer, toDer } from './der.ts';
+import {
+  DER,
+  type DerValue,
+  derChild,
+  derChildren,
+  derNumber,
+  derObjectIdentifier,
+  derOctets,
+  readDer,
+  toDer,
+} from './der.ts';
 import type { StoreEntry, StoreFile } from './key-store.ts';
-import { decryptWithPassword, digestName, iterationCount, pkcs12Key } from './password-encryption.ts';
+import { decryptWithPassword, digestName, iterationCount, pbkdf2Key, pkcs12Key } from './password-encryption.ts';
 import { WrongPasswordError } from './wrong-password-error.ts';
 import { issuerAndSubject } from './x509.ts';
 
 const DATA = '1.2.840.113549.1.7.1';
 const ENCRYPTED_DATA = '1.2.840.113549.1.7.6';
+const PBMAC1 = '1.2.840.113549.1.5.14';
+/** A shorter key could be guessed without the password. */
+const MIN_MAC_KEY_BYTES = 20;
+const MAX_MAC_BYTES = 128;
 const KEY_BAG = '1.2.840.113549.1.12.10.1.1';
 const SHROUDED_KEY_BAG = '1.2.840.113549.1.12.10.1.2';
 const CERTIFICATE_BAG = '1.2.840.113549.1.12.10.1.3';
@@ -35,16 +49,44 @@ export function readPkcs12({ bytes, password, keyPassword, withKeys }: StoreFile
 
 function checkMac(mac: DerValue, content: Buffer, password: string): void {
   const [info, salt, iterations] = derChildren(mac) as [DerValue, DerValue, DerValue | undefined];
-  const digest = digestName(derObjectIdentifier(derChild(derChild(info, 0), 0)));
+  const algorithm = derChild(info, 0);
   const expected = derOctets(derChild(info, 1));
-  const options = { digest, purpose: 3, salt: derOctets(salt), size: expected.length };
-  const key = pkcs12Key(
-    { ...options, iterations: iterations === undefined ? 1 : iterationCount(iterations) },
-    password,
-  );
+  const identifier = derObjectIdentifier(derChild(algorithm, 0));
+  const { digest, key } =
+    identifier === PBMAC1
+      ? pbmac1Key(derChild(algorithm, 1), password)
+      : classicMacKey({ digest: digestName(identifier), salt, iterations, size: expected.length }, password);
   const { createHmac, timingSafeEqual } = cryptoModule();
   const actual = createHmac(digest, key).update(content).digest();
   if (actual.length !== expected.length || !timingSafeEqual(actual, expected)) throw new WrongPasswordError();
+}
+
+interface MacKey {
+  readonly digest: string;
+  readonly key: Buffer;
+}
+
+interface ClassicMac {
+  readonly digest: string;
+  readonly salt: DerValue;
+  readonly iterations: DerValue | undefined;
+  readonly size: number;
+}
+
+function classicMacKey({ digest, salt, iterations, size }: ClassicMac, password: string): MacKey {
+  if (size > MAX_MAC_BYTES) throw new RangeError(`invalid MAC length ${size}`);
+  const count = iterations === undefined ? 1 : iterationCount(iterations);
+  return { digest, key: pkcs12Key({ digest, purpose: 3, salt: derOctets(salt), iterations: count, size }, password) };
+}
+
+/** RFC 9579: the key comes from PBKDF2, and the salt and iteration count next to the MAC are ignored. */
+function pbmac1Key(parameters: DerValue, password: string): MacKey {
+  const digest = digestName(derObjectIdentifier(derChild(derChild(parameters, 1), 0)));
+  const derivation = derChild(derChild(parameters, 0), 1);
+  const length = derChild(derivation, 2);
+  const size = length.tag === DER.integer ? derNumber(length) : 0;
+  if (size < MIN_MAC_KEY_BYTES || size > MAX_MAC_BYTES) throw new RangeError(`invalid PBMAC1 key length ${size}`);
+  return { digest, key: pbkdf2Key(derivation, password, size) };
 }
 
 function bagsOf(part: DerValue, password: string | null): Bag[] {

@@ -4,6 +4,7 @@
 import { inSetOrder } from '../../base/java/order.ts';
 import { causeText } from '../../base/logger.ts';
 import { ConfigError } from '../../config/config-error.ts';
+import { SECURITY_LEVEL } from '../../config/keys/kts-keys.ts';
 import { cryptoModule } from '../../runtime/builtin-modules.ts';
 import { checkClientTls, checkServerTls } from '../../runtime/node/node-tls.ts';
 import type { ClientTls, Files, ServerTls, TlsOptions, TlsVersion } from '../../runtime/runtime.ts';
@@ -38,7 +39,9 @@ const REFUSALS: Readonly<Record<string, string>> = {
   'key values mismatch':
     'The private key does not belong to the certificate, which has to be the first one of its chain',
   'no cipher match': 'ssl.cipher.suites names no cipher suite that is known here',
-  'ee key too small': 'The key of the certificate is too short to be safe: RSA needs 1024 bits, and better 2048',
+  'ee key too small': `The certificate's key is too short: reissue it with an RSA key of 2048 bits, or lower ${SECURITY_LEVEL}`,
+  'ca key too small': `A CA in the certificate chain has a key that is too short: replace the CA, or set ${SECURITY_LEVEL}=1`,
+  'ca md too weak': `The certificate chain is signed with SHA-1 or MD5: reissue it with SHA-256, or set ${SECURITY_LEVEL}=0`,
 };
 
 /** Settings that OpenSSL refuses would otherwise be found by the first connection, and by each one again. */
@@ -59,10 +62,17 @@ function tlsOptions(value: SslValue, files: StoreFiles): TlsOptions {
   const suites = listed(value('ssl.cipher.suites'));
   return {
     ...(own.length === 0 ? {} : { key: own.map(keyPem), cert: own.map(chainPem) }),
-    ...(trusted === null ? {} : { ca: trusted.map((der) => toPem('CERTIFICATE', der)) }),
+    ...(trusted === null ? {} : { ca: trusted.map((der) => toPem('CERTIFICATE', der)), hasJavaAnchors: true }),
+    ...securityLevel(value(SECURITY_LEVEL)),
     ...(suites.length === 0 ? {} : { ciphers: suites.map(opensslCipher).join(':') }),
     ...versions(listed(value('ssl.enabled.protocols'))),
   };
+}
+
+function securityLevel(text: string | null): Pick<TlsOptions, 'securityLevel'> {
+  if (text === null) return {};
+  if (/^\s*[0-5]\s*$/.test(text)) return { securityLevel: Number(text) };
+  throw new ConfigError(`invalid ${SECURITY_LEVEL} '${text}'`, { hint: 'use a number from 0 to 5' });
 }
 
 const keyPem = ({ key }: StoreEntry): string => toPem('PRIVATE KEY', key as Uint8Array);
@@ -76,14 +86,20 @@ const chainPem = ({ certificates }: StoreEntry): string =>
 function oneOfEachKind(entries: readonly StoreEntry[]): StoreEntry[] {
   const byKind = new Map<string | undefined, StoreEntry>();
   for (const entry of inSetOrder(entries, ({ alias }) => alias.toLowerCase())) {
-    const key = cryptoModule().createPrivateKey({
-      key: Buffer.from(entry.key as Uint8Array),
-      format: 'der',
-      type: 'pkcs8',
-    });
-    if (!byKind.has(key.asymmetricKeyType)) byKind.set(key.asymmetricKeyType, entry);
+    const type = keyType(entry);
+    if (!byKind.has(type)) byKind.set(type, entry);
   }
   return [...byKind.values()];
+}
+
+function keyType({ key, alias }: StoreEntry): string | undefined {
+  try {
+    const der = Buffer.from(key as Uint8Array);
+    return cryptoModule().createPrivateKey({ key: der, format: 'der', type: 'pkcs8' }).asymmetricKeyType;
+  } catch (error) {
+    const message = `The private key '${alias}' in ssl.keystore.location is corrupt or of an unsupported type`;
+    throw Object.assign(new ConfigError(message), { cause: error });
+  }
 }
 
 const listed = (text: string | null): string[] =>
@@ -173,7 +189,7 @@ function trustedCertificates(value: SslValue, files: StoreFiles): readonly Uint8
   const entries = readKeyStore({ path, type, bytes, password, keyPassword: null, withKeys: false });
   refuse(entries.length === 0, `${path} has no trusted certificate`);
   // As in Java, the own certificate of a key is trusted too.
-  return entries.map(({ certificates }) => certificates[0] as Uint8Array);
+  return entries.flatMap(({ certificates }) => certificates.slice(0, 1));
 }
 
 function storeBytes(path: string, files: StoreFiles): Buffer {

@@ -71,7 +71,7 @@ function asListener(ofFiles: () => ClientTls, ofListener: () => ServerTls | unde
 async function channelTo(options: LinkSecurityOptions, way: Way): Promise<ChannelSecurity> {
   const { listener, protocol, mechanism } = way;
   if (protocol === 'PLAINTEXT') return PLAINTEXT;
-  const { config, runtime, logger } = options;
+  const { config, runtime, logger, systemProperties } = options;
   const [{ clientSecurity }, { nodeModule }, { secureChannel }] = await Promise.all([
     import('../../security/client-security.ts'),
     import('../../security/sasl/node-jaas.ts'),
@@ -85,7 +85,15 @@ async function channelTo(options: LinkSecurityOptions, way: Way): Promise<Channe
       `Links over listener ${listener} keep their certificates, the new ones are refused: ${causeText(failure)}`,
     );
   try {
-    const { tls, login } = await clientSecurity({ protocol, mechanism, value, jaas, runtime, certificatesKept });
+    const { tls, login } = await clientSecurity({
+      protocol,
+      mechanism,
+      value,
+      jaas,
+      runtime,
+      systemProperties,
+      certificatesKept,
+    });
     return secureChannel({ login, tls: tls && asListener(tls, () => options.listenerTls(listener)) });
   } catch (error) {
     throw new KtsError(`This node cannot get to others over listener ${listener}: ${causeText(error)}`, {

@@ -15,6 +15,8 @@ export interface ListenerSecurityOptions {
   readonly config: BrokerConfig;
   readonly runtime: Pick<Runtime, 'files' | 'clock'>;
   readonly logger: Logger;
+  /** The system properties in KAFKA_OPTS. */
+  readonly systemProperties?: ReadonlyMap<string, string> | undefined;
 }
 
 export class ListenerSecurity {
@@ -27,9 +29,9 @@ export class ListenerSecurity {
 
   /** Throws a ConfigError where the listener cannot be protected as its keys say. */
   optionsOf({ listener, securityProtocol }: Endpoint): Pick<ListenerOptions, 'tls' | 'authenticator'> {
-    const { config, runtime, logger } = this.#options;
+    const { config, runtime, logger, systemProperties } = this.#options;
     const hasSasl = securityProtocol === 'SASL_SSL';
-    const secured = new ListenerTls(config, { listener, hasSasl, ...runtime, logger });
+    const secured = new ListenerTls(config, { listener, hasSasl, ...runtime, logger, systemProperties });
     this.#secured.set(listener, secured);
     const tls = () => secured.settings;
     if (hasSasl) return { tls };

@@ -53,7 +53,7 @@ export class SaslListeners {
       tokens: {
         ...runtime,
         systemProperties: this.#options.systemProperties ?? new Map(),
-        download: (url, tls) => httpGet({ url, timeoutMs: DOWNLOAD_TIMEOUT_MS, tls }),
+        download: (url, route) => httpGet({ url, timeoutMs: DOWNLOAD_TIMEOUT_MS, ...route }),
         warn: (line) => logger.warn(line),
       },
     });

@@ -1,10 +1,16 @@
 /** What people copy from a Python or Go client means the same here. */
 import { expect, it } from 'vitest';
 import { withLibrdkafkaKeys } from '../../../src/config/keys/librdkafka-keys.ts';
+import { nodeFiles } from '../../../src/runtime/node/node-files.ts';
 import { parseJaas } from '../../../src/security/sasl/jaas.ts';
+import { certificate, certificatePath } from '../../support/certificates/certificates.ts';
 
-const taken = (entries: Record<string, string>) =>
-  withLibrdkafkaKeys(new Map(Object.entries(entries)), (path) => `content of ${path}`);
+const files = {
+  readFileSync: (path: string) => Buffer.from(`content of ${path}`),
+  statSync: () => null,
+  listSync: () => [],
+};
+const taken = (entries: Record<string, string>) => withLibrdkafkaKeys(new Map(Object.entries(entries)), files);
 
 it('a user with a password is a JAAS text, whatever the password', () => {
   const password = 'with "quotes" and \\';
@@ -35,6 +41,17 @@ it('host names are not checked where that is switched off', () => {
 
 it("Kafka's own keys stay as they are", () => {
   const own = new Map([['sasl.mechanism', 'PLAIN']]);
-  expect(withLibrdkafkaKeys(own, () => '')).toBe(own);
+  expect(withLibrdkafkaKeys(own, files)).toBe(own);
   expect(taken({ 'sasl.mechanism': 'PLAIN', 'sasl.mechanisms': 'OAUTHBEARER' }).get('sasl.mechanism')).toBe('PLAIN');
+});
+
+it('reads the certificates in a directory given as ssl.ca.location', () => {
+  const trusted = (path: string) =>
+    withLibrdkafkaKeys(new Map([['ssl.ca.location', path]]), nodeFiles).get('ssl.truststore.certificates');
+  const all = trusted(certificatePath(''));
+  for (const name of ['authority', 'stranger']) expect(all).toContain(certificate(name).cert.trim());
+  expect(all).not.toContain('PRIVATE KEY');
+  expect(trusted('probe')).toBeUndefined();
+  expect(() => trusted(import.meta.dirname)).toThrow('has no certificates');
+  expect(() => trusted(certificatePath('absent.pem'))).toThrow(/^cannot read ssl.ca.location '.*absent.pem'/);
 });

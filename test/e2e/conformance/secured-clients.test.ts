@@ -86,11 +86,11 @@ const WRONG: readonly (readonly [name: string, Way, RegExp])[] = [
   ],
   // Kafka's alert is "bad certificate".
   ['no certificate', { listener: 'MUTUAL' }, /certificate required|bad certificate/],
-  // Some libraries do not show a certificate that the broker cannot know. To the others the alert of kts is a bad record.
+  // Some libraries present no certificate if the broker does not list its CA. The others get an alert from kts or Kafka.
   [
     'certificate of a stranger',
     { listener: 'MUTUAL', shows: 'untrusted' },
-    /certificate required|bad certificate|certificate unknown|bad record|record layer failure/,
+    /certificate required|bad certificate|certificate unknown|unknown ca|unknown certificate authority/,
   ],
   ['no right to write', withPassword('PLAIN', 'bob', 'b'), /(?:Topic|Cluster) ?authorization ?failed/i],
   [

@@ -16,7 +16,8 @@ import { saslAuthenticateRequest, saslAuthenticateResponse } from '../../../src/
 import { saslHandshakeResponse } from '../../../src/protocol/messages/sasl-handshake.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import type { ClientTls } from '../../../src/runtime/runtime.ts';
-import { plainLogin, type SaslLogin } from '../../../src/security/sasl/client-login.ts';
+import { plainLogin, type SaslLogin, TokenError } from '../../../src/security/sasl/client-login.ts';
+import { bearerLogin } from '../../../src/security/sasl/token-login.ts';
 import { certificate } from '../../support/certificates/certificates.ts';
 
 const METADATA = api(metadataRequest, metadataResponse);
@@ -110,12 +111,15 @@ describe('a connection with TLS', () => {
   });
 
   it.each([
-    ['expired', { ca }, 'its certificate has expired'],
-    ['elsewhere', { ca }, 'its certificate is not for localhost, but for DNS:'],
-    ['untrusted', { ca }, 'not trusted here'],
-    ['node', {}, 'not trusted here'],
+    ['expired', { ca }, 'has expired'],
+    ['elsewhere', { ca }, 'certificate is not for localhost, but for DNS:'],
+    ['untrusted', { ca }, 'does not trust'],
+    ['node', {}, 'does not trust'],
+    ['calling', { ca: certificate('calling').cert }, 'does not allow serverAuth'],
+    ['rsa1024', { ca: certificate('legacy-root').cert }, 'was rejected: EE certificate key too weak'],
+    ['sha1', { ca: certificate('legacy-root').cert }, 'was rejected: CA signature digest algorithm too weak'],
   ])('with the certificate %s and %j fails for good', async (name, tls, reason) => {
-    await withTls(certificate(name));
+    await withTls({ ...certificate(name), ciphers: 'DEFAULT:@SECLEVEL=0' });
     const failure = connected({ tls });
     await expect(failure).rejects.toMatchObject({ isRefused: true, hint: expect.any(String) });
     await expect(failure).rejects.toThrow(reason);
@@ -125,12 +129,12 @@ describe('a connection with TLS', () => {
     await withTls({ ...certificate('node'), ca, requestCert: true, rejectUnauthorized: true });
     await expect(connected({ tls: { ca } })).rejects.toMatchObject({
       isRefused: true,
-      reason: 'it does not accept the certificate of this client, or wants one',
+      reason: 'the client certificate is missing or was rejected (TLS alert certificate_required)',
     });
     // OpenSSL has no alert of its own for that before TLS 1.3.
     await expect(connected({ tls: { ca, maxVersion: 'TLSv1.2' } })).rejects.toMatchObject({
       isRefused: true,
-      reason: expect.stringContaining('it wants a certificate of this client'),
+      reason: expect.stringContaining('a client certificate is required'),
     });
     const link = await connected({ tls: { ca, ...certificate('client') } });
     expect(link.isOpen).toBe(true);
@@ -155,6 +159,19 @@ describe('a log-in', () => {
       message: expect.not.stringContaining('bob-secret'),
     });
   });
+
+  it.each([
+    ['never', true],
+    ['scheduled', false],
+  ] as const)(
+    'names the identity provider and not the broker when a token fails (retry: %s)',
+    async (retry, isRefused) => {
+      await listening(createServer(serve));
+      const message = 'identity provider https://id.test failed';
+      const login = bearerLogin(() => Promise.reject(new TokenError(message, { hint: '', retry })));
+      await expect(connected({ login })).rejects.toMatchObject({ message, isRefused, tokenRetry: retry });
+    },
+  );
 
   it('by a delegation token is refused when the session that it gets is over at once', async () => {
     await listening(createServer(serve));

@@ -115,7 +115,7 @@ describe('nodeSockets with TLS', () => {
     expect((await requested.accepted[0])?.peerCertificate).toBeUndefined();
     const required = await listen({ clientAuth: 'required' });
     await required.connect(trusting).catch(() => {});
-    await expect(required.accepted[0]).rejects.toThrow(/has shown no certificate/);
+    await expect(required.accepted[0]).rejects.toThrow(/presented no certificate/);
   });
 
   it.each([
@@ -128,9 +128,61 @@ describe('nodeSockets with TLS', () => {
     expect(await refusal).toMatchObject({ code });
   });
 
+  it.each([
+    [{ maxVersion: 'TLSv1.2' }, 'untrusted', 'UNKNOWN_CA'],
+    [{ ciphers: 'TLS_AES_128_GCM_SHA256' }, 'untrusted', 'UNKNOWN_CA'],
+    [{ ciphers: 'TLS_AES_256_GCM_SHA384' }, 'expired', 'CERTIFICATE_EXPIRED'],
+    [{ ciphers: 'TLS_CHACHA20_POLY1305_SHA256' }, 'untrusted', 'UNKNOWN_CA'],
+  ] as const)('sends a client with %j and the %s certificate the alert %s', async (options, name, alert) => {
+    for (const clientAuth of ['required', 'requested'] as const) {
+      const { port } = await listen({ clientAuth });
+      const client = connectTls({ host: LOOPBACK, port, ca: authority, ...certificate(name), ...options });
+      client.write('a request');
+      const error = await new Promise((resolve) => client.on('error', resolve).resume());
+      expect(String(error)).toContain(`alert ${alert.toLowerCase().replace('_', ' ')}`);
+      client.destroy();
+    }
+  });
+
+  describe('with certificates that Java accepts', () => {
+    const trust = (...names: string[]) => ({ ca: names.map((name) => certificate(name).cert), hasJavaAnchors: true });
+    const outcome = (secured: Promise<unknown> | undefined) => secured?.then(() => 'accepted', String);
+
+    it.each([
+      ['outlived', trust('expired-root'), 'accepted'],
+      ['outlived', { ...trust('expired-root'), hasJavaAnchors: false }, 'CERT_HAS_EXPIRED'],
+      ['outlived-expired', trust('expired-root'), 'CERT_HAS_EXPIRED'],
+      ['untrusted', trust('expired-root'), 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY'],
+      ['expired', trust('expired'), 'CERT_HAS_EXPIRED'],
+      ['restricted', trust('legacy-root'), 'INVALID_PURPOSE'],
+      ['restricted', trust('legacy-root', 'server-ca'), 'accepted'],
+      ['rsa1024', trust('legacy-root'), 'key too weak'],
+      ['rsa1024', { ...trust('legacy-root'), securityLevel: 1 }, 'accepted'],
+      ['sha1', { ...trust('legacy-root'), securityLevel: 1 }, 'digest algorithm too weak'],
+      ['sha1', { ...trust('legacy-root'), securityLevel: 0 }, 'accepted'],
+    ])('checks the client certificate %s (case %#)', async (name, tls, expected) => {
+      const { connect, accepted } = await listen({ clientAuth: 'required', ...tls });
+      await connect({ ...trusting, ...certificate(name), securityLevel: 0 }).catch(() => {});
+      expect(await outcome(accepted[0])).toContain(expected);
+    });
+
+    it.each(['sha1', 'rsa1024'])('presents the %s certificate at the default security level', async (name) => {
+      const { connect } = await listen(certificate(name));
+      expect(await outcome(connect({ ...trust('legacy-root'), securityLevel: 0 }))).toBe('accepted');
+    });
+
+    it('accepts a server under an expired root, whether or not the server sends the root', async () => {
+      const { cert, key } = certificate('outlived');
+      for (const chain of [cert, cert + certificate('expired-root').cert]) {
+        const { connect } = await listen({ cert: chain, key: key as string, ...trust('expired-root') });
+        expect(await outcome(connect(trust('expired-root')))).toBe('accepted');
+      }
+    });
+  });
+
   it('lets no client wait where the listener itself cannot begin', async () => {
     const { connect, accepted } = await listen({ key: certificate('client').key as string });
-    await expect(connect(trusting)).rejects.toThrow(/refuses it with "internal error"/);
+    await expect(connect(trusting)).rejects.toThrow(/with the alert "internal error"/);
     await expect(accepted[0]).rejects.toThrow('key values mismatch');
   });
 

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
+import { KtsError } from '../../../src/base/kts-error.ts';
 import { type JaasModule, parseJaas, parseJaasFile } from '../../../src/security/sasl/jaas.ts';
+import { fc } from '../../support/fast-check.ts';
 
 const plain = (options: string): string =>
   `org.apache.kafka.common.security.plain.PlainLoginModule required ${options};`;
@@ -104,4 +106,29 @@ test('a file takes system properties as Java does, and a password that is not se
     'user_alice asks for the system property alice.password, which is not set',
   );
   expect(optionsOf(parseJaas(plain(`password="\${alice.password}"`)))).toEqual([{ password: `\${alice.password}` }]);
+});
+
+test('parses truncated or mutated text, or rejects it with a one-line KtsError', () => {
+  const module = plain(String.raw`username="alice" /* note */ password='s3\"cret' user_bob=bare`);
+  const file = `// users\nKafkaServer {\n  ${module}\n};\nKafkaClient { ${module} };\n`;
+  const check = (text: string): void => {
+    for (const parse of [() => parseJaas(text), () => parseJaasFile(text, NOTHING_SET)]) {
+      try {
+        parse();
+      } catch (error) {
+        expect(error).toBeInstanceOf(KtsError);
+        expect((error as Error).message).not.toContain('\n');
+      }
+    }
+  };
+  for (const whole of [module, file]) {
+    for (let length = 0; length < whole.length; length++) check(whole.slice(0, length));
+    const edit = fc.tuple(fc.nat(whole.length), fc.nat(3), fc.constantFrom('', ...'"\'\\/*{};=$\n\0 é'));
+    const mutate = (text: string, [at, removed, added]: [number, number, string]) =>
+      text.slice(0, at) + added + text.slice(at + removed);
+    fc.assert(
+      fc.property(fc.array(edit, { minLength: 1, maxLength: 4 }), (edits) => check(edits.reduce(mutate, whole))),
+      { numRuns: 500 },
+    );
+  }
 });

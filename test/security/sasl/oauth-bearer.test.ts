@@ -82,6 +82,22 @@ describe('a signed token', () => {
     expect(await validate(signed({ ...claims, scope }))).toEqual(ALICE);
   });
 
+  it('may have a fractional expiry time', async () => {
+    expect(await validate(signed({ ...claims, exp: NOW + 60.123456 }))).toEqual({ ...ALICE, expiresAtMs: 1_060_123 });
+  });
+
+  it.each(['ed25519', 'ed448'])('may be signed with %s', async (type) => {
+    const { publicKey, privateKey } = generateKeyPairSync(type as 'ed25519');
+    const own = validator(CHECKED);
+    own.world.files.set('/keys.json', JSON.stringify({ keys: [jwk(publicKey, 'd')] }));
+    const text = `${encoded({ alg: 'EdDSA' })}.${encoded(claims)}`;
+    const signature = sign(null, Buffer.from(text), privateKey).toString('base64url');
+    expect(await own.validate(`${text}.${signature}`)).toEqual(ALICE);
+    expect(
+      await own.validate(`${encoded({ alg: 'EdDSA' })}.${encoded({ ...claims, sub: 'bob' })}.${signature}`),
+    ).toEqual(INVALID);
+  });
+
   it('cannot choose to be checked with the public key as a secret', async () => {
     const text = `${encoded({ alg: 'HS256', kid: 'r' })}.${encoded(claims)}`;
     const mac = createHmac('sha256', rsa.publicKey.export({ type: 'spki', format: 'pem' })).update(text);

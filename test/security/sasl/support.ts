@@ -47,7 +47,7 @@ export function tokenWorld(files: Readonly<Record<string, string>> = {}, allowed
       readFileSync: (path) => Buffer.from(world.files.get(path) ?? ''),
       statSync: (path) => ({ size: world.files.get(path)?.length ?? 0, modifiedMs: 1, isDirectory: false }),
     },
-    download: async (url, tls) => {
+    download: async (url, { tls }) => {
       world.asked.push(url);
       world.trusted = tls?.ca;
       return world.provided;

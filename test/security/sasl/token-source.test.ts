@@ -6,10 +6,12 @@ import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ADMIN_KEYS } from '../../../src/config/keys/client-keys.ts';
+import { systemProperties } from '../../../src/config/sources/java-options.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import type { JaasModule } from '../../../src/security/sasl/jaas.ts';
 import { tokenLogin } from '../../../src/security/sasl/token-login.ts';
-import { certificate, certificatePath } from '../../support/certificates/certificates.ts';
+import { certificate, certificatePath, PASSWORD } from '../../support/certificates/certificates.ts';
+import { freePort } from '../../support/free-port.ts';
 
 const PACKAGE = 'org.apache.kafka.common.security.oauthbearer';
 const PROVIDER = { 'sasl.login.callback.handler.class': `${PACKAGE}.OAuthBearerLoginCallbackHandler` };
@@ -38,13 +40,22 @@ afterEach(() => {
   server.close();
 });
 
-async function firstMessage(keys: Record<string, string>, options: Record<string, string> = {}): Promise<string> {
+async function firstMessage(
+  keys: Record<string, string>,
+  options: Record<string, string> = {},
+  javaOptions = '',
+): Promise<string> {
   const value = (name: string) => {
     asked.add(name);
     return keys[name] ?? null;
   };
   const module: JaasModule = { loginModule: '', flag: 'required', options: new Map(Object.entries(options)) };
-  const login = await tokenLogin({ value, module, runtime: nodeRuntime });
+  const login = await tokenLogin({
+    value,
+    module,
+    runtime: nodeRuntime,
+    systemProperties: systemProperties(javaOptions),
+  });
   const first = await login.begin().next(Buffer.alloc(0));
   return Buffer.from(first.value as Uint8Array).toString('utf8');
 }
@@ -82,7 +93,8 @@ it('a token goes on being used while the provider is away, for as long as it is 
   expect([await first(), await first()]).toEqual([expect.stringContaining(old), expect.stringContaining(old)]);
   expect(requests).toHaveLength(2);
   nowMs = 1_000_000;
-  await expect(first()).rejects.toThrow('gives no token: it answers 503');
+  await expect(first()).rejects.toThrow('issued no token: HTTP status 503');
+  nowMs += 200;
   answer = { status: 200, body: { access_token: young } };
   expect(await first()).toContain(young);
 });
@@ -91,7 +103,56 @@ it('a refusal names the reason and no secret, and is final', async () => {
   answer = { status: 401, body: { error: 'invalid_client' } };
   const keys = { ...PROVIDER, ...CLIENT, 'sasl.oauthbearer.token.endpoint.url': url };
   const failure = firstMessage(keys);
-  await expect(failure).rejects.toMatchObject({ name: 'KafkaError', message: `${url} gives no token: invalid_client` });
+  const message = `identity provider ${url} rejected the token request: HTTP status 401: invalid_client`;
+  await expect(failure).rejects.toMatchObject({ retry: 'never', message });
+});
+
+it('retries status 429 with backoff for sasl.login.retry.backoff.max.ms, and accepts status 201', async () => {
+  let nowMs = 0;
+  const keys: Record<string, string> = { ...PROVIDER, ...CLIENT, 'sasl.oauthbearer.token.endpoint.url': url };
+  const login = await tokenLogin({
+    value: (name) => keys[name] ?? null,
+    module: { loginModule: '', flag: 'required', options: new Map() },
+    runtime: { ...nodeRuntime, clock: { ...nodeRuntime.clock, nowMs: () => nowMs } },
+  });
+  const attemptAt = (ms: number) => {
+    nowMs = ms;
+    return login.begin().next(Buffer.alloc(0));
+  };
+  answer = { status: 429, body: {} };
+  for (const ms of [0, 99, 100, 299]) await expect(attemptAt(ms)).rejects.toMatchObject({ retry: 'scheduled' });
+  expect(requests).toHaveLength(2);
+  await expect(attemptAt(9900)).rejects.toMatchObject({ retry: 'possible' });
+  answer = { status: 201, body: { access_token: jwt({}) } };
+  expect(String((await attemptAt(11_000)).value)).toContain('auth=Bearer e30.');
+});
+
+it('uses the proxy in KAFKA_OPTS, except for the hosts that Java excludes', async () => {
+  answer = { status: 200, body: { access_token: jwt({}) } };
+  const closed = `http://127.0.0.1:${await freePort()}/token`;
+  const keys = { ...PROVIDER, ...CLIENT, 'sasl.oauthbearer.token.endpoint.url': closed };
+  const proxy = `-Dhttp.proxyHost=127.0.0.1 -Dhttp.proxyPort=${new URL(url).port}`;
+  expect(await firstMessage(keys, {}, `${proxy} -Dhttp.nonProxyHosts=`)).toContain('auth=Bearer e30.');
+  await expect(firstMessage(keys, {}, proxy)).rejects.toThrow(`identity provider ${closed} cannot be reached`);
+});
+
+it('prefers a signed assertion to a secret for the client credentials grant', async () => {
+  answer = { status: 200, body: { access_token: jwt({}) } };
+  await firstMessage({
+    ...PROVIDER,
+    ...CLIENT,
+    'sasl.oauthbearer.token.endpoint.url': url,
+    'sasl.oauthbearer.assertion.private.key.file': certificatePath('client.key'),
+    'sasl.oauthbearer.assertion.claim.iss': 'kts',
+    'sasl.oauthbearer.assertion.algorithm': 'ES256',
+  });
+  expect(requests[0]?.authorization).toBeUndefined();
+  expect(Object.fromEntries(requests[0]?.fields ?? [])).toEqual({
+    grant_type: 'client_credentials',
+    client_id: 'kts',
+    client_assertion_type: 'urn:ietf:params:oauth:client-assertion-type:jwt-bearer',
+    client_assertion: expect.stringMatching(/^[\w-]+\.[\w-]+\.[\w-]+$/),
+  });
 });
 
 it('a provider with an authority of its own is trusted as the log-in module says', async () => {
@@ -105,6 +166,8 @@ it('a provider with an authority of its own is trusted as the log-in module says
   const trust = { 'ssl.truststore.type': 'PEM', 'ssl.truststore.location': certificatePath('authority.pem') };
   try {
     expect(await firstMessage(keys, trust)).toContain('auth=Bearer e30.');
+    const store = `-Djavax.net.ssl.trustStore=${certificatePath('trust.p12')} -Djavax.net.ssl.trustStorePassword=${PASSWORD}`;
+    expect(await firstMessage(keys, {}, store)).toContain('auth=Bearer e30.');
     // The keys of the client's own connections are not for the provider.
     await expect(firstMessage({ ...keys, ...trust })).rejects.toThrow(/certificate/);
   } finally {

@@ -2,6 +2,7 @@ import { createPrivateKey } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { nodeFiles } from '../../../src/runtime/node/node-files.ts';
 import type { TlsOptions } from '../../../src/runtime/runtime.ts';
+import { withDefaultStore } from '../../../src/security/tls/default-stores.ts';
 import { clientTls, serverTls } from '../../../src/security/tls/tls-settings.ts';
 import { certificate, certificatePath, PASSWORD } from '../../support/certificates/certificates.ts';
 
@@ -47,7 +48,7 @@ describe('clientTls and serverTls', () => {
     expect(settings.clientAuth).toBe('required');
   });
 
-  it.each(['openssl3.p12', 'openssl1.p12', 'keytool.p12', 'old-keytool.p12', 'node.jks'])(
+  it.each(['openssl3.p12', 'openssl1.p12', 'keytool.p12', 'old-keytool.p12', 'pbmac1.p12', 'node.jks'])(
     'read the key with its chain from %s',
     (file) => {
       expectNodesKey(client(keyStore(file)), [node.cert, authority]);
@@ -95,6 +96,22 @@ describe('clientTls and serverTls', () => {
     }
   });
 
+  it('take the security level from kts.ssl.security.level', () => {
+    expect(server({ 'kts.ssl.security.level': '0' }).securityLevel).toBe(0);
+    expect(() => client({ 'kts.ssl.security.level': 'low' })).toThrow("invalid kts.ssl.security.level 'low'");
+  });
+
+  it("use the JVM's default trust store only if the keys name none", () => {
+    const properties = new Map([
+      ['javax.net.ssl.trustStore', certificatePath('trust.p12')],
+      ['javax.net.ssl.trustStorePassword', PASSWORD],
+    ]);
+    const trusted = (given: Given) =>
+      clientTls(withDefaultStore('trustStore', values(given), properties), nodeFiles).ca;
+    expect(trusted({})).toEqual([authority, certificate('stranger').cert]);
+    expect(trusted({ 'ssl.truststore.type': 'PEM', 'ssl.truststore.certificates': node.cert })).toEqual([node.cert]);
+  });
+
   it('read a key that has a password of its own', () => {
     expectNodesKey(client(keyStore('other-password.jks', { 'ssl.key.password': 'keypass' })), [node.cert, authority]);
   });
@@ -111,7 +128,7 @@ describe('clientTls and serverTls', () => {
   it('say in one line what is wrong with a store', () => {
     const wrong = (given: Given) => () => client(given);
     const other = { 'ssl.keystore.password': 'wrong' };
-    for (const file of ['openssl3.p12', 'openssl1.p12', 'node.jks']) {
+    for (const file of ['openssl3.p12', 'openssl1.p12', 'pbmac1.p12', 'node.jks']) {
       expect(wrong(keyStore(file, other))).toThrow(
         /^Failed to load SSL keystore .* of type JKS: keystore password was incorrect$/,
       );

@@ -74,7 +74,7 @@ describe('a listener with SSL', () => {
     });
     await expect(client.connect({ host: '127.0.0.1', port })).rejects.toMatchObject({
       isRefused: true,
-      reason: 'it does not accept the certificate of this client, or wants one',
+      reason: 'the client certificate is missing or was rejected (TLS alert unknown_ca)',
     });
   });
 
@@ -89,7 +89,7 @@ describe('a listener with SSL', () => {
     expect(principals).toEqual([]);
     expect(logger.lines).toEqual([
       expect.stringContaining('on listener SSL (SSL handshake failed: the client speaks plaintext)'),
-      expect.stringContaining('the certificate of the client is not trusted: UNABLE_TO_GET_ISSUER_CERT_LOCALLY'),
+      expect.stringContaining('certificate is not trusted: UNABLE_TO_GET_ISSUER_CERT_LOCALLY'),
       expect.stringMatching(
         /^WARN Closing connection .*: no rule of ssl.principal.mapping.rules applies to CN=elsewhere$/,
       ),

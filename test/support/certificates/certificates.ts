@@ -9,7 +9,16 @@ export const PASSWORD = 'changeit';
 export const certificatePath = (file: string): string => join(import.meta.dirname, file);
 
 /** The authorities have no keys: they have signed what is here and sign nothing more. Nobody shows the one behind them. */
-const WITHOUT_KEY = ['authority', 'stranger', 'renewed', 'intermediate', 'behind'];
+const WITHOUT_KEY = [
+  'authority',
+  'stranger',
+  'renewed',
+  'intermediate',
+  'behind',
+  'expired-root',
+  'server-ca',
+  'legacy-root',
+];
 
 export function certificate(name: string): { readonly cert: string; readonly key?: string; readonly der: Buffer } {
   const cert = readFileSync(certificatePath(`${name}.pem`), 'utf8');

@@ -73,3 +73,24 @@ for store in trust.p12:PKCS12 trust.jks:JKS; do
   done
 done
 rm -f stranger.key authority.key
+
+# Certificates that Java accepts and OpenSSL rejects by default.
+issue expired-root '/CN=Expired Root' 'basicConstraints=critical,CA:TRUE' self 20210101000000Z
+issue outlived '/CN=outlived' 'subjectAltName=DNS:localhost,IP:127.0.0.1' expired-root
+issue outlived-expired '/CN=outlived-expired' 'subjectAltName=DNS:localhost,IP:127.0.0.1' expired-root 20210101000000Z
+issue legacy-root '/CN=Legacy Root' 'basicConstraints=critical,CA:TRUE' self
+issue server-ca '/CN=Server CA' "$(printf 'basicConstraints=critical,CA:TRUE\nextendedKeyUsage=serverAuth')" legacy-root
+issue restricted '/CN=restricted' 'subjectAltName=DNS:localhost,IP:127.0.0.1' server-ca
+cat server-ca.pem >>restricted.pem
+weak() { # FILE KEY DIGEST
+  openssl req -newkey "$2" -nodes -subj "/CN=$1" -keyout "$1.key" -out "$work/request"
+  echo 'subjectAltName=DNS:localhost,IP:127.0.0.1' >"$work/extensions"
+  openssl ca -batch -notext -config "$work/ca.cnf" -cert legacy-root.pem -keyfile legacy-root.key -md "$3" \
+    -startdate 20200101000000Z -enddate 21200101000000Z -extfile "$work/extensions" -in "$work/request" -out "$1.pem"
+}
+weak sha1 rsa:2048 sha1
+weak rsa1024 rsa:1024 sha256
+rm expired-root.key legacy-root.key server-ca.key
+
+# PBMAC1 needs OpenSSL 3.4 or later.
+openssl pkcs12 -export -pbmac1_pbkdf2 -in node.pem -inkey node.key -certfile authority.pem -name node -passout pass:changeit -out pbmac1.p12
