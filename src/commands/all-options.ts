@@ -5,12 +5,6 @@ import { grepTable, tailTable } from '../console/options/records.ts';
 import { readyTable, serverStartTable, serverStopTable } from '../console/options/server.ts';
 import { jpsTable, shimsTable } from '../console/options/shims.ts';
 import type { ToolTable } from '../console/options/table.ts';
-import {
-  zkCliTable,
-  zkServerTable,
-  zookeeperServerStartTable,
-  zookeeperServerStopTable,
-} from '../zookeeper/option-tables.ts';
 import { aclsTable } from './acls/options.ts';
 import { brokerApiVersionsTable } from './broker-api-versions/options.ts';
 import { certificatesTable } from './certificates/options.ts';
@@ -51,6 +45,10 @@ import { transactionsTable } from './transactions/options.ts';
 import { verifiableConsumerTable } from './verifiable-consumer/options.ts';
 import { verifiableProducerTable } from './verifiable-producer/options.ts';
 import { verifiableShareConsumerTable } from './verifiable-share-consumer/options.ts';
+import { zkCliTable } from './zk-cli/options.ts';
+import { zkServerTable } from './zk-server/options.ts';
+import { zookeeperServerStartTable } from './zookeeper-server-start/options.ts';
+import { zookeeperServerStopTable } from './zookeeper-server-stop/options.ts';
 
 export const ALL_TABLES: readonly ToolTable[] = [
   topicsTable,

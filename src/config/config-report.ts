@@ -52,7 +52,7 @@ export function configReport(config: BrokerConfig, asked: Properties = config.va
     } else if (AUTHORIZER_KEYS.has(name)) {
       if (config['authorizer.class.name'] === '') withoutEffect.push(name);
     } else if (KEYS_BEFORE_KAFKA_4.test(name)) {
-      warnings.push(`${name} has no meaning since Kafka 4: there is no ZooKeeper any more`);
+      warnings.push(`${name} has no meaning since Kafka 4: kts does not use ZooKeeper`);
     } else if (!PLUGIN_PREFIX.test(name)) {
       unknown.push({ name, nearest: nearestKey(name) });
     }

@@ -128,3 +128,6 @@ function endpointHint(message: string): string {
     return 'add the name to listener.security.protocol.map, for instance NAME:PLAINTEXT';
   return 'give every listener its own name and port';
 }
+
+/** The name of the controller listener that replaces ZooKeeper's client port. */
+export const ENSEMBLE_LISTENER = 'ZOOKEEPER';

@@ -4,12 +4,12 @@
  */
 import type { ReadStream, WriteStream } from 'node:tty';
 import { EXIT, KtsError } from '../base/kts-error.ts';
+import { runCommand } from '../commands/run-command.ts';
 import { COMMANDS } from '../commands/table.ts';
 import type { CommandContext, StopReason, Terminal } from '../console/command.ts';
 import { type Input, openInput } from '../console/input.ts';
 import type { ToolTable } from '../console/options/table.ts';
 import { DescriptorOutput, isClosedPipe } from '../console/output.ts';
-import { runCommand } from '../console/run-command.ts';
 import { versionText } from '../console/version-text.ts';
 import { nodeRuntime } from '../runtime/node/node-runtime.ts';
 import { readKeys, takeScreen } from '../runtime/terminal/full-screen.ts';

@@ -1,4 +1,6 @@
 /** Who a connection belongs to (Kafka's KafkaPrincipal): what listeners find out, and what ACLs and quotas name. */
+import type { BrokerPolicy } from './authorizer/broker-policy.ts';
+
 export interface Principal {
   /** `User`. */
   readonly type: string;
@@ -6,6 +8,8 @@ export interface Principal {
   readonly name: string;
   /** It logged in with a delegation token, which may not be used to create others. */
   readonly tokenAuthenticated?: boolean;
+  /** Set on a controller if a ZooKeeper-era broker with an authorizer forwarded the request. */
+  readonly brokerPolicy?: BrokerPolicy;
 }
 
 export const ANONYMOUS: Principal = { type: 'User', name: 'ANONYMOUS' };

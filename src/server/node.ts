@@ -5,11 +5,13 @@
  *
  * Code that a role does not need is not loaded: a controller loads no broker code, and a broker none of the controller.
  */
+
 import { KtsError } from '../base/kts-error.ts';
 import { causeText, type Logger } from '../base/logger.ts';
 import { randomUuid } from '../base/uuid.ts';
 import { KAFKA_VERSION } from '../base/versions.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
+import { ENSEMBLE_LISTENER } from '../config/listeners.ts';
 import { ConfigRules } from '../config/rules/config-rules.ts';
 import { refuseBrokenPromises } from '../config/rules/security-promises.ts';
 import type { ClientQuotas } from '../network/quotas/client-quotas.ts';
@@ -79,15 +81,20 @@ interface Roles {
   readonly controller: typeof import('./controller/controller-node.ts') | null;
   /** Null where every client may do everything. */
   readonly authorizer: typeof import('./listeners/node-authorizer.ts') | null;
+  /** Set on a controller that replaces ZooKeeper and has no authorizer of its own. */
+  readonly ensembleAuthorizer: typeof import('./ensemble/ensemble-authorizer.ts') | null;
 }
 
 async function loadRoles(config: BrokerConfig): Promise<Roles> {
-  const [broker, controller, authorizer] = await Promise.all([
+  const hasAuthorizer = config['authorizer.class.name'] !== '';
+  const isEnsembleMember = config.isController && config.controllerListenerNames.includes(ENSEMBLE_LISTENER);
+  const [broker, controller, authorizer, ensembleAuthorizer] = await Promise.all([
     config.isBroker ? import('./broker/broker-node.ts') : null,
     config.isController ? import('./controller/controller-node.ts') : null,
-    config['authorizer.class.name'] === '' ? null : import('./listeners/node-authorizer.ts'),
+    hasAuthorizer ? import('./listeners/node-authorizer.ts') : null,
+    isEnsembleMember && !hasAuthorizer ? import('./ensemble/ensemble-authorizer.ts') : null,
   ]);
-  return { broker, controller, authorizer };
+  return { broker, controller, authorizer, ensembleAuthorizer };
 }
 
 class Node implements RunningNode {
@@ -297,12 +304,15 @@ class Node implements RunningNode {
     if (roles.controller !== null) {
       const brokerIncarnationId = roles.broker === null ? null : incarnationId;
       const options = { ...common, quorum, brokerIncarnationId, endpoints, configRules };
-      this.#controller = new roles.controller.ControllerNode(options);
+      this.#controller = new roles.controller.ControllerNode({
+        ...options,
+        authorization: roles.ensembleAuthorizer?.ensembleAuthorization(quorum, logger) ?? authorization,
+      });
       const { rows, listenerDeps } = this.#controller;
       this.#listeners.answerController(rows, listenerDeps);
       for (const table of this.#listeners.controllerTables) table.announce(roles.controller.CONTROLLER_APIS);
     }
-    const channels = this.#openChannels(quorum);
+    const channels = this.#openChannels(quorum, roles);
     this.#channels = channels;
     if (roles.broker === null || this.#logs === null) {
       followCaughtUpConfigs(quorum, config, (current) => this.#listeners.renewCertificates(current));
@@ -355,7 +365,7 @@ class Node implements RunningNode {
   }
 
   /** The channels to the active controller, which may be this node's own. */
-  #openChannels(quorum: QuorumNode): ControllerChannels {
+  #openChannels(quorum: QuorumNode, roles: Roles): ControllerChannels {
     const { config, runtime, logger } = this.#options;
     const [table] = this.#listeners.controllerTables;
     const listenerName = config.controllerListenerNames[0] ?? 'CONTROLLER';
@@ -367,6 +377,7 @@ class Node implements RunningNode {
       config,
       locate: () => quorum.activeController(),
       local,
+      policyOf: roles.authorizer?.brokerPolicyOf(config),
       runtime,
       security: this.#links.controllers,
       logger,

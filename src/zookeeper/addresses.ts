@@ -1,4 +1,7 @@
-/** The addresses of `zookeeper.connect` and `--zookeeper`, which name the controllers of a KRaft quorum today. */
+/**
+ * Parses the addresses in `zookeeper.connect` and `--zookeeper`, which kts treats as the addresses of KRaft
+ * controllers.
+ */
 import { addressText } from '../base/address-text.ts';
 import { type HostAndPort, parseHostAndPort } from '../config/quorum-voters.ts';
 
@@ -10,7 +13,7 @@ export interface ZookeeperAddresses {
   readonly chroot: string;
 }
 
-/** Parses `host[:port],host[:port][/chroot]`, as all tools of that time accepted it. Invalid addresses are left out. */
+/** Parses `host[:port],host[:port][/chroot]`. Invalid addresses are skipped. */
 export function parseZookeeperConnect(text: string): ZookeeperAddresses {
   const slash = text.indexOf('/');
   const hosts = slash < 0 ? text : text.slice(0, slash);
@@ -25,6 +28,6 @@ export function parseZookeeperConnect(text: string): ZookeeperAddresses {
   return { servers, chroot: slash < 0 ? '' : text.slice(slash).trim() };
 }
 
-export function addressWords(servers: readonly HostAndPort[]): string {
+export function joinAddresses(servers: readonly HostAndPort[]): string {
   return servers.map(addressText).join(',');
 }

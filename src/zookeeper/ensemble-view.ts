@@ -1,11 +1,11 @@
 /**
- * The cluster as its controllers report it in ZooKeeper's place: they answer DescribeCluster at their client port, and
- * also name the brokers there. Brokers that look for their cluster, and tools with `--zookeeper`, begin with this
- * request.
+ * The cluster as reported by the controllers that replace ZooKeeper. Their client port responds to DescribeCluster with
+ * the brokers as well as the controllers. Starting brokers and tools with `--zookeeper` begin with this request.
  */
 import type { Address } from '../network/address.ts';
 import { askController, EndpointType } from '../network/client/ask-controller.ts';
 import type { Runtime } from '../runtime/runtime.ts';
+import { Operation } from '../security/authorizer/acl.ts';
 
 export interface EnsembleBroker {
   readonly id: number;
@@ -15,15 +15,17 @@ export interface EnsembleBroker {
 
 export interface EnsembleView {
   readonly clusterId: string;
-  /** The node id of the active controller; -1 while there is none. */
+  /** The node id of the active controller, or -1 while there is none. */
   readonly controllerId: number;
+  /** The client port of the active controller, or the address that responded if the ensemble has no other. */
+  readonly controller: Address;
   /** The brokers that are not fenced. */
   readonly brokers: readonly EnsembleBroker[];
-  /** The ids of all brokers, including those that are away. */
+  /** The ids of all registered brokers, including fenced ones. */
   readonly registered: readonly number[];
 }
 
-/** The view from the first address that answers; null when none does. */
+/** Returns the view from the first address that responds, or null if none does. */
 export async function ensembleView(servers: readonly Address[], runtime: Runtime): Promise<EnsembleView | null> {
   for (const address of servers) {
     const view = await viewOf(address, runtime).catch(() => null);
@@ -33,15 +35,27 @@ export async function ensembleView(servers: readonly Address[], runtime: Runtime
 }
 
 async function viewOf(address: Address, runtime: Runtime): Promise<EnsembleView | null> {
-  const [ofControllers, ofBrokers] =
+  const [controllers, brokers] =
     (await askController(address, [EndpointType.controllers, EndpointType.brokers], runtime)) ?? [];
-  if (ofControllers?.errorCode !== 0) return null;
-  // Apache Kafka's controllers do not name brokers.
-  const known = ofBrokers?.errorCode === 0 ? ofBrokers.brokers : [];
+  if (controllers?.errorCode !== 0) return null;
+  // Apache Kafka's controllers do not list brokers.
+  const known = brokers?.errorCode === 0 ? brokers.brokers : [];
+  const active = controllers.brokers.find(({ brokerId }) => brokerId === controllers.controllerId);
   return {
-    clusterId: ofControllers.clusterId,
-    controllerId: ofControllers.controllerId,
+    clusterId: controllers.clusterId,
+    controllerId: controllers.controllerId,
+    controller: active !== undefined && controllers.brokers.length > 1 ? active : address,
     brokers: known.filter(({ isFenced }) => !isFenced).map(({ brokerId: id, host, port }) => ({ id, host, port })),
     registered: known.map(({ brokerId }) => brokerId),
   };
+}
+
+/** Whether a client without TLS and without credentials may administer the cluster through one of these brokers. */
+export async function allowsAnonymousAdmin(brokers: readonly Address[], runtime: Runtime): Promise<boolean> {
+  const needed = (1 << Operation.ALTER) | (1 << Operation.CREATE);
+  for (const broker of brokers) {
+    const responses = await askController(broker, [EndpointType.brokers], runtime).catch(() => null);
+    if (responses?.[0] !== undefined) return (responses[0].clusterAuthorizedOperations & needed) === needed;
+  }
+  return false;
 }

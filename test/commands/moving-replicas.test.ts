@@ -275,7 +275,7 @@ describe('words of the ZooKeeper years', () => {
     writeFileSync(file, '{"topics":[{"topic":"orders"}],"version":1}');
     const words = ['--generate', '--topics-to-move-json-file', file, '--broker-list', '1'];
     const run = await strictly(['reassign-partitions', '--zookeeper', `${ensemble}/kafka`, ...words]);
-    expect(run.stderr).toMatch(/^kts: --zookeeper: the controller at .* names the brokers 127.0.0.1:\d+\n$/);
+    expect(run.stderr).toMatch(/^kts: --zookeeper: the controller at .* lists the brokers 127.0.0.1:\d+\n$/);
     expect(run).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('Proposed partition reassignment') });
     const elect = ['--election-type', 'preferred', '--all-topic-partitions', '--zookeeper', ensemble];
     expect(await strictly(['leader-election', ...elect])).toMatchObject({ exitCode: 0, stdout: '' });
@@ -286,7 +286,7 @@ describe('words of the ZooKeeper years', () => {
     expect(run).toMatchObject({ exitCode: 1, stdout: '' });
     expect(run.stderr.split('\n')).toEqual([
       'Exception in thread "main" joptsimple.UnrecognizedOptionException: zookeeper is not a recognized option',
-      'kts: today: kafka-reassign-partitions.sh --list --bootstrap-server localhost:9092',
+      'kts: use instead: kafka-reassign-partitions.sh --list --bootstrap-server localhost:9092',
       '',
     ]);
   });

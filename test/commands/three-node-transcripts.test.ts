@@ -18,7 +18,7 @@ const TOOLS = new Set(['topics', 'leader-election', 'reassign-partitions']);
 
 /** Not played, with the reason. */
 const ELSEWHERE: Readonly<Record<string, string>> = {
-  'reassign-legacy-zookeeper': "Kafka's line and a hint behind it: test/console/old-habits.test.ts",
+  'reassign-legacy-zookeeper': "Kafka's line and a hint behind it: test/console/parser/legacy-options.test.ts",
   'back-election-all': 'which partitions need it is a matter of the run: below',
   'back-describe-rf3': 'where the partition that was added went, and in which order replicas came back, is chance',
   'back-describe-after-election': 'the order in which replicas came back is chance',

@@ -1,10 +1,10 @@
 /** Runs a command in this process, with its input and outputs in memory, from its words to its exit code. */
 import { KtsError } from '../../src/base/kts-error.ts';
+import { runCommand } from '../../src/commands/run-command.ts';
 import { COMMANDS } from '../../src/commands/table.ts';
 import type { CommandContext, StopReason } from '../../src/console/command.ts';
 import type { Input } from '../../src/console/input.ts';
 import type { Output } from '../../src/console/output.ts';
-import { runCommand } from '../../src/console/run-command.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 import type { Runtime, TimerHandle } from '../../src/runtime/runtime.ts';
 

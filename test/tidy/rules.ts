@@ -29,62 +29,18 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   sources: [...SPEAKING, 'client'],
   web: [...SPEAKING, 'client', 'admin'],
   console: [...SPEAKING, 'client', 'admin'],
-  zookeeper: [...SPEAKING, 'client', 'admin', 'console'],
-  commands: [...SPEAKING, 'client', 'admin', 'sources', 'web', 'console'],
+  zookeeper: [...SPEAKING, 'client', 'admin', 'console', 'storage', 'raft', 'server'],
+  commands: [...SPEAKING, 'client', 'admin', 'sources', 'web', 'console', 'zookeeper'],
 };
 
 /** Folders of which only the types may be imported: metadata listens to raft through raft's own interface. */
-export const TYPES_OF: Readonly<Record<string, readonly string[]>> = { metadata: ['raft'], zookeeper: ['server'] };
+export const TYPES_OF: Readonly<Record<string, readonly string[]>> = { metadata: ['raft'] };
 
 /** What a part of a folder may import beyond the rest of it: handlers are rows of the listener's table. */
 export const BEYOND: Readonly<Record<string, readonly string[]>> = {
   'src/controller/handlers/': ['network', 'handlers'],
   // The metadata shell shows the image that these two read from files.
   'src/commands/metadata-shell/': ['metadata', 'raft'],
-  'src/zookeeper/node/': ['storage', 'raft', 'controller', 'server'],
-};
-
-/**
- * ZooKeeper's era stays in its corner. These files of src/zookeeper are its doors, each with the files that
- * may import it. The first is the one that every node loads, and loads nothing itself.
- */
-export const ZOOKEEPER_DOORS: Readonly<Record<string, readonly string[]>> = {
-  'src/zookeeper/era.ts': [
-    'src/commands/server-start/command.ts',
-    'src/commands/server-start/image/environment-node.ts',
-    'src/console/old-habits.ts',
-    'src/server/listeners/node-listeners.ts',
-  ],
-  'src/zookeeper/option-tables.ts': ['src/commands/all-options.ts', 'src/commands/zookeeper-server-start/command.ts'],
-  'src/zookeeper/tools/scripts.ts': ['src/commands/shims/command.ts'],
-  'src/zookeeper/tools/zk-cli.ts': ['src/commands/zk-cli/command.ts'],
-  'src/zookeeper/tools/zk-server.ts': ['src/commands/zk-server/command.ts'],
-  'src/zookeeper/tools/zookeeper-server-stop.ts': ['src/commands/zookeeper-server-stop/command.ts'],
-  'src/zookeeper/tools/ensemble-processes.ts': ['src/commands/zookeeper-server-start/command.ts'],
-  'src/zookeeper/config/zoo-config.ts': ['src/commands/zookeeper-server-start/command.ts'],
-  'src/zookeeper/node/prepare.ts': ['src/commands/zookeeper-server-start/command.ts'],
-};
-
-/** A ratchet: how many lines of other files name ZooKeeper. They are rows of tables and facts of Kafka, not its code. */
-export const ZOOKEEPER_LINES: Readonly<Record<string, number>> = {
-  'src/client/cluster/controller.ts': 1,
-  'src/commands/server-start/command.ts': 1,
-  'src/commands/shims/command.ts': 2,
-  'src/commands/zk-cli/command.ts': 3,
-  'src/commands/zk-server/command.ts': 3,
-  'src/commands/zookeeper-server-start/command.ts': 11,
-  'src/commands/zookeeper-server-stop/command.ts': 3,
-  'src/config/config-report.ts': 2,
-  'src/config/sources/container-environment.ts': 2,
-  'src/commands/table.ts': 4,
-  'src/commands/server-start/image/environment-node.ts': 1,
-  'src/console/image/foreign-command.ts': 1,
-  'src/console/java-classes.ts': 3,
-  'src/console/old-habits.ts': 4,
-  'src/commands/all-options.ts': 9,
-  'src/controller/brokers/registration.ts': 1,
-  'src/server/listeners/node-listeners.ts': 1,
-  'src/storage/directories/meta-properties.ts': 2,
 };
 
 /** Files beside the folders: the command path and the public modules. */

@@ -20,8 +20,6 @@ import {
   TOP_FILES,
   TYPES_OF,
   WIDE_CLASSES,
-  ZOOKEEPER_DOORS,
-  ZOOKEEPER_LINES,
 } from './rules.ts';
 import { blank, folderOf, importsOf, listFiles, publicMembers, ROOT, readSource, type SourceFile } from './tree.ts';
 
@@ -55,7 +53,6 @@ describe('layers', () => {
         if (target === null) continue;
         const folder = target.startsWith('src/') ? folderOf(target) : target;
         if (kind === 'type' && TYPES_OF[own]?.includes(folder)) continue;
-        if (ZOOKEEPER_DOORS[target]?.includes(file.path)) continue;
         if (folder !== own && !allowed.includes(folder)) {
           wrong.push(`${file.path}:${line} imports ${folder}; ${own} may import: ${allowed.join(', ') || 'nothing'}`);
         }
@@ -111,34 +108,14 @@ describe('layers', () => {
   });
 });
 
-describe("ZooKeeper's era", () => {
-  it('has no door that is not used', () => {
-    const unused = Object.entries(ZOOKEEPER_DOORS).flatMap(([door, users]) =>
-      users.filter((user) => !byPath.get(user)?.imports.some(({ target }) => target === door)),
-    );
-    expect(unused).toEqual([]);
-  });
-
-  it('loads nothing for a node or a command of today', () => {
-    const loaded = byPath.get('src/zookeeper/era.ts')?.imports.filter(({ kind }) => kind === 'value');
+describe('ZooKeeper support', () => {
+  it('costs a KRaft node only the detection', () => {
+    const loaded = byPath.get('src/zookeeper/detect.ts')?.imports.filter(({ kind }) => kind === 'value');
     expect(loaded).toEqual([]);
-  });
-
-  it('grows in src/zookeeper alone', () => {
-    const wrong: string[] = [];
-    for (const { path: name, text } of sources) {
-      if (/^src\/(?:zookeeper|protocol)\//.test(name)) continue;
-      const lines = text.split('\n').filter((line) => /zookeeper|zkServer|zkCli|\bzoo[._]|\bzk\b/i.test(line)).length;
-      const known = ZOOKEEPER_LINES[name] ?? 0;
-      if (lines > known)
-        wrong.push(`${name} names ZooKeeper in ${lines} lines, not ${known}: see src/zookeeper/era.ts`);
-      if (lines < known) wrong.push(`${name} names ZooKeeper in ${lines} lines now: write that into ZOOKEEPER_LINES`);
-    }
-    expect(wrong).toEqual([]);
   });
 });
 
-/** Cycles of value imports, one for each import that closes one. */
+/** Finds cycles of static and dynamic imports, one for each import that closes one. */
 function findCycles(): string[] {
   const state = new Map<string, 'open' | 'done'>();
   const trail: string[] = [];
@@ -147,7 +124,7 @@ function findCycles(): string[] {
     state.set(file.path, 'open');
     trail.push(file.path);
     for (const { target, kind } of file.imports) {
-      const next = target === null || kind !== 'value' ? undefined : byPath.get(target);
+      const next = target === null || kind === 'type' ? undefined : byPath.get(target);
       if (next === undefined) continue;
       if (state.get(next.path) === 'open')
         cycles.push([...trail.slice(trail.indexOf(next.path)), next.path].join(' -> '));

@@ -67,25 +67,29 @@ function describedEntry({ entity, values }: EntityQuotas) {
   return { entity, values: [...values].map(([key, value]) => ({ key, value })) };
 }
 
+export function describeClientQuotasRow(services: Pick<BrokerServices, 'authorization' | 'image'>): ApiRow {
+  return apiRow({
+    request: describeClientQuotasRequest,
+    response: describeClientQuotasResponse,
+    handle: (request, context) => {
+      services.authorization.authorizeCluster(context, Operation.DESCRIBE_CONFIGS);
+      const filter = filterOf(request);
+      const quotas = clientQuotasByEntity(services.image().clientQuotas);
+      const found = quotas.filter(({ entity }) => matches(entity, filter, request.strict));
+      return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, errorMessage: '', entries: found.map(describedEntry) };
+    },
+    errorResponse: (_request, errorCode, errorMessage) => ({
+      throttleTimeMs: 0,
+      errorCode,
+      errorMessage,
+      entries: null,
+    }),
+  });
+}
+
 export function clientQuotaRows(services: BrokerServices): ApiRow[] {
   return [
-    apiRow({
-      request: describeClientQuotasRequest,
-      response: describeClientQuotasResponse,
-      handle: (request, context) => {
-        services.authorization.authorizeCluster(context, Operation.DESCRIBE_CONFIGS);
-        const filter = filterOf(request);
-        const quotas = clientQuotasByEntity(services.image().clientQuotas);
-        const found = quotas.filter(({ entity }) => matches(entity, filter, request.strict));
-        return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, errorMessage: '', entries: found.map(describedEntry) };
-      },
-      errorResponse: (_request, errorCode, errorMessage) => ({
-        throttleTimeMs: 0,
-        errorCode,
-        errorMessage,
-        entries: null,
-      }),
-    }),
+    describeClientQuotasRow(services),
     forwardedRow(services, {
       request: alterClientQuotasRequest,
       response: alterClientQuotasResponse,

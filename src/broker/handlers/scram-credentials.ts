@@ -4,15 +4,8 @@ import type { VerbatimRecords } from '../../metadata/image.ts';
 import { scramCredentials } from '../../metadata/scram-credentials.ts';
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import {
-  alterUserScramCredentialsRequest,
-  alterUserScramCredentialsResponse,
-} from '../../protocol/messages/alter-user-scram-credentials.ts';
-import {
-  type DescribeUserScramCredentialsRequest,
-  describeUserScramCredentialsRequest,
-  describeUserScramCredentialsResponse,
-} from '../../protocol/messages/describe-user-scram-credentials.ts';
+import { alterUserScramCredentialsRequest, alterUserScramCredentialsResponse } from '../../protocol/messages/alter-user-scram-credentials.ts';
+import { type DescribeUserScramCredentialsRequest, describeUserScramCredentialsRequest, describeUserScramCredentialsResponse } from '../../protocol/messages/describe-user-scram-credentials.ts';
 import { Operation } from '../../security/authorizer/acl.ts';
 import type { BrokerServices } from '../services.ts';
 import { forwardedRow } from './forwarded.ts';
@@ -61,24 +54,28 @@ function describedUsers(records: VerbatimRecords, request: DescribeUserScramCred
   });
 }
 
+export function describeScramCredentialsRow(services: Pick<BrokerServices, 'authorization' | 'image'>): ApiRow {
+  return apiRow({
+    request: describeUserScramCredentialsRequest,
+    response: describeUserScramCredentialsResponse,
+    handle: (request, context) => {
+      services.authorization.authorizeCluster(context, Operation.DESCRIBE);
+      const results = describedUsers(services.image().scram, request);
+      return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, errorMessage: null, results };
+    },
+    errorResponse: ({ users }, errorCode, errorMessage) => ({
+      throttleTimeMs: 0,
+      errorCode,
+      errorMessage,
+      // Kafka leaves the user names empty here.
+      results: (users ?? []).map(() => ({ user: '', errorCode, errorMessage, credentialInfos: [] })),
+    }),
+  });
+}
+
 export function scramCredentialRows(services: BrokerServices): ApiRow[] {
   return [
-    apiRow({
-      request: describeUserScramCredentialsRequest,
-      response: describeUserScramCredentialsResponse,
-      handle: (request, context) => {
-        services.authorization.authorizeCluster(context, Operation.DESCRIBE);
-        const results = describedUsers(services.image().scram, request);
-        return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, errorMessage: null, results };
-      },
-      errorResponse: ({ users }, errorCode, errorMessage) => ({
-        throttleTimeMs: 0,
-        errorCode,
-        errorMessage,
-        // Kafka leaves the user names empty here.
-        results: (users ?? []).map(() => ({ user: '', errorCode, errorMessage, credentialInfos: [] })),
-      }),
-    }),
+    describeScramCredentialsRow(services),
     forwardedRow(services, {
       request: alterUserScramCredentialsRequest,
       response: alterUserScramCredentialsResponse,

@@ -25,7 +25,7 @@ import { clientListener } from '../../server/channel/client-address.ts';
 import { embeddedProperties } from '../../server/embedded-default.ts';
 import { type EmbeddedNode, startEmbeddedNode } from '../../server/embedded-node.ts';
 import { type RunningNode, startNode } from '../../server/node.ts';
-import { oldBrokerFile } from '../../zookeeper/era.ts';
+import { oldBrokerFile } from '../../zookeeper/detect.ts';
 import { firstSteps } from './first-steps.ts';
 import { imageDataDirectory } from './image/data-places.ts';
 import { LogOutput, orDrop } from './log-output.ts';

@@ -8,8 +8,8 @@ import { shimsTable } from '../../console/options/shims.ts';
 import { SHIM_MARK, type ShimFile, shimFiles } from '../../console/shims/shim-files.ts';
 import { linkProgram, programPaths } from '../../runtime/node/node-children.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
-import { zookeeperScripts } from '../../zookeeper/tools/scripts.ts';
-import { COMMANDS } from '../table.ts';
+import { ALL_TABLES } from '../all-options.ts';
+import { zookeeperScripts } from './zookeeper-scripts.ts';
 
 const EXECUTABLE = 0o755;
 /** Scripts of Kafka that do not run a Java class of their own. */
@@ -30,7 +30,7 @@ export default class Shims extends Command<readonly string[]> {
     const env: Record<string, string> = fromSource ? { KTS_SOURCE: fromSource } : {};
     const paths = { node, script, java, env };
     const others = zookeeperScripts(paths);
-    const tools = Object.keys(COMMANDS).filter(
+    const tools = ALL_TABLES.map(({ name }) => name).filter(
       (name) => !others.scripts.has(name) && (classOfTool(name) !== undefined || WITHOUT_CLASS.includes(name)),
     );
     const files = shimFiles(tools, paths, others);

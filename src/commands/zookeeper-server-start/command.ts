@@ -1,12 +1,12 @@
-/** `kts zookeeper-server-start`: a controller from a ZooKeeper's own file. */
+/** `kts zookeeper-server-start`: starts a controller from a ZooKeeper configuration file. */
 import type { Logger } from '../../base/logger.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { usageError } from '../../console/command-error.ts';
 import type { ToolTable } from '../../console/options/table.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
-import { zookeeperServerStartTable } from '../../zookeeper/option-tables.ts';
-import { ENSEMBLE_CLASS } from '../../zookeeper/tools/ensemble-processes.ts';
+import { ENSEMBLE_CLASS } from '../../zookeeper/ensemble-processes.ts';
 import ServerStart from '../server-start/command.ts';
+import { zookeeperServerStartTable } from './options.ts';
 
 const USAGE = 'USAGE: zookeeper-server-start.sh [-daemon] zookeeper.properties';
 
@@ -17,8 +17,8 @@ export default class ZookeeperServerStart extends ServerStart {
   protected override readonly logName = 'zookeeper.log';
 
   override async run(): Promise<void> {
-    // Without a file there is nothing to stand in for.
-    if (this.options.words.length === 0) throw usageError('which file?', 'name a zoo.cfg', USAGE);
+    // Unlike server-start, this command has no default configuration.
+    if (this.options.words.length === 0) throw usageError('missing configuration file', 'specify a zoo.cfg', USAGE);
     await super.run();
   }
 
@@ -27,7 +27,7 @@ export default class ZookeeperServerStart extends ServerStart {
     overrides: ReadonlyMap<string, string>,
     logger: Logger,
   ): Promise<BrokerConfig> {
-    const { prepareEnsembleMember } = await import('../../zookeeper/node/prepare.ts');
+    const { prepareEnsembleMember } = await import('../../zookeeper/prepare-node.ts');
     return prepareEnsembleMember(
       { path: file, overrides, hostname: nodeProcesses.hostname },
       this.context.runtime,

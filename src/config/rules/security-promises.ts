@@ -11,6 +11,9 @@ import { BROKER_KEYS } from '../keys/broker-keys.ts';
 /** Kafka's class, which keeps ACLs in the metadata. Its name stands for kts's own authorizer. */
 const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
 
+/** Kafka's ZooKeeper-era authorizers, which evaluate ACLs by the same rules. */
+const ZOOKEEPER_AUTHORIZERS = ['kafka.security.authorizer.AclAuthorizer', 'kafka.security.auth.SimpleAclAuthorizer'];
+
 const PRINCIPAL_BUILDER = BROKER_KEYS.get('principal.builder.class')?.default;
 
 interface SecurityPromise {
@@ -24,7 +27,7 @@ const PROMISES: ReadonlyMap<string, SecurityPromise> = new Map([
   [
     'authorizer.class.name',
     {
-      isMade: (value) => value !== '' && value !== STANDARD_AUTHORIZER,
+      isMade: (value) => value !== '' && value !== STANDARD_AUTHORIZER && !ZOOKEEPER_AUTHORIZERS.includes(value),
       reason: `asks for a class of Java, and kts runs none: its own authorizer is ${STANDARD_AUTHORIZER}`,
     },
   ],

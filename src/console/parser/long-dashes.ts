@@ -3,8 +3,8 @@
  * name of an option follows such a dash, it is read as that option.
  */
 import type { CommandContext } from '../command.ts';
-import { isOldOption } from '../old-habits.ts';
 import type { ToolTable } from '../options/table.ts';
+import { isLegacyOption } from './legacy-options.ts';
 import { optionNames } from './parsed-options.ts';
 
 const DASHES = /^[\u2010-\u2015\u2212]+(?=[a-zA-Z])/;
@@ -16,7 +16,7 @@ export function withoutLongDashes(table: ToolTable, argv: readonly string[], { o
   const words = argv.map((word) => {
     const rest = word.replace(DASHES, '');
     const name = rest.replace(/=.*$/s, '');
-    if (rest === word || !(names.has(name) || isOldOption(name))) return word;
+    if (rest === word || !(names.has(name) || isLegacyOption(name))) return word;
     const meant = `${name.length === 1 ? '-' : '--'}${rest}`;
     read.push(meant);
     return meant;

@@ -39,6 +39,6 @@ export function controllerHandlers(
   ];
   const guarded = withClusterRights(watch(rows), deps.authorization);
   const byKey = new Map(guarded.map((row) => [row.apiKey, row]));
-  const envelope = envelopeRow((apiKey) => byKey.get(apiKey));
+  const envelope = envelopeRow((apiKey) => byKey.get(apiKey), deps.authorization.isEnforced);
   return [...guarded, ...withClusterRights([envelope], deps.authorization)];
 }

@@ -2,6 +2,7 @@
  * Envelope: a client's request that a broker passes on, with the principal and address of the client (KIP-590). The
  * inner request goes to its own row, and its whole response, header included, travels back inside.
  */
+
 import {
   type ApiRow,
   apiRow,
@@ -17,6 +18,7 @@ import { KafkaError, ProtocolError } from '../../protocol/kafka-error.ts';
 import { type EnvelopeRequest, envelopeRequest, envelopeResponse } from '../../protocol/messages/envelope.ts';
 import { defaultPrincipalData } from '../../protocol/messages/principal.ts';
 import type { Message } from '../../protocol/schema.ts';
+import { decodeBrokerPolicy } from '../../security/authorizer/broker-policy.ts';
 import type { Principal } from '../../security/principal.ts';
 import { addressText } from './client-address.ts';
 import type { RowLookup } from './deps.ts';
@@ -29,13 +31,16 @@ const FORWARDABLE = new Set([
   19, 20, 29, 30, 31, 33, 37, 38, 39, 40, 43, 44, 45, 46, 48, 49, 50, 51, 55, 57, 64, 80, 81, 94,
 ]);
 
-function innerPrincipal(bytes: Buffer | null): Principal {
+function innerPrincipal(bytes: Buffer | null, hasAuthorizer: boolean): Principal {
   if (bytes === null || bytes.length < PRINCIPAL_VERSION_BYTES) {
     throw new KafkaError(ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE, 'The envelope carries no principal.');
   }
   try {
     const version = int16At(bytes, 0);
-    return decodeMessage(defaultPrincipalData, version, bytes, PRINCIPAL_VERSION_BYTES);
+    // Without an authorizer the policy cannot be enforced, and its version is rejected like any unknown version.
+    const brokerPolicy = hasAuthorizer ? decodeBrokerPolicy(version) : undefined;
+    if (brokerPolicy === undefined) return decodeMessage(defaultPrincipalData, version, bytes, PRINCIPAL_VERSION_BYTES);
+    return { ...decodeMessage(defaultPrincipalData, 0, bytes, PRINCIPAL_VERSION_BYTES), brokerPolicy };
   } catch (error) {
     throw new KafkaError(ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE, 'The principal in the envelope cannot be read.', {
       cause: error,
@@ -58,9 +63,14 @@ interface InnerRequest {
   readonly context: ForwardedContext;
 }
 
-function unwrap(envelope: EnvelopeRequest, outer: RequestContext, rows: RowLookup): InnerRequest {
+function unwrap(
+  envelope: EnvelopeRequest,
+  outer: RequestContext,
+  rows: RowLookup,
+  hasAuthorizer: boolean,
+): InnerRequest {
   const { requestData, requestPrincipal, clientHostAddress } = envelope;
-  const principal = innerPrincipal(requestPrincipal);
+  const principal = innerPrincipal(requestPrincipal, hasAuthorizer);
   const header = decodeRequestHeader(requestData);
   const row = FORWARDABLE.has(header.apiKey) ? rows(header.apiKey) : undefined;
   if (row === undefined) {
@@ -103,14 +113,14 @@ async function innerResponse({ row, request, context }: InnerRequest): Promise<u
   return result;
 }
 
-export function envelopeRow(rows: RowLookup): ApiRow {
+export function envelopeRow(rows: RowLookup, hasAuthorizer: boolean): ApiRow {
   return apiRow({
     request: envelopeRequest,
     response: envelopeResponse,
     handle: async (request, outer) => {
       let inner: InnerRequest;
       try {
-        inner = unwrap(request, outer, rows);
+        inner = unwrap(request, outer, rows, hasAuthorizer);
       } catch (error) {
         if (!(error instanceof ProtocolError)) throw error;
         throw new KafkaError(ErrorCode.INVALID_REQUEST, error.message, { cause: error });

@@ -30,7 +30,7 @@ export async function askController(
     if (version === undefined || version < 1) return null;
     const answers: DescribeClusterResponse[] = [];
     for (const endpointType of endpointTypes) {
-      const request = { includeClusterAuthorizedOperations: false, endpointType, includeFencedBrokers: true };
+      const request = { includeClusterAuthorizedOperations: true, endpointType, includeFencedBrokers: true };
       answers.push(await link.send(DESCRIBE_CLUSTER, version, request, TIMEOUT_MS));
     }
     return answers;

@@ -7,9 +7,13 @@ import type { BrokerConfig } from '../../config/broker-config.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { LocalControllerChannel } from './local-controller-channel.ts';
-import { type ControllerAddress, RemoteControllerChannel } from './remote-controller-channel.ts';
+import {
+  type ControllerAddress,
+  RemoteControllerChannel,
+  type RemoteControllerChannelOptions,
+} from './remote-controller-channel.ts';
 
-export interface ControllerChannelsOptions {
+export interface ControllerChannelsOptions extends Pick<RemoteControllerChannelOptions, 'policyOf'> {
   readonly config: BrokerConfig;
   readonly locate: () => ControllerAddress | null;
   readonly local: LocalControllerChannel | null;
@@ -45,13 +49,14 @@ export class ControllerChannels {
   }
 
   #open(purpose: string, retryTimeoutMs: number, repeatsInEachEpoch = false): RemoteControllerChannel {
-    const { config, locate, local, runtime, security, logger } = this.#options;
+    const { config, locate, local, runtime, security, logger, policyOf } = this.#options;
     const channel = new RemoteControllerChannel({
       nodeId: config.nodeId,
       locate,
       local,
       runtime,
       security,
+      policyOf,
       logger: logger.named(`kafka.server.NodeToControllerChannelManager.${purpose}`),
       retryTimeoutMs,
       requestTimeoutMs: config['controller.socket.timeout.ms'],

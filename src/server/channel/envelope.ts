@@ -1,4 +1,5 @@
 /** Encodes a client's request that a broker forwards to the active controller, and decodes the answer (KIP-590). */
+
 import { addressBytes } from '../../base/ip-address.ts';
 import type { RequestContext } from '../../network/server/handler.ts';
 import { encodeMessage } from '../../protocol/codec.ts';
@@ -8,14 +9,15 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { EnvelopeRequest, envelopeResponse } from '../../protocol/messages/envelope.ts';
 import { defaultPrincipalData } from '../../protocol/messages/principal.ts';
 import type { Decoded, Message } from '../../protocol/schema.ts';
+import { type BrokerPolicy, encodeBrokerPolicy } from '../../security/authorizer/broker-policy.ts';
 import type { Principal } from '../../security/principal.ts';
 
 export const ENVELOPE_VERSION = 0;
 
-export function sealEnvelope(context: RequestContext): EnvelopeRequest {
+export function sealEnvelope(context: RequestContext, policy?: BrokerPolicy): EnvelopeRequest {
   return {
     requestData: context.frame,
-    requestPrincipal: principalBytes(context.principal),
+    requestPrincipal: principalBytes(context.principal, policy),
     clientHostAddress: Buffer.from(addressBytes(context.clientAddress)),
   };
 }
@@ -38,8 +40,9 @@ export function openEnvelope<Res extends Message>(
 }
 
 /** The principal in the form of Kafka's brokers: the version, then the message. */
-function principalBytes({ type, name, tokenAuthenticated = false }: Principal): Buffer {
+function principalBytes({ type, name, tokenAuthenticated = false }: Principal, policy?: BrokerPolicy): Buffer {
   const version = Buffer.alloc(2);
+  if (policy !== undefined) version.writeInt16BE(encodeBrokerPolicy(policy));
   const body = encodeMessage(defaultPrincipalData, 0, { type, name, tokenAuthenticated });
   return Buffer.concat([version, body]);
 }

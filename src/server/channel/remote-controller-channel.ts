@@ -5,6 +5,7 @@
  * NodeToControllerChannelManager. So a request may arrive twice. That does no harm: the second one either says the same
  * thing again or is refused (a topic that exists, a partition epoch that has passed).
  */
+
 import { type Backoff, backoffMs } from '../../base/backoff.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { ControllerChannel } from '../../broker/services.ts';
@@ -19,6 +20,8 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import { envelopeRequest, envelopeResponse } from '../../protocol/messages/envelope.ts';
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import type { BrokerPolicy } from '../../security/authorizer/broker-policy.ts';
+import type { Principal } from '../../security/principal.ts';
 import { ENVELOPE_VERSION, openEnvelope, sealEnvelope } from './envelope.ts';
 import type { LocalControllerChannel } from './local-controller-channel.ts';
 
@@ -35,6 +38,8 @@ export interface RemoteControllerChannelOptions {
   readonly runtime: Runtime;
   readonly security: ChannelSecurity;
   readonly openLink?: OpenLink;
+  /** Set if the controller authorizes forwarded requests with this broker's settings. */
+  readonly policyOf?: (principal: Principal) => BrokerPolicy;
   readonly logger: Logger;
   /** How long a request is retried. Then it fails with REQUEST_TIMED_OUT. */
   readonly retryTimeoutMs: number;
@@ -123,7 +128,8 @@ export class RemoteControllerChannel implements ControllerChannel {
 
   async forward<Res extends Message>(context: RequestContext, response: Res): Promise<Decoded<Res>> {
     const { apiVersion } = context;
-    const envelope = await this.send(envelopeRequest, envelopeResponse, ENVELOPE_VERSION, sealEnvelope(context));
+    const sealed = sealEnvelope(context, this.#options.policyOf?.(context.principal));
+    const envelope = await this.send(envelopeRequest, envelopeResponse, ENVELOPE_VERSION, sealed);
     return openEnvelope(envelope, response, apiVersion);
   }
 

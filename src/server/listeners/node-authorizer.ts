@@ -2,14 +2,18 @@
  * The authorizer of a node that has one, with the ACLs of the metadata log. It is shared by the broker and the
  * controller of the node.
  */
+
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
+import { ENSEMBLE_LISTENER } from '../../config/listeners.ts';
 import { changedAcls } from '../../metadata/acls.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { MetadataPublisher } from '../../metadata/loader.ts';
-import { AclAuthorizer } from '../../security/authorizer/acl-authorizer.ts';
+import { AclAuthorizer, type AclAuthorizerOptions } from '../../security/authorizer/acl-authorizer.ts';
 import { Authorization } from '../../security/authorizer/authorization.ts';
+import type { BrokerPolicy } from '../../security/authorizer/broker-policy.ts';
+import { type Principal, principalText } from '../../security/principal.ts';
 import type { QuorumNode } from '../quorum/quorum-node.ts';
 
 /** `User:alice;User:CN=bob,O=kts`. The names of certificates contain commas. */
@@ -34,13 +38,22 @@ export interface NodeAuthorizerOptions {
   readonly logger: Logger;
 }
 
-export function openAuthorization({ config, quorum, logger }: NodeAuthorizerOptions): Authorization {
-  const { given } = config.values;
-  const authorizer = new AclAuthorizer({
+function authorizerSettings({ values: { given } }: BrokerConfig): Omit<AclAuthorizerOptions, 'logger'> {
+  return {
     superUsers: superUsersOf(given.get('super.users') ?? ''),
     allowIfNoAcl: given.get('allow.everyone.if.no.acl.found')?.trim().toLowerCase() === 'true',
-    logger,
-  });
+  };
+}
+
+/** Returns the policy to forward with each request, or undefined unless the controllers replace a ZooKeeper. */
+export function brokerPolicyOf(config: BrokerConfig): ((principal: Principal) => BrokerPolicy) | undefined {
+  if (!config.controllerListenerNames[0]?.endsWith(ENSEMBLE_LISTENER)) return undefined;
+  const { superUsers, allowIfNoAcl } = authorizerSettings(config);
+  return (principal) => ({ isSuperUser: superUsers.has(principalText(principal)), allowIfNoAcl });
+}
+
+export function openAuthorization({ config, quorum, logger }: NodeAuthorizerOptions): Authorization {
+  const authorizer = new AclAuthorizer({ ...authorizerSettings(config), logger });
   quorum.loader.addPublisher(new AclPublisher(authorizer, (image) => quorum.isCaughtUp(image)));
   return new Authorization(authorizer);
 }

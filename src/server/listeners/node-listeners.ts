@@ -2,11 +2,13 @@
  * The listeners of a node. As in Kafka, those of the broker and those of the controller belong to separate servers: a
  * controller continues to answer the quorum after the broker of its process has closed.
  */
+
 import type { AssertionFailure } from '../../base/assert.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
 import { type BrokerConfig, resolveEndpoint } from '../../config/broker-config.ts';
 import type { Endpoint } from '../../config/listeners.ts';
+import { ENSEMBLE_LISTENER } from '../../config/listeners.ts';
 import type { VersionRange } from '../../network/client/link.ts';
 import type { ClientQuotas } from '../../network/quotas/client-quotas.ts';
 import { ConnectionRates } from '../../network/quotas/connection-rates.ts';
@@ -21,7 +23,6 @@ import { type Listener, type ListenerOptions, RequestServer } from '../../networ
 import type { VoterEndpoint } from '../../raft/voters.ts';
 import { addressesOf, canonicalHostName } from '../../runtime/host-names.ts';
 import type { Runtime, ServerTls } from '../../runtime/runtime.ts';
-import { listenerKind } from '../../zookeeper/era.ts';
 import type { QuorumNode } from '../quorum/quorum-node.ts';
 import type { ListenerDeps, ListenerKind } from './listener-kind.ts';
 import type { ListenerSecurity } from './listener-security.ts';
@@ -163,8 +164,9 @@ export class NodeListeners {
     const isProtected = isController || (name === config.interBrokerListenerName && config.brokerListeners.length > 1);
     const security = { ...(await this.#securityOf(endpoint)), ...(authenticator && { authenticator }) };
     const options = { name, host, port, table: this.#sideOf(name).table, isProtected, ...security };
-    const kind = await listenerKind(name);
-    return kind === undefined ? options : this.#ofKind(kind, options, isController);
+    if (name !== ENSEMBLE_LISTENER) return options;
+    const { ensembleListener } = await import('../ensemble/ensemble-listener.ts');
+    return this.#ofKind(ensembleListener, options, isController);
   }
 
   /** By listener. Their code is loaded only where clients log in. */

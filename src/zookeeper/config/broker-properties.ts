@@ -8,9 +8,9 @@ import { nearestWord } from '../../base/nearest.ts';
 import { KEYS_BEFORE_KAFKA_4 } from '../../config/config-report.ts';
 import type { Properties } from '../../config/config-values.ts';
 import { addListeners } from '../../config/keys/old-listener-keys.ts';
+import { ENSEMBLE_LISTENER } from '../../config/listeners.ts';
 import type { HostAndPort } from '../../config/quorum-voters.ts';
-import { addressWords } from '../addresses.ts';
-import { ENSEMBLE_LISTENER } from '../era.ts';
+import { joinAddresses } from '../addresses.ts';
 import { CONNECT, plainKey } from './copied-properties.ts';
 
 export interface ConvertedConfig {
@@ -93,7 +93,7 @@ function origin(properties: Properties): string {
 export function aloneFromZookeeper(properties: Properties, id: string, own: HostAndPort): ConvertedConfig {
   const converted = brokerPart(properties, id);
   const name = controllerName(converted);
-  const where = addressWords([own]);
+  const where = joinAddresses([own]);
   converted.set('process.roles', 'broker,controller');
   converted.set('listeners', `${converted.get('listeners')},${name}://${where}`);
   converted.set('controller.quorum.voters', `${id}@${where}`);
@@ -101,7 +101,7 @@ export function aloneFromZookeeper(properties: Properties, id: string, own: Host
   return {
     properties: converted,
     note:
-      `zookeeper.connect without process.roles: there is no ZooKeeper any more, and nothing listens on ${where}, so this ` +
+      `zookeeper.connect without process.roles: kts does not use ZooKeeper, and nothing listens on ${where}, so this ` +
       `is a KRaft node of its own, node.id=${id}${origin(properties)}, its controller on that address`,
   };
 }
@@ -114,13 +114,13 @@ export function brokerFromZookeeper(
 ): ConvertedConfig {
   const converted = brokerPart(properties, id);
   controllerName(converted);
-  const where = addressWords(controllers);
+  const where = joinAddresses(controllers);
   converted.set('process.roles', 'broker');
   converted.set('controller.quorum.bootstrap.servers', where);
   return {
     properties: converted,
     note:
-      `zookeeper.connect without process.roles: there is no ZooKeeper any more, so this is a KRaft broker, ` +
+      `zookeeper.connect without process.roles: kts does not use ZooKeeper, so this is a KRaft broker, ` +
       `node.id=${id}${origin(properties)}, of the controllers at ${where}`,
   };
 }

@@ -2,9 +2,10 @@
  * The environment of a container that names a ZooKeeper. No other container runs a controller for it, so that its own
  * node gets one. The controller also listens at ZooKeeper's port, for tools that look for it there.
  */
+
+import { ENSEMBLE_LISTENER } from '../../config/listeners.ts';
 import type { ContainerConfig } from '../../config/sources/container-environment.ts';
-import { addressWords, parseZookeeperConnect } from '../addresses.ts';
-import { ENSEMBLE_LISTENER } from '../era.ts';
+import { joinAddresses, parseZookeeperConnect } from '../addresses.ts';
 import { CONNECT } from './copied-properties.ts';
 
 const BITNAMI_VARIABLE = 'KAFKA_CFG_ZOOKEEPER_CONNECT';
@@ -18,7 +19,7 @@ export function withControllerInside(
   properties.delete(CONNECT);
   const [first] = servers;
   const variable = BITNAMI_VARIABLE in env ? BITNAMI_VARIABLE : 'KAFKA_ZOOKEEPER_CONNECT';
-  const note = `${variable}=${addressWords(servers)}: there is no ZooKeeper any more; the controller runs in this node`;
+  const note = `${variable}=${joinAddresses(servers)}: kts does not use ZooKeeper; the controller runs in this node`;
   return {
     ...container,
     properties,

@@ -1,6 +1,6 @@
 /**
- * Cleans up files that were copied from notes: digits and signs of full width become ASCII; blanks, quotation marks and
- * comments around words are removed. A value that is still invalid is refused later, as in any file.
+ * Cleans up files that were pasted from tutorials. Full-width digits and punctuation become ASCII, and surrounding
+ * whitespace, quotes and trailing comments are removed. A value that is still invalid is rejected later.
  */
 
 import { nearestWord } from '../../base/nearest.ts';
@@ -15,9 +15,9 @@ export interface Tidied {
   readonly warnings: readonly string[];
 }
 
-/** Characters after a value that belong to a sentence or a list; after a number, these too. */
-const TRAILING_SIGNS = /[\s,;\u3001\u3002]+$/;
-const TRAILING_SIGNS_OF_WORDS = /[\s,;:.\u3001\u3002]+$/;
+/** Punctuation that follows a value in a sentence or list. After a number or boolean, `:` and `.` are removed too. */
+const TRAILING_PUNCTUATION = /[\s,;\u3001\u3002]+$/;
+const TRAILING_SENTENCE_PUNCTUATION = /[\s,;:.\u3001\u3002]+$/;
 const COMMENT = /\s+[#\uff03].*$/s;
 const QUOTED = /^(["'\u201c\u201d\u2018\u2019])(.*)["'\u201c\u201d\u2018\u2019]$/s;
 
@@ -35,7 +35,7 @@ export function tidyOldProperties(properties: Properties): Tidied {
   return { properties: tidied, warnings };
 }
 
-/** The parser does not recognise a wide equals sign, and leaves the whole line in the key. */
+/** The parser does not recognize a full-width equals sign, and leaves the whole line in the key. */
 function entryOf(rawKey: string, raw: string): { readonly key: string; readonly text: string } {
   const key = plainKey(rawKey);
   const text = asUtf8(raw).trim();
@@ -43,17 +43,17 @@ function entryOf(rawKey: string, raw: string): { readonly key: string; readonly 
   return equals < 0 ? { key, text } : { key: key.slice(0, equals).trim(), text: key.slice(equals + 1).trim() };
 }
 
-/** The intended key, without a byte-order mark and wide letters. */
+/** Returns the key without a byte order mark and full-width letters. */
 export function plainKey(key: string): string {
   return asUtf8(key).normalize('NFKC').trim();
 }
 
 function plainValue(text: string): string {
-  const bare = text.replace(COMMENT, '').replace(QUOTED, '$2').replace(TRAILING_SIGNS, '');
+  const bare = text.replace(COMMENT, '').replace(QUOTED, '$2').replace(TRAILING_PUNCTUATION, '');
   const plain = bare.normalize('NFKC').trim();
-  const word = plain.replace(TRAILING_SIGNS_OF_WORDS, '');
+  const word = plain.replace(TRAILING_SENTENCE_PUNCTUATION, '');
   if (/^(?:-?\d+|true|false)$/i.test(word)) return word;
-  return isWide(bare) ? plain.replace(TRAILING_SIGNS, '') : bare.trim();
+  return isWide(bare) ? plain.replace(TRAILING_PUNCTUATION, '') : bare.trim();
 }
 
 function renameNear(properties: Map<string, string>, warnings: string[]): void {
@@ -64,14 +64,14 @@ function renameNear(properties: Map<string, string>, warnings: string[]): void {
   properties.delete(near);
 }
 
-/** Properties files are read byte by byte, as in Java, but editors write UTF-8. */
+/** Properties files are read as Latin-1, as in Java, but editors write UTF-8. */
 function asUtf8(text: string): string {
   if (!/[\u0080-\u00ff]/.test(text) || /[^\u0000-\u00ff]/.test(text)) return text;
   const decoded = Buffer.from(text, 'latin1').toString('utf8');
   return decoded.includes('\ufffd') ? text : decoded;
 }
 
-/** Full-width forms of ASCII, and the wide blank. */
+/** Matches the full-width forms of ASCII and the ideographic space. */
 function isWide(text: string): boolean {
   return /[\uff01-\uff5e\u3000]/.test(text);
 }

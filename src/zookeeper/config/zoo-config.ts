@@ -1,20 +1,22 @@
 /**
- * Converts a ZooKeeper configuration (zoo.cfg, zookeeper.properties and the file myid) to that of a KRaft controller.
- * KRaft's controllers have taken the place of ZooKeeper: the ensemble becomes the quorum, its members vote at the port
- * at which ZooKeeper's followers met their leader, and the client port answers requests for the cluster's controller.
+ * Converts a ZooKeeper configuration (zoo.cfg or zookeeper.properties, and `myid`) to a KRaft controller configuration.
+ * The ensemble becomes the quorum, ZooKeeper's peer port becomes the controller listener, and its client port becomes
+ * the ZOOKEEPER listener.
  */
+
 import { addressText } from '../../base/address-text.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { decodeText } from '../../base/text-encoding.ts';
 import type { Properties } from '../../config/config-values.ts';
+import { ENSEMBLE_LISTENER } from '../../config/listeners.ts';
 import { parseProperties } from '../../config/sources/properties.ts';
 import type { Files } from '../../runtime/runtime.ts';
-import { ENSEMBLE_LISTENER } from '../era.ts';
+import { checkAccessSettings } from './access-settings.ts';
 import { tidyOldProperties } from './copied-properties.ts';
 
 /**
- * Nodes of a cluster have different ids, while an ensemble and its brokers used to count each for itself. Brokers of
- * ZooKeeper's time had ids up to 1000 (reserved.broker.max.id), or were given one from 1001 on.
+ * The offset added to `myid`. KRaft node ids are unique across controllers and brokers, and ZooKeeper-era brokers had
+ * ids up to 1000 (`reserved.broker.max.id`) or generated ids from 1001.
  */
 export const FIRST_ENSEMBLE_ID = 3000;
 
@@ -42,7 +44,7 @@ export interface EnsembleNode {
   /** The properties of a node that is only a controller. */
   readonly properties: Map<string, string>;
   readonly dataDir: string;
-  /** A text that is the same in every member, from which the cluster id is derived; null in an ensemble of one. */
+  /** A string that all members share, from which the cluster id is derived. Null for a standalone server. */
   readonly ensemble: string | null;
   /** An empty host means every address of this machine. */
   readonly clientHost: string;
@@ -68,7 +70,7 @@ export interface ReadEnsembleNode extends EnsembleNode {
 export function readZooConfig(file: EnsembleFile, files: Pick<Files, 'statSync' | 'readFileSync'>): ReadEnsembleNode {
   const { path, hostname, overrides = [] } = file;
   if (files.statSync(path) === null) {
-    throw new KtsError(`there is no file ${path}`, { hint: 'name a zoo.cfg with dataDir and clientPort' });
+    throw new KtsError(`file not found: ${path}`, { hint: 'specify a zoo.cfg with dataDir and clientPort' });
   }
   const given = new Map([...parseProperties(files.readFileSync(path)), ...overrides]);
   const { properties, warnings } = tidyOldProperties(given);
@@ -76,14 +78,17 @@ export function readZooConfig(file: EnsembleFile, files: Pick<Files, 'statSync' 
   const zoo = new Map([...dynamic, ...properties]);
   const myidFile = `${zooDataDir(zoo, path)}/myid`;
   const myid = files.statSync(myidFile) === null ? null : decodeText(files.readFileSync(myidFile), 'utf8');
-  return { ...fromZooConfig(zoo, { path, myid, hostname }), warnings: [...warnings, ...more] };
+  return {
+    ...fromZooConfig(zoo, { path, myid, hostname }),
+    warnings: [...warnings, ...more, ...checkAccessSettings(zoo)],
+  };
 }
 
 /** Since version 3.5 the server lines may be in a separate file. */
 function dynamicPart(file: string | undefined, path: string, files: Pick<Files, 'statSync' | 'readFileSync'>) {
   if (!file) return { dynamic: [], more: [] };
   if (files.statSync(file) === null) {
-    throw new KtsError(`there is no file ${file}, the dynamicConfigFile of ${path}`, {
+    throw new KtsError(`file not found: ${file} (the dynamicConfigFile of ${path})`, {
       hint: `Write the server.N lines into it, or into ${path}.`,
     });
   }
@@ -95,7 +100,7 @@ function dynamicPart(file: string | undefined, path: string, files: Pick<Files, 
 function zooDataDir(zoo: Properties, path: string): string {
   const dataDir = zoo.get('dataDir')?.trim();
   if (dataDir) return dataDir;
-  throw new KtsError(`${path} names no dataDir.`, { hint: 'Add a line such as dataDir=/var/lib/zookeeper.' });
+  throw new KtsError(`${path} does not set dataDir.`, { hint: 'Add a line such as dataDir=/var/lib/zookeeper.' });
 }
 
 /**
@@ -141,7 +146,7 @@ export function fromZooConfig(
     clientHost,
     clientPort,
     note:
-      `there is no ZooKeeper any more: ${context.path} makes ${what} of a KRaft quorum (node.id=${id}), which answers ` +
+      `kts does not use ZooKeeper: ${context.path} starts ${what} of a KRaft quorum (node.id=${id}), which listens ` +
       `on the client port ${clientPort}`,
   };
 }
@@ -173,7 +178,7 @@ function member(myid: number, value: string, where: string): Member {
   const [, clientHost = '', clientText] = /^(?:(.*):)?(\d*)$/.exec(client ?? '') ?? ['', '', 'none'];
   const clientPort = client === undefined ? null : Number(clientText);
   if (match === null || !isPort(peerPort) || (clientPort !== null && !isPort(clientPort)) || myid > MAX_MYID) {
-    throw new KtsError(`${where} names no member of an ensemble.`, {
+    throw new KtsError(`${where} is not a valid server line.`, {
       hint: 'Write server.N=HOST:2888:3888 with N from 1 to 255.',
     });
   }

@@ -41,7 +41,7 @@ describe.skipIf(isolated === undefined)('the tutorial of one ZooKeeper and one b
     expect(shown['consume']).toEqual(['hello,kafka', 'this is kafka']);
     expect(shown['old-consumer']).toEqual(['later']);
     expect(shown['hints']).toEqual([
-      `kts: --zookeeper: the controller at localhost:${tutorial.port(2181)} names the brokers ${broker}`,
+      `kts: --zookeeper: the controller at localhost:${tutorial.port(2181)} lists the brokers ${broker}`,
     ]);
     expect(shown['zkCli']).toEqual([
       expect.stringMatching(
@@ -59,7 +59,7 @@ describe.skipIf(isolated === undefined)('the tutorial of one ZooKeeper and one b
       expect.stringMatching(/, zk_test, zookeeper\]$/),
     ]);
     expect(shown['refused']).toEqual([
-      expect.stringContaining('/controller is kept by the cluster itself: the quorum elects'),
+      expect.stringContaining('/controller is managed by the cluster: the quorum elects'),
       'exit 1',
     ]);
     expect(shown['delete']).toEqual(['Created topic topic2.', 'Created topic topic3.']);
@@ -72,6 +72,6 @@ describe.skipIf(isolated === undefined)('the tutorial of one ZooKeeper and one b
       'exit 1',
     ]);
     expect(shown['again']).toEqual(['none']);
-    expect(tutorial.read('kafka/broker.out')).toContain('there is no ZooKeeper any more');
+    expect(tutorial.read('kafka/broker.out')).toContain('kts does not use ZooKeeper');
   });
 });

@@ -92,7 +92,7 @@ describe.skipIf(isolated === undefined)('the tutorial of an ensemble and three b
       ],
       'kill-broker-0': ['in sync: 1,2 (3 partitions)'],
       'broker-0-returns': [
-        expect.stringMatching(/^kts: there is no ZooKeeper any more: .* starts a KRaft broker/),
+        expect.stringMatching(/^kts: kts does not use ZooKeeper: .* starts a KRaft broker/),
         'in sync: 0,1,2 (3 partitions)',
       ],
       'kill-zookeeper': [

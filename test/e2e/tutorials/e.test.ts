@@ -27,7 +27,7 @@ describe.skipIf(isolated === undefined)('the environments of containers', () => 
         `  listeners=PLAINTEXT://0.0.0.0:${port}`,
         '  num.partition=2',
         "kts: KAFKA_CREATE_TOPICS: 'broken:x' is no NAME:PARTITIONS:REPLICAS[:POLICY], and left out",
-        expect.stringMatching(/^kts: KAFKA_ZOOKEEPER_CONNECT=.*: there is no ZooKeeper any more; the controller runs/),
+        expect.stringMatching(/^kts: KAFKA_ZOOKEEPER_CONNECT=.*: kts does not use ZooKeeper; the controller runs/),
         'kts: unknown configuration num.partition is ignored; did you mean num.partitions?',
         'kept',
         'made',

@@ -32,7 +32,7 @@ env --default-signal=INT bin/zkServer.sh start-foreground >foreground.out 2>&1 &
 for _ in $(seq 100); do bin/zkServer.sh status >/dev/null && break; sleep 0.1; done
 bin/zkServer.sh status
 kill -INT $!; wait $!; echo "exit $?"
-grep -c 'there is no ZooKeeper any more' foreground.out
+grep -c 'kts does not use ZooKeeper' foreground.out
 step background
 ./bin/zookeeper-server-start.sh -daemon conf/zoo.cfg 2>&1
 for _ in $(seq 100); do bin/zkServer.sh status >/dev/null && break; sleep 0.1; done

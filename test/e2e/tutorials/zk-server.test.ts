@@ -38,7 +38,7 @@ describe.skipIf(isolated === undefined)('zkServer.sh', () => {
     const shown = Object.fromEntries(await made.run('zk-server.sh', 80_000));
     const home = `${made.root}/zookeeper`;
     const using = `Using config: ${home}/conf/zoo.cfg`;
-    const note = `kts: there is no ZooKeeper any more: ${home}/conf/zoo.cfg makes one controller of a KRaft quorum (node.id=3001), which answers on the client port ${made.port(2181)}`;
+    const note = `kts: kts does not use ZooKeeper: ${home}/conf/zoo.cfg starts one controller of a KRaft quorum (node.id=3001), which listens on the client port ${made.port(2181)}`;
     const found = `Client port found: ${made.port(2181)}. Client address: localhost.`;
     const usage =
       'Usage: zkServer.sh [--config <conf-dir>] {start|start-foreground|stop|restart|status|version} [zoo.cfg]';
@@ -72,7 +72,7 @@ describe.skipIf(isolated === undefined)('zkServer.sh', () => {
       foreground: ['Mode: standalone', 'exit 130', '1'],
       background: [
         note.replace(`${home}/`, ''),
-        'kts: there is no ZooKeeper any more: conf/server.properties starts a KRaft broker, and its zookeeper.connect names the controllers',
+        'kts: kts does not use ZooKeeper: conf/server.properties starts a KRaft broker, and its zookeeper.connect names the controllers',
       ],
       taken: [
         'Starting zookeeper ... FAILED TO START',

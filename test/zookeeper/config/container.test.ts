@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
 import { containerConfig, overDefaults } from '../../../src/config/sources/container-environment.ts';
 import { embeddedProperties } from '../../../src/server/embedded-default.ts';
-import { withController } from '../../../src/zookeeper/era.ts';
+import { withController } from '../../../src/zookeeper/detect.ts';
 
 const DEFAULTS = embeddedProperties('/data', { port: 9092, controllerPort: 9093, ipv6: true });
 
@@ -38,7 +38,7 @@ describe('the environments of containers that name a ZooKeeper', () => {
     ]);
     expect(container.notes).toEqual([
       "KAFKA_CREATE_TOPICS: 'broken:x:1' is no NAME:PARTITIONS:REPLICAS[:POLICY], and left out",
-      expect.stringContaining('KAFKA_ZOOKEEPER_CONNECT=172.17.0.1:2181: there is no ZooKeeper any more'),
+      expect.stringContaining('KAFKA_ZOOKEEPER_CONNECT=172.17.0.1:2181: kts does not use ZooKeeper'),
     ]);
   });
 

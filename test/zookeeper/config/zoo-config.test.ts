@@ -81,16 +81,16 @@ describe('a zoo.cfg', () => {
     expect(properties.get('controller.quorum.voters')).toBe('3001@h1:2888,3002@h2:2889,3003@me:2890');
     expect(warnings).toEqual(['server.2=h2:2889:3889;2299  # of the second is read as server.2=h2:2889:3889;2299']);
     delete texts['/conf/dynamic'];
-    expect(read).toThrow('there is no file /conf/dynamic, the dynamicConfigFile of /conf/zoo.cfg');
+    expect(read).toThrow('file not found: /conf/dynamic (the dynamicConfigFile of /conf/zoo.cfg)');
   });
 
   it.each([
     [THREE, null, '/zk/myid file is missing'],
     [THREE, ' \n', '/zk/myid is empty.'],
     [THREE, 'one', "/zk/myid says 'one'"],
-    ['server.1=h:2888:3888;x', '1', 'names no member'],
+    ['server.1=h:2888:3888;x', '1', 'is not a valid server line'],
     [THREE, '7', "/zk/myid says '7', and zoo.cfg has no line server.7"],
-    ['server.1=:', '1', 'zoo.cfg: server.1=: names no member'],
+    ['server.1=:', '1', 'zoo.cfg: server.1=: is not a valid server line'],
     ['clientPort=x', null, 'clientPort=x is not a port'],
   ])('%j with myid %j: %s', (text, myid, message) => {
     expect(() => member(text, myid)).toThrow(message);
@@ -98,6 +98,6 @@ describe('a zoo.cfg', () => {
 
   it('without a dataDir is refused', () => {
     const context = { path: 'zoo.cfg', myid: null, hostname: 'me' };
-    expect(() => fromZooConfig(new Map(), context)).toThrow('zoo.cfg names no dataDir');
+    expect(() => fromZooConfig(new Map(), context)).toThrow('zoo.cfg does not set dataDir');
   });
 });

@@ -4,7 +4,7 @@ import { hasCommands, withCommandValues } from '../../../config/sources/containe
 import { type ContainerConfig, containerConfig, masked } from '../../../config/sources/container-environment.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { mountedConfig } from '../../../console/image/mounted-config.ts';
-import { withController } from '../../../zookeeper/era.ts';
+import { withController } from '../../../zookeeper/detect.ts';
 
 /** Undefined when the variables do not configure a node. */
 export async function configuredByEnvironment(context: CommandContext): Promise<ContainerConfig | undefined> {

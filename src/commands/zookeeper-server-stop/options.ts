@@ -1,0 +1,12 @@
+/** The options of `kts zookeeper-server-stop`. */
+import { HELP, tool, VERSION } from '../../console/options/table.ts';
+
+export const zookeeperServerStopTable = tool({
+  name: 'zookeeper-server-stop',
+  parser: 'joptsimple',
+  hidden: true,
+  summary: 'stop your controllers that replace ZooKeeper',
+  worksBare: true,
+  options: [HELP, VERSION],
+  examples: [{ what: 'stop all of them', line: 'kts zookeeper-server-stop' }],
+});

@@ -1,0 +1,248 @@
+/**
+ * Prepares a node from a ZooKeeper-era file: a server.properties with `zookeeper.connect`, or a zoo.cfg. Those programs
+ * needed no format step, so directories are formatted here, but only if they are empty.
+ */
+
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import { KtsError } from '../base/kts-error.ts';
+import type { Logger } from '../base/logger.ts';
+import { uuidFromBytes } from '../base/uuid.ts';
+import { BrokerConfig } from '../config/broker-config.ts';
+import { ConfigError } from '../config/config-error.ts';
+import type { Properties } from '../config/config-values.ts';
+import type { HostAndPort } from '../config/quorum-voters.ts';
+import { QuorumStateFile } from '../raft/quorum-state.ts';
+import { BOOTSTRAP_SNAPSHOT, snapshotFileName } from '../raft/snapshot-files.ts';
+import type { Files, Runtime } from '../runtime/runtime.ts';
+import { formatDirectories, randomClusterId } from '../server/format/format-directories.ts';
+import { NO_FORMAT_OPTIONS } from '../server/format/format-options.ts';
+import { METADATA_TOPIC } from '../server/quorum/metadata-log.ts';
+import { type MetaProperties, readMetaProperties } from '../storage/directories/meta-properties.ts';
+import { joinAddresses, parseZookeeperConnect } from './addresses.ts';
+import { checkAccessSettings } from './config/access-settings.ts';
+import {
+  aloneFromZookeeper,
+  brokenId,
+  brokerFromZookeeper,
+  type ConvertedConfig,
+  FIRST_GENERATED_ID,
+  givenId,
+} from './config/broker-properties.ts';
+import { tidyOldProperties } from './config/copied-properties.ts';
+import { type EnsembleFile, FIRST_ENSEMBLE_ID, readZooConfig } from './config/zoo-config.ts';
+import { type EnsembleView, ensembleView } from './ensemble-view.ts';
+
+/** Entries that do not prevent a directory from counting as empty. */
+const IGNORED_ENTRIES: ReadonlySet<string> = new Set(['lost+found', '.lock']);
+/** zookeeper.connection.timeout.ms. */
+const CONNECTION_TIMEOUT_MS = 18_000;
+/** Scripts start ZooKeeper and the broker at the same time. The broker waits this long for the controller to listen. */
+const FIRST_WAIT_MS = 1_500;
+const WAIT_STEP_MS = 100;
+const UUID_BYTES = 16;
+/** Keys whose default could be less strict than the invalid value was meant to be. */
+const SECURITY_KEY = /ssl\.|sasl\.|security|authorizer|principal|listeners|reauth|delegation\.token|max\.connection/;
+
+/** The configuration of the broker. New directories are formatted. */
+export async function prepareBroker(given: Properties, runtime: Runtime, logger: Logger): Promise<BrokerConfig> {
+  const { properties, warnings } = tidyOldProperties(given);
+  for (const warning of [...warnings, ...checkAccessSettings(properties)]) logger.warn(warning);
+  const connect = properties.get('zookeeper.connect') as string;
+  const { servers, chroot } = parseZookeeperConnect(connect);
+  if (servers.length === 0) {
+    throw new KtsError(`zookeeper.connect=${connect} contains no address.`, {
+      hint: 'Write zookeeper.connect=HOST:2181.',
+    });
+  }
+  if (chroot !== '') logger.warn(`The path ${chroot} of zookeeper.connect is ignored: a quorum holds one cluster`);
+  // The directories depend neither on the id nor on the controllers.
+  const guess = lenientConfig(
+    brokerFromZookeeper(properties, givenId(properties) ?? '1', servers).properties,
+    () => {},
+  );
+  const stored = storedIdentity(guess, runtime.files);
+  const own = await ownAddress(
+    servers,
+    runtime,
+    stored === null ? null : wasItsOwnController(guess, stored, runtime.files),
+  );
+  const view = own === null && stored === null ? await waitForEnsemble(servers, properties, runtime, logger) : null;
+  const id = givenId(properties) ?? String(stored?.nodeId ?? nextId(view));
+  const broken = brokenId(properties);
+  if (broken !== undefined) logger.warn(`${broken} is not a valid id; using node.id=${id}`);
+  const converted =
+    own === null ? brokerFromZookeeper(properties, id, servers) : aloneFromZookeeper(properties, id, own);
+  if (own === null && properties.get('authorizer.class.name')) {
+    logger.warn(
+      `ACLs apply to the brokers' clients only. Like ZooKeeper, ${joinAddresses(servers)} accepts every connection; restrict access to it`,
+    );
+  }
+  return formatted(converted, { clusterId: view?.clusterId ?? randomClusterId(runtime), stored }, runtime, logger);
+}
+
+export function brokerNote(path: string): string {
+  return `kts does not use ZooKeeper: ${path} starts a KRaft broker, and its zookeeper.connect names the controllers`;
+}
+
+/** The configuration of a controller from zoo.cfg or zookeeper.properties. A new directory is formatted. */
+export function prepareEnsembleMember(file: EnsembleFile, runtime: Runtime, logger: Logger): BrokerConfig {
+  const { properties, note, ensemble, warnings } = readZooConfig(file, runtime.files);
+  for (const warning of warnings) logger.warn(warning);
+  const stored = storedIdentity(BrokerConfig.from(properties), runtime.files);
+  const clusterId = ensemble === null ? randomClusterId(runtime) : derivedClusterId(ensemble);
+  return formatted({ properties, note }, { clusterId, stored }, runtime, logger);
+}
+
+/** The same cluster id for all members of an ensemble, which are formatted separately. */
+function derivedClusterId(ensemble: string): string {
+  const digest = createHash('sha256').update(`kts ensemble ${ensemble}`).digest().subarray(0, UUID_BYTES);
+  // An id that begins with a dash would be taken for an option on command lines.
+  digest[0] = (digest[0] as number) & 0x7f;
+  return uuidFromBytes(digest);
+}
+
+interface Formatting {
+  readonly clusterId: string;
+  readonly stored: MetaProperties | null;
+}
+
+function formatted(converted: ConvertedConfig, how: Formatting, runtime: Runtime, logger: Logger): BrokerConfig {
+  logger.warn(converted.note);
+  const config = lenientConfig(converted.properties, (warning) => logger.warn(warning));
+  if (how.stored !== null) return config;
+  for (const directory of config.logDirs) assertEmpty(directory, runtime.files);
+  formatDirectories(runtime, config, { ...NO_FORMAT_OPTIONS, clusterId: how.clusterId }, () => {});
+  logger.info(`Formatted ${config.logDirs.join(', ')} for the cluster ${how.clusterId}`);
+  return config;
+}
+
+/** Drops invalid values with a warning, so that pasted files start. An invalid security setting is still an error. */
+function lenientConfig(properties: Map<string, string>, warn: (line: string) => void): BrokerConfig {
+  const kept = new Map(properties);
+  for (;;) {
+    try {
+      return BrokerConfig.from(kept);
+    } catch (error) {
+      const key = error instanceof ConfigError ? /for configuration (\S+?)(?::|$)/.exec(error.message)?.[1] : undefined;
+      if (key === undefined || SECURITY_KEY.test(key) || !kept.delete(key)) throw error;
+      warn(`${(error as Error).message}; its default is used`);
+    }
+  }
+}
+
+function storedIdentity(config: BrokerConfig, files: Files): MetaProperties | null {
+  for (const directory of config.logDirs) {
+    try {
+      const found = readMetaProperties(files, directory);
+      if (found !== null) return found;
+    } catch (error) {
+      // An unreadable disk is handled later. A directory that belongs to another node is rejected immediately.
+      if (error instanceof KtsError) throw error;
+    }
+  }
+  return null;
+}
+
+function assertEmpty(directory: string, files: Files): void {
+  if (files.statSync(directory) === null) return;
+  if (files.listSync(directory).every((name) => IGNORED_ENTRIES.has(name))) return;
+  throw new KtsError(`No readable meta.properties files found: ${directory} already contains other files.`, {
+    hint: 'name an empty or new directory in log.dirs',
+  });
+}
+
+/**
+ * Whether the node was its own controller at its last start. If so, its directory holds the cluster metadata and it
+ * must remain the controller. If not, it must never start a new cluster.
+ */
+function wasItsOwnController(config: BrokerConfig, stored: MetaProperties, files: Files): boolean {
+  const folder = join(config.metadataLogDir, `${METADATA_TOPIC}-0`);
+  const { leaderId, votedId } = new QuorumStateFile(files, join(folder, 'quorum-state')).read();
+  if (leaderId >= 0 || votedId >= 0) return leaderId === stored.nodeId || votedId === stored.nodeId;
+  // Its first start ended before there was an election. Only controllers are formatted with a snapshot.
+  return files.statSync(join(folder, snapshotFileName(BOOTSTRAP_SNAPSHOT))) !== null;
+}
+
+/**
+ * Returns the address at which this node runs its own controller, or null if other controllers exist. `before` tells
+ * whether it did so at its last start. Binding the address shows whether it is free and belongs to this host.
+ */
+async function ownAddress(
+  servers: readonly HostAndPort[],
+  runtime: Runtime,
+  before: boolean | null,
+): Promise<HostAndPort | null> {
+  const [only, another] = servers;
+  if (before !== null) return before && only !== undefined ? only : null;
+  if (only === undefined || another !== undefined) return null;
+  const giveUpAt = runtime.clock.monotonicMs() + FIRST_WAIT_MS;
+  for (;;) {
+    if (!(await isFree(only, runtime))) return null;
+    if (runtime.clock.monotonicMs() >= giveUpAt) return only;
+    await pause(WAIT_STEP_MS, runtime);
+  }
+}
+
+async function isFree(address: HostAndPort, runtime: Runtime): Promise<boolean> {
+  try {
+    const probe = await runtime.sockets.listen(address, (connection) => connection.destroy());
+    await probe.close();
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Waits for a controller for up to `zookeeper.connection.timeout.ms`. */
+async function waitForEnsemble(
+  servers: readonly HostAndPort[],
+  properties: Properties,
+  runtime: Runtime,
+  logger: Logger,
+): Promise<EnsembleView> {
+  const asked = Number(properties.get('zookeeper.connection.timeout.ms') ?? CONNECTION_TIMEOUT_MS);
+  const timeoutMs = Number.isFinite(asked) && asked > 0 ? asked : CONNECTION_TIMEOUT_MS;
+  const giveUpAt = runtime.clock.monotonicMs() + timeoutMs;
+  for (let said = false; ; said = true) {
+    const view = await ensembleView(servers, runtime);
+    if (view !== null) return view;
+    if (runtime.clock.monotonicMs() >= giveUpAt) {
+      const others = await listening(servers, runtime);
+      throw new KtsError(`Timed out waiting for connection to the controllers at ${joinAddresses(servers)}.`, {
+        hint:
+          others.length === 0
+            ? 'Start them first (zkServer.sh start), or name them in zookeeper.connect.'
+            : `The process on ${joinAddresses(others)} is not a controller; replace ZooKeeper with the zkServer.sh from kts.`,
+      });
+    }
+    if (!said) logger.info(`Waiting for the controllers at ${joinAddresses(servers)}`);
+    await pause(WAIT_STEP_MS, runtime);
+  }
+}
+
+/** The addresses at which a process listens. */
+async function listening(servers: readonly HostAndPort[], runtime: Runtime): Promise<HostAndPort[]> {
+  const tried = servers.map(async (address) => {
+    try {
+      (await runtime.sockets.connect({ ...address, timeoutMs: WAIT_STEP_MS })).destroy();
+      return [address];
+    } catch {
+      return [];
+    }
+  });
+  return (await Promise.all(tried)).flat();
+}
+
+/**
+ * Returns an id above those of all registered brokers, and above that of a combined node that has not registered yet.
+ */
+function nextId(view: EnsembleView | null): number {
+  const taken =
+    view === null ? [] : [...view.registered, ...(view.controllerId < FIRST_ENSEMBLE_ID ? [view.controllerId] : [])];
+  return Math.max(FIRST_GENERATED_ID - 1, ...taken) + 1;
+}
+
+function pause(ms: number, runtime: Runtime): Promise<void> {
+  return new Promise((resolve) => runtime.timers.after(ms, resolve));
+}
