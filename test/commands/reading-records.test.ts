@@ -164,8 +164,8 @@ describe('tail', () => {
       },
       onOutput: (text) => {
         if (text.includes('begin')) void second();
-        if (text.includes('of the second')) void producer.send({ topic: 'late-1', value: 'go on' });
-        if (text.includes('go on')) stop('SIGINT');
+        if (text.includes('of the second')) void producer.send({ topic: 'late-1', value: 'continue' });
+        if (text.includes('continue')) stop('SIGINT');
       },
     });
     await producer.close();

@@ -38,7 +38,7 @@ async function run(config: BrokerConfig): Promise<void> {
   nodes.push(await startNode({ config, runtime: nodeRuntime, logger, hostname: 'localhost', onFatal }));
 }
 
-/** A ZooKeeper of one. */
+/** Starts a standalone controller from a zoo.cfg. */
 async function startEnsemble(): Promise<number> {
   const port = await freePort();
   const path = join(root, 'zoo.cfg');
@@ -50,8 +50,8 @@ async function startEnsemble(): Promise<number> {
 const clusterOf = (directory: string) =>
   /cluster\.id=(.*)/.exec(readFileSync(join(directory, 'meta.properties'), 'utf8'))?.[1];
 
-describe("a broker's file of ZooKeeper's time", () => {
-  it('makes its own controller where it is alone, and again from then on', async () => {
+describe('a ZooKeeper-era server.properties', () => {
+  it('starts its own controller if there is none, also on later starts', async () => {
     const connect = `127.0.0.1:${await freePort()}`;
     const config = await prepare({ 'broker.id': '5', 'zookeeper.connect': connect });
     expect([...config.processRoles]).toEqual(['broker', 'controller']);
@@ -65,7 +65,7 @@ describe("a broker's file of ZooKeeper's time", () => {
     expect([again.nodeId, again.isController, clusterOf(data())]).toEqual([5, true, cluster]);
   });
 
-  it('gives no id that the node has which is its controller', async () => {
+  it('does not generate the id of the combined node that is its controller', async () => {
     const connect = `127.0.0.1:${await freePort()}`;
     const alone = await prepare({ 'zookeeper.connect': connect });
     await run(alone);
@@ -73,7 +73,7 @@ describe("a broker's file of ZooKeeper's time", () => {
     expect([alone.nodeId, beside.nodeId, beside.isController]).toEqual([1001, 1002, false]);
   });
 
-  it('makes a broker of the controllers that answer there, in their cluster', async () => {
+  it('joins the cluster of the controllers at zookeeper.connect', async () => {
     const port = await startEnsemble();
     const config = await prepare({ 'broker.id': '0', 'zookeeper.connect': `127.0.0.1:${port}/kafka` });
     expect([...config.processRoles]).toEqual(['broker']);
@@ -81,28 +81,28 @@ describe("a broker's file of ZooKeeper's time", () => {
     expect(lines.join('\n')).toContain('The path /kafka of zookeeper.connect is ignored');
   });
 
-  it('finds an id itself where the file has none', async () => {
+  it('generates an id if the file has none', async () => {
     const port = await startEnsemble();
     const connect = `127.0.0.1:${port}`;
     const first = await prepare({ 'broker.id': '-1', 'zookeeper.connect': connect });
     expect(first.nodeId).toBe(1001);
     await run(first);
     await nodes.pop()?.stop();
-    // One that is away keeps its id.
+    // A stopped broker keeps its id.
     const second = await prepare({ 'zookeeper.connect': connect, 'log.dirs': join(root, 'second') });
     expect(second.nodeId).toBe(1002);
     const again = await prepare({ 'zookeeper.connect': connect });
     expect(again.nodeId).toBe(1001);
   });
 
-  it('waits only so long for controllers elsewhere', async () => {
+  it('times out waiting for remote controllers', async () => {
     const connect = `127.0.0.1:${await freePort()},127.0.0.1:${await freePort()}`;
     const start = prepare({ 'broker.id': '0', 'zookeeper.connect': connect, 'zookeeper.connection.timeout.ms': '1' });
     await expect(start).rejects.toThrow(`Timed out waiting for connection to the controllers at ${connect}`);
     expect(() => readdirSync(data())).toThrow('ENOENT');
   });
 
-  it('tells a program that is no controller from nobody', async () => {
+  it('distinguishes another program on the port from a closed port', async () => {
     const close = (connection: { destroy(): void }) => connection.destroy();
     const zookeeper = await nodeRuntime.sockets.listen({ host: '127.0.0.1', port: 0 }, close);
     const connect = `127.0.0.1:${zookeeper.port}`;
@@ -113,7 +113,7 @@ describe("a broker's file of ZooKeeper's time", () => {
     await zookeeper.close();
   });
 
-  it('is never stopped by a value that is none', async () => {
+  it('starts despite invalid values that do not concern security', async () => {
     const port = await startEnsemble();
     const config = await prepare({
       'broker.id': 'none',
@@ -128,7 +128,7 @@ describe("a broker's file of ZooKeeper's time", () => {
     expect(lines.filter((line) => line.includes('num.io.threads'))).toHaveLength(1);
   });
 
-  it("does not touch a directory that holds somebody's files", async () => {
+  it('leaves a directory with unrelated files untouched', async () => {
     const port = await startEnsemble();
     mkdirSync(join(data(), 'orders-0'), { recursive: true });
     const start = prepare({ 'broker.id': '0', 'zookeeper.connect': `127.0.0.1:${port}` });
@@ -136,7 +136,7 @@ describe("a broker's file of ZooKeeper's time", () => {
     expect(readdirSync(data())).toEqual(['orders-0']);
   });
 
-  it("does not touch a directory that is a ZooKeeper broker's own", async () => {
+  it('leaves the directory of a ZooKeeper-mode broker untouched', async () => {
     mkdirSync(data());
     writeFileSync(join(data(), 'meta.properties'), 'version=0\nbroker.id=0\ncluster.id=x\n');
     await expect(prepare({ 'zookeeper.connect': 'zk:2181' })).rejects.toThrow('that of a ZooKeeper cluster');
@@ -144,7 +144,7 @@ describe("a broker's file of ZooKeeper's time", () => {
 });
 
 describe('a zoo.cfg', () => {
-  it("of one answers ZooKeeper's shell before there is a broker", async () => {
+  it('for a standalone server serves the ZooKeeper shell before any broker starts', async () => {
     const stdin = 'ls /brokers/ids\nls /brokers/topics\nget /own\ncreate /own x\nls /zookeeper\n';
     const words = ['zk-cli', '--', '-server', `127.0.0.1:${await startEnsemble()}`];
     const { stdout, stderr } = await runTool(words, { mode: 'strict', stdin });

@@ -1,4 +1,4 @@
-/** The words behind --zookeeper as they are typed today. */
+/** The current command that is suggested for a command with --zookeeper. */
 import { describe, expect, it } from 'vitest';
 import { hasZookeeper, withoutZookeeper } from '../../src/zookeeper/zookeeper-option.ts';
 
@@ -16,10 +16,10 @@ describe('--zookeeper', () => {
   });
 });
 
-describe('an authorizer of that time', () => {
+describe('the ZooKeeper-era authorizer options', () => {
   const old = ['--authorizer', 'kafka.security.auth.SimpleAclAuthorizer', '--list'];
 
-  it('names a ZooKeeper by its properties', () => {
+  it('name a ZooKeeper through --authorizer-properties', () => {
     const words = [...old, '--authorizer-properties', 'zookeeper.connect=zk:2181/kafka'];
     expect(hasZookeeper(words)).toBe(true);
     expect(hasZookeeper(['--authorizer-properties=zookeeper.connect=zk'])).toBe(true);

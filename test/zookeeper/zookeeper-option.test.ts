@@ -1,4 +1,4 @@
-/** --zookeeper, against a controller that stands in a ZooKeeper's place. */
+/** --zookeeper against a controller that replaces ZooKeeper. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Home } from '../server/node-harness.ts';
 import { runTool } from '../support/run-tool.ts';
@@ -20,7 +20,7 @@ beforeAll(async () => {
 
 afterAll(() => home.remove());
 
-/** The words of kafka-topics.sh, behind --zookeeper. */
+/** Runs kafka-topics.sh with --zookeeper and the given arguments. */
 function strict(words: readonly string[], env: Readonly<Record<string, string>> = {}, host = '127.0.0.1') {
   return runTool(['topics', '--zookeeper', `${host}:${port}/kafka`, ...words], { mode: 'strict', env });
 }
@@ -28,13 +28,13 @@ function strict(words: readonly string[], env: Readonly<Record<string, string>> 
 const describeTopic = async () => (await strict(['--describe', '--topic', 't'])).stdout.split('\n')[0];
 
 describe('--zookeeper', () => {
-  it('asks the controller for the brokers, and says so', async () => {
+  it('asks the controller for the brokers and prints a notice', async () => {
     const { stdout, stderr, exitCode } = await strict(['--list']);
     expect([stdout, exitCode]).toEqual(['t\n', 0]);
     expect(stderr).toMatch(/^kts: --zookeeper: the controller at \S+ lists the brokers \S+\n$/);
   });
 
-  it("changes a topic's configs as topics --alter did, and its partitions with them", async () => {
+  it('changes topic configs with topics --alter, together with the partition count', async () => {
     const set = await strict([
       '--alter',
       '--topic',
@@ -52,7 +52,7 @@ describe('--zookeeper', () => {
     expect([absent.stdout.includes('Updated'), absent.exitCode]).toEqual([false, 1]);
   });
 
-  it('finds the controller in its own container, where the name that it was told leads nowhere', async () => {
+  it('finds the controller in its own container if the configured host does not resolve', async () => {
     const told = { KAFKA_ZOOKEEPER_CONNECT: `nowhere.invalid:${port}` };
     expect((await strict(['--list'], told, 'nowhere.invalid')).stdout).toBe('t\n');
     expect((await strict(['--list'], {}, 'nowhere.invalid')).exitCode).toBe(1);

@@ -4,8 +4,15 @@ import type { VerbatimRecords } from '../../metadata/image.ts';
 import { scramCredentials } from '../../metadata/scram-credentials.ts';
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { alterUserScramCredentialsRequest, alterUserScramCredentialsResponse } from '../../protocol/messages/alter-user-scram-credentials.ts';
-import { type DescribeUserScramCredentialsRequest, describeUserScramCredentialsRequest, describeUserScramCredentialsResponse } from '../../protocol/messages/describe-user-scram-credentials.ts';
+import {
+  alterUserScramCredentialsRequest,
+  alterUserScramCredentialsResponse,
+} from '../../protocol/messages/alter-user-scram-credentials.ts';
+import {
+  type DescribeUserScramCredentialsRequest,
+  describeUserScramCredentialsRequest,
+  describeUserScramCredentialsResponse,
+} from '../../protocol/messages/describe-user-scram-credentials.ts';
 import { Operation } from '../../security/authorizer/acl.ts';
 import type { BrokerServices } from '../services.ts';
 import { forwardedRow } from './forwarded.ts';

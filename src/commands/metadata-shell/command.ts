@@ -73,7 +73,7 @@ export default class MetadataShellCommand extends Command<void> {
 
   async #converse(shell: MetadataShell): Promise<void> {
     const { context } = this;
-    const use = (line: string): 'go on' | 'end' => {
+    const use = (line: string): 'continue' | 'end' => {
       const next = shell.type(line);
       context.output.flush();
       return next;

@@ -46,14 +46,14 @@ export class MetadataShell {
   }
 
   /** Runs a line as it was typed. */
-  type(line: string): 'go on' | 'end' {
+  type(line: string): 'continue' | 'end' {
     if (line.trim() !== '') this.#history.push(line);
     return this.run(wordsOf(line));
   }
 
-  run(line: readonly string[]): 'go on' | 'end' {
+  run(line: readonly string[]): 'continue' | 'end' {
     const words = line.slice(0, line.findLastIndex((word) => word !== '') + 1);
-    if (words.length === 0) return 'go on';
+    if (words.length === 0) return 'continue';
     try {
       const typed = parseShellLine(words, this.#commands);
       if (typed.wantsHelp) this.#print(manualLines(typed.command));
@@ -63,7 +63,7 @@ export class MetadataShell {
       if (!(error instanceof OptionError)) throw error;
       this.#fail(error.message);
     }
-    return 'go on';
+    return 'continue';
   }
 
   /** Completions for the last word of a line. */

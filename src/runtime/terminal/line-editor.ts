@@ -26,7 +26,7 @@ export function isAtTerminal(): boolean {
  */
 export async function editLines(
   options: LineEditorOptions,
-  use: (line: string) => Promise<'go on' | 'end'>,
+  use: (line: string) => Promise<'continue' | 'end'>,
 ): Promise<void> {
   const { input = process.stdin, output = process.stdout } = options;
   const completer = (line: string, done: (error: Error | null, found: [string[], string]) => void): void => {

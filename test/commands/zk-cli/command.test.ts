@@ -22,7 +22,7 @@ beforeAll(async () => {
 
 afterAll(() => home.remove());
 
-/** One command, as its words. */
+/** Runs one shell command. */
 async function zk(...words: readonly string[]) {
   const { stdout, stderr, exitCode } = await runTool(['zk-cli', '--', '-server', server, ...words], {
     mode: 'strict',
@@ -30,15 +30,15 @@ async function zk(...words: readonly string[]) {
   return { lines: stdout.trimEnd().split('\n'), said: stderr.trimEnd().split('\n').slice(2), exitCode };
 }
 
-/** Several lines, as they are typed. */
+/** Sends several lines to the interactive shell. */
 async function typed(...lines: readonly string[]) {
   const stdin = `${lines.join('\n')}\n`;
   const { stdout, stderr, exitCode } = await runTool(['zk-cli', '--', '-server', server], { mode: 'strict', stdin });
   return { lines: stdout.trimEnd().split('\n'), said: stderr.trimEnd().split('\n').slice(2), exitCode };
 }
 
-describe("ZooKeeper's shell", () => {
-  it('shows the cluster as the tree that it was', async () => {
+describe('the ZooKeeper shell', () => {
+  it('shows the cluster metadata as a ZooKeeper tree', async () => {
     const { lines } = await zk('ls', '-R', '/');
     expect(lines).toEqual(expect.arrayContaining(['/brokers/topics/t/partitions/1/state', '/config/topics/t']));
     expect(lines.slice(0, 4)).toEqual(['/', '/admin', '/admin/delete_topics', '/brokers']);
@@ -49,12 +49,12 @@ describe("ZooKeeper's shell", () => {
     expect((await zk('get', '/brokers/ids/1')).lines[0]).toContain(`"endpoints":["PLAINTEXT://${broker}"]`);
   });
 
-  it('says what it is in one line, wherever its output goes', async () => {
+  it('prints one notice that it is not ZooKeeper, also when the output is piped', async () => {
     const { stderr } = await runTool(['zk-cli', '--', '-server', server, 'ls', '/'], { mode: 'strict' });
     expect(stderr.match(/kts does not use ZooKeeper/g)).toHaveLength(1);
   });
 
-  it("keeps people's own nodes, and their versions", async () => {
+  it('stores the znodes that users create, with their versions', async () => {
     const { lines, said } = await typed(
       'create /own "two words"',
       'create /own again',
@@ -78,7 +78,7 @@ describe("ZooKeeper's shell", () => {
     ]);
   });
 
-  it('takes what another program wrote into its topic for data', async () => {
+  it('treats a record from another program as the data of a znode', async () => {
     const topic = '__zookeeper_nodes';
     await zk('create', '/first', '1');
     const theirs = ['--topic', topic, '--property', 'parse.key=true', '--property', 'key.separator= '];
@@ -104,7 +104,7 @@ describe("ZooKeeper's shell", () => {
       ['ls', '/kafka/brokers'],
       'Node does not exist: /kafka/brokers (a quorum holds one cluster, without a chroot: /brokers)',
     ],
-  ])('refuses %j with what to do instead', async (words, message) => {
+  ])('rejects %j and suggests an alternative', async (words, message) => {
     const { said, exitCode } = await zk(...words);
     expect(said.at(-1)).toMatch(message);
     expect(exitCode).toBe(1);
@@ -116,14 +116,14 @@ describe("ZooKeeper's shell", () => {
     expect((await zk('ls', '/brokers/topics')).lines).toEqual(['[t]']);
   });
 
-  it('goes on behind a line that failed, up to quit', async () => {
+  it('continues after a failed line until quit', async () => {
     const { lines, said, exitCode } = await typed('ls /nowhere', '', 'ls /brokers/ids', 'history', 'quit', 'ls /');
     expect(lines).toEqual(['[1]', '0 - ls /nowhere', '1 - ls /brokers/ids', '2 - history']);
     expect(said).toEqual(['Node does not exist: /nowhere']);
     expect(exitCode).toBe(0);
   });
 
-  it('says how to get an answer where nobody gives one', async () => {
+  it('explains how to start a controller if none responds', async () => {
     const nobody = await runTool(['zk-cli', '--', '-server', '127.0.0.1:1', 'ls', '/'], { mode: 'strict' });
     expect(nobody.stderr).toContain('no controller responds at 127.0.0.1:1\nstart one with zkServer.sh start');
     expect(nobody.exitCode).toBe(1);

@@ -16,7 +16,7 @@ function grown(...paths: readonly string[]): Tree {
 }
 
 describe('the tree', () => {
-  it('has the parents of what is planted', () => {
+  it('creates the parents of an added znode', () => {
     const tree = grown('/brokers/topics/a/partitions/0/state', '/brokers/topics/ab');
     expect(childrenOf(tree, '/')).toEqual(['brokers']);
     expect(childrenOf(tree, '/brokers/topics')).toEqual(['a', 'ab']);
@@ -24,7 +24,7 @@ describe('the tree', () => {
     expect(tree.get('/brokers/topics/ab')?.data).toBe('x');
   });
 
-  it('is walked in order, each node before what is below it', () => {
+  it('lists each znode before its descendants', () => {
     const tree = grown('/b/y', '/b/x', '/a');
     expect(withDescendants(tree, '/')).toEqual(['/', '/a', '/b', '/b/x', '/b/y']);
     expect(withDescendants(tree, '/b')).toEqual(['/b', '/b/x', '/b/y']);
@@ -38,11 +38,11 @@ describe('the tree', () => {
     ['/a/', 'Path must not end with / character'],
     ['/a//b', 'empty node name specified'],
     ['/a/../b', 'relative paths not allowed'],
-  ])('has paths: %s', (path, fault) => {
+  ])('validates the path %s', (path, fault) => {
     expect(validatePath(path)).toBe(fault);
   });
 });
 
-it('a line is taken apart at blanks, and quotes hold together', () => {
+it('splits a line at whitespace outside quotes', () => {
   expect(splitLine('  create /a "two words" \'x y\' z')).toEqual(['create', '/a', 'two words', 'x y', 'z']);
 });

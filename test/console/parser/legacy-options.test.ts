@@ -1,4 +1,4 @@
-/** Options that Kafka's tools had once: rewritten, or left alone. */
+/** The translation of options from older versions of Kafka's tools. */
 import { describe, expect, it } from 'vitest';
 import { aclsTable } from '../../../src/commands/acls/options.ts';
 import { consoleConsumerTable } from '../../../src/commands/console-consumer/options.ts';
@@ -6,22 +6,22 @@ import { consoleProducerTable } from '../../../src/commands/console-producer/opt
 import { topicsTable } from '../../../src/commands/topics/options.ts';
 import { translateOptions } from '../../../src/console/parser/legacy-options.ts';
 
-describe('old options', () => {
-  it('are written anew, with a hint each', () => {
+describe('legacy options', () => {
+  it('are translated, each with a hint', () => {
     const words = ['--broker-list=h:1', '--topic', 't', '--new-producer'];
     const modern = translateOptions(consoleProducerTable, words, false);
     expect(modern?.argv).toEqual(['--bootstrap-server', 'h:1', '--topic', 't']);
     expect(modern?.hints).toHaveLength(2);
   });
 
-  it('know what a list of topics meant', () => {
+  it('translate topic lists to --include', () => {
     expect(translateOptions(consoleConsumerTable, ['--whitelist', 'a.*'], false)?.argv).toEqual(['--include', 'a.*']);
     const [, pattern = ''] = translateOptions(consoleConsumerTable, ['--blacklist', 'a|b'], false)?.argv ?? [];
     const matches = (name: string) => new RegExp(`^(?:${pattern})$`).test(name);
     expect([matches('a'), matches('b'), matches('c'), matches('ab')]).toEqual([false, false, true, true]);
   });
 
-  it('are two in strict mode', () => {
+  it('are limited to two in strict mode', () => {
     expect(translateOptions(consoleConsumerTable, ['--whitelist', 'a'], true)).toBeUndefined();
     expect(translateOptions(topicsTable, ['--list', '--broker-list', 'h:1'], true)?.argv).toEqual([
       '--list',
@@ -30,15 +30,15 @@ describe('old options', () => {
     ]);
   });
 
-  it('leave other unknown options alone', () => {
+  it('leave other unknown options unchanged', () => {
     expect(translateOptions(topicsTable, ['--frob', 'x'], false)).toBeUndefined();
   });
 });
 
-describe('an authorizer of earlier years', () => {
+describe('the --authorizer option', () => {
   const old = ['--authorizer', 'kafka.security.auth.SimpleAclAuthorizer', '--list'];
 
-  it('is left out where the brokers are named', () => {
+  it('is dropped if the brokers are given', () => {
     const words = [...old, '--bootstrap-server', 'h:1'];
     expect(translateOptions(aclsTable, words, true)?.argv).toEqual(['--list', '--bootstrap-server', 'h:1']);
     expect(translateOptions(aclsTable, old, true)).toBeUndefined();

@@ -3,7 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { editLines } from '../../../src/runtime/terminal/line-editor.ts';
 
 /** A terminal with somebody at it: what it shows, and what was used of it. */
-function terminal(use: (line: string) => Promise<'go on' | 'end'> = async () => 'go on', clearsOnInterrupt = false) {
+function terminal(
+  use: (line: string) => Promise<'continue' | 'end'> = async () => 'continue',
+  clearsOnInterrupt = false,
+) {
   const input = new PassThrough();
   const output = new PassThrough();
   const used: string[] = [];
@@ -32,7 +35,7 @@ describe('lines typed at a terminal', () => {
       expect(inUse).toEqual([line]);
       await new Promise((resolve) => setImmediate(resolve));
       inUse.pop();
-      return line === 'quit' ? 'end' : 'go on';
+      return line === 'quit' ? 'end' : 'continue';
     });
     input.write('create /a 1\ncreate /b 2\nls /\nquit\nnever\n');
     await ended;
@@ -41,7 +44,7 @@ describe('lines typed at a terminal', () => {
   });
 
   it('are found again with the arrow key, and completed with Tab', async () => {
-    const { input, used, ended } = terminal(async () => 'go on');
+    const { input, used, ended } = terminal(async () => 'continue');
     input.write('first\n');
     input.write(`${UP}\n`);
     input.write('cr\t');
@@ -65,7 +68,7 @@ describe('lines typed at a terminal', () => {
   });
 
   it('are cleared with Ctrl-C where that is wanted', async () => {
-    const { input, used, ended, shown } = terminal(async () => 'go on', true);
+    const { input, used, ended, shown } = terminal(async () => 'continue', true);
     input.write(`create /wrong${CTRL_C}`);
     input.write('ls\n');
     input.write(CTRL_D);

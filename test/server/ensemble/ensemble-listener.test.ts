@@ -7,7 +7,7 @@ import { Harness } from '../../controller/harness.ts';
 
 const BOB = { apiKey: ApiKey.DescribeCluster, principal: { type: 'User', name: 'bob' }, clientAddress: '127.0.0.1' };
 
-it.each([1, 2])('names nodes only to clients who may know them: endpoint type %i', async (endpointType) => {
+it.each([1, 2])('lists nodes only for authorized clients: endpoint type %i', async (endpointType) => {
   const { controller, raft } = await Harness.started();
   const ask = (authorization: Authorization) => {
     const deps = { controller, raft, authorization, node: null };

@@ -1,4 +1,4 @@
-/** What probes and start scripts ask a ZooKeeper, at the port that stands in its place. */
+/** The four-letter words that probes and start scripts send to ZooKeeper's port. */
 import net from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { fourLetterResponse, NO_QUORUM } from '../../../src/server/ensemble/four-letter-words.ts';
@@ -20,7 +20,7 @@ beforeAll(async () => {
 
 afterAll(() => home.remove());
 
-/** All that comes until the node ends the connection. */
+/** Sends a word and returns everything received until the node closes the connection. */
 function ask(word: string, listener = 'ZOOKEEPER'): Promise<string> {
   return new Promise((resolve, reject) => {
     let answer = '';
@@ -34,24 +34,24 @@ function ask(word: string, listener = 'ZOOKEEPER'): Promise<string> {
 }
 
 describe('the four-letter words', () => {
-  it('tell that the node is well', async () => {
+  it('report that the node is healthy', async () => {
     expect(await ask('ruok')).toBe('imok');
     expect(await ask('ruok\n')).toBe('imok');
     expect(await ask('isro')).toBe('rw');
   });
 
-  it('tell what it does', async () => {
+  it('report the role and statistics of the node', async () => {
     for (const word of ['srvr', 'stat']) expect(await ask(word)).toMatch(/^Mode: standalone$/m);
     expect(await ask('mntr')).toMatch(/^zk_server_state\tstandalone$/m);
     expect(await ask('conf')).toMatch(/^dataDir=\/.+$/m);
   });
 
-  it('are words at that port alone, and no others are', async () => {
+  it('are accepted only on the ZOOKEEPER listener, and only if they are known', async () => {
     expect(await ask('ruok', 'PLAINTEXT')).toBe('');
     expect(await ask('kill')).toBe('');
   });
 
-  it('tell while nobody leads that nothing is served', () => {
+  it('report that the node is not serving while there is no leader', () => {
     const metrics = { connectionsOpen: 1, requests: 0, responses: 0 };
     const state = { ...NO_QUORUM, nodeId: 1, clientPort: 2181, dataDirectory: '/d', metrics };
     const answers = ['ruok', 'isro', 'srvr'].map((word) => fourLetterResponse(word, () => state));

@@ -19,15 +19,15 @@ function convert(text: string) {
   return { properties, note, config: BrokerConfig.from(properties) };
 }
 
-describe("a file of ZooKeeper's time", () => {
-  it('is told by zookeeper.connect without process.roles', () => {
+describe('a ZooKeeper-era server.properties', () => {
+  it('is recognized by zookeeper.connect without process.roles', () => {
     expect(isZookeeperConfig(parseProperties('zookeeper.connect=zk:2181'))).toBe(true);
     expect(isZookeeperConfig(parseProperties('zookeeper.connect=zk:2181\nprocess.roles=broker'))).toBe(false);
     expect(isZookeeperConfig(parseProperties('broker.id=1'))).toBe(false);
     expect(isZookeeperConfig(parseProperties('\ufeffzookeper.connect=zk:2181'))).toBe(true);
   });
 
-  it('is a node of both roles with the id of the broker, and a controller where ZooKeeper was', () => {
+  it("becomes a combined node with the broker's id and a controller at ZooKeeper's address", () => {
     const { config, note } = convert('broker.id=4\nlisteners=PLAINTEXT://:9092\nnum.partitions=7');
     expect(config.nodeId).toBe(4);
     expect([...config.processRoles]).toEqual(['broker', 'controller']);
@@ -39,7 +39,7 @@ describe("a file of ZooKeeper's time", () => {
     expect(note).not.toContain('\n');
   });
 
-  it('keeps what it says itself', () => {
+  it('keeps its explicit settings', () => {
     const { config } = convert('broker.id=0\noffsets.topic.replication.factor=3');
     expect(config['offsets.topic.replication.factor']).toBe(3);
   });
@@ -49,12 +49,12 @@ describe("a file of ZooKeeper's time", () => {
     ['none without a word of it', '', null],
     ['none where there is no number', 'broker.id=zero', null],
     ['node.id where both are there', 'node.id=3\nbroker.id=3', '3'],
-  ])('gives an id: %s', (_, text, id) => {
+  ])('determines the node id: %s', (_, text, id) => {
     expect(givenId(given(text))).toBe(id);
     expect(brokenId(given(text))).toBe(text.includes('zero') ? text : undefined);
   });
 
-  it('is only a broker where there are controllers', () => {
+  it('becomes only a broker if controllers exist', () => {
     const controllers = [
       { host: 'zk1', port: 2181 },
       { host: 'zk2', port: 2182 },
@@ -68,18 +68,18 @@ describe("a file of ZooKeeper's time", () => {
     expect(note).toContain('node.id=2 from broker.id, of the controllers at zk1:2181,zk2:2182');
   });
 
-  it('is refused with two different ids', () => {
+  it('is rejected if it has two different ids', () => {
     expect(() => convert('node.id=3\nbroker.id=4')).toThrow('same value');
   });
 
-  it('may name its listener as brokers did before there were several', () => {
+  it('may use the legacy keys for a single listener', () => {
     const { config } = convert('port=9093\nhost.name=a\nadvertised.host.name=b');
     expect(config.brokerListeners).toMatchObject([{ host: 'a', port: 9093 }]);
     expect(config.advertisedListeners).toMatchObject([{ host: 'b', port: 9093 }]);
     expect(convert('').config.brokerListeners).toMatchObject([{ host: '', port: 9092 }]);
   });
 
-  it('may have listeners with names of their own, ZOOKEEPER too', () => {
+  it('may use custom listener names, including ZOOKEEPER', () => {
     const { config } = convert(
       'listeners=ZOOKEEPER://:9092,IN://:9094\nlistener.security.protocol.map=ZOOKEEPER:PLAINTEXT,IN:PLAINTEXT\n' +
         'inter.broker.listener.name=IN',
@@ -88,7 +88,7 @@ describe("a file of ZooKeeper's time", () => {
     expect(config.controllerListeners.map(({ listener }) => listener)).toEqual(['KRAFT_ZOOKEEPER']);
   });
 
-  it('leaves out what only ZooKeeper had', () => {
+  it('drops the keys that only ZooKeeper used', () => {
     const { properties } = convert('zookeeper.session.timeout.ms=1\ninter.broker.protocol.version=2.8');
     expect([...properties.keys()].filter((key) => /zookeeper|protocol\.version/.test(key))).toEqual([]);
   });
@@ -112,7 +112,7 @@ describe('zookeeper.connect', () => {
   });
 });
 
-describe('what people copied from notes', () => {
+describe('properties pasted from tutorials', () => {
   const tidy = (text: string) => tidyOldProperties(parseProperties(Buffer.from(text)));
 
   it.each([
@@ -131,18 +131,18 @@ describe('what people copied from notes', () => {
     expect(warnings).toEqual([`${text} is read as ${key}=${value}`]);
   });
 
-  it('is left alone where it says what it means', () => {
+  it('stay unchanged if they are valid', () => {
     const { properties, warnings } = tidy(
       'log.dirs=/daten/\u00e4,/b\nlisteners=PLAINTEXT://:9092 \nsasl.jaas.config=x required;\n',
     );
     expect(properties.get('listeners')).toBe('PLAINTEXT://:9092');
     expect(properties.get('sasl.jaas.config')).toBe('x required;');
-    // Said and used as it was written, not as the bytes of another alphabet.
+    // The value is decoded as UTF-8, not as Latin-1.
     expect(properties.get('log.dirs')).toBe('/daten/\u00e4,/b');
     expect(warnings).toEqual([]);
   });
 
-  it('may begin with the mark of an editor, and have wide signs in its keys', () => {
+  it('may start with a byte order mark and have full-width characters in keys', () => {
     const { properties } = tidy('\ufeffbroker.id=7\nnum\uff0epartitions\uff1d3\n\uff03 a comment\n');
     expect([...properties]).toEqual([
       ['broker.id', '7'],

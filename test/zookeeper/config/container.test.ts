@@ -13,8 +13,8 @@ async function node(env: Record<string, string>) {
   return { container, config: BrokerConfig.from(overDefaults(container, DEFAULTS)) };
 }
 
-describe('the environments of containers that name a ZooKeeper', () => {
-  it("of wurstmeister's, with a ZooKeeper alone, give one node with its controller inside", async () => {
+describe('container environments that name a ZooKeeper', () => {
+  it('give a node with its own controller for the wurstmeister image', async () => {
     const { container, config } = await node({
       KAFKA_BROKER_ID: '0',
       KAFKA_ZOOKEEPER_CONNECT: '172.17.0.1:2181',
@@ -42,7 +42,7 @@ describe('the environments of containers that name a ZooKeeper', () => {
     ]);
   });
 
-  it("of Bitnami's years with ZooKeeper", async () => {
+  it('work for ZooKeeper-era Bitnami images', async () => {
     const { config, container } = await node({
       KAFKA_BROKER_ID: '3',
       KAFKA_CFG_ZOOKEEPER_CONNECT: 'zookeeper:2181',

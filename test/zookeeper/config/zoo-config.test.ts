@@ -12,7 +12,7 @@ function member(text: string, myid: string | null) {
 }
 
 describe('a zoo.cfg', () => {
-  it('of a ZooKeeper alone is a quorum of one at the client port', () => {
+  it('for a standalone server becomes a quorum of one on the client port', () => {
     const { config, ensemble, note } = member('', null);
     expect([...config.processRoles]).toEqual(['controller']);
     expect(config.nodeId).toBe(3001);
@@ -23,7 +23,7 @@ describe('a zoo.cfg', () => {
     expect(note).not.toContain('\n');
   });
 
-  it('of an ensemble is a member of a quorum: votes at the first port, answers at the client port', () => {
+  it('for an ensemble becomes a quorum member with a peer listener and a client listener', () => {
     const { config, ensemble } = member(THREE, '2\n');
     expect(config.nodeId).toBe(3002);
     expect(config.quorumVoters).toEqual([
@@ -38,12 +38,12 @@ describe('a zoo.cfg', () => {
     expect(ensemble).toBe(member(THREE.replace('0.0.0.0', 'h3'), '1').ensemble);
   });
 
-  it('may write any address for itself', () => {
+  it('may use a wildcard address for the member itself', () => {
     const { config } = member(THREE, '3');
     expect(config.controllerListeners[0]).toMatchObject({ host: '', port: 2890 });
   });
 
-  it('may name the client port in its line, and an observer votes too', () => {
+  it('may set the client port in a server line, and makes observers voters', () => {
     const { config } = member('server.1=h1:2888:3888:observer;2199\nserver.2=h2', '1');
     expect(config.quorumVoters).toMatchObject([
       { nodeId: 3001, host: 'h1', port: 2888 },
@@ -52,20 +52,20 @@ describe('a zoo.cfg', () => {
     expect(config.controllerListeners[1]).toMatchObject({ port: 2199 });
   });
 
-  it('of a ZooKeeper with one server line is standalone, as it was', () => {
+  it('with one server line is standalone', () => {
     const { config, ensemble, clientHost } = member('server.7=h1:2888:3888;127.0.0.2:2199', '7');
     expect(config.controllerListeners).toMatchObject([{ listener: 'ZOOKEEPER', host: '127.0.0.2', port: 2199 }]);
     expect(config.quorumVoters).toMatchObject([{ host: '127.0.0.2', port: 2199 }]);
     expect([ensemble, clientHost]).toEqual([null, '127.0.0.2']);
   });
 
-  it('may have blanks everywhere, and a number with zeros in front', () => {
+  it('may contain extra whitespace and leading zeros', () => {
     const { config } = member('server.1 = h1 : 2888 : 3888\nserver.2= h2:2889:3889 ; 0.0.0.0:2199 ', ' 02\r\n');
     expect(config.quorumVoters).toMatchObject([{ host: 'h1' }, { host: 'h2', port: 2889 }]);
     expect(config.controllerListeners[1]).toMatchObject({ host: '', port: 2199 });
   });
 
-  it('may have its server lines in a file of their own', () => {
+  it('may keep its server lines in a separate file', () => {
     const texts: Record<string, string> = {
       '/conf/zoo.cfg': 'dataDir=/zk\r\ndynamicConfigFile=/conf/dynamic\r\n',
       '/conf/dynamic': THREE.replace('3889', '3889;2299  # of the second'),
@@ -96,7 +96,7 @@ describe('a zoo.cfg', () => {
     expect(() => member(text, myid)).toThrow(message);
   });
 
-  it('without a dataDir is refused', () => {
+  it('without dataDir is rejected', () => {
     const context = { path: 'zoo.cfg', myid: null, hostname: 'me' };
     expect(() => fromZooConfig(new Map(), context)).toThrow('zoo.cfg does not set dataDir');
   });
