@@ -15,13 +15,13 @@ import { connectAdmin } from '../../console/connection/connect.ts';
 import { aclHint } from '../../console/errors/acl-hint.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
 import { checkGroupsOptions, groupsOf } from '../../console/groups/check-options.ts';
+import { deleteOffsetsText, deleteText } from '../../console/groups/delete.ts';
 import { type DescribeGroupsResult, describeGroups, describeGroupsText } from '../../console/groups/describe.ts';
-import { type ListResult, list, listText } from '../../console/groups/list.ts';
-import { deleteOffsetsText, deleteText } from '../../console/groups/remove.ts';
 import { parseTopicWord, type ResetResult, resetOffsets, resetText } from '../../console/groups/reset.ts';
-import { groupsAnswer } from '../../console/groups/strict-answer.ts';
+import { groupsAnswer } from '../../console/groups/strict-failure.ts';
 import { counted, startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
+import { type ListResult, list, listText } from './list.ts';
 import { consumerGroupsTable } from './options.ts';
 
 interface GroupsResult {

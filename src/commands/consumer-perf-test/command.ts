@@ -9,7 +9,7 @@ import { failureText } from '../../console/errors/java-exceptions.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { clientCounters } from '../../console/perf/client-counters.ts';
 import { checkDateFormat } from '../../console/perf/java-date.ts';
-import { MeasuringCommand } from '../../console/perf/measuring-command.ts';
+import { MeasuringCommand } from '../../console/perf/perf-command.ts';
 import { perfProperties } from '../../console/perf/perf-properties.ts';
 import { type ReadPlan, readLoad, wantedRecords } from '../../console/perf/read-load.ts';
 import { type ReadSpan, readHeader, readLine } from '../../console/perf/read-stats.ts';

@@ -23,7 +23,7 @@ import {
   producerEpochAt,
   recordCountAt,
 } from '../../protocol/batch/batch.ts';
-import { knownCodec } from './known-codec.ts';
+import { knownCodec } from './codec-names.ts';
 import { printLegacyBatch } from './legacy-batch.ts';
 
 const DELETE_HORIZON_BIT = 0x40;

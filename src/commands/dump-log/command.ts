@@ -29,7 +29,7 @@ export default class DumpLog extends Command<void> {
     const format = this.strict || TEXT_ONLY.some((name) => options.has(name)) ? 'text' : formatOf(context, options);
     const isFiltered = OF_RECORDS.some((name) => options.has(name));
     if (format === 'text' && !isFiltered) return this.#print(paths);
-    const { dumpShown } = await import('./dump-shown.ts');
+    const { dumpShown } = await import('./show.ts');
     const isWhole = await dumpShown(paths, { context, options, format, world: this.#world() });
     if (!isWhole) this.exitCode = EXIT.failed;
   }

@@ -4,9 +4,9 @@ import { javaError } from '../../console/dump/java-error.ts';
 import { LogFile } from '../../console/dump/log-file.ts';
 import type { FileHandle, Files } from '../../runtime/runtime.ts';
 import type { Decoder } from './decoder.ts';
-import { Findings } from './findings.ts';
 import { type IndexFile, printOffsetIndex, printTimeIndex } from './index-text.ts';
 import { LogText } from './log-text.ts';
+import { Findings } from './mismatches.ts';
 import { abortedLines, BrokenSnapshot, producerLines } from './producer-text.ts';
 import { readable } from './read-error.ts';
 

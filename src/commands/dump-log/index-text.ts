@@ -5,9 +5,9 @@ import { type LogBatch, type LogFile, recordsText } from '../../console/dump/log
 import { int32At, int64At, MAGIC_V2, magicAt } from '../../protocol/batch/batch.ts';
 import { RecordCursor } from '../../protocol/batch/record.ts';
 import { lastOffsetOf } from './batch-offsets.ts';
-import type { Findings } from './findings.ts';
 import { OFFSET_ENTRY_BYTES, type OffsetEntry, offsetEntries, TIME_ENTRY_BYTES, timeEntries } from './index-entries.ts';
 import { legacyRecords } from './legacy-batch.ts';
+import type { Findings } from './mismatches.ts';
 
 export interface IndexFile {
   readonly path: string;

@@ -3,7 +3,7 @@
 import type { LogBatch } from '../../console/dump/log-file.ts';
 import { isOldIntact, oldCrcAt } from '../../protocol/batch/batch.ts';
 import { type OldHeader, oldHeaderAt, oldMessageAt, oldRecords } from '../../protocol/batch/old-messages.ts';
-import { knownCodec } from './known-codec.ts';
+import { knownCodec } from './codec-names.ts';
 
 export interface LegacyRecord {
   readonly offset: number;

@@ -12,7 +12,7 @@ import { defaultTopic } from '../../console/connection/profiles.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { Latencies } from '../../console/perf/latencies.ts';
-import { MeasuringCommand } from '../../console/perf/measuring-command.ts';
+import { MeasuringCommand } from '../../console/perf/perf-command.ts';
 import { RandomNumbers } from '../../console/perf/random-numbers.ts';
 import { roundTripSheet } from '../../console/perf/sheets.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';

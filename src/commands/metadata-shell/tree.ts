@@ -3,8 +3,8 @@ import { KAFKA_COMMIT, KAFKA_VERSION } from '../../base/versions.ts';
 import { METADATA_VERSION, metadataVersionName } from '../../metadata/features.ts';
 import { ConfigResourceType, configResourceOf, type MetadataImage, type TopicImage } from '../../metadata/image.ts';
 import { directoryNode, fileNode, fixedDirectory, type MetadataNode, mapDirectory } from './node.ts';
+import { aclsNode, quotasNode, scramNode, tokensNode } from './record-nodes.ts';
 import { brokerText, controllerText, partitionText } from './registration-text.ts';
-import { aclsNode, quotasNode, scramNode, tokensNode } from './verbatim-nodes.ts';
 
 const FINALIZED = 'finalized_';
 const CONFIG_TYPES = new Map<number, string>(Object.entries(ConfigResourceType).map(([name, type]) => [type, name]));

@@ -11,7 +11,7 @@ import { failureText, javaText } from '../../console/errors/java-exceptions.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { clientCounters } from '../../console/perf/client-counters.ts';
-import { MeasuringCommand } from '../../console/perf/measuring-command.ts';
+import { MeasuringCommand } from '../../console/perf/perf-command.ts';
 import { bootstrapAmong, perfProperties } from '../../console/perf/perf-properties.ts';
 import { SendStats, type Summary, totalLine, windowLine } from '../../console/perf/send-stats.ts';
 import { sendSheet } from '../../console/perf/sheets.ts';
@@ -21,7 +21,7 @@ import { producerPlan } from '../../console/producer/producer-settings.ts';
 import { counted, startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { type MeasuredLoad, measuredLoad } from './measured-load.ts';
+import { type MeasuredLoad, measuredLoad } from './load-options.ts';
 import { producerPerfTestTable } from './options.ts';
 import { type LoadTransactions, type SentRecord, sendLoad } from './send-load.ts';
 

@@ -11,7 +11,7 @@ import { missingFeature } from '../../console/errors/missing-feature.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { clientCounters } from '../../console/perf/client-counters.ts';
 import { checkDateFormat } from '../../console/perf/java-date.ts';
-import { MeasuringCommand } from '../../console/perf/measuring-command.ts';
+import { MeasuringCommand } from '../../console/perf/perf-command.ts';
 import { perfProperties } from '../../console/perf/perf-properties.ts';
 import { wantedRecords } from '../../console/perf/read-load.ts';
 import { sharedSheet } from '../../console/perf/sheets.ts';

@@ -5,11 +5,11 @@ import { deleteShareGroupOffsets } from '../../client/admin/share-groups.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { partialFailure } from '../../console/errors/partial-failure.ts';
-import type { GroupsAnswer } from '../../console/groups/answer.ts';
 import { groupsOf } from '../../console/groups/check-options.ts';
 import { columns } from '../../console/groups/columns.ts';
-import { deleteText } from '../../console/groups/remove.ts';
+import { deleteText } from '../../console/groups/delete.ts';
 import { resetOffsets, resetText } from '../../console/groups/reset.ts';
+import type { GroupsAnswer } from '../../console/groups/result.ts';
 import { showReset } from '../../console/groups/show.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 

@@ -2,13 +2,33 @@
 import { EXIT } from '../../base/kts-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
+import type { CommandContext } from '../../console/command.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import type { CommandError } from '../../console/command-error.ts';
+import { usageError } from '../../console/command-error.ts';
 import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connection/connect.ts';
 import { failureText } from '../../console/errors/java-exceptions.ts';
-import { checkResetOptions } from './check-options.ts';
+import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { singleArgument } from '../../console/parser/single-argument.ts';
 import { streamsApplicationResetTable } from './options.ts';
 import { checkMembers, deleteInternalTopics, resetTopics, topicNames } from './reset.ts';
+
+const TARGETS = ['to-offset', 'to-datetime', 'by-duration', 'to-earliest', 'to-latest', 'from-file', 'shift-by'];
+
+/** Returns the application's id. */
+function checkResetOptions({ mode }: CommandContext, options: ParsedOptions): string {
+  const isStrict = mode === 'strict';
+  const id = options.value('application-id') ?? (isStrict ? undefined : singleArgument(options, false));
+  if (id === undefined) {
+    throw usageError('which application?', 'name its application.id', 'Missing required option(s) [application-id]');
+  }
+  const [first, second] = TARGETS.filter((name) => options.has(name));
+  const pair = second === undefined ? ['config-file', 'command-config'] : [first, second];
+  if (!pair.every((name) => name !== undefined && options.has(name))) return id;
+  const [one, other] = pair;
+  const strictText = `Option "[${one}]" can't be used with option "[${other}]"`;
+  throw usageError(`--${one} and --${other} do not go together`, 'give one of them', strictText);
+}
 
 const OLD_CONFIG =
   'Option --config-file has been deprecated and will be removed in a future version. Use --command-config instead.';

@@ -17,11 +17,11 @@ import type { CommandContext } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
 import { partialFailure } from '../../console/errors/partial-failure.ts';
-import type { GroupsAnswer } from '../../console/groups/answer.ts';
 import { columns } from '../../console/groups/columns.ts';
+import { deleteOffsetsText, deleteText } from '../../console/groups/delete.ts';
 import { type NewOffset, readOffsetsFile } from '../../console/groups/offsets-file.ts';
-import { deleteOffsetsText, deleteText } from '../../console/groups/remove.ts';
 import { parseTopicWord, targetOf } from '../../console/groups/reset.ts';
+import type { GroupsAnswer } from '../../console/groups/result.ts';
 import { showReset } from '../../console/groups/show.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 

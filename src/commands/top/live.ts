@@ -5,7 +5,7 @@ import { asError } from '../../base/as-error.ts';
 import type { CommandContext, StopReason, Terminal } from '../../console/command.ts';
 import { EarlyEnd } from '../../console/early-end.ts';
 import { paints } from '../../console/show/paint.ts';
-import { picture, type Section, type View } from './picture.ts';
+import { picture, type Section, type View } from './frame.ts';
 import { ORDERS, type Order } from './sheets.ts';
 
 const HOME = '\u001b[H';

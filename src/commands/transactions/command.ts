@@ -5,8 +5,8 @@ import type { CommandError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import type { Shown } from '../../console/show/shown.ts';
-import { end } from './end.ts';
-import { look } from './look.ts';
+import { end } from './abort.ts';
+import { look } from './describe.ts';
 import { transactionsTable } from './options.ts';
 import { showTable, type TransactionTable, tableLines } from './show.ts';
 

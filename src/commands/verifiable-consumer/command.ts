@@ -7,8 +7,8 @@ import { defaultTopic } from '../../console/connection/profiles.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { type ReadEventsPlan, readEvents } from '../../console/verifiable/consume-events.ts';
+import { liveAsMember, tellMemberFailure } from '../../console/verifiable/consumer-lifecycle.ts';
 import { Events, verifiableAnswer, verifiableProperties } from '../../console/verifiable/events.ts';
-import { liveAsMember, tellMemberFailure } from '../../console/verifiable/member-life.ts';
 import { verifiableConsumerTable } from './options.ts';
 
 const remoteAssignor = (name: string): [string, string] => ['group.remote.assignor', name];

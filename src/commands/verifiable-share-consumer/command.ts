@@ -10,8 +10,8 @@ import { singleArgument } from '../../console/parser/single-argument.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { beginGroup } from '../../console/share-consumer/begin-group.ts';
 import { shareConsumerPlan } from '../../console/share-consumer/share-consumer-plan.ts';
+import { liveAsMember, tellMemberFailure } from '../../console/verifiable/consumer-lifecycle.ts';
 import { Events, verifiableAnswer } from '../../console/verifiable/events.ts';
-import { liveAsMember, tellMemberFailure } from '../../console/verifiable/member-life.ts';
 import { verifiableShareConsumerTable } from './options.ts';
 import { ShareEvents, type ShareEventsPlan } from './share-events.ts';
 

@@ -1,9 +1,9 @@
 /** Consumer groups as data, tables and CSV. */
 import type { DeletedGroups, DeletedOffsets, PartitionLag } from '../../admin/groups.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
+import type { ListResult } from '../../commands/consumer-groups/list.ts';
 import type { Cell, Column, Mark, Sheet, Shown } from '../show/shown.ts';
 import type { DescribedGroup, DescribeGroupsResult } from './describe.ts';
-import type { ListResult } from './list.ts';
 import type { NewOffset } from './offsets-file.ts';
 import type { ResetResult } from './reset.ts';
 

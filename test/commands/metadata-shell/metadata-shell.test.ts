@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { inColumns } from '../../../src/commands/metadata-shell/columns.ts';
-import { MetadataShell } from '../../../src/commands/metadata-shell/metadata-shell.ts';
+import { inColumns, MetadataShell } from '../../../src/commands/metadata-shell/metadata-shell.ts';
 import { fileNode, fixedDirectory } from '../../../src/commands/metadata-shell/node.ts';
 
 const root = fixedDirectory({

@@ -54,7 +54,7 @@ const NOT_TYPED: Readonly<Record<string, string>> = {
   'docker build -t kts .': 'needs Docker; test/e2e/image has the image without it',
   'docker run -p 9092:9092 -v kts:/var/lib/kts kts': 'needs Docker; test/e2e/image has the image without it',
   'kts dump-log orders --from 10m --grep error':
-    'the broker keeps its data in a folder of its own; test/commands/dump-log-own.test.ts has it',
+    'the broker keeps its data in a folder of its own; test/commands/dump-log/default-mode.test.ts has it',
   'ssh host /opt/kafka/bin/kafka-server-stop.sh': 'needs another machine, and reaches every node of the user there',
   'kts cluster init h1 h2 h3': 'needs other hosts; test/commands/fleet.test.ts has them and what follows',
   'kts cluster start': 'as above',

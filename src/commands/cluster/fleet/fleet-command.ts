@@ -9,10 +9,9 @@ import { readPropertiesFile } from '../../../console/files/properties-file.ts';
 import type { ParsedOptions } from '../../../console/parser/parsed-options.ts';
 import { shellQuoted } from '../../../console/shell-words.ts';
 import type { Shown } from '../../../console/show/shown.ts';
-import { parsePeriod } from '../../../console/time.ts';
 import { pause } from '../../../runtime/deadline.ts';
-import { chosenNodes } from '../layout.ts';
-import { type ClusterStatus, clusterStatus, isReady, showStatus, statusText } from '../local-status.ts';
+import { parallelOf, selectedNodes, timeoutMsOf } from '../arguments.ts';
+import { type ClusterStatus, clusterStatus, isReady, showStatus, statusText } from '../status.ts';
 import type { Fleet, FleetNode } from './cluster-file.ts';
 import { advertisedAddresses, diagnose, type Finding } from './diagnose.ts';
 import {
@@ -53,8 +52,7 @@ export class FleetCommand {
     this.#context = context;
     this.#options = options;
     this.#fleet = fleet;
-    const ids = options.values('node-id').map((text) => Number(text));
-    this.#nodes = chosenNodes(fleet.nodes, ids) as readonly FleetNode[];
+    this.#nodes = selectedNodes(options, fleet.nodes);
     this.#work = { context, limit: parallelOf(options), onOutcome: (outcome) => this.#tell(outcome) };
   }
 
@@ -77,13 +75,6 @@ export class FleetCommand {
       default:
         return this.#status();
     }
-  }
-
-  get #timeoutMs(): number {
-    const text = this.#options.valueOrDefault('timeout') ?? '60s';
-    const ms = parsePeriod(text);
-    if (ms === undefined) throw usageError(`'${text}' is not a time`, 'for example --timeout 30s');
-    return ms;
   }
 
   /** Data for programs is printed alone, at the end. */
@@ -129,7 +120,7 @@ export class FleetCommand {
   async #untilReady(): Promise<FleetAnswer> {
     const { runtime } = this.#context;
     const ids = new Set(this.#nodes.map(({ id }) => id));
-    const deadline = runtime.clock.monotonicMs() + this.#timeoutMs;
+    const deadline = runtime.clock.monotonicMs() + timeoutMsOf(this.#options);
     for (;;) {
       const status = await this.#look(quiet(this.#work));
       if (isReady(status, ids)) return answerOf(status, EXIT.ok);
@@ -144,7 +135,7 @@ export class FleetCommand {
   }
 
   async #stopNodes(nodes: readonly FleetNode[]): Promise<NodeOutcome[]> {
-    const seconds = Math.ceil(this.#timeoutMs / 1000);
+    const seconds = Math.ceil(timeoutMsOf(this.#options) / 1000);
     return stopFleetNodes(nodes, this.#work, { seconds, isKill: this.#options.has('kill') });
   }
 
@@ -183,7 +174,7 @@ export class FleetCommand {
       say: (line) => this.#say(line),
       nowMs: () => runtime.clock.monotonicMs(),
       wait: (ms) => pause(runtime, ms),
-      timeoutMs: this.#timeoutMs,
+      timeoutMs: timeoutMsOf(this.#options),
     }).finally(forget);
     return { exitCode: EXIT.ok, text: '', shown: { data: null, sheets: [] } };
   }
@@ -293,10 +284,4 @@ function answerOf(status: ClusterStatus, exitCode: number): FleetAnswer {
 /** What was told already is not told again. */
 function quiet(work: FleetWork): FleetWork {
   return { ...work, onOutcome: () => undefined };
-}
-
-export function parallelOf(options: ParsedOptions): number {
-  const limit = options.integerOrDefault('parallel');
-  if (limit > 0) return limit;
-  throw usageError('--parallel takes a number from 1 on', 'for example --parallel 4');
 }

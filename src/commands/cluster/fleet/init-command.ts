@@ -7,13 +7,14 @@ import type { CommandContext } from '../../../console/command.ts';
 import { usageError } from '../../../console/command-error.ts';
 import { parsePairs } from '../../../console/files/properties-file.ts';
 import type { ParsedOptions } from '../../../console/parser/parsed-options.ts';
+import { parallelOf } from '../arguments.ts';
 import type { NodeRoles } from '../layout.ts';
 import { type Fleet, fleetText, parseFleet } from './cluster-file.ts';
-import { type FleetAnswer, parallelOf } from './fleet-command.ts';
+import type { FleetAnswer } from './fleet-command.ts';
 import { mapConcurrently } from './host-shell.ts';
 import { makeNode, settledFleet } from './init-fleet.ts';
 import { plannedText } from './plan-fleet.ts';
-import { fleetPath, readFleet } from './which-cluster.ts';
+import { fleetPath, readFleet } from './select-cluster.ts';
 
 const DEFAULT_PORT = 9092;
 

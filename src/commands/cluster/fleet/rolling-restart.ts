@@ -4,7 +4,7 @@
  */
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { hasBroker, hasController } from '../layout.ts';
-import type { ClusterStatus } from '../local-status.ts';
+import type { ClusterStatus } from '../status.ts';
 import type { FleetNode } from './cluster-file.ts';
 import type { NodeOutcome } from './fleet-nodes.ts';
 import { isDown, outcomeLine } from './fleet-nodes.ts';

@@ -8,7 +8,7 @@ import {
   rollingRestart,
   unrest,
 } from '../../../../src/commands/cluster/fleet/rolling-restart.ts';
-import type { ClusterStatus, NodeStatus } from '../../../../src/commands/cluster/local-status.ts';
+import type { ClusterStatus, NodeStatus } from '../../../../src/commands/cluster/status.ts';
 
 const { nodes: NODES } = parseFleet(
   `node id=1 host=h1 dir=/a

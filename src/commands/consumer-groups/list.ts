@@ -1,9 +1,9 @@
 /** `consumer-groups --list`, with filters by state and type. */
 import { type GroupsClient, listConsumerGroups } from '../../admin/groups.ts';
 import type { ListedGroup } from '../../client/admin/groups.ts';
-import { usageError } from '../command-error.ts';
-import type { ParsedOptions } from '../parser/parsed-options.ts';
-import { longest } from '../show/longest.ts';
+import { usageError } from '../../console/command-error.ts';
+import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { longest } from '../../console/show/longest.ts';
 
 const STATES = ['PreparingRebalance', 'Stable', 'Reconciling', 'Dead', 'Assigning', 'CompletingRebalance', 'Empty'];
 const TYPES = ['Consumer', 'Classic'];

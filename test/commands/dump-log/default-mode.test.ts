@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { crc32, gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { buildBatch, buildControlBatch } from '../../src/protocol/batch/batch-builder.ts';
-import { encodeMessage } from '../../src/protocol/codec.ts';
-import { featureLevelRecord } from '../../src/protocol/records/metadata.ts';
-import { runTool, type ToolOptions } from '../support/run-tool.ts';
+import { buildBatch, buildControlBatch } from '../../../src/protocol/batch/batch-builder.ts';
+import { encodeMessage } from '../../../src/protocol/codec.ts';
+import { featureLevelRecord } from '../../../src/protocol/records/metadata.ts';
+import { runTool, type ToolOptions } from '../../support/run-tool.ts';
 
 const data = mkdtempSync(join(tmpdir(), 'kts-dump-own-'));
 afterAll(() => rmSync(data, { recursive: true, force: true }));

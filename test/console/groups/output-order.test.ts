@@ -1,8 +1,8 @@
 /** What scripts get from the tools for groups looks as Kafka's own output. */
 import { expect, it } from 'vitest';
+import { listText } from '../../../src/commands/consumer-groups/list.ts';
 import { consumerGroupsTable } from '../../../src/commands/consumer-groups/options.ts';
 import type { CommandContext } from '../../../src/console/command.ts';
-import { listText } from '../../../src/console/groups/list.ts';
 import { resetOffsets, resetText } from '../../../src/console/groups/reset.ts';
 import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 import { AdminCluster } from '../../admin/support/admin-cluster.ts';

@@ -5,7 +5,7 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { usageError } from '../command-error.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { longest } from '../show/longest.ts';
-import type { GroupsAnswer } from './answer.ts';
+import type { GroupsAnswer } from './result.ts';
 
 const LEAST_WIDTH = 15;
 

@@ -10,7 +10,7 @@ import type { ClientSettings } from '../../client/settings.ts';
 import type { Cell, Mark, Shown } from '../../console/show/shown.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { hasBroker, hasController, type LocalNode } from './layout.ts';
-import { runningNodes } from './local-nodes.ts';
+import { runningNodes } from './local/node-processes.ts';
 
 const ANSWER_MS = 1_500;
 /** A controller that has not fetched for this long counts as not following. */

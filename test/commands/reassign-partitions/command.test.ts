@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { type Broker, startBroker } from '../../src/entry/broker.ts';
-import { freePort } from '../support/free-port.ts';
-import { runTool, type ToolOptions } from '../support/run-tool.ts';
+import { type Broker, startBroker } from '../../../src/entry/broker.ts';
+import { freePort } from '../../support/free-port.ts';
+import { runTool, type ToolOptions } from '../../support/run-tool.ts';
 
 let broker: Broker;
 let scratch: string;

@@ -1,8 +1,8 @@
 /** One `cluster start` at a time works on a directory, so that the next one finds the nodes that the first has made. */
 import { dirname, join } from 'node:path';
-import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { Deadline, pause } from '../../runtime/deadline.ts';
-import type { FileLock, Files, Runtime } from '../../runtime/runtime.ts';
+import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { Deadline, pause } from '../../../runtime/deadline.ts';
+import type { FileLock, Files, Runtime } from '../../../runtime/runtime.ts';
 
 const POLL_MS = 25;
 const LOCK_FILE = '.lock';

@@ -5,8 +5,8 @@ import { EXIT } from '../../base/kts-error.ts';
 import { abortTransaction, fenceProducer, type TransactionToAbort } from '../../client/admin/transactions.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { explained } from './explained.ts';
-import { partitionOf, transactionOf } from './look.ts';
+import { partitionOf, transactionOf } from './describe.ts';
+import { explained } from './errors.ts';
 
 const UNIDENTIFIED =
   'The transaction to abort must be identified either with --start-offset (for brokers on 3.0 or above) or with --producer-id, --producer-epoch, and --coordinator-epoch (for older brokers)';

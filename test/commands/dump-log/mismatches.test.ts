@@ -1,6 +1,6 @@
 /** Findings come in the order of the map in which Kafka's tool keeps them. */
 import { expect, it } from 'vitest';
-import { Findings } from '../../../src/commands/dump-log/findings.ts';
+import { Findings } from '../../../src/commands/dump-log/mismatches.ts';
 
 it('names three segments as Kafka\u2019s tool does', () => {
   const findings = new Findings({ withGaps: true });

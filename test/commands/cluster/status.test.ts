@@ -1,6 +1,6 @@
 /** The state of a node, from its process and from what the cluster tells of it, and the APIs of all. */
 import { expect, it } from 'vitest';
-import { stateOf, type Told } from '../../../src/commands/cluster/local-status.ts';
+import { stateOf, type Told } from '../../../src/commands/cluster/status.ts';
 import { shownApis } from '../../../src/console/cluster/api-listing.ts';
 import { csvText } from '../../../src/console/show/csv.ts';
 import type { Sheet } from '../../../src/console/show/shown.ts';

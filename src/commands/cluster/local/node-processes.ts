@@ -3,12 +3,18 @@
  * order.
  */
 import { dirname, join, resolve } from 'node:path';
-import { NODE_CLASS } from '../../console/java-classes.ts';
-import { ktsNodes } from '../../console/nodes/kts-processes.ts';
-import { pause } from '../../runtime/deadline.ts';
-import { kill, ownProcesses, startDetached, terminate, workingDirectoryOf } from '../../runtime/node/node-children.ts';
-import type { Runtime } from '../../runtime/runtime.ts';
-import { hasBroker, hasController, type LocalNode } from './layout.ts';
+import { NODE_CLASS } from '../../../console/java-classes.ts';
+import { ktsNodes } from '../../../console/nodes/kts-processes.ts';
+import { pause } from '../../../runtime/deadline.ts';
+import {
+  kill,
+  ownProcesses,
+  startDetached,
+  terminate,
+  workingDirectoryOf,
+} from '../../../runtime/node/node-children.ts';
+import type { Runtime } from '../../../runtime/runtime.ts';
+import { hasBroker, hasController, type LocalNode } from '../layout.ts';
 
 const POLL_MS = 25;
 

@@ -15,7 +15,7 @@ import { CommandError, usageError } from '../../console/command-error.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { explained } from './explained.ts';
+import { explained } from './errors.ts';
 import { describedTable, hangingTable, listedTable, producersTable, type TransactionTable } from './show.ts';
 
 const MINUTE_MS = 60_000;

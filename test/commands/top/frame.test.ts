@@ -1,7 +1,7 @@
 /** The picture of `kts top` fits every screen, and gives each list what it needs as far as there is room. */
 import { describe, expect, it } from 'vitest';
 import type { ClusterActivity } from '../../../src/admin/cluster-activity.ts';
-import { picture, shares, type View } from '../../../src/commands/top/picture.ts';
+import { picture, shares, type View } from '../../../src/commands/top/frame.ts';
 import { topicSheet } from '../../../src/commands/top/sheets.ts';
 import { fitTable, shortened } from '../../../src/console/show/fit-table.ts';
 import { displayWidth } from '../../../src/console/show/width.ts';

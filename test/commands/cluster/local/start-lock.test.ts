@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { whileLocked } from '../../../src/commands/cluster/start-lock.ts';
-import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
+import { whileLocked } from '../../../../src/commands/cluster/local/start-lock.ts';
+import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
 
 let directory: string;
 

@@ -1,0 +1,91 @@
+/** Creates a local cluster: chooses ports, formats the data directories and writes the properties files. */
+import { KtsError } from '../../../base/kts-error.ts';
+import { randomUuid } from '../../../base/uuid.ts';
+import { BrokerConfig } from '../../../config/broker-config.ts';
+import { resolveProviders } from '../../../config/sources/config-providers.ts';
+import type { CommandContext } from '../../../console/command.ts';
+import { writePrivateFile } from '../../../runtime/private-files.ts';
+import type { Runtime } from '../../../runtime/runtime.ts';
+import { formatDirectories } from '../../../server/format/format-directories.ts';
+import { NO_FORMAT_OPTIONS } from '../../../server/format/format-options.ts';
+import { forgetUnusedFormat } from '../../../server/format/unused-directory.ts';
+import {
+  consecutivePorts,
+  hasBroker,
+  hasController,
+  initialControllers,
+  type LocalNode,
+  type NodeRoles,
+  propertiesOf,
+  propertiesText,
+} from '../layout.ts';
+
+/** This range is below the ephemeral ports, so no outgoing connection takes the port of a node while it restarts. */
+const MIN_PORT = 20_000;
+const MAX_PORT = 32_000;
+const ATTEMPTS = 1_000;
+
+async function isFree({ sockets }: Runtime, port: number): Promise<boolean> {
+  try {
+    const listener = await sockets.listen({ host: '127.0.0.1', port }, (connection) => connection.destroy());
+    await listener.close();
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+async function freePorts(runtime: Runtime, count: number): Promise<number[]> {
+  const found = new Set<number>();
+  for (let attempt = 0; found.size < count && attempt < ATTEMPTS; attempt++) {
+    const port = MIN_PORT + runtime.random.int(MAX_PORT - MIN_PORT);
+    if (!found.has(port) && (await isFree(runtime, port))) found.add(port);
+  }
+  if (found.size < count)
+    throw new KtsError('could not find enough free ports', { hint: 'choose the first port with --port' });
+  return [...found];
+}
+
+/** Returns one port for each listener, ordered by node and then by listener. */
+export async function claimPorts(runtime: Runtime, roles: readonly NodeRoles[], first?: number): Promise<number[]> {
+  const count = roles.filter(hasBroker).length + roles.filter(hasController).length;
+  if (first === undefined) return freePorts(runtime, count);
+  const ports = consecutivePorts(roles, first);
+  for (const port of ports) {
+    if (port > 0 && port < 65_536 && (await isFree(runtime, port))) continue;
+    throw new KtsError(`port ${port} is in use or invalid`, {
+      hint: `the cluster needs ${count} free ports, starting at --port`,
+    });
+  }
+  return ports;
+}
+
+/** Formats the nodes and writes their properties files. On failure nothing is left behind. */
+export function createNodes(
+  { runtime, env }: CommandContext,
+  nodes: readonly LocalNode[],
+  overrides: ReadonlyMap<string, string>,
+): void {
+  const { files } = runtime;
+  const newId = () => randomUuid((size) => runtime.random.bytes(size));
+  const voters = initialControllers(nodes, new Map(nodes.map(({ id }) => [id, newId()])));
+  const clusterId = newId();
+  const configs = new Map(nodes.map((node) => [node, propertiesOf(node, nodes, overrides)]));
+  for (const { data } of nodes) forgetUnusedFormat(files, data);
+  const newDirectories = nodes.map(({ data }) => data).filter((data) => files.statSync(data) === null);
+  try {
+    for (const [node, properties] of configs) {
+      const config = BrokerConfig.from(resolveProviders(properties, { env, files }));
+      const format = { ...NO_FORMAT_OPTIONS, clusterId, initialControllers: hasController(node.roles) ? voters : null };
+      formatDirectories(runtime, config, format, () => undefined);
+    }
+    // The properties files come last, because a directory counts as a node once it has one. They are private because
+    // --override values may be passwords.
+    for (const [{ file }, properties] of configs) writePrivateFile(files, file, propertiesText(properties));
+  } catch (error) {
+    // A partial cluster could never elect a leader, and would block the next attempt.
+    for (const { file } of nodes) files.removeSync(file);
+    for (const data of newDirectories) files.removeTreeSync(data);
+    throw error;
+  }
+}

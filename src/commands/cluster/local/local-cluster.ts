@@ -1,0 +1,144 @@
+/** `kts cluster start`, `stop` and `status` for a cluster whose nodes all run on this machine. */
+import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import type { CommandContext } from '../../../console/command.ts';
+import { usageError } from '../../../console/command-error.ts';
+import { parsePairs } from '../../../console/files/properties-file.ts';
+import type { ParsedOptions } from '../../../console/parser/parsed-options.ts';
+import { startProgress } from '../../../console/progress.ts';
+import { pause } from '../../../runtime/deadline.ts';
+import { directoryOf, rolesOf, selectedNodes, timeoutMsOf } from '../arguments.ts';
+import { type LocalNode, type NodeRoles, planNodes, readNodes, wouldBeSame } from '../layout.ts';
+import { type ClusterStatus, clusterStatus, isReady } from '../status.ts';
+import { logOf, runningNodes, type StoppedNode, startNode, stopNodes } from './node-processes.ts';
+import { removeLock, whileLocked } from './start-lock.ts';
+
+const POLL_MS = 50;
+
+function namesOf(nodes: readonly LocalNode[]): string {
+  return nodes.map(({ id }) => `node ${id}`).join(', ');
+}
+
+export class LocalCluster {
+  readonly directory: string;
+  readonly #context: CommandContext;
+  readonly #options: ParsedOptions;
+
+  constructor(context: CommandContext, options: ParsedOptions) {
+    this.directory = directoryOf(context, options);
+    this.#context = context;
+    this.#options = options;
+  }
+
+  /** The nodes in the directory. Empty if the cluster has not been created. */
+  get nodes(): LocalNode[] {
+    return readNodes(this.#context.runtime.files, this.directory);
+  }
+
+  requireNodes(): LocalNode[] {
+    const { nodes } = this;
+    if (nodes.length > 0) return nodes;
+    throw new KtsError(`there is no cluster in ${this.directory}`, {
+      hint: 'create one with kts cluster start, or choose another directory with --dir',
+      exitCode: EXIT.notFound,
+    });
+  }
+
+  status(): Promise<ClusterStatus> {
+    return clusterStatus(this.#context.runtime, this.requireNodes());
+  }
+
+  /** Creates the cluster if needed, starts the selected nodes that are not running, and waits until they are ready. */
+  async start(): Promise<ClusterStatus> {
+    const context = this.#context;
+    const timeoutMs = timeoutMsOf(this.#options);
+    const roles = rolesOf(this.#options);
+    const selected = await whileLocked(context.runtime, { directory: this.directory, timeoutMs }, async () => {
+      const nodes = selectedNodes(this.#options, await this.#ensureNodes(roles));
+      const running = runningNodes(nodes);
+      for (const node of nodes) if (!running.has(node.id)) startNode(node, context.env);
+      return nodes;
+    });
+    const spinner = startProgress(context, () => `starting ${namesOf(selected)}`);
+    try {
+      return await this.#waitUntilReady(selected, timeoutMs);
+    } finally {
+      spinner.stop();
+    }
+  }
+
+  async stop(): Promise<readonly StoppedNode[]> {
+    const { runtime } = this.#context;
+    const options = this.#options;
+    const nodes = this.requireNodes();
+    const selected = selectedNodes(options, nodes);
+    if (options.has('remove') && selected.length < nodes.length) {
+      throw usageError('--remove deletes the whole cluster', 'omit --node-id');
+    }
+    const settings = { runtime, timeoutMs: timeoutMsOf(options), isKill: options.has('kill') };
+    const spinner = startProgress(this.#context, () => `stopping ${namesOf(selected)}`);
+    try {
+      const stopped = await stopNodes(selected, settings);
+      if (options.has('remove')) {
+        for (const { home } of nodes) await runtime.files.removeTree(home);
+        removeLock(runtime, this.directory);
+      }
+      return stopped;
+    } finally {
+      spinner.stop();
+    }
+  }
+
+  async #waitUntilReady(selected: readonly LocalNode[], timeoutMs: number): Promise<ClusterStatus> {
+    const { runtime } = this.#context;
+    const { nodes } = this;
+    const ids = new Set(selected.map(({ id }) => id));
+    const deadline = runtime.clock.monotonicMs() + timeoutMs;
+    for (;;) {
+      const status = await clusterStatus(runtime, nodes);
+      if (isReady(status, ids)) return status;
+      const running = runningNodes(selected);
+      const exited = selected.find(({ id }) => !running.has(id));
+      if (exited !== undefined) {
+        throw new KtsError(`node ${exited.id} exited during startup`, { hint: `see ${logOf(exited)}` });
+      }
+      if (runtime.clock.monotonicMs() > deadline) {
+        const late = status.nodes.filter(({ node, state }) => ids.has(node.id) && state !== 'ready');
+        const states = late.map(({ node, state }) => `node ${node.id} is ${state}`).join(', ');
+        throw new KtsError(`timed out waiting for the cluster: ${states}`, {
+          hint: `startup continues in the background; check kts cluster status and ${logOf(late[0]?.node as LocalNode)}`,
+          exitCode: EXIT.partial,
+        });
+      }
+      await pause(runtime, POLL_MS);
+    }
+  }
+
+  /** Returns the existing nodes, or creates the cluster that the options describe. */
+  async #ensureNodes(roles: readonly NodeRoles[]): Promise<readonly LocalNode[]> {
+    const options = this.#options;
+    const { runtime } = this.#context;
+    const requested = { port: options.integer('port'), overrides: parsePairs(options.values('override')) };
+    if (this.nodes.length === 0) {
+      const { claimPorts, createNodes } = await import('./create-nodes.ts');
+      const ports = await claimPorts(runtime, roles, requested.port);
+      const planned = planNodes(this.directory, roles, () => ports.shift() as number);
+      // Reject an unknown --node-id before anything is written.
+      selectedNodes(options, planned);
+      // A concurrent start may have created the cluster while the ports were being tested.
+      if (this.nodes.length === 0) {
+        createNodes(this.#context, planned, requested.overrides);
+        return planned;
+      }
+    }
+    // Repeating the command that created the cluster is allowed, because scripts and people do that.
+    const { nodes } = this;
+    const existingRoles = nodes.map((node) => node.roles).join();
+    const hasRoleOptions = ['nodes', 'controllers', 'roles'].some((name) => options.has(name));
+    if ((!hasRoleOptions || existingRoles === roles.join()) && wouldBeSame(runtime.files, nodes, requested))
+      return nodes;
+    throw new KtsError(`a cluster with different options (${existingRoles}) already exists in ${this.directory}`, {
+      hint: 'omit the options to start it, use another --dir, or delete it with kts cluster stop --remove',
+      exitCode: EXIT.refused,
+    });
+  }
+}

@@ -1,0 +1,48 @@
+/** Routes the subcommands that manage nodes to the local cluster, or to the hosts of a cluster file. */
+import type { CommandContext } from '../../console/command.ts';
+import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import type { Shown } from '../../console/show/shown.ts';
+import { rolesOf } from './arguments.ts';
+import { localFleet, meantFleet } from './fleet/select-cluster.ts';
+import { LocalCluster } from './local/local-cluster.ts';
+import { showStatus, statusText } from './status.ts';
+
+export interface ClusterResult {
+  readonly exitCode?: number;
+  /** Text output, printed in this order when the subcommand has finished. */
+  readonly lines?: readonly string[];
+  readonly text?: string;
+  /** A remark for standard error that accompanies the text output. */
+  readonly notice?: string;
+  /** The result for --output. */
+  readonly shown: Shown;
+}
+
+/** On a local cluster these subcommands need no shell. The others run the same scripts as on remote hosts. */
+const LOCAL_SUBCOMMANDS = new Set(['start', 'stop', 'status']);
+
+async function runLocally(cluster: LocalCluster, subcommand: string): Promise<ClusterResult> {
+  if (subcommand === 'stop') {
+    const stopped = await cluster.stop();
+    return {
+      lines: stopped.map(({ id, wasKilled }) => `node ${id} ${wasKilled ? 'was killed' : 'has stopped'}`),
+      ...(stopped.length === 0 ? { notice: 'nothing was running' } : {}),
+      shown: { data: stopped, sheets: [] },
+    };
+  }
+  const status = await (subcommand === 'start' ? cluster.start() : cluster.status());
+  return { text: statusText(status), shown: showStatus(status) };
+}
+
+export async function runNodeCommand(context: CommandContext, options: ParsedOptions): Promise<ClusterResult> {
+  const subcommand = options.subcommand ?? '';
+  if (subcommand === 'init') {
+    const { initFleet } = await import('./fleet/init-command.ts');
+    return initFleet(context, options, options.has('roles') ? rolesOf(options) : undefined);
+  }
+  const local = new LocalCluster(context, options);
+  const fleet = meantFleet(context, options, local);
+  if (fleet === undefined && LOCAL_SUBCOMMANDS.has(subcommand)) return runLocally(local, subcommand);
+  const { FleetCommand } = await import('./fleet/fleet-command.ts');
+  return new FleetCommand(context, options, fleet ?? localFleet(local.requireNodes())).run();
+}
