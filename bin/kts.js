@@ -45,6 +45,19 @@ function inWidth(text) {
     .join('');
 }
 
+var MAX_MESSAGE_LENGTH = 2000;
+
+/** A message may quote user input. Shortens it if it is huge, and escapes its control characters on a terminal. */
+function sanitize(text) {
+  var omitted = text.length - MAX_MESSAGE_LENGTH;
+  var half = MAX_MESSAGE_LENGTH / 2;
+  var short = omitted > 0 ? text.slice(0, half) + ' [' + omitted + ' characters omitted] ' + text.slice(-half) : text;
+  if (!process.stderr.isTTY) return short;
+  return short.replace(/[\u0000-\u0008\u000b-\u001f\u007f-\u009f]/g, function (character) {
+    return '\\x' + ('0' + character.charCodeAt(0).toString(16)).slice(-2);
+  });
+}
+
 function printLine(text) {
   var name = hasColour() ? '\x1b[31mkts:\x1b[39m ' : 'kts: ';
   process.stderr.write(name + inWidth(text) + '\n');
@@ -146,9 +159,9 @@ function exitCodeOf(error) {
 function printError(error) {
   if (process.env.KTS_STACK && error && error.stack) return process.stderr.write(error.stack + '\n');
   var message = error && error.message ? error.message : String(error);
-  printLine(message.replace(/\s*\n\s*/g, ' '));
+  printLine(sanitize(message).replace(/\s*\n\s*/g, ' '));
   if (!error || !error.hint) return;
-  var hint = inWidth(error.hint);
+  var hint = inWidth(sanitize(error.hint));
   process.stderr.write(INDENT + (hasColour() ? '\x1b[2m' + hint + '\x1b[22m' : hint) + '\n');
 }
 

@@ -3,6 +3,7 @@
  * server.log can read it. Engine code receives a Logger; it never prints.
  */
 import { type LogLevel, LogLevels } from './log-levels.ts';
+import { escapeControl } from './printable.ts';
 
 export interface Logger {
   /** The levels of this logger and all related ones; absent where nothing is logged. */
@@ -16,6 +17,13 @@ export interface Logger {
 }
 
 const RANK: Record<LogLevel, number> = { TRACE: 0, DEBUG: 1, INFO: 2, WARN: 3, ERROR: 4, FATAL: 5 };
+
+/** Control characters other than the tab, and Unicode's line separators. With these, a client could forge log lines. */
+const UNSAFE = /[\u0000-\u0008\u000a-\u001f\u007f-\u009f\u2028\u2029]/g;
+
+function escapeUnsafe(character: string): string {
+  return character > '\u00ff' ? `\\u${character.charCodeAt(0).toString(16)}` : escapeControl(character);
+}
 
 export interface LoggerOptions {
   readonly name: string;
@@ -49,7 +57,9 @@ export function createLogger(options: LoggerOptions): Logger {
   levels.register(options.name);
   const put = (level: LogLevel, message: string): void => {
     if (RANK[level] < RANK[levels.levelOf(options.name)]) return;
-    options.write(`[${logTimestamp(options.nowMs())}] ${level} ${message} (${options.name})\n`);
+    options.write(
+      `[${logTimestamp(options.nowMs())}] ${level} ${message.replace(UNSAFE, escapeUnsafe)} (${options.name})\n`,
+    );
     if (RANK[level] >= RANK.WARN) options.flush?.();
   };
   return {

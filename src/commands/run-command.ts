@@ -13,6 +13,7 @@ import { parseJoptsimple } from '../console/parser/joptsimple.ts';
 import type { TranslatedArguments } from '../console/parser/legacy-options.ts';
 import { OptionError } from '../console/parser/option-error.ts';
 import type { ParsedOptions } from '../console/parser/parsed-options.ts';
+import { withTerminalEscaping } from '../console/terminal-output.ts';
 
 /** The exit code that a shell reports for a closed pipe: 128 + SIGPIPE. */
 const STRICT_PIPE_EXIT = 141;
@@ -64,7 +65,7 @@ function withoutKtsOptions(table: ToolTable): ToolTable {
   const subcommands = table.subcommands
     .filter((command) => command.ktsOnly !== true)
     .map((command) => ({ ...command, options: command.options.filter((row) => row.ktsOnly !== true) }));
-  return { ...table, subcommands };
+  return { ...table, options: table.options.filter((row) => row.ktsOnly !== true), subcommands };
 }
 
 function withExitCode(error: CommandError, exitCode: number | undefined): CommandError {
@@ -135,6 +136,14 @@ async function runParsed(CommandOf: CommandClass, typed: readonly string[], cont
     return 0;
   }
   if (beside !== undefined && (await beside(context, options)) === 'done') return 0;
+  return runWithOptions(CommandOf, options, { ...context, options });
+}
+
+async function runWithOptions(
+  CommandOf: CommandClass,
+  options: ParsedOptions,
+  context: CommandContext,
+): Promise<number> {
   const isShown = CommandOf.isReadOnly || options.has('output') || options.has('watch') || context.output.outIsTerminal;
   if (context.mode === 'default' && isShown) {
     const { runShown } = await import('../console/show/run-shown.ts');
@@ -188,8 +197,9 @@ export async function runCommand(
 ): Promise<number> {
   try {
     if (context.mode === 'strict') return await runParsed(CommandOf, argv, context);
+    const output = withTerminalEscaping(context.output);
     const { promise: givenUp, reject: giveUp } = Promise.withResolvers<never>();
-    return await Promise.race([runParsed(CommandOf, argv, { ...context, giveUp }), givenUp]);
+    return await Promise.race([runParsed(CommandOf, argv, { ...context, output, giveUp }), givenUp]);
   } catch (error) {
     if (isClosedPipe(error)) return context.mode === 'strict' ? STRICT_PIPE_EXIT : EXIT.ok;
     const { toCommandError } = await import('../console/errors/to-command-error.ts');

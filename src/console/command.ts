@@ -40,6 +40,8 @@ export interface CommandContext {
   readonly giveUp?: (error: Error) => void;
   /** The node in this container, for commands without an address; undefined outside of the image. */
   readonly localNode?: { readonly address: string; readonly isController: boolean };
+  /** The parsed options of the running command, which select the profile and the cluster. Set by the runner. */
+  readonly options?: ParsedOptions;
   /** The terminal; opened only when something is drawn. */
   readonly terminal?: Terminal;
   /** What a command that --watch repeats keeps from one run to the next. */

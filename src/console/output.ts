@@ -9,6 +9,11 @@ import { PipeReaders } from '../runtime/terminal/pipe-readers.ts';
 export interface Output {
   /** Prints data, without adding a line break. */
   out(text: string): void;
+  /**
+   * Like `out`, for text that contains its own colours and cursor movements and whose data is already escaped. Absent
+   * where `out` escapes nothing. Call it through `draw()`.
+   */
+  draw?(text: string): void;
   /** Prints a message for people. */
   err(text: string): void;
   /** Writes binary data at once, after the collected text. */
@@ -24,9 +29,17 @@ export interface Output {
   readonly descriptor?: number;
 }
 
+/** Prints a table, a help page or a screen without escaping its control sequences. */
+export function draw(output: Output, text: string): void {
+  if (output.draw === undefined) output.out(text);
+  else output.draw(text);
+}
+
+export const CLEAR_LINE = '\r\x1b[K';
+
 /** Overwrites a prompt or a spinner that may stand in the line on stderr. */
 export function lineStart({ errIsTerminal }: Pick<Output, 'errIsTerminal'>): string {
-  return errIsTerminal ? '\r\x1b[K' : '';
+  return errIsTerminal ? CLEAR_LINE : '';
 }
 
 /** A closed pipe leads to this error of a write. */

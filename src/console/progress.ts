@@ -2,6 +2,7 @@
  * Shows the progress of long work on stderr, only on a terminal and in default mode. The spinner (ora) is loaded only
  * after a moment, so that short commands do not pay for it.
  */
+import { printable } from '../base/printable.ts';
 import type { CommandContext } from './command.ts';
 
 const PATIENCE_MS = 400;
@@ -28,7 +29,7 @@ class Spinner implements Progress {
 
   constructor(context: CommandContext, text: () => string) {
     this.#context = context;
-    this.#text = text;
+    this.#text = () => printable(text());
     this.#timer = context.runtime.timers.after(PATIENCE_MS, () => void this.#start(), { unref: true });
   }
 

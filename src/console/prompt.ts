@@ -3,6 +3,10 @@ import type { CommandContext } from './command.ts';
 
 const LINE_BYTES = 4096;
 
+export function canPrompt(context: CommandContext): boolean {
+  return context.output.errIsTerminal && context.input().isTerminal;
+}
+
 /** Undefined when the input ends. A terminal delivers one line at a time, so that no later input is lost. */
 export async function readLine(context: CommandContext): Promise<string | undefined> {
   const input = context.input();

@@ -132,6 +132,13 @@ async function findLocalNode(
   return { localNode: nodeAddress(env, nodeRuntime.files) };
 }
 
+/** Accepts `kts --profile NAME COMMAND …` by moving the option to the other options of the command. */
+function withProfileAfterCommand(argv: readonly string[]): readonly string[] {
+  const length = argv[0] === '--profile' ? 2 : argv[0]?.startsWith('--profile=') ? 1 : 0;
+  const [command, ...rest] = argv.slice(length);
+  return length === 0 || command === undefined ? argv : [command, ...argv.slice(0, length), ...rest];
+}
+
 /** The exit code; rejects with what the executable prints as one line of cause and one of way out. */
 export async function start(argv: readonly string[], io: StartIo): Promise<number> {
   let input: Input | undefined;
@@ -152,7 +159,7 @@ export async function start(argv: readonly string[], io: StartIo): Promise<numbe
     const { redactArgv } = await import('../console/redact-argv.ts');
     redactArgv(argv);
   }
-  const [typed, ...behind] = argv;
+  const [typed, ...behind] = withProfileAfterCommand(argv);
   const ended = await foreignCommand(typed, behind, io.env);
   if (ended !== undefined) return ended;
   const [word, ...more] = typed?.includes('.') ? await wordsOfClass(typed, behind) : [typed];

@@ -71,7 +71,8 @@ export interface Files {
   statSync(path: string): FileStat | null;
   /** The names in a directory, unsorted. An absent directory throws ENOENT. */
   listSync(directory: string): string[];
-  readFileSync(path: string): Buffer;
+  /** `maxBytes` bounds the read from a pipe or a device, whose size is not known in advance. */
+  readFileSync(path: string, maxBytes?: number): Buffer;
   writeFileSync(path: string, content: Uint8Array | string): void;
   /** Writes `path.tmp`, syncs it, renames it over `path` and syncs the directory: all or nothing. */
   replaceFileSync(path: string, content: Uint8Array | string): void;

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { candidates } from '../../src/commands/completion/candidates.ts';
 import { topicsTable } from '../../src/commands/topics/options.ts';
-import { Command, type CommandContext } from '../../src/console/command.ts';
+import { Command } from '../../src/console/command.ts';
 import { ParsedOptions } from '../../src/console/parser/parsed-options.ts';
 import { watch } from '../../src/console/show/watch.ts';
 import { type Broker, startBroker } from '../../src/entry/broker.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
-import { MemoryOutput, runTool, type ToolOptions } from '../support/run-tool.ts';
+import { commandContext, runTool, type ToolOptions } from '../support/run-tool.ts';
 
 const TERMINAL = { columns: 100, rows: 30 };
 
@@ -297,13 +297,7 @@ describe('--watch', () => {
       run = () => new Promise<void>(() => undefined);
       render(): void {}
     }
-    const context = {
-      output: new MemoryOutput({}),
-      onStop: (stop: (why: 'SIGTERM') => void) => {
-        setImmediate(stop, 'SIGTERM');
-        return () => undefined;
-      },
-    } as unknown as CommandContext;
+    const context = commandContext({ onStart: (stop) => setImmediate(stop, 'SIGTERM') });
     expect(await watch(Unanswered, new ParsedOptions([], new Map(), []), context, 'text')).toBe(143);
   });
 

@@ -6,7 +6,7 @@ import type { CommandContext, StopReason } from '../../src/console/command.ts';
 import type { Input } from '../../src/console/input.ts';
 import type { Output } from '../../src/console/output.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
-import type { Runtime, TimerHandle } from '../../src/runtime/runtime.ts';
+import type { Files, Runtime, TimerHandle } from '../../src/runtime/runtime.ts';
 
 export class MemoryOutput implements Output {
   readonly outIsTerminal: boolean;
@@ -37,6 +37,11 @@ export class MemoryOutput implements Output {
     const piece = Buffer.from(data.subarray(start, end));
     this.chunks.push(piece);
     this.#onOutput?.(piece.toString());
+  }
+
+  /** Everything that was written to stdout. */
+  get text(): string {
+    return Buffer.concat(this.chunks).toString();
   }
 
   flush(): void {}
@@ -90,7 +95,7 @@ export interface ToolOptions {
   readonly stdin?: Buffer | string;
   /** The input ends only when the command is asked to stop. */
   readonly isInputOpen?: boolean;
-  readonly env?: Readonly<Record<string, string>>;
+  readonly env?: NodeJS.ProcessEnv;
   /** Both outputs and the input are a terminal of this size. */
   readonly terminal?: { readonly columns: number; readonly rows: number; readonly colour?: boolean };
   /** In the place of this machine's own. */
@@ -132,27 +137,65 @@ export function withoutDelays(errors: string): string {
   return rest === errors ? errors : rest.replace(/^.* (?:works|is established) again\.?\n/gm, '');
 }
 
-export async function runTool(argv: readonly string[], options: ToolOptions = {}): Promise<ToolRun> {
-  const [name = '', ...words] = argv;
-  const output = new MemoryOutput(options);
+export interface ContextOptions extends Omit<ToolOptions, 'runtime'> {
+  /** Replaces parts of the real runtime. */
+  readonly runtime?: Partial<Runtime>;
+  /** Replaces the input that `stdin` describes. */
+  readonly input?: Input;
+  readonly output?: MemoryOutput;
+  /** Files in memory by path, in place of the disk. */
+  readonly files?: Readonly<Record<string, string | Buffer>>;
+  readonly options?: CommandContext['options'];
+  readonly memory?: CommandContext['memory'];
+}
+
+export interface TestContext extends CommandContext {
+  readonly output: MemoryOutput;
+}
+
+function memoryFiles(contents: Readonly<Record<string, string | Buffer>>): Files {
+  const files: Pick<Files, 'statSync' | 'readFileSync'> = {
+    statSync: (path) =>
+      path in contents ? { size: contents[path]?.length ?? 0, modifiedMs: 0, isDirectory: false } : null,
+    readFileSync: (path) => {
+      const text = contents[path];
+      if (text === undefined) throw Object.assign(new Error(`no such file: ${path}`), { code: 'ENOENT' });
+      return Buffer.from(text);
+    },
+  };
+  return files as Files;
+}
+
+/** Builds a complete command context in default mode, with an empty environment and its input and output in memory. */
+export function commandContext(options: ContextOptions = {}): TestContext {
   const stops = new Set<(why: StopReason) => void>();
-  const { terminal } = options;
-  const input = new MemoryInput(Buffer.from(options.stdin ?? ''), terminal !== undefined, options.isInputOpen ?? false);
-  const context: CommandContext = {
+  const { terminal, files } = options;
+  const input =
+    options.input ??
+    new MemoryInput(Buffer.from(options.stdin ?? ''), terminal !== undefined, options.isInputOpen ?? false);
+  options.onStart?.((why) => {
+    for (const stop of stops) stop(why);
+  });
+  return {
     mode: options.mode ?? 'default',
     env: options.env ?? {},
-    output,
-    runtime: options.runtime ?? PATIENT,
+    output: options.output ?? new MemoryOutput({ terminal, onOutput: options.onOutput }),
+    runtime: { ...PATIENT, ...options.runtime, ...(files && { files: memoryFiles(files) }) },
     input: () => input,
-    ...(terminal === undefined ? {} : { terminal: { ...terminal, onResize: () => () => undefined } }),
+    terminal: terminal && { ...terminal, onResize: () => () => undefined },
     onStop: (stop) => {
       stops.add(stop);
       return () => stops.delete(stop);
     },
+    options: options.options,
+    memory: options.memory,
   };
-  options.onStart?.((why) => {
-    for (const stop of stops) stop(why);
-  });
+}
+
+export async function runTool(argv: readonly string[], options: ToolOptions = {}): Promise<ToolRun> {
+  const [name = '', ...words] = argv;
+  const context = commandContext(options);
+  const { output } = context;
   const load = COMMANDS[name];
   if (load === undefined) throw new TypeError(`there is no command ${name}`);
   let exitCode: number;

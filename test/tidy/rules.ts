@@ -85,7 +85,6 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'jose/jws/compact/verify': ['security'],
   chalk: ['console', 'commands'],
   ora: ['console', 'commands'],
-  'cli-table3': ['console', 'commands'],
 };
 
 /** Node's modules without a door to the outside; every other one belongs to src/runtime. */
@@ -189,7 +188,7 @@ export const WIDE_CLASSES: Readonly<Record<string, number>> = {
 
 /** What `start` loads before it knows the command must stay small: none of these on its static imports. */
 export const NOT_AT_START: readonly RegExp[] = [
-  /^(?:@oclif\/core.*|@peculiar\/.*|chalk|ora|cli-table3)$/,
+  /^(?:@oclif\/core.*|@peculiar\/.*|chalk|ora)$/,
   /^node:(?:crypto|zlib|sqlite|child_process|worker_threads|tls|http|https)$/,
   /^src\/(?:client|network|protocol\/messages|storage|server|broker|controller|zookeeper)\//,
 ];

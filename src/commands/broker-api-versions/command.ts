@@ -4,7 +4,8 @@ import { UnreachableError } from '../../client/unreachable-error.ts';
 import { apiLines, shownApis } from '../../console/cluster/api-listing.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
-import { bootstrapOf, connectAdmin } from '../../console/connection/connect.ts';
+import { connectAdmin } from '../../console/connection/connect.ts';
+import { bootstrapOf } from '../../console/connection/target.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { brokerApiVersionsTable } from './options.ts';
@@ -16,7 +17,7 @@ export default class BrokerApiVersions extends Command<readonly BrokerApis[]> {
 
   async run(): Promise<readonly BrokerApis[]> {
     const { context, options } = this;
-    const bootstrap = bootstrapOf(context, options, MISSING);
+    const bootstrap = await bootstrapOf(context, options, MISSING);
     const cluster = await connectAdmin(context, options, MISSING);
     try {
       return await brokerApis(cluster);

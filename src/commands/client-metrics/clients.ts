@@ -5,11 +5,11 @@
 import type { AdminClient } from '../../admin/admin-client.ts';
 import { type PushingClient, pushedMetrics } from '../../admin/pushed-metrics.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { printable } from '../../base/printable.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { fitTable } from '../../console/show/fit-table.ts';
 import { countText, spanText } from '../../console/show/quantity.ts';
 import type { Cell, Column, Mark, Sheet, Shown } from '../../console/show/shown.ts';
-import { printable } from '../../console/show/width.ts';
 import type { MetricPoint } from '../../protocol/otlp/reader.ts';
 
 const KAFKA = 'org.apache.kafka.';

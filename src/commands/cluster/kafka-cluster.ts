@@ -10,8 +10,9 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { apiLines, shownApis } from '../../console/cluster/api-listing.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connection/connect.ts';
+import { checkProperties, connect } from '../../console/connection/connect.ts';
 import { activeController } from '../../console/connection/connect-either.ts';
+import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { addressText } from '../../network/address.ts';
@@ -44,7 +45,7 @@ function configFile(context: CommandContext, options: ParsedOptions): string | u
 async function open(context: CommandContext, options: ParsedOptions): Promise<Asked> {
   const file = configFile(context, options);
   const controllers = options.value('bootstrap-controller');
-  const bootstrap = controllers ?? bootstrapOf(context, options, '--bootstrap-server must be specified');
+  const bootstrap = controllers ?? (await bootstrapOf(context, options, '--bootstrap-server must be specified'));
   const checked = await checkProperties(context, 'admin', await clientProperties(context, file));
   const cluster = connect(context, { bootstrap, clientId: 'adminclient-1', checked });
   return { cluster, endpointType: controllers === undefined ? BROKERS : CONTROLLERS };

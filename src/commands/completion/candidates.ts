@@ -5,13 +5,15 @@
  */
 
 import { ENTITY_TYPES, type EntityType } from '../../admin/config-entities.ts';
+import { printable } from '../../base/printable.ts';
 import { listGroups } from '../../client/admin/groups.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { CommandContext } from '../../console/command.ts';
-import { defaultBootstrap, readProfiles } from '../../console/connection/profiles.ts';
+import { readProfiles } from '../../console/connection/profiles.ts';
+import { bootstrapOf } from '../../console/connection/target.ts';
 import type { OptionRow, ToolTable } from '../../console/options/table.ts';
-import { plainName } from '../../console/parser/parsed-options.ts';
+import { ParsedOptions, plainName } from '../../console/parser/parsed-options.ts';
 import { ALL_TABLES, tableOf } from '../all-options.ts';
 
 const PATIENCE_MS = 800;
@@ -88,20 +90,33 @@ function optionCandidates(situation: Situation): Candidate[] {
   return open.map((row) => ({ word: row.names[0] as string, what: row.help }));
 }
 
-function bootstrapIn({ context, before }: Situation): string {
-  const at = before.lastIndexOf('--bootstrap-server');
-  return (at >= 0 ? before[at + 1] : undefined) ?? defaultBootstrap(context) ?? 'localhost:9092';
+/** Returns the servers that the command would connect to with the arguments typed so far. */
+function bootstrapIn(situation: Situation): Promise<string> {
+  const { context, before } = situation;
+  const given = new Map<string, string[]>();
+  for (const name of ['bootstrap-server', 'profile', 'command-config']) {
+    const at = before.lastIndexOf(`--${name}`);
+    if (at >= 0) given.set(name, before.slice(at + 1, at + 2));
+  }
+  const options = new ParsedOptions(rowsOf(situation), given, []);
+  return bootstrapOf({ ...context, mode: 'default', options }, options, '');
+}
+
+function profileNames({ context }: Situation): Candidate[] {
+  return Object.keys(readProfiles(context)?.profiles ?? {}).map((word) => ({ word, what: '' }));
 }
 
 async function ask(
   situation: Situation,
   question: (cluster: ClusterClient) => Promise<string[]>,
 ): Promise<Candidate[]> {
+  const bootstrapServers = await bootstrapIn(situation).catch(() => undefined);
+  if (bootstrapServers === undefined) return [];
   const cluster = new ClusterClient({
     runtime: situation.context.runtime,
     settings: {
       clientId: 'completion',
-      bootstrapServers: bootstrapIn(situation),
+      bootstrapServers,
       bootstrapPatienceMs: PATIENCE_MS,
       apiTimeoutMs: PATIENCE_MS,
       requestTimeoutMs: PATIENCE_MS,
@@ -109,7 +124,11 @@ async function ask(
     },
   });
   try {
-    return (await question(cluster)).sort().map((word) => ({ word, what: '' }));
+    // The shell displays candidates itself and reads one per line, so names with control characters are left out.
+    return (await question(cluster))
+      .filter((name) => printable(name) === name)
+      .sort()
+      .map((word) => ({ word, what: '' }));
   } catch {
     // Without a broker there are no names. An error message would disturb typing.
     return [];
@@ -169,6 +188,7 @@ async function valueCandidates(situation: Situation, row: OptionRow): Promise<Ca
   const name = plainName(row.names[0] as string);
   // A new topic must have another name than the existing ones.
   if (OF_TOPICS.has(name)) return situation.before.includes('--create') ? [] : topicNames(situation);
+  if (name === 'profile' || name === 'to-profile') return profileNames(situation);
   if (name === 'group') return groupNames(situation);
   if (name === 'add-config') return configKeys(situation, '=');
   if (name === 'delete-config' && situation.table.name === 'configs') return configKeys(situation, '');
@@ -178,14 +198,12 @@ async function valueCandidates(situation: Situation, row: OptionRow): Promise<Ca
 }
 
 async function wordCandidates(situation: Situation): Promise<Candidate[]> {
-  const { table, before, context } = situation;
+  const { table, before } = situation;
   const words = before.filter((word, i) => !word.startsWith('-') && !optionOf(rowsOf(situation), before[i - 1] ?? ''));
   if (table.subcommands.length > 0 && words.length === 0) {
     return subcommandCandidates(table);
   }
-  if (table.name === 'profile' && words.length === 1) {
-    return Object.keys(readProfiles(context)?.profiles ?? {}).map((word) => ({ word, what: '' }));
-  }
+  if (table.name === 'profile' && words.length === 1) return profileNames(situation);
   // Several topics may follow each other, for grep behind the pattern.
   if (table.word?.name.endsWith('TOPIC…'))
     return words.length < table.word.name.split(' ').length - 1 ? [] : topicNames(situation);

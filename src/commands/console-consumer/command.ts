@@ -6,7 +6,8 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import { Command, STOP_MS, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, withException } from '../../console/command-error.ts';
-import { bootstrapOf, connect } from '../../console/connection/connect.ts';
+import { connect } from '../../console/connection/connect.ts';
+import { bootstrapOf } from '../../console/connection/target.ts';
 import { BulkOutput } from '../../console/consumer/bulk-output.ts';
 import { consumeTo } from '../../console/consumer/consume.ts';
 import { consumerOptionNames, planConsumer } from '../../console/consumer/consumer-settings.ts';
@@ -49,7 +50,7 @@ export default class ConsoleConsumer extends Command<void> {
 
   async run(): Promise<void> {
     const { context, options } = this;
-    const bootstrap = bootstrapOf(context, options, 'Missing required argument "[bootstrap-server]"');
+    const bootstrap = await bootstrapOf(context, options, 'Missing required argument "[bootstrap-server]"');
     const plan = await planConsume(context, options);
     const names = consumerOptionNames(context, options);
     const { checked, settings } = await planConsumer(context, options, names);

@@ -7,8 +7,9 @@ import { Producer } from '../../client/producer/producer.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { Command, type StopReason, type StrictFailure } from '../../console/command.ts';
 import { CommandError, usageError, withException } from '../../console/command-error.ts';
-import { bootstrapOf, connect } from '../../console/connection/connect.ts';
+import { connect } from '../../console/connection/connect.ts';
 import { defaultTopic } from '../../console/connection/profiles.ts';
+import { bootstrapOf } from '../../console/connection/target.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
 import { parsePairs, readPropertiesFile } from '../../console/files/properties-file.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
@@ -45,7 +46,7 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
       );
     }
     const names = producerOptionNames(context, options);
-    const bootstrap = bootstrapOf(context, options, 'Error while validating the bootstrap address');
+    const bootstrap = await bootstrapOf(context, options, 'Error while validating the bootstrap address');
     const plan = await planProducer(context, options, names);
     const parser = await this.#parser(names.reader);
     let delivery: Delivery | undefined;

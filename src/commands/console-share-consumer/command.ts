@@ -4,8 +4,9 @@ import type { AcknowledgeType } from '../../client/share-consumer/acknowledgemen
 import { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
 import { Command, STOP_MS, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError, withException } from '../../console/command-error.ts';
-import { bootstrapOf, connect } from '../../console/connection/connect.ts';
+import { connect } from '../../console/connection/connect.ts';
 import { defaultTopic } from '../../console/connection/profiles.ts';
+import { bootstrapOf } from '../../console/connection/target.ts';
 import { BulkOutput } from '../../console/consumer/bulk-output.ts';
 import { groupOf } from '../../console/consumer/consumer-settings.ts';
 import { makeFormatter } from '../../console/consumer/formatter.ts';
@@ -38,7 +39,7 @@ export default class ConsoleShareConsumer extends Command {
 
   async run(): Promise<void> {
     const { context, options } = this;
-    const bootstrap = bootstrapOf(context, options, 'Missing required argument "[bootstrap-server]"');
+    const bootstrap = await bootstrapOf(context, options, 'Missing required argument "[bootstrap-server]"');
     const word = this.strict ? undefined : (singleArgument(options, options.has('topic')) ?? defaultTopic(context));
     const topic = options.value('topic') ?? word;
     if (topic === undefined) {

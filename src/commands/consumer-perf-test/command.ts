@@ -3,8 +3,9 @@ import { Consumer } from '../../client/consumer/consumer.ts';
 import type { ConsumerSettings } from '../../client/consumer/settings.ts';
 import type { StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError, withException } from '../../console/command-error.ts';
-import { bootstrapOf, checkProperties, connect } from '../../console/connection/connect.ts';
+import { checkProperties, connect } from '../../console/connection/connect.ts';
 import { defaultTopic } from '../../console/connection/profiles.ts';
+import { bootstrapOf } from '../../console/connection/target.ts';
 import { failureText } from '../../console/errors/java-exceptions.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { clientCounters } from '../../console/perf/client-counters.ts';
@@ -44,7 +45,7 @@ export default class ConsumerPerfTest extends MeasuringCommand<Read> {
 
   async run(): Promise<Read> {
     const { context, options } = this;
-    const bootstrap = bootstrapOf(context, options, 'Missing required argument "[bootstrap-server]"');
+    const bootstrap = await bootstrapOf(context, options, 'Missing required argument "[bootstrap-server]"');
     const wanted = wantedRecords(context, options);
     const topics = this.#topics();
     const properties = await perfProperties(context, options, 'consumer');

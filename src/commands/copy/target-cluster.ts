@@ -1,13 +1,12 @@
 /** The second cluster of a command that works between two: from --to-bootstrap-server, --to-command-config, --to-profile. */
 
-import { EXIT } from '../../base/kts-error.ts';
-import { nearestWord } from '../../base/nearest.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { ProducerSettings } from '../../client/producer/settings.ts';
 import type { CommandContext } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
+import { usageError } from '../../console/command-error.ts';
 import { connect } from '../../console/connection/connect.ts';
-import { type Profile, readProfiles } from '../../console/connection/profiles.ts';
+import { profileNamed } from '../../console/connection/profiles.ts';
+import { profileProperties, profileServers } from '../../console/connection/target.ts';
 import { readPropertiesFile } from '../../console/files/properties-file.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { producerPlan } from '../../console/producer/producer-settings.ts';
@@ -22,29 +21,21 @@ export async function connectTarget(
   context: CommandContext,
   options: ParsedOptions,
 ): Promise<TargetCluster | undefined> {
-  const profile = profileOf(context, options.value('to-profile'));
-  const config = options.value('to-command-config') ?? profile?.clientConfig;
+  const name = options.value('to-profile');
+  const profile = name === undefined ? undefined : profileNamed(context, name);
+  const file = options.value('to-command-config');
+  const servers = options.value('to-bootstrap-server');
+  if (servers === undefined && file === undefined && profile === undefined) return undefined;
   const properties =
-    typeof config === 'string'
-      ? await readPropertiesFile(context, config)
-      : new Map(Object.entries(config ?? {}).map(([key, value]) => [key, String(value)]));
+    file === undefined && profile !== undefined
+      ? await profileProperties(context, profile, servers, '--to-command-config')
+      : file === undefined
+        ? new Map<string, string>()
+        : await readPropertiesFile(context, file);
   const bootstrap =
-    options.value('to-bootstrap-server') ?? profile?.bootstrapServer ?? properties.get('bootstrap.servers');
-  if (bootstrap === undefined && config === undefined && profile === undefined) return undefined;
+    servers ?? (profile && (await profileServers(context, profile))) ?? properties.get('bootstrap.servers');
   if (bootstrap === undefined) throw usageError('which brokers does the second topic have?', '--to-bootstrap-server');
   const { checked, settings } = await producerPlan(context, properties);
   const { batchBytes: _, ...others } = settings;
   return { cluster: connect(context, { bootstrap, clientId: 'kts-copy', checked }), settings: others };
-}
-
-function profileOf(context: CommandContext, name: string | undefined): Profile | undefined {
-  if (name === undefined) return undefined;
-  const profiles = readProfiles(context)?.profiles ?? {};
-  if (Object.hasOwn(profiles, name)) return profiles[name];
-  const near = nearestWord(name, Object.keys(profiles));
-  throw new CommandError(`there is no profile ${name}`, {
-    stage: 'run',
-    exitCode: EXIT.notFound,
-    hint: near === undefined ? 'kts profile list shows what there is' : `did you mean ${near}?`,
-  });
 }

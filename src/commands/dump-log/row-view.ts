@@ -1,5 +1,5 @@
 /** Shows batches, index entries and producers as rows. They are parsed from the `name: value` pairs of Kafka's tool. */
-import { csvCell } from '../../console/show/csv.ts';
+import { csvLine } from '../../console/show/csv.ts';
 import type { Cell, Format } from '../../console/show/shown.ts';
 import { drawTable, type TableOptions } from '../../console/show/table.ts';
 import { yamlText } from '../../console/show/yaml.ts';
@@ -44,7 +44,7 @@ export interface RowView {
 export function rowView(
   format: Exclude<Format, 'text'>,
   put: (text: string) => void,
-  options: Pick<TableOptions, 'paint' | 'columns'>,
+  options: Pick<TableOptions, 'paint' | 'columns'> & { readonly isRawCsv?: boolean },
 ): RowView {
   const flush = () => undefined;
   if (format === 'json') return { show: (row) => put(`${JSON.stringify(row)}\n`), flush };
@@ -57,7 +57,12 @@ export function rowView(
           names = Object.keys(row);
           put(`${names.join(',')}\n`);
         }
-        put(`${names.map((name) => csvCell(row[name] ?? null)).join(',')}\n`);
+        put(
+          csvLine(
+            names.map((name) => row[name] ?? null),
+            options.isRawCsv,
+          ),
+        );
       },
       flush,
     };

@@ -1,6 +1,8 @@
 /** Shows files in default mode: the records of logs and snapshots, and the entries of all other files as rows. */
+
 import type { CommandContext } from '../../console/command.ts';
 import { BulkOutput } from '../../console/consumer/bulk-output.ts';
+import { draw } from '../../console/output.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { paints } from '../../console/show/paint.ts';
 import type { Format } from '../../console/show/shown.ts';
@@ -29,8 +31,12 @@ export async function dumpShown(paths: readonly string[], dump: ShownDump): Prom
   return logs.length === 0 ? areSound : (await showRecords(logs, dump)) && areSound;
 }
 
-async function tableSettings({ output, terminal }: CommandContext) {
-  return { paint: await paints(output.colour), columns: output.outIsTerminal ? terminal?.columns : undefined };
+async function tableSettings({ output, terminal, options }: CommandContext) {
+  return {
+    paint: await paints(output.colour),
+    columns: output.outIsTerminal ? terminal?.columns : undefined,
+    isRawCsv: options?.has('raw-csv'),
+  };
 }
 
 async function showRecords(paths: readonly string[], { context, options, format, world }: ShownDump): Promise<boolean> {
@@ -56,7 +62,8 @@ async function showRows(
   paths: readonly string[],
   { context, options, format, world }: ShownDump & { readonly format: Exclude<Format, 'text'> },
 ): Promise<boolean> {
-  const rows = rowView(format, world.out, await tableSettings(context));
+  const put = format === 'table' ? (text: string) => draw(context.output, text) : world.out;
+  const rows = rowView(format, put, await tableSettings(context));
   let line = '';
   const out = (text: string): void => {
     line += text;

@@ -7,8 +7,9 @@ import { Consumer } from '../../client/consumer/consumer.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connection/connect.ts';
+import { checkProperties, connect } from '../../console/connection/connect.ts';
 import { defaultTopic } from '../../console/connection/profiles.ts';
+import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { Latencies } from '../../console/perf/latencies.ts';
@@ -60,7 +61,7 @@ export default class E2eLatency extends MeasuringCommand<Latencies> {
 
   async run(): Promise<Latencies> {
     const { context, options } = this;
-    const bootstrap = bootstrapOf(context, options, missing('bootstrap-server'));
+    const bootstrap = await bootstrapOf(context, options, missing('bootstrap-server'));
     const { topic, records, acks, shape } = this.#plan();
     const properties = await clientProperties(context, options.value('command-config'));
     const { settings } = await producerPlan(context, new Map([...properties, ['acks', acks]]));

@@ -4,7 +4,8 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { bootstrapOf, clientProperties, connect } from '../../console/connection/connect.ts';
+import { connect } from '../../console/connection/connect.ts';
+import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
 import { importTable } from '../../console/options/record-files.ts';
 import { producerPlan } from '../../console/producer/producer-settings.ts';
 import { counted, startProgress } from '../../console/progress.ts';
@@ -30,7 +31,7 @@ export default class Import extends Command<Importing> {
     const partitions = options.integer('partitions');
     if (partitions !== undefined && partitions < 1) throw usageError('--partitions takes a number from 1 on');
     const plan = await producerPlan(context, await clientProperties(context, options.value('command-config')));
-    const bootstrap = bootstrapOf(context, options, '');
+    const bootstrap = await bootstrapOf(context, options, '');
     const cluster = connect(context, { bootstrap, clientId: 'kts-import', checked: plan.checked });
     const producer = new Producer(cluster, plan.settings);
     const say = (line: string) => context.output.err(`kts: ${line}\n`);

@@ -10,7 +10,8 @@ import type { TopicPartition } from '../../client/offsets.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
-import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connection/connect.ts';
+import { checkProperties, connect } from '../../console/connection/connect.ts';
+import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
 import { startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
@@ -74,7 +75,7 @@ export default class LeaderElection extends Command<ShownElections> {
       if (this.strict) context.output.out(`${DEPRECATED}\n`);
       else context.output.err('kts: --admin.config is the old name of --command-config\n');
     }
-    const bootstrap = bootstrapOf(context, options, 'Missing required option(s): bootstrap-server');
+    const bootstrap = await bootstrapOf(context, options, 'Missing required option(s): bootstrap-server');
     const properties = await clientProperties(context, options.value('command-config') ?? old);
     for (const [key, ms] of [
       ['default.api.timeout.ms', API_TIMEOUT_MS],

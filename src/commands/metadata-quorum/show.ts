@@ -17,19 +17,22 @@ const HEADS = ['NodeId', 'DirectoryId', 'LogEndOffset', 'Lag', 'LastFetchTimesta
 
 /** `nowMs` is the current time, from which ages are computed. */
 export function quorumAnswer(status: QuorumStatus, what: 'status' | 'replication', nowMs?: number): QuorumAnswer {
-  const time = (ms: number) => (ms < 0 || nowMs === undefined ? ms : `${nowMs - ms} ms ago`);
-  const cells = status.replicas.map((one) => [
-    one.nodeId,
-    one.directoryId,
-    one.logEndOffset,
-    one.lag,
-    time(one.lastFetchTimestamp),
-    time(one.lastCaughtUpTimestamp),
-    one.status[0]?.toUpperCase() + one.status.slice(1),
-  ]);
+  const cellsOf = (time: (ms: number) => number | string) =>
+    status.replicas.map((one) => [
+      one.nodeId,
+      one.directoryId,
+      one.logEndOffset,
+      one.lag,
+      time(one.lastFetchTimestamp),
+      time(one.lastCaughtUpTimestamp),
+      one.status[0]?.toUpperCase() + one.status.slice(1),
+    ]);
+  const cells = cellsOf((ms) => (ms < 0 || nowMs === undefined ? ms : `${nowMs - ms} ms ago`));
   const columns = HEADS.map((head) => ({ head: head.replace(/(?<=[a-z])(?=[A-Z])/g, ' ').toUpperCase(), key: head }));
+  const csv = { columns, rows: cellsOf((ms) => ms) };
   const shown = {
     data: status,
+    csv,
     sheets: [{ title: `leader ${status.leaderId}, epoch ${status.leaderEpoch}`, columns, rows: cells }],
   };
   return {

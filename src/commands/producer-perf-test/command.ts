@@ -70,7 +70,7 @@ export default class ProducerPerfTest extends MeasuringCommand<Measured> {
     const topic = options.value('topic') ?? word;
     if (topic === undefined) throw usageError('which topic shall the records go to?', 'kts producer-perf-test TOPIC');
     const properties = await perfProperties(context, options, 'producer');
-    const bootstrap = bootstrapAmong(context, options, properties, NO_BROKERS);
+    const bootstrap = await bootstrapAmong(context, options, properties, NO_BROKERS);
     const load = measuredLoad(context, options);
     const transactionalId = options.value('transactional-id');
     if (transactionalId !== undefined) properties.set('transactional.id', transactionalId);

@@ -1,11 +1,16 @@
 /** `kts profile`: manages the named defaults of the user's configuration file. Other content of the file is kept. */
 import { resolve } from 'node:path';
-import { EXIT } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { Command } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
+import { usageError } from '../../console/command-error.ts';
 import { shownValue } from '../../console/configs/secrets.ts';
-import { type Profile, type ProfilesFile, profilesPath, readProfiles } from '../../console/connection/profiles.ts';
+import {
+  type Profile,
+  type ProfilesFile,
+  profileNamed,
+  profilesPath,
+  readProfiles,
+} from '../../console/connection/profiles.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { writePrivateFile } from '../../runtime/private-files.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
@@ -66,7 +71,8 @@ export default class ProfileCommand extends Command<ProfileResult> {
 
   #change(action: 'use' | 'set' | 'remove', name: string, file: ProfilesFile): { file: ProfilesFile; said: string } {
     if (action === 'set') return { file: this.#set(name, file), said: `set profile ${name}` };
-    if (!Object.hasOwn(file.profiles, name)) throw this.#unknown(name, file);
+    // Throws if the profile does not exist.
+    profileNamed(this.context, name);
     if (action === 'use') return { file: { ...file, active: name }, said: `use profile ${name}` };
     const { [name]: _, ...profiles } = file.profiles;
     const { active, ...rest } = file;
@@ -97,17 +103,6 @@ export default class ProfileCommand extends Command<ProfileResult> {
       ...file,
       profiles: { ...file.profiles, [name]: profile as Profile },
     };
-  }
-
-  #unknown(name: string, file: ProfilesFile): CommandError {
-    const names = Object.keys(file.profiles);
-    const near = nearestWord(name, names);
-    const those = names.length === 0 ? 'kts profile set NAME makes one' : `there are: ${names.join(', ')}`;
-    return new CommandError(`there is no profile '${name}'`, {
-      stage: 'run',
-      exitCode: EXIT.notFound,
-      hint: near === undefined ? those : `did you mean ${near}?`,
-    });
   }
 
   #write(file: ProfilesFile): void {

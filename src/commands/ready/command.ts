@@ -2,7 +2,8 @@
 import { EXIT } from '../../base/kts-error.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connection/connect.ts';
+import { checkProperties, connect } from '../../console/connection/connect.ts';
+import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
 import { readyTable } from '../../console/options/server.ts';
 import { startProgress } from '../../console/progress.ts';
 import { parsePeriod } from '../../console/time.ts';
@@ -33,7 +34,7 @@ export default class Ready extends Command<void> {
       const security = await checked?.settings.security?.(context.runtime);
       return this.#untilQuorum(localNode.address, timeoutMs, security);
     }
-    const bootstrap = bootstrapOf(context, options, '--bootstrap-server must be specified');
+    const bootstrap = await bootstrapOf(context, options, '--bootstrap-server must be specified');
     const cluster = connect(context, {
       bootstrap,
       clientId: 'adminclient-1',

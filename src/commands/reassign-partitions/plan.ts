@@ -1,6 +1,7 @@
 /**
  * Reads plans of `reassign-partitions` in Kafka's JSON, and explains their errors, which are found before any request.
  */
+
 import { partitionText } from '../../admin/partition-list.ts';
 import {
   type PlacedPartition,
@@ -26,12 +27,19 @@ import {
   parseJson,
 } from '../../console/files/json-file.ts';
 import { readText } from '../../console/files/text-file.ts';
+import { TOPIC_NAME_HINT, topicNameProblem } from '../../protocol/topic-name.ts';
 
 function checkVersion(object: Readonly<Record<string, unknown>>): void {
   if (!Object.hasOwn(object, 'version')) return;
   const version = asInteger(object['version']);
   if (version === PLAN_VERSION) return;
   throw fileError(`"version" is ${version}, and there is 1 only`, `Not supported version field value ${version}`);
+}
+
+/** The broker's error for an invalid topic name does not say which name it means. */
+function checkTopicName({ mode }: CommandContext, topic: string): void {
+  if (mode === 'strict' || topicNameProblem(topic) === null) return;
+  throw fileError(`invalid topic name '${topic}'`, undefined, TOPIC_NAME_HINT);
 }
 
 // ---- what to move ----
@@ -68,7 +76,9 @@ export async function readTopics(context: CommandContext, path: string): Promise
     const root = asObject(json);
     checkVersion(root);
     const list = Object.hasOwn(root, 'topics') ? asArray(root['topics']) : [];
-    return checkTopics(list.map((item) => field(asObject(item), 'topic', asString)));
+    const topics = list.map((item) => field(asObject(item), 'topic', asString));
+    for (const topic of topics) checkTopicName(context, topic);
+    return checkTopics(topics);
   });
 }
 
@@ -76,7 +86,11 @@ export async function readTopics(context: CommandContext, path: string): Promise
 
 export async function readPlan(context: CommandContext, path: string): Promise<ReassignmentPlan> {
   const json = parseJson(context, await readText(context, path), path);
-  return inFile(path, () => planOf(asObject(json)));
+  return inFile(path, () => {
+    const plan = planOf(asObject(json));
+    for (const { topic } of plan.partitions) checkTopicName(context, topic);
+    return plan;
+  });
 }
 
 function planOf(root: Readonly<Record<string, unknown>>): ReassignmentPlan {

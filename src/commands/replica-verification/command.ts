@@ -5,7 +5,8 @@ import { EXIT } from '../../base/kts-error.ts';
 import { OffsetSpec } from '../../client/offsets.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
-import { bootstrapOf, connect } from '../../console/connection/connect.ts';
+import { connect } from '../../console/connection/connect.ts';
+import { bootstrapOf } from '../../console/connection/target.ts';
 import { failureText } from '../../console/errors/java-exceptions.ts';
 import { counted } from '../../console/progress.ts';
 import { patternOf } from '../../console/topics/select.ts';
@@ -35,7 +36,7 @@ export default class ReplicaVerificationCommand extends Command {
 
   async run(): Promise<void> {
     const { context, options } = this;
-    const bootstrap = options.value('broker-list') ?? bootstrapOf(context, options, MISSING);
+    const bootstrap = options.value('broker-list') ?? (await bootstrapOf(context, options, MISSING));
     if (this.strict) context.output.err(`${DEPRECATED}\n`);
     const isOnce = options.has('once');
     const time = isOnce && !options.has('time') ? OffsetSpec.earliest : options.integerOrDefault('time');

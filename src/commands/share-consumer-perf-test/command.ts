@@ -4,8 +4,9 @@ import { WakeupError } from '../../client/consumer/consumer.ts';
 import { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
 import type { StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError, withException } from '../../console/command-error.ts';
-import { bootstrapOf, connect } from '../../console/connection/connect.ts';
+import { connect } from '../../console/connection/connect.ts';
 import { defaultTopic } from '../../console/connection/profiles.ts';
+import { bootstrapOf } from '../../console/connection/target.ts';
 import { failureText } from '../../console/errors/java-exceptions.ts';
 import { missingFeature } from '../../console/errors/missing-feature.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
@@ -38,7 +39,7 @@ export default class ShareConsumerPerfTest extends MeasuringCommand<Measured> {
 
   async run(): Promise<Measured> {
     const { context, options } = this;
-    const bootstrap = bootstrapOf(context, options, 'Missing required argument "[bootstrap-server]"');
+    const bootstrap = await bootstrapOf(context, options, 'Missing required argument "[bootstrap-server]"');
     const plan = this.#plan();
     const properties = await perfProperties(context, options, 'consumer');
     const groupId = options.valueOrDefault('group') as string;

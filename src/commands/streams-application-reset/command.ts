@@ -2,11 +2,10 @@
 import { EXIT } from '../../base/kts-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { Command, type StrictFailure } from '../../console/command.ts';
-import type { CommandError } from '../../console/command-error.ts';
-import { usageError } from '../../console/command-error.ts';
-import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connection/connect.ts';
+import { Command, type CommandContext, type StrictFailure } from '../../console/command.ts';
+import { type CommandError, usageError } from '../../console/command-error.ts';
+import { checkProperties, connect } from '../../console/connection/connect.ts';
+import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
 import { failureText } from '../../console/errors/java-exceptions.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
@@ -81,7 +80,7 @@ export default class StreamsApplicationReset extends Command<Answer> {
     const { context, options } = this;
     const bootstrap = this.strict
       ? (options.valueOrDefault('bootstrap-server') as string)
-      : bootstrapOf(context, options, '');
+      : await bootstrapOf(context, options, '');
     const file = options.value('command-config') ?? options.value('config-file');
     const checked = await checkProperties(context, 'admin', await clientProperties(context, file));
     return connect(context, { bootstrap, clientId: 'adminclient-1', checked });

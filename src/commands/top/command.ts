@@ -3,7 +3,8 @@ import { ActivityWatch, type ClusterActivity } from '../../admin/cluster-activit
 import { isCopyGroup } from '../../admin/copy-progress.ts';
 import { Command } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
-import { bootstrapOf, checkProperties, clientProperties, connect } from '../../console/connection/connect.ts';
+import { checkProperties, connect } from '../../console/connection/connect.ts';
+import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { pause } from '../../runtime/deadline.ts';
 import { topTable } from './options.ts';
@@ -32,7 +33,7 @@ export default class Top extends Command<ClusterActivity | undefined> {
       await clientProperties(context, options.value('command-config')),
     );
     const cluster = connect(context, {
-      bootstrap: bootstrapOf(context, options, ''),
+      bootstrap: await bootstrapOf(context, options, ''),
       clientId: 'kts-top',
       checked,
       settings: { apiTimeoutMs: PATIENCE_MS, requestTimeoutMs: PATIENCE_MS },

@@ -1,9 +1,12 @@
 /** `kts top` in a terminal: looks at the cluster every few seconds, and follows the keys at once. */
+
 import type { ActivityWatch, ClusterActivity } from '../../admin/cluster-activity.ts';
 import { isCopyGroup } from '../../admin/copy-progress.ts';
 import { asError } from '../../base/as-error.ts';
+import { printable } from '../../base/printable.ts';
 import type { CommandContext, StopReason, Terminal } from '../../console/command.ts';
 import { EarlyEnd } from '../../console/early-end.ts';
+import { draw } from '../../console/output.ts';
 import { paints } from '../../console/show/paint.ts';
 import { picture, type Section, type View } from './frame.ts';
 import { ORDERS, type Order } from './sheets.ts';
@@ -82,7 +85,7 @@ export class LiveTop {
       this.#trouble = undefined;
     } catch (error) {
       if (isFirst) throw error;
-      this.#trouble = asError(error).message;
+      this.#trouble = printable(asError(error).message);
     }
   }
 
@@ -116,7 +119,7 @@ export class LiveTop {
     };
     const lines = picture(this.#activity, view, { columns, rows }, paint);
     // In one write, over what was there: nothing is cleared first, so that nothing flickers.
-    output.out(`${HOME}${lines.map((line) => `${line}${CLEAR_LINE}`).join('\r\n')}${CLEAR_BELOW}`);
+    draw(output, `${HOME}${lines.map((line) => `${line}${CLEAR_LINE}`).join('\r\n')}${CLEAR_BELOW}`);
     output.flush();
   }
 

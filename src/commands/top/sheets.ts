@@ -9,20 +9,16 @@ export const ORDERS = ['messages', 'bytes', 'size', 'name'] as const;
 export type Order = (typeof ORDERS)[number];
 
 const RATES: readonly Column[] = [
-  { head: 'MSG/S', key: 'messages_per_second', right: true },
-  { head: 'BYTES/S', key: 'bytes_per_second', right: true },
-  { head: 'SIZE', key: 'size', right: true },
+  { head: 'MSG/S', key: 'messages_per_second', right: true, format: countText },
+  { head: 'BYTES/S', key: 'bytes_per_second', right: true, format: sizeText },
+  { head: 'SIZE', key: 'size', right: true, format: sizeText },
 ];
 const SILENT = 'does not answer';
 const troubled = (cell: Cell): Mark | undefined => (cell === 0 ? 'dim' : 'bad');
-const growing = (cell: Cell): Mark | undefined => (String(cell).startsWith('+') ? 'bad' : 'dim');
-
-function orNull<Value>(value: Value | undefined, text: (value: Value) => string): string | null {
-  return value === undefined ? null : text(value);
-}
+const growing = (cell: Cell): Mark | undefined => (growthText(Number(cell)).startsWith('+') ? 'bad' : 'dim');
 
 function rateCells({ messagesPerSecond, bytesPerSecond, sizeBytes }: Rates): Cell[] {
-  return [orNull(messagesPerSecond, countText), orNull(bytesPerSecond, sizeText), orNull(sizeBytes, sizeText)];
+  return [messagesPerSecond ?? null, bytesPerSecond ?? null, sizeBytes ?? null];
 }
 
 function amountOf(topic: TopicActivity, order: Order): number {
@@ -50,13 +46,13 @@ export function groupSheet(groups: readonly GroupDelay[]): Sheet {
   return {
     columns: [
       { head: 'GROUP', key: 'group', mark: () => 'name' },
-      { head: 'LAG', key: 'lag', right: true },
-      { head: 'BEHIND', key: 'behind', right: true },
-      { head: 'GROWS', key: 'growth', right: true, mark: growing },
+      { head: 'LAG', key: 'lag', right: true, format: countText },
+      { head: 'BEHIND', key: 'behind', right: true, format: spanText },
+      { head: 'GROWS', key: 'growth', right: true, format: growthText, mark: growing },
       { head: 'STATE', key: 'state' },
     ],
     rows: groups.map(({ group, lag, behindMs, growth, state }) => {
-      return [group, countText(lag), orNull(behindMs, spanText), orNull(growth, growthText), state || null];
+      return [group, lag, behindMs ?? null, growth ?? null, state || null];
     }),
   };
 }

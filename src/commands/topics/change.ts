@@ -119,6 +119,14 @@ function newTopic(name: string, options: ParsedOptions): NewTopic {
   };
 }
 
+async function configHint({ configs = {} }: NewTopic): Promise<string> {
+  const { unknownKey } = await import('../../admin/known-configs.ts');
+  const near = (await unknownKey('topics', Object.keys(configs)))?.near;
+  return near === undefined
+    ? 'list all topic configs with: kts configs --describe TOPIC --all'
+    : `did you mean ${near}?`;
+}
+
 /** Returns the name, or undefined when the topic already existed and --if-not-exists allows that. */
 export async function create(
   cluster: ClusterClient,
@@ -134,7 +142,7 @@ export async function create(
     [ErrorCode.TOPIC_ALREADY_EXISTS]: '--if-not-exists makes this no error',
     [ErrorCode.INVALID_REPLICATION_FACTOR]:
       '--replication-factor can be at most the number of brokers that take new replicas',
-    [ErrorCode.INVALID_CONFIG]: 'the configs of topics are listed in the reference',
+    [ErrorCode.INVALID_CONFIG]: await configHint(topic),
     [ErrorCode.INVALID_TOPIC_EXCEPTION]: TOPIC_NAME_HINT,
   });
 }

@@ -114,6 +114,12 @@ function checkAlter(context: CommandContext, options: ParsedOptions): void {
     const text = 'Missing required argument "[partitions]"';
     throw usageError('topics --alter changes the number of partitions only', configsCommand(context, options), text);
   }
+  if (options.has('replication-factor') && context.mode === 'default') {
+    throw usageError(
+      'topics --alter cannot change the replication factor',
+      'list the new replicas of each partition in a plan, and apply it with: kts reassign-partitions --execute --reassignment-json-file PLAN',
+    );
+  }
   if (!options.has('partitions')) {
     required('partitions', 'how many partitions shall there be?', 'kts topics --alter NAME --partitions N');
   }

@@ -12,6 +12,7 @@ import { matching, selectTopics } from '../../console/topics/select.ts';
 import { hasCollisionChars } from '../../protocol/topic-name.ts';
 import { alter, COLLISION_WARNING, create, remove } from './change.ts';
 import { checkTopicsOptions, type TopicsAction, topicOf } from './check-options.ts';
+import { confirmMatches } from './confirm.ts';
 import { type DescribeResult, describe, describeText } from './describe.ts';
 import { topicsTable } from './options.ts';
 import type { ListedRow } from './show.ts';
@@ -91,6 +92,7 @@ export default class Topics extends Command<TopicsResult> {
     const ifExists = this.options.has('if-exists');
     const names = await selectTopics(cluster, topic, { ifExists, excludeInternal: false, heedsNames: !this.strict });
     if (names.length === 0) return names;
+    if (!this.#dryRun && !this.options.has('force')) await confirmMatches(this.context, action, topic, names);
     if (action === 'alter') await alter(this.context, cluster, names, this.options);
     else if (!this.#dryRun) await remove(this.context, cluster, names);
     return names;
@@ -110,6 +112,10 @@ export default class Topics extends Command<TopicsResult> {
     if (described !== undefined) this.context.output.out(describeText(described));
     if (changed?.dryRun) for (const name of changed.names) this.print(`Would ${changed.action} topic ${name}.`);
     else if (changed?.action === 'create') for (const name of changed.names) this.print(`Created topic ${name}.`);
+    // Kafka's tool prints nothing here, and scripts may rely on that.
+    else if (changed?.action === 'delete' && !this.strict && this.context.output.outIsTerminal) {
+      for (const name of changed.names) this.print(`Deleted topic ${name}.`);
+    }
   }
 
   override async show({ listed, described, changed }: TopicsResult): Promise<Shown> {

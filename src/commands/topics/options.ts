@@ -42,6 +42,7 @@ export const topicsTable = tool({
     OUTPUT,
     WATCH,
     DRY_RUN,
+    flag('--force', 'do not ask before deleting or altering the topics that a pattern matches', { ktsOnly: true }),
     BOOTSTRAP,
     COMMAND_CONFIG,
     HELP,

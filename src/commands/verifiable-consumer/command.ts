@@ -2,8 +2,9 @@
 import { Consumer } from '../../client/consumer/consumer.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { bootstrapOf, checkProperties, connect } from '../../console/connection/connect.ts';
+import { checkProperties, connect } from '../../console/connection/connect.ts';
 import { defaultTopic } from '../../console/connection/profiles.ts';
+import { bootstrapOf } from '../../console/connection/target.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { type ReadEventsPlan, readEvents } from '../../console/verifiable/consume-events.ts';
@@ -23,7 +24,7 @@ export default class VerifiableConsumer extends Command {
 
   async run(): Promise<void> {
     const { context, options } = this;
-    const bootstrap = bootstrapOf(context, options, 'argument --bootstrap-server is required');
+    const bootstrap = await bootstrapOf(context, options, 'argument --bootstrap-server is required');
     const plan = this.#plan();
     const file = await verifiableProperties(context, options, 'consumer.config');
     const properties = new Map([...file, ...this.#properties(file)]);

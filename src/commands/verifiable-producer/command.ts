@@ -5,8 +5,9 @@ import { EXIT } from '../../base/kts-error.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError } from '../../console/command-error.ts';
-import { bootstrapOf, connect } from '../../console/connection/connect.ts';
+import { connect } from '../../console/connection/connect.ts';
 import { defaultTopic } from '../../console/connection/profiles.ts';
+import { bootstrapOf } from '../../console/connection/target.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { producerPlan } from '../../console/producer/producer-settings.ts';
@@ -33,7 +34,7 @@ export default class VerifiableProducer extends Command {
     if (!ACKS.includes(acks)) {
       throw usageError(`argument --acks: invalid choice: '${acks}' (choose from {${ACKS.join(',')}})`);
     }
-    const bootstrap = bootstrapOf(context, options, 'one of the arguments --bootstrap-server is required');
+    const bootstrap = await bootstrapOf(context, options, 'one of the arguments --bootstrap-server is required');
     const plan = this.#plan();
     const given = await verifiableProperties(context, options, 'producer.config');
     // What was not delivered is to be seen, so nothing is sent again unless the file says so.

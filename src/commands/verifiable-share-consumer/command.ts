@@ -4,8 +4,9 @@ import type { AcknowledgeType } from '../../client/share-consumer/acknowledgemen
 import { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { bootstrapOf, clientProperties, connect } from '../../console/connection/connect.ts';
+import { connect } from '../../console/connection/connect.ts';
 import { defaultTopic } from '../../console/connection/profiles.ts';
+import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { beginGroup } from '../../console/share-consumer/begin-group.ts';
@@ -27,7 +28,7 @@ export default class VerifiableShareConsumer extends Command {
 
   async run(): Promise<void> {
     const { context, options } = this;
-    const bootstrap = bootstrapOf(context, options, 'argument --bootstrap-server is required');
+    const bootstrap = await bootstrapOf(context, options, 'argument --bootstrap-server is required');
     const plan = this.#plan();
     const properties = await clientProperties(context, options.value('command-config'));
     const word = `verifiable-share-consumer-${context.runtime.random.int(100_000)}`;

@@ -6,7 +6,8 @@ import { addressText } from '../../network/address.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
-import { checkProperties, clientProperties, connect, connectAdmin } from './connect.ts';
+import { checkProperties, connect, connectAdmin } from './connect.ts';
+import { clientProperties } from './target.ts';
 
 const CONTROLLERS_HINT = '--bootstrap-controller HOST:PORT names one';
 

@@ -4,14 +4,11 @@ import { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { ClientKind, ClientValues } from '../../client/config/client-config.ts';
 import type { ClientSettings } from '../../client/settings.ts';
 import type { CommandContext } from '../command.ts';
-import { usageError } from '../command-error.ts';
-import { readPropertiesFile } from '../files/properties-file.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { AdvertisedListenerCheck } from './advertised-listener-check.ts';
 import { ConnectionWarnings } from './connection-warnings.ts';
-import { defaultBootstrap, defaultClientConfig } from './profiles.ts';
+import { bootstrapOf, clientProperties, withProviders } from './target.ts';
 
-const DEFAULT_BOOTSTRAP = 'localhost:9092';
 /**
  * How long the first connection may take while connections are refused, in default mode. People wait less patiently
  * than scripts.
@@ -21,26 +18,6 @@ const STRICT_PATIENCE_MS = 10_000;
 /** An address that has not answered for this long is reported, while the client goes on waiting. */
 const SLOW_MS = 500;
 const MEMBER_CHECK_MS = 2_000;
-
-/** The bootstrap addresses. `strictMissing` is the message of Kafka's tool when none are given. */
-export function bootstrapOf(context: CommandContext, options: ParsedOptions, strictMissing: string): string {
-  const given = options.value('bootstrap-server');
-  if (given !== undefined) return given;
-  if (context.mode === 'strict') throw usageError(strictMissing);
-  return defaultBootstrap(context) ?? context.localNode?.address ?? DEFAULT_BOOTSTRAP;
-}
-
-/** The client's properties: those of the given file, else in default mode those of the profile. */
-export async function clientProperties(
-  context: CommandContext,
-  file: string | undefined,
-): Promise<Map<string, string>> {
-  const given = file ?? defaultClientConfig(context);
-  if (given === undefined) return new Map();
-  return typeof given === 'string'
-    ? readPropertiesFile(context, given)
-    : new Map(Object.entries(given).map(([key, value]) => [key, String(value)]));
-}
 
 /** Checked properties, and the connection settings that they give. */
 export interface CheckedProperties {
@@ -69,16 +46,6 @@ export async function checkProperties(
   const isReported = context.mode === 'default' && !properties.has('process.roles');
   if (isReported) for (const line of clientReport(values)) context.output.err(`kts: ${line}\n`);
   return { values, settings };
-}
-
-/** Replaces values that are kept elsewhere (`config.providers`). Without a provider nothing is loaded. */
-async function withProviders(
-  { env, runtime }: CommandContext,
-  properties: ReadonlyMap<string, string>,
-): Promise<ReadonlyMap<string, string>> {
-  if (!properties.has('config.providers')) return properties;
-  const { resolveProviders } = await import('../../config/sources/config-providers.ts');
-  return resolveProviders(properties, { env, files: runtime.files });
 }
 
 export interface ConnectOptions {
@@ -124,7 +91,7 @@ export async function connectAdmin(
   strictMissing: string,
   settings: Partial<ClientSettings> = {},
 ): Promise<ClusterClient> {
-  const bootstrap = bootstrapOf(context, options, strictMissing);
+  const bootstrap = await bootstrapOf(context, options, strictMissing);
   const properties = await clientProperties(context, options.value('command-config'));
   const checked = await checkProperties(context, 'admin', properties);
   return connect(context, { bootstrap, clientId: 'adminclient-1', checked, settings });

@@ -2,7 +2,9 @@
  * The defaults of default mode: first those of the environment, then the active profile of the user's configuration
  * file. Strict mode does not use them.
  */
+
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { nearestWord } from '../../base/nearest.ts';
 import { decodeText } from '../../base/text-encoding.ts';
 import type { CommandContext } from '../command.ts';
 
@@ -78,31 +80,41 @@ export function readProfiles(context: CommandContext): ProfilesFile | undefined 
   return file;
 }
 
-/** The active profile in default mode. */
-export function activeProfile(context: CommandContext): Profile | undefined {
-  if (context.mode === 'strict') return undefined;
-  const file = readProfiles(context);
-  return file?.active === undefined ? undefined : file.profiles[file.active];
+export interface NamedProfile extends Profile {
+  readonly name: string;
 }
 
-export function defaultBootstrap(context: CommandContext): string | undefined {
-  const named = context.env['KTS_BOOTSTRAP_SERVER'];
-  if (named || context.mode === 'strict') return named;
-  const profile = activeProfile(context);
-  const active = readProfiles(context)?.active;
-  // Without it the command would go to whatever cluster runs on this machine.
-  if (profile === undefined && active !== undefined) {
-    const hint = 'kts profile use NAME, or kts profile leave';
-    throw new KtsError(`the active profile '${active}' does not exist`, { hint, exitCode: EXIT.usage });
-  }
-  return profile?.bootstrapServer;
+/** Returns the profile with this name, or throws an error that suggests an existing one. */
+export function profileNamed(context: CommandContext, name: string): NamedProfile {
+  const profiles = readProfiles(context)?.profiles ?? {};
+  if (Object.hasOwn(profiles, name)) return { ...profiles[name], name };
+  const names = Object.keys(profiles);
+  const near = nearestWord(name, names);
+  const known =
+    names.length === 0 ? 'create one with: kts profile set NAME' : `available profiles: ${names.join(', ')}`;
+  const hint = near === undefined ? known : `did you mean ${near}?`;
+  throw new KtsError(`there is no profile '${name}'`, { hint, exitCode: EXIT.notFound });
+}
+
+/**
+ * Returns the profile that --profile or KTS_PROFILE names, or else the active profile. Strict mode uses no profile. An
+ * active profile that no longer exists is an error if `isRequired`, because the command would otherwise fall back to
+ * whichever cluster runs on this machine.
+ */
+export function selectedProfile(context: CommandContext, { isRequired = true } = {}): NamedProfile | undefined {
+  if (context.mode === 'strict') return undefined;
+  const requested = context.options?.value('profile') ?? (context.env['KTS_PROFILE'] || undefined);
+  if (requested !== undefined) return profileNamed(context, requested);
+  const file = readProfiles(context);
+  if (file?.active === undefined) return undefined;
+  if (Object.hasOwn(file.profiles, file.active)) return profileNamed(context, file.active);
+  if (!isRequired) return undefined;
+  const hint = "select another one with 'kts profile use NAME', or none with 'kts profile leave'";
+  throw new KtsError(`the active profile '${file.active}' does not exist`, { hint, exitCode: EXIT.usage });
 }
 
 export function defaultTopic(context: CommandContext): string | undefined {
-  return context.env['KTS_TOPIC'] || activeProfile(context)?.topic;
-}
-
-/** The client properties of the profile: a file, or the properties. */
-export function defaultClientConfig(context: CommandContext): Profile['clientConfig'] {
-  return activeProfile(context)?.clientConfig;
+  const topic = context.env['KTS_TOPIC'] || undefined;
+  const profileTopic = () => selectedProfile(context, { isRequired: false })?.topic;
+  return context.options?.has('profile') ? (profileTopic() ?? topic) : (topic ?? profileTopic());
 }

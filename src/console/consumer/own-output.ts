@@ -30,5 +30,9 @@ export async function makeRecordFormat(
     throw usageError(`--${other} and --output ${format} do not go together`, '--output text has the formatter');
   }
   const columns = context.output.outIsTerminal ? context.terminal?.columns : undefined;
-  return recordFormat(format, output, { paint: await paints(context.output.colour), columns });
+  return recordFormat(format, output, {
+    paint: await paints(context.output.colour),
+    columns,
+    isRawCsv: options.has('raw-csv'),
+  });
 }

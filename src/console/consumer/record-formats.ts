@@ -5,7 +5,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import type { RecordCursor } from '../../protocol/batch/record.ts';
-import { csvCell } from '../show/csv.ts';
+import { csvLine } from '../show/csv.ts';
 import type { Paint } from '../show/paint.ts';
 import type { Format } from '../show/shown.ts';
 import { drawTable } from '../show/table.ts';
@@ -58,7 +58,7 @@ export interface RecordFormat {
 
 const COLUMNS = ['topic', 'partition', 'offset', 'timestamp', 'key', 'value'] as const;
 
-function csv(put: (text: string) => void): RecordFormat {
+function csv(put: (text: string) => void, { isRawCsv }: TableSettings): RecordFormat {
   let isFirst = true;
   return {
     format: (record, partition, topic) => {
@@ -67,7 +67,7 @@ function csv(put: (text: string) => void): RecordFormat {
       const data = recordData(record, partition, topic);
       const headers = data.headers.length === 0 ? null : JSON.stringify(data.headers);
       const cells = [topic, partition, data.offset, data.timestamp, cell(data.key), cell(data.value), headers];
-      put(`${cells.map(csvCell).join(',')}\n`);
+      put(csvLine(cells, isRawCsv));
     },
     flush: () => undefined,
   };
@@ -78,6 +78,8 @@ export interface TableSettings {
   readonly columns: number | undefined;
   /** Whether the records are of several topics. */
   readonly withTopic?: boolean;
+  /** Whether CSV cells that look like formulas are printed without a guard. */
+  readonly isRawCsv?: boolean;
 }
 
 /** A table is drawn in parts, whenever no more records are waiting. Its columns only become wider. */
@@ -125,7 +127,7 @@ export function recordFormat(
     output.bytes(bytes, 0, bytes.length);
   };
   const nothing = () => undefined;
-  if (format === 'csv') return csv(put);
+  if (format === 'csv') return csv(put, settings);
   if (format === 'table') return table(put, settings);
   if (format === 'yaml') {
     return {

@@ -13,7 +13,7 @@ export interface CsvRow {
 
 /** The first separator outside of quotation marks. */
 function separatorOf(text: string): Separator {
-  for (const [found] of text.matchAll(/"(?:[^"]|"")*"|[,;\t]/g)) if (found.length === 1) return found as Separator;
+  for (const [found] of text.matchAll(/"[^"]*"|[,;\t]/g)) if (found.length === 1) return found as Separator;
   return ',';
 }
 
@@ -21,7 +21,7 @@ function separatorOf(text: string): Separator {
 function cellPattern(separator: Separator): RegExp {
   const other = separator === '\t' ? '\\t' : separator;
   const blank = separator === '\t' ? ' ' : '[ \\t]';
-  return new RegExp(`${blank}*(?:"((?:[^"]|"")*)"${blank}*|([^${other}\\r\\n]*))(${other}|\\r\\n|\\n|\\r|$)`, 'y');
+  return new RegExp(`${blank}*(?:"([^"]*(?:""[^"]*)*)"${blank}*|([^${other}\\r\\n]*))(${other}|\\r\\n|\\n|\\r|$)`, 'y');
 }
 
 /**

@@ -6,7 +6,7 @@ import { EXIT } from '../../base/kts-error.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { jsonHint } from './json-hint.ts';
-import { scanJson } from './json-scanner.ts';
+import { MAX_JSON_DEPTH, positionOf, scanJson, TOO_DEEP } from './json-scanner.ts';
 
 /**
  * The error for invalid content of a file. For people it is an error of usage, whereas Kafka's tools report it as an
@@ -33,9 +33,13 @@ export function parseJson(context: CommandContext, text: string, path: string, s
     if (isWhole) return JSON.parse(text.slice(0, end));
   }
   const at = typeof end === 'number' ? end : end.at;
-  const before = text.slice(0, at).split('\n');
-  const where = isEmpty ? 'it is empty' : `line ${before.length}, column ${(before.at(-1) as string).length + 1}`;
+  const { line, column } = positionOf(text, at);
+  const where = isEmpty ? 'it is empty' : `line ${line}, column ${column}`;
   const jackson = isEmpty || typeof end === 'number' ? "The input string shouldn't be empty" : end.jacksonText;
+  if (jackson === TOO_DEEP) {
+    const message = `${sourceName(path)} is nested deeper than the limit of ${MAX_JSON_DEPTH} levels: ${where}`;
+    throw fileError(message, strictText ?? jackson, 'check that this is the right file');
+  }
   throw fileError(`${sourceName(path)} is not JSON: ${where}`, strictText ?? jackson, jsonHint(text, at));
 }
 
@@ -59,63 +63,70 @@ function within<T>(place: string, read: () => T): T {
 
 const INT32_MAX = 2_147_483_647;
 
-const shown = (value: unknown) => JSON.stringify(value) ?? '';
+const MAX_EXCERPT_LENGTH = 120;
+
+function excerpt(json: string): string {
+  return json.length > MAX_EXCERPT_LENGTH ? `${json.slice(0, MAX_EXCERPT_LENGTH)}…` : json;
+}
+
+/** Kafka's tools print the whole value; default mode prints its beginning. */
+function wrongType(value: unknown, expected: string, javaExpected: string, hint?: string): CommandError {
+  const json = JSON.stringify(value) ?? '';
+  return fileError(`expected ${expected}, found ${excerpt(json)}`, `Expected ${javaExpected}, received ${json}`, hint);
+}
 
 export function asObject(value: unknown): Readonly<Record<string, unknown>> {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw fileError(`{…} is expected, not ${shown(value)}`, `Expected JSON object, received ${shown(value)}`);
+    throw wrongType(value, 'an object', 'JSON object');
   }
   return value as Record<string, unknown>;
 }
 
 export function asArray(value: unknown): readonly unknown[] {
   if (!Array.isArray(value)) {
-    throw fileError(`[…] is expected, not ${shown(value)}`, `Expected JSON array, received ${shown(value)}`);
+    throw wrongType(value, 'an array', 'JSON array');
   }
   return value;
 }
 
 export function field<T>(object: Readonly<Record<string, unknown>>, name: string, as: (value: unknown) => T): T {
   if (!Object.hasOwn(object, name)) {
-    throw fileError(`"${name}" is missing in ${shown(object)}`, `No such field exists: \`${name}\``);
+    throw fileError(`"${name}" is missing in ${excerpt(JSON.stringify(object))}`, `No such field exists: \`${name}\``);
   }
   return within(`"${name}"`, () => as(object[name]));
 }
 
 export function asInteger(value: unknown): number {
   if (typeof value !== 'number' || !Number.isInteger(value) || value > INT32_MAX || value < -INT32_MAX - 1) {
-    throw fileError(
-      `a number of 32 bits is expected, not ${shown(value)}`,
-      `Expected \`Integer\` value, received ${shown(value)}`,
-      unquoted(value),
-    );
+    throw wrongType(value, 'a 32-bit integer', '`Integer` value', unquoted(value));
   }
   return value;
 }
 
 function unquoted(value: unknown): string | undefined {
-  return typeof value === 'string' && /^-?\d+$/.test(value) ? `write it without quotation marks: ${value}` : undefined;
+  return typeof value === 'string' && /^-?\d{1,20}$/.test(value)
+    ? `write it without quotation marks: ${value}`
+    : undefined;
 }
 
 /** Of 64 bits, as far as a number here is exact. */
 export function asLong(value: unknown): number {
   if (typeof value !== 'number' || !Number.isInteger(value)) {
-    const strict = `Expected \`Long\` value, received ${shown(value)}`;
-    throw fileError(`a number is expected, not ${shown(value)}`, strict, unquoted(value));
+    throw wrongType(value, 'an integer', '`Long` value', unquoted(value));
   }
   return value;
 }
 
 export function asString(value: unknown): string {
   if (typeof value !== 'string') {
-    throw fileError(`a string is expected, not ${shown(value)}`, `Expected \`String\` value, received ${shown(value)}`);
+    throw wrongType(value, 'a string', '`String` value');
   }
   return value;
 }
 
 export function asList<T>(value: unknown, each: (item: unknown) => T): T[] {
   if (!Array.isArray(value)) {
-    throw fileError(`[…] is expected, not ${shown(value)}`, `Expected \`JSON array\` value, received ${shown(value)}`);
+    throw wrongType(value, 'an array', '`JSON array` value');
   }
   return value.map(each);
 }

@@ -8,7 +8,8 @@ export function jsonHint(text: string, at: number): string | undefined {
   const found = text.charAt(at);
   if (/[“”„‟«»]/.test(found)) return `${found} comes from a word processor; JSON has plain quotation marks: "`;
   if (found === "'") return 'JSON has double quotation marks: "';
-  if (/[}\]]/.test(found) && /,\s*$/.test(text.slice(0, at))) return `there is a comma too many before the ${found}`;
+  if (/[}\]]/.test(found) && text.slice(0, at).trimEnd().endsWith(','))
+    return `there is a comma too many before the ${found}`;
   if (/[/#]/.test(found)) return 'JSON has no comments';
   if (found === '`') return 'lines of ``` do not belong to it';
   return text.trim() !== '' && text.slice(at).trim() === '' ? 'its end is missing' : undefined;

@@ -22,12 +22,17 @@ const PLUS =
   'JSON spec does not allow numbers to have plus signs: enable `JsonReadFeature.ALLOW_LEADING_PLUS_SIGN_FOR_NUMBERS` to allow';
 const COMMENT =
   "maybe a (non-standard) comment? (not recognized as one since Feature 'ALLOW_COMMENTS' not enabled for parser)";
+/** Jackson's default limit. */
+export const MAX_JSON_DEPTH = 1000;
+export const TOO_DEEP = `Document nesting depth (${MAX_JSON_DEPTH + 1}) exceeds the maximum allowed (${MAX_JSON_DEPTH}, from \`StreamReadConstraints.getMaxNestingDepth()\`)`;
+/** Jackson truncates an unrecognized token to this length. */
+const MAX_TOKEN_LENGTH = 256;
 const END = 'Unexpected end-of-input';
 const BLANK = /[ \t\r\n]*/y;
 const PLAIN = /[^"\\\u0000-\u001f]*/y;
 const DIGITS = /\d*/y;
 /** The characters that Java accepts in names. */
-const WORD = /[\p{L}\p{N}\p{M}\p{Sc}\p{Pc}\ufeff]*/uy;
+const WORD = /[\p{L}\p{N}\p{M}\p{Sc}\p{Pc}\ufeff]{0,256}/uy;
 
 class Fault extends Error {}
 
@@ -59,7 +64,7 @@ class JsonScan {
     const container: Container = isObject
       ? { kind: 'Object', close: '}', start: this.at }
       : { kind: 'Array', close: ']', start: this.at };
-    this.#open.push(container);
+    if (this.#open.push(container) > MAX_JSON_DEPTH) this.#fail(TOO_DEEP);
     this.at++;
     for (let behind: 'nothing' | 'comma' = 'nothing'; ; behind = 'comma') {
       if (behind === 'nothing' && this.#next() === container.close) break;
@@ -202,7 +207,8 @@ class JsonScan {
     if (word === 'NaN' || word === 'Infinity') {
       this.#fail(`Non-standard token '${word}': enable \`JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS\` to allow`);
     }
-    this.#fail(`Unrecognized token '${word}': was expecting ${VALUES}`);
+    const token = word.length < MAX_TOKEN_LENGTH ? word : `${word.slice(0, MAX_TOKEN_LENGTH)}...`;
+    this.#fail(`Unrecognized token '${token}': was expecting ${VALUES}`);
   }
 
   // ---- characters ----
@@ -228,8 +234,8 @@ class JsonScan {
   }
 
   #place(at: number): string {
-    const before = this.#text.slice(0, at).split('\n');
-    return `[${SOURCE}; line: ${before.length}, column: ${(before.at(-1) as string).length + 1}]`;
+    const { line, column } = positionOf(this.#text, at);
+    return `[${SOURCE}; line: ${line}, column: ${column}]`;
   }
 
   #unexpected(wanted: string): never {
@@ -246,6 +252,17 @@ class JsonScan {
     this.jacksonText = text;
     throw new Fault(text);
   }
+}
+
+/** Converts an index into `text` to a line and a column, both counted from 1. */
+export function positionOf(text: string, at: number): { readonly line: number; readonly column: number } {
+  let line = 1;
+  let lineStart = 0;
+  for (let end = text.indexOf('\n'); end >= 0 && end < at; end = text.indexOf('\n', lineStart)) {
+    line++;
+    lineStart = end + 1;
+  }
+  return { line, column: at - lineStart + 1 };
 }
 
 function described(character: string): string {

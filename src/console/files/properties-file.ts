@@ -2,6 +2,10 @@
 import { EXIT } from '../../base/kts-error.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
+import { readLimited } from './text-file.ts';
+
+/** Leaves room for a whole CA bundle in `ssl.truststore.certificates`. */
+const MAX_PROPERTIES_BYTES = 16 * 1024 * 1024;
 
 /** As in Kafka's tools, an argument without `=` is a key with an empty value. */
 export function parsePairs(words: readonly string[]): Map<string, string> {
@@ -36,8 +40,9 @@ export async function readProperties(context: CommandContext, path: string): Pro
   const { parseProperties } = await import('../../config/sources/properties.ts');
   let content: Buffer;
   try {
-    content = context.runtime.files.readFileSync(path);
+    content = readLimited(context, path, MAX_PROPERTIES_BYTES, 'start');
   } catch (error) {
+    if (error instanceof CommandError) throw error;
     const absent = (error as NodeJS.ErrnoException).code === 'ENOENT';
     throw new CommandError(
       absent ? `there is no file ${path}` : `${path} cannot be read: ${(error as Error).message}`,

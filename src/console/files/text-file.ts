@@ -1,35 +1,59 @@
-/** Reads a text file in whatever encoding an editor has saved it; in default mode `-` is standard input. */
+/** Reads input files up to a size limit, in whichever encoding an editor saved them. */
 import { EXIT } from '../../base/kts-error.ts';
 import { decodeText } from '../../base/text-encoding.ts';
 import type { CommandContext } from '../command.ts';
-import { CommandError } from '../command-error.ts';
+import { CommandError, type Stage } from '../command-error.ts';
 
+const MIB = 1024 * 1024;
 const CHUNK_BYTES = 65_536;
+/** The limit for JSON plans and offset files. A reassignment plan for a million partitions takes about 100 MiB. */
+export const MAX_TEXT_FILE_BYTES = 128 * MIB;
 
-async function standardInput(context: CommandContext): Promise<Buffer> {
-  const input = context.input();
-  const chunks: Buffer[] = [];
-  for (;;) {
-    const chunk = Buffer.alloc(CHUNK_BYTES);
-    const size = await input.read(chunk, 0);
-    if (size === 0) return Buffer.concat(chunks);
-    chunks.push(chunk.subarray(0, size));
-  }
+function tooLarge(name: string, maxBytes: number, stage: Stage): CommandError {
+  return new CommandError(`${name} is larger than the limit of ${maxBytes / MIB} MiB`, {
+    stage,
+    exitCode: EXIT.usage,
+    hint: 'check that this is the right file, or split it into smaller files',
+  });
 }
 
+/** Rejects a regular file by its size, without reading it. A pipe or a device is read up to the limit. */
+export function readLimited({ runtime }: CommandContext, path: string, maxBytes: number, stage: Stage): Buffer {
+  const stat = runtime.files.statSync(path);
+  if ((stat?.size ?? 0) > maxBytes) throw tooLarge(path, maxBytes, stage);
+  const content = runtime.files.readFileSync(path, stat?.isSpecial ? maxBytes + 1 : undefined);
+  if (content.length > maxBytes) throw tooLarge(path, maxBytes, stage);
+  return content;
+}
+
+async function readStandardInput(context: CommandContext): Promise<Buffer> {
+  const input = context.input();
+  const chunk = Buffer.alloc(CHUNK_BYTES);
+  const chunks: Buffer[] = [];
+  for (let total = input.bytes ?? 0, read = 0; total <= MAX_TEXT_FILE_BYTES; total = read) {
+    const size = await input.read(chunk, 0);
+    if (size === 0) return Buffer.concat(chunks);
+    chunks.push(Buffer.from(chunk.subarray(0, size)));
+    read += size;
+  }
+  throw tooLarge('standard input', MAX_TEXT_FILE_BYTES, 'run');
+}
+
+/** In default mode the path `-` means standard input. */
 export async function readText(
   context: CommandContext,
   path: string,
   strictText = `Unable to read file ${path}`,
 ): Promise<string> {
-  if (path === '-' && context.mode === 'default') return decodeText(await standardInput(context), 'utf8');
+  if (path === '-' && context.mode === 'default') return decodeText(await readStandardInput(context), 'utf8');
   try {
-    return decodeText(context.runtime.files.readFileSync(path), 'utf8');
+    return decodeText(readLimited(context, path, MAX_TEXT_FILE_BYTES, 'run'), 'utf8');
   } catch (error) {
-    const absent = (error as NodeJS.ErrnoException).code === 'ENOENT';
+    if (error instanceof CommandError) throw error;
+    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
     throw new CommandError(
-      absent ? `there is no file ${path}` : `${path} cannot be read: ${(error as Error).message}`,
-      { stage: 'run', exitCode: absent ? EXIT.notFound : EXIT.usage, strictText, cause: error },
+      isMissing ? `there is no file ${path}` : `${path} cannot be read: ${(error as Error).message}`,
+      { stage: 'run', exitCode: isMissing ? EXIT.notFound : EXIT.usage, strictText, cause: error },
     );
   }
 }

@@ -3,12 +3,14 @@
  * several are meant. Kafka's tool reads commas and nothing else; default mode also takes what spreadsheets write, and what
  * `--output csv` has printed, by the names in its first row.
  */
+
 import { EXIT } from '../../base/kts-error.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { type CsvRow, parseCsv } from '../files/csv-parser.ts';
 import { readText } from '../files/text-file.ts';
+import { withoutFormulaGuard } from '../show/csv.ts';
 
 export interface NewOffset extends TopicPartition {
   readonly group: string;
@@ -85,6 +87,8 @@ export async function readOffsetsFile(
     // Some programs end each row with a separator.
     const row = { line, cells: cells.length === 4 && cells[3] === '' ? cells.slice(0, 3) : cells };
     const columns = named ?? (row.cells.length === 4 ? WITH_GROUP : WITHOUT_GROUP);
+    // Only a file with column names can be the output of --output csv, which guards formulas.
+    if (named !== undefined) row.cells = row.cells.map(withoutFormulaGuard);
     return offsetOf(row, columns, path, groups);
   });
 }

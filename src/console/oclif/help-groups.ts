@@ -4,7 +4,7 @@ type Groups = readonly (readonly [title: string, options: readonly string[]])[];
 
 const BY_TOOL: Readonly<Record<string, Groups>> = {
   topics: [
-    ['What to do', ['create', 'list', 'describe', 'alter', 'delete', 'dry-run']],
+    ['What to do', ['create', 'list', 'describe', 'alter', 'delete', 'dry-run', 'force']],
     ['Which topics', ['topic', 'topic-id', 'exclude-internal', 'if-exists', 'if-not-exists']],
     ['How a topic shall be', ['partitions', 'replication-factor', 'replica-assignment', 'config', 'delete-config']],
     [
@@ -25,6 +25,7 @@ const BY_TOOL: Readonly<Record<string, Groups>> = {
       'How records look',
       [
         'output',
+        'raw-csv',
         'formatter-property',
         'formatter-config',
         'formatter',
@@ -113,12 +114,13 @@ const BY_TOOL: Readonly<Record<string, Groups>> = {
 };
 
 const COMMON: Groups = [
-  ['How it looks', ['output', 'watch']],
+  ['How it looks', ['output', 'raw-csv', 'watch']],
   [
     'Connection',
     [
       'bootstrap-server',
       'bootstrap-controller',
+      'profile',
       'command-config',
       'command-property',
       'partition-size-limit-per-response',

@@ -1,6 +1,8 @@
 /** Prints help in default mode: the first page, or the page of a command. */
+
 import type { CommandContext } from '../command.ts';
 import type { ToolTable } from '../options/table.ts';
+import { draw } from '../output.ts';
 import { PAGE_COLUMNS, PAGES, pageName } from './pages.ts';
 
 const LEAST_COLUMNS = 60;
@@ -21,6 +23,6 @@ export async function showHelp(
     const { drawPage } = await import('./draw-page.ts');
     page = await drawPage(await loadTables(), words, { columns, colour: output.colour });
   }
-  output.out(page);
+  draw(output, page);
   output.flush();
 }

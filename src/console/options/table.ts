@@ -127,8 +127,26 @@ interface ToolOptions extends Omit<ToolTable, 'subcommands' | 'word' | 'options'
   readonly word?: { readonly name: string; readonly help: string };
 }
 
+const PROFILE = value('--profile', 'NAME', 'use this profile instead of the active one; see kts profile', {
+  ktsOnly: true,
+});
+const RAW_CSV = flag('--raw-csv', "with --output csv: do not prefix cells that look like formulas with '", {
+  ktsOnly: true,
+});
+
+/** Adds --profile to every command that connects to a cluster, and --raw-csv to every command that can print CSV. */
+function withCompanions(rows: readonly OptionRow[], hasProfile: boolean): OptionRow[] {
+  return rows.flatMap((row) => {
+    if (row.names[0] === '--bootstrap-server' && hasProfile) return [row, PROFILE];
+    return row.names[0] === '--output' && /\bcsv\b/i.test(row.help) ? [row, RAW_CSV] : [row];
+  });
+}
+
 export function tool(table: ToolOptions): ToolTable {
-  return { ...table, options: table.options ?? [], subcommands: table.subcommands ?? [], word: table.word };
+  const subcommands = (table.subcommands ?? []).map((sub) => ({ ...sub, options: withCompanions(sub.options, true) }));
+  // The --bootstrap-server of `kts profile` is a value to store, not a cluster to connect to.
+  const options = withCompanions(table.options ?? [], table.name !== 'profile');
+  return { ...table, options, subcommands, word: table.word };
 }
 
 export const BOOTSTRAP = value('--bootstrap-server', 'HOST:PORT,…', 'the brokers to ask first', { required: true });

@@ -16,6 +16,9 @@ const JAVA_TYPES: Readonly<Partial<Record<OptionType, string>>> = {
 const INTEGER = /^[+-]?\d+$/;
 const DOUBLE = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?$/;
 
+/** Options that every tool shares. They must not make an abbreviation of a tool's own option ambiguous. */
+const NEVER_ABBREVIATED = ['--profile', '--raw-csv'];
+
 function usage(message: string): OptionError {
   return new OptionError('usage', '', message);
 }
@@ -41,7 +44,11 @@ function findSubcommand(table: ToolTable, word: string): Subcommand {
 function findLong(rows: readonly OptionRow[], name: string): OptionRow | undefined {
   const exact = rows.find((row) => row.names.includes(name));
   if (exact !== undefined) return exact;
-  const candidates = rows.filter((row) => row.names.some((other) => other.startsWith('--') && other.startsWith(name)));
+  const candidates = rows.filter(
+    (row) =>
+      !NEVER_ABBREVIATED.includes(row.names[0] as string) &&
+      row.names.some((other) => other.startsWith('--') && other.startsWith(name)),
+  );
   if (candidates.length > 1) {
     throw usage(`ambiguous option: ${name} could match ${candidates.map((row) => row.names[0]).join(', ')}`);
   }

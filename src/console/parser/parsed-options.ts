@@ -44,6 +44,11 @@ export class ParsedOptions {
     this.sequence = sequence;
   }
 
+  /** Returns the definition of an option, or undefined if the command has no such option. */
+  row(name: string): OptionRow | undefined {
+    return this.#rows.get(name);
+  }
+
   has(name: string): boolean {
     return this.#given.has(name);
   }

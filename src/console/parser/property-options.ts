@@ -2,7 +2,7 @@
 
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
-import { clientProperties } from '../connection/connect.ts';
+import { clientProperties } from '../connection/target.ts';
 import { parsePairs, readPropertiesFile } from '../files/properties-file.ts';
 import type { ParsedOptions } from './parsed-options.ts';
 

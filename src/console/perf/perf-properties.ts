@@ -1,7 +1,7 @@
 /** The client's properties of a measuring tool, from its options of today or their old names. */
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { bootstrapOf } from '../connection/connect.ts';
+import { bootstrapOf } from '../connection/target.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { gatherProperties } from '../parser/property-options.ts';
 
@@ -41,15 +41,12 @@ export async function perfProperties(
 }
 
 /** The brokers of the option, else of the properties, else in default mode the usual ones. */
-export function bootstrapAmong(
+export async function bootstrapAmong(
   context: CommandContext,
   options: ParsedOptions,
   properties: ReadonlyMap<string, string>,
   strictMissing: string,
-): string {
-  return (
-    options.value('bootstrap-server') ??
-    properties.get('bootstrap.servers') ??
-    bootstrapOf(context, options, strictMissing)
-  );
+): Promise<string> {
+  const given = options.value('bootstrap-server') ?? properties.get('bootstrap.servers');
+  return context.mode === 'strict' && given !== undefined ? given : bootstrapOf(context, options, strictMissing);
 }

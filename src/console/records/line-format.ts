@@ -2,10 +2,11 @@
  * A record on one line: its place (topic:partition:offset), its time, key and value, and headers if it has any, with
  * tabs between. Control characters are shown instead of obeyed, so that no record disturbs a terminal or the columns.
  */
+
+import { printable } from '../../base/printable.ts';
 import type { BulkOutput } from '../consumer/bulk-output.ts';
 import type { RecordFormat, ShownRecord } from '../consumer/record-formats.ts';
 import type { Paint } from '../show/paint.ts';
-import { printable } from '../show/width.ts';
 
 export interface LineSettings {
   readonly paint: Paint;

@@ -22,5 +22,5 @@ export async function ownFormat(
   const paint = await paints(context.output.colour);
   if (format === 'text') return lineFormat(output, { paint, found: context.output.colour ? found : undefined });
   const columns = context.output.outIsTerminal ? context.terminal?.columns : undefined;
-  return recordFormat(format, output, { paint, columns, withTopic });
+  return recordFormat(format, output, { paint, columns, withTopic, isRawCsv: options.has('raw-csv') });
 }

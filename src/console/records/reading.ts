@@ -9,8 +9,9 @@ import type { ConsumerSettings } from '../../client/consumer/settings.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import type { Command, CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
-import { bootstrapOf, checkProperties, clientProperties, connect } from '../connection/connect.ts';
+import { checkProperties, connect } from '../connection/connect.ts';
 import { defaultTopic } from '../connection/profiles.ts';
+import { bootstrapOf, clientProperties } from '../connection/target.ts';
 import { BulkOutput } from '../consumer/bulk-output.ts';
 import { type ConsumeProgress, consumeTo } from '../consumer/consume.ts';
 import type { FormatRecord } from '../consumer/formatter.ts';
@@ -157,7 +158,7 @@ export async function withReading<Result>(
   work: (reading: Reading) => Promise<Result>,
 ): Promise<Result> {
   const { context, options } = command;
-  const bootstrap = bootstrapOf(context, options, '');
+  const bootstrap = await bootstrapOf(context, options, '');
   const given = await settingsOf(context, options);
   const cluster = connect(context, { bootstrap, clientId, checked: given.checked });
   let consumer: Consumer | undefined;

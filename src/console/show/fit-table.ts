@@ -2,9 +2,11 @@
  * Tables for a screen that is drawn again and again: each row is one line, whatever the width. The first column gives way
  * first, down to a least width; then the last columns are left out.
  */
+
+import { cellText } from './cell-text.ts';
 import type { Paint } from './paint.ts';
 import type { Column, Sheet } from './shown.ts';
-import { displayWidth, printable } from './width.ts';
+import { displayWidth } from './width.ts';
 
 const GAP = 2;
 const LEAST_FIRST = 12;
@@ -28,7 +30,7 @@ function padded(text: string, width: number, isRight: boolean): string {
 }
 
 export function fitTable({ columns, rows }: Sheet, width: number, paint: Paint): string[] {
-  const texts = rows.map((row) => row.map((cell) => (cell === null ? '-' : printable(String(cell)))));
+  const texts = rows.map((row) => row.map((cell, i) => cellText(cell, columns[i])));
   const natural = columns.map(({ head }, i) =>
     texts.reduce((widest, row) => Math.max(widest, displayWidth(row[i] as string)), displayWidth(head)),
   );

@@ -1,5 +1,7 @@
 /** Prints the result of a command in the requested format. */
+import { printable } from '../../base/printable.ts';
 import type { Command, CommandContext } from '../command.ts';
+import { draw } from '../output.ts';
 import { paints } from './paint.ts';
 import type { Format, Mark, Sheet, Shown } from './shown.ts';
 import { wrapWords } from './wrap-words.ts';
@@ -10,7 +12,7 @@ async function tablesText(context: CommandContext, sheets: readonly Sheet[], emp
   const columns = context.output.outIsTerminal ? context.terminal?.columns : undefined;
   const parts = sheets.map((sheet) => {
     const around = (mark: Mark, text = '') => {
-      const lines = text === '' ? [] : wrapWords(text, columns ?? Number.POSITIVE_INFINITY);
+      const lines = text === '' ? [] : wrapWords(printable(text), columns ?? Number.POSITIVE_INFINITY);
       return lines.map((line) => `${paint(mark, line)}\n`).join('');
     };
     const [title, detail, note] = [
@@ -22,15 +24,14 @@ async function tablesText(context: CommandContext, sheets: readonly Sheet[], emp
     return title + detail + body + note;
   });
   const text = parts.filter((part) => part !== '').join('\n');
-  return text === '' && empty !== '' && context.output.outIsTerminal ? `${paint('dim', empty)}\n` : text;
+  return text === '' && empty !== '' && context.output.outIsTerminal ? `${paint('dim', printable(empty))}\n` : text;
 }
 
-async function shownText(context: CommandContext, shown: Shown, format: Exclude<Format, 'text'>): Promise<string> {
+async function shownText(shown: Shown, format: 'json' | 'yaml' | 'csv', isRawCsv: boolean): Promise<string> {
   if (format === 'json') return `${JSON.stringify(shown.data, null, 2)}\n`;
   if (format === 'yaml') return (await import('./yaml.ts')).yamlText(shown.data);
-  if (format === 'table') return tablesText(context, shown.sheets, shown.empty ?? '');
   const sheet = shown.csv ?? shown.sheets[0];
-  return sheet === undefined ? '' : (await import('./csv.ts')).csvText(sheet);
+  return sheet === undefined ? '' : (await import('./csv.ts')).csvText(sheet, isRawCsv);
 }
 
 export async function printData<Data>(command: Command<Data>, data: Data, format: Format): Promise<void> {
@@ -41,6 +42,7 @@ export async function printData<Data>(command: Command<Data>, data: Data, format
     command.render(data);
     return;
   }
-  context.output.out(await shownText(context, shown, format));
+  if (format === 'table') draw(context.output, await tablesText(context, shown.sheets, shown.empty ?? ''));
+  else context.output.out(await shownText(shown, format, command.options.has('raw-csv')));
   if (shown.failure !== undefined) throw shown.failure;
 }

@@ -16,6 +16,8 @@ export interface Column {
   readonly key: string;
   /** Numbers are aligned to the right. */
   readonly right?: boolean;
+  /** Formats the column's numbers in tables, such as `10.6 KiB`. CSV always holds the plain number. */
+  readonly format?: (value: number) => string;
   readonly mark?: (cell: Cell) => Mark | undefined;
 }
 

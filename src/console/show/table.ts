@@ -1,30 +1,15 @@
-/**
- * Tables for people: without frames, with a bold heading, and with columns that fit the terminal. cli-table3 measures
- * and pads the cells.
- */
-import Table from 'cli-table3';
+/** Draws tables without borders, with a bold heading and columns that fit the terminal. */
+import { cellText } from './cell-text.ts';
 import { listText, narrowText } from './narrow-table.ts';
 import type { Paint } from './paint.ts';
 import type { Cell, Mark, Sheet } from './shown.ts';
-import { displayWidth, printable } from './width.ts';
+import { displayWidth } from './width.ts';
 import { longestWord } from './wrap-words.ts';
 
 const GAP = 2;
-/** cli-table3 looks at all rows for each of them: 12,000 in one piece took it ten seconds. */
-const PIECE_ROWS = 50;
+const SEPARATOR = ' '.repeat(GAP);
 /** Columns do not become narrower than this. */
 const LEAST_WIDTH = 8;
-const NO_FRAME = Object.fromEntries(
-  [
-    ...['top', 'top-mid', 'top-left', 'top-right', 'bottom', 'bottom-mid', 'bottom-left', 'bottom-right'],
-    ...['left', 'left-mid', 'mid', 'mid-mid', 'right', 'right-mid', 'middle'],
-  ].map((name) => [name, '']),
-);
-
-function cellText(cell: Cell): string {
-  if (cell === null) return '-';
-  return printable(Array.isArray(cell) ? cell.join(',') : String(cell));
-}
 
 /** A cluster may have more partitions than a function takes arguments, such as Math.max. */
 function widest(texts: readonly (readonly string[])[], column: number, least: number): number {
@@ -105,34 +90,19 @@ function drawNarrow(
 export function drawTable(sheet: Sheet, options: TableOptions): DrawnTable {
   const { paint } = options;
   const heads = sheet.columns.map((column) => column.head);
-  const texts = sheet.rows.map((row) => row.map(cellText));
+  const texts = sheet.rows.map((row) => row.map((cell, at) => cellText(cell, sheet.columns[at])));
   const widths = heads.map((head, i) => widest(texts, i, Math.max(options.widths?.[i] ?? 0, displayWidth(head))));
   if (total(widths) > (options.columns ?? Number.POSITIVE_INFINITY)) return drawNarrow(sheet, texts, widths, options);
-  const lines = texts.map((row, r) =>
-    row.map((text, i) => {
-      const mark = markOf(sheet, sheet.rows[r]?.[i] as Cell, i);
-      return mark === undefined ? text : paint(mark, text);
-    }),
-  );
-  if (!options.withoutHead) lines.unshift(heads.map((head) => paint('head', head)));
-  const pieces: string[] = [];
-  for (let at = 0; at < lines.length; at += PIECE_ROWS) {
-    pieces.push(drawPiece(sheet, lines.slice(at, at + PIECE_ROWS), widths));
-  }
-  return { text: pieces.join(''), widths };
-}
-
-function drawPiece({ columns }: Sheet, lines: readonly string[][], widths: readonly number[]): string {
-  const table = new Table({
-    chars: NO_FRAME,
-    style: { 'padding-left': 0, 'padding-right': GAP, head: [], border: [] },
-    colWidths: widths.map((width) => width + GAP),
-    colAligns: columns.map(({ right }) => (right ? 'right' : 'left')),
-  });
-  table.push(...lines);
-  return table
-    .toString()
-    .split('\n')
-    .map((line) => `${line.trimEnd()}\n`)
-    .join('');
+  const line = (cells: readonly string[], markAt: (at: number) => Mark | 'head' | undefined): string => {
+    const padded = cells.map((text, at) => {
+      const mark = markAt(at);
+      const painted = mark === undefined ? text : paint(mark, text);
+      const padding = ' '.repeat((widths[at] as number) - displayWidth(text));
+      return sheet.columns[at]?.right ? padding + painted : painted + padding;
+    });
+    return `${padded.join(SEPARATOR).trimEnd()}\n`;
+  };
+  const head = options.withoutHead ? '' : line(heads, () => 'head');
+  const body = texts.map((row, r) => line(row, (at) => markOf(sheet, sheet.rows[r]?.[at] as Cell, at)));
+  return { text: head + body.join(''), widths };
 }

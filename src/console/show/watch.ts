@@ -8,8 +8,9 @@ import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { CommandClass, CommandContext, StopReason } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { EarlyEnd } from '../early-end.ts';
-import type { Output } from '../output.ts';
+import { draw, type Output } from '../output.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
+import { escapeForTerminal } from '../terminal-output.ts';
 import { printData } from './print.ts';
 import type { Format } from './shown.ts';
 import { displayWidth } from './width.ts';
@@ -43,16 +44,20 @@ class PictureOutput implements Output {
   }
 
   out(text: string): void {
+    this.text += this.outIsTerminal ? escapeForTerminal(text) : text;
+  }
+
+  draw(text: string): void {
     this.text += text;
   }
 
   err(text: string): void {
-    if (this.outIsTerminal) this.text += text;
+    if (this.outIsTerminal) this.out(text);
     else this.#real.err(text);
   }
 
   bytes(data: Uint8Array, start: number, end: number): void {
-    this.text += Buffer.from(data.subarray(start, end)).toString();
+    this.out(Buffer.from(data.subarray(start, end)).toString());
   }
 
   flush(): void {}
@@ -147,7 +152,7 @@ class Watch {
     } catch (error) {
       if (first || !(error instanceof KtsError) || error.exitCode === EXIT.usage) {
         // What the command had found out before it failed.
-        this.#context.output.out(output.text);
+        draw(this.#context.output, output.text);
         throw error;
       }
       output.err(`kts: ${error.message}\n`);
@@ -164,7 +169,7 @@ class Watch {
       const lines = [`${time}, ${every}; Ctrl-C ends it`, '', ...this.#picture.replace(/^\n|\n$/g, '').split('\n')];
       const shown = cutToScreen(lines, terminal?.rows ?? 24, terminal?.columns ?? 80);
       const text = shown.map((line) => `${line}${CLEAR_LINE}\n`).join('');
-      output.out(`${this.#drawn ? HOME : CLEAR}${text}${CLEAR_BELOW}`);
+      draw(output, `${this.#drawn ? HOME : CLEAR}${text}${CLEAR_BELOW}`);
       this.#drawn = true;
     }
     output.flush();

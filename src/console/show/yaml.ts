@@ -5,11 +5,17 @@
 
 const PLAIN = /^[A-Za-z_/][\w ./@+-]*$/;
 const WORDS = /^(?:true|false|null|yes|no|on|off|y|n)$/i;
+/** Characters that JSON leaves unescaped, but that YAML forbids or reads as line breaks. */
+const UNPRINTABLE = /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g;
+
+function unicodeEscape(character: string): string {
+  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+}
 
 function scalar(value: unknown): string {
   if (typeof value !== 'string') return JSON.stringify(value ?? null);
   const plain = PLAIN.test(value) && !WORDS.test(value) && !value.endsWith(' ');
-  return plain ? value : JSON.stringify(value);
+  return plain ? value : JSON.stringify(value).replace(UNPRINTABLE, unicodeEscape);
 }
 
 function isLeaf(value: unknown): boolean {

@@ -8,7 +8,7 @@ import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
-import { readLine } from '../prompt.ts';
+import { canPrompt, readLine } from '../prompt.ts';
 
 /** The most names that are listed. The others are only counted. */
 const LISTED = 20;
@@ -23,10 +23,6 @@ interface Question {
 function listOf(names: readonly string[]): string {
   const shown = names.slice(0, LISTED).join(', ');
   return names.length > LISTED ? `${shown} and ${names.length - LISTED} more` : shown;
-}
-
-function canAsk(context: CommandContext): boolean {
-  return context.output.errIsTerminal && context.input().isTerminal;
 }
 
 async function namesOf(cluster: ClusterClient): Promise<string[]> {
@@ -53,7 +49,7 @@ export async function askForTopic(
 ): Promise<string> {
   const names = await namesOf(cluster);
   if (names.length === 0) throw usageError('there is no topic yet', 'kts topics --create NAME makes one');
-  if (!canAsk(context)) throw usageError(question, `${hint}; there are: ${listOf(names)}`);
+  if (!canPrompt(context)) throw usageError(question, `${hint}; there are: ${listOf(names)}`);
   const err = (text: string) => context.output.err(text);
   const width = String(Math.min(names.length, LISTED)).length;
   for (const [i, name] of names.slice(0, LISTED).entries()) err(`${String(i + 1).padStart(width + 2)}  ${name}\n`);
@@ -71,7 +67,7 @@ export async function askForTopic(
 
 export async function askForNewTopic(context: CommandContext, question: string): Promise<string> {
   const hint = 'kts topics --create NAME';
-  if (!canAsk(context)) throw usageError(question, hint);
+  if (!canPrompt(context)) throw usageError(question, hint);
   context.output.err(`${question} `);
   const answer = (await readLine(context))?.trim();
   if (!answer) throw usageError(question, hint);

@@ -1,7 +1,7 @@
 /** The output of the verifiable tools: one JSON object a line, with its time and its name first. */
 import type { CommandContext, StrictFailure } from '../command.ts';
 import { type CommandError, usageError, withException } from '../command-error.ts';
-import { clientProperties } from '../connection/connect.ts';
+import { clientProperties } from '../connection/target.ts';
 import { failureText } from '../errors/java-exceptions.ts';
 import { OptionError } from '../parser/option-error.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';

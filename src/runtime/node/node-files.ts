@@ -227,8 +227,20 @@ class NodeFiles implements Files {
     return fs.readdirSync(directory);
   }
 
-  readFileSync(path: string): Buffer {
-    return fs.readFileSync(path);
+  readFileSync(path: string, maxBytes?: number): Buffer {
+    if (maxBytes === undefined) return fs.readFileSync(path);
+    const descriptor = fs.openSync(path, 'r');
+    try {
+      // The operating system commits only the pages that are written to.
+      const content = Buffer.allocUnsafeSlow(maxBytes);
+      let length = 0;
+      for (let read = 1; read > 0 && length < maxBytes; length += read) {
+        read = fs.readSync(descriptor, content, length, maxBytes - length, null);
+      }
+      return content.subarray(0, length);
+    } finally {
+      fs.closeSync(descriptor);
+    }
   }
 
   writeFileSync(path: string, content: Uint8Array | string): void {

@@ -1,5 +1,5 @@
 /** Rules as words mean them, and what is done with them, against rules that a small authorizer in memory keeps. */
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { addAcls } from '../../../src/admin/acls.ts';
 import type { AdminClient } from '../../../src/admin/admin-client.ts';
 import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
@@ -9,13 +9,13 @@ import { idleRules } from '../../../src/commands/acls/idle-rules.ts';
 import { listRules, listText } from '../../../src/commands/acls/list.ts';
 import { aclsTable } from '../../../src/commands/acls/options.ts';
 import { entryText, resourceText, rulesOf, rulesToAdd } from '../../../src/console/acls/acl-words.ts';
-import type { CommandContext } from '../../../src/console/command.ts';
 import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 import type { ParsedOptions } from '../../../src/console/parser/parsed-options.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
 import type { CreateAclsRequest } from '../../../src/protocol/messages/create-acls.ts';
 import type { DescribeAclsRequest } from '../../../src/protocol/messages/describe-acls.ts';
+import { commandContext } from '../../support/run-tool.ts';
 
 const options = (line: string): ParsedOptions => parseJoptsimple(aclsTable.options, line.split(' '));
 const texts = (line: string) =>
@@ -191,7 +191,7 @@ describe('what is half done', () => {
   it('is told when they are removed, also what went behind the refusal', async () => {
     await add('--allow-principal User:b --operation Read --topic t');
     const force = { dryRun: false, force: true };
-    const context = { mode: 'default' } as unknown as CommandContext;
+    const context = commandContext();
     const toRemove = rulesOf(options(`--remove ${both}`), undefined);
     const { removed, failure } = await removeRules(context, rules.client, toRemove, force);
     expect(failure).toMatchObject({ message: 'no' });
@@ -212,39 +212,29 @@ describe('the words of default mode', () => {
     ['--remove t u', "unexpected argument 'u'"],
     ['--remove u --topic t', "unexpected argument 'u'"],
   ])('%s is refused: it would do more, or less, than it says', (line, message) => {
-    const own = { mode: 'default' } as unknown as CommandContext;
+    const own = commandContext();
     expect(() => checkAclsOptions(own, options(line))).toThrow(message);
-    const strict = { mode: 'strict' } as unknown as CommandContext;
+    const strict = commandContext({ mode: 'strict' });
     expect(checkAclsOptions(strict, options(`${line} --bootstrap-server b:1`)).word).toBeUndefined();
   });
 
   it('may mean all rules of a resource', () => {
-    const own = { mode: 'default' } as unknown as CommandContext;
+    const own = commandContext();
     expect(checkAclsOptions(own, options('--remove t'))).toEqual({ action: 'remove', word: 't' });
   });
 });
 
 describe('--list and --remove', () => {
   const context = (answer: string | undefined, mode: 'default' | 'strict' = 'default') => {
-    const printed = { out: '', err: '' };
+    const terminal = answer === undefined ? undefined : { columns: 80, rows: 24 };
+    const given = commandContext({ mode, terminal });
     const bytes = Buffer.from(answer ?? '');
-    const input = { isTerminal: answer !== undefined, read: (target: Buffer, at: number) => bytes.copy(target, at) };
-    const isTerminal = answer !== undefined;
-    const output = {
-      out: (text: string) => {
-        printed.out += text;
-      },
-      err: (text: string) => {
-        printed.err += text;
-      },
-      flush: () => undefined,
-      outIsTerminal: isTerminal,
-      errIsTerminal: isTerminal,
-    };
-    return { printed, context: { mode, output, input: () => input } as unknown as CommandContext };
+    // The same reply is given to every prompt.
+    vi.spyOn(given.input(), 'read').mockImplementation((target, at) => bytes.copy(target, at));
+    return given;
   };
   const remove = (line: string, given: ReturnType<typeof context>, force = false) =>
-    removeRules(given.context, rules.client, rulesOf(options(`--remove ${line}`), undefined), { dryRun: false, force });
+    removeRules(given, rules.client, rulesOf(options(`--remove ${line}`), undefined), { dryRun: false, force });
 
   beforeEach(async () => {
     await add('--allow-principal User:a --allow-principal User:b --operation Read --topic t --topic s');
@@ -279,11 +269,11 @@ describe('--list and --remove', () => {
   it('asks first, and takes nothing but y for a yes', async () => {
     const no = context('n\n');
     expect((await remove('--topic s', no)).removed).toEqual([]);
-    expect(no.printed.err).toContain('principal=User:b');
-    expect(no.printed.err).toMatch(/\nremove these 2 rules\? \(y\/n\) $/);
+    expect(no.output.errors).toContain('principal=User:b');
+    expect(no.output.errors).toMatch(/\nremove these 2 rules\? \(y\/n\) $/);
     const yes = context('Y\n', 'strict');
     expect((await remove('--topic s', yes)).removed).toHaveLength(2);
-    expect(yes.printed).toEqual({
+    expect({ out: yes.output.text, err: yes.output.errors }).toEqual({
       out: 'Are you sure you want to delete all ACLs for resource filter `ResourcePattern(resourceType=TOPIC, name=s, patternType=LITERAL)`? (y/n)\n',
       err: '',
     });

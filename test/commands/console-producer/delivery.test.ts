@@ -4,10 +4,9 @@ import type { BulkWriter, Producer } from '../../../src/client/producer/producer
 import type { BulkResult } from '../../../src/client/producer/record.ts';
 import { Delivery } from '../../../src/commands/console-producer/delivery.ts';
 import { unreadLines } from '../../../src/commands/console-producer/unread-lines.ts';
-import type { CommandContext } from '../../../src/console/command.ts';
 import type { Input } from '../../../src/console/input.ts';
 import { ManualTime } from '../../support/manual-time.ts';
-import { MemoryOutput } from '../../support/run-tool.ts';
+import { commandContext, MemoryOutput } from '../../support/run-tool.ts';
 
 let time: ManualTime;
 let output: MemoryOutput;
@@ -31,7 +30,7 @@ function waiting(...chunks: string[]): Input {
 }
 
 /** Takes `room` records. */
-function delivery(input: Input, { room = 100, mode = 'default' } = {}): Delivery {
+function delivery(input: Input, { room = 100, mode = 'default' as 'default' | 'strict' } = {}): Delivery {
   let aborted: Error | undefined;
   const value = () => room-- > 0;
   const bulk: BulkWriter = {
@@ -57,7 +56,7 @@ function delivery(input: Input, { room = 100, mode = 'default' } = {}): Delivery
     },
   } as unknown as Producer;
   const runtime = { clock: time, timers: time };
-  const context = { mode, output, runtime, input: () => input, env: {} } as unknown as CommandContext;
+  const context = commandContext({ mode, output, runtime, input });
   return new Delivery({
     context,
     producer,

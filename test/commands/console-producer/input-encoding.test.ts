@@ -1,8 +1,7 @@
 /** Lines that Windows has saved: a byte-order mark is no part of the first record, and UTF-16 is named before it is sent. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { bytesBeforeText } from '../../../src/commands/console-producer/input-encoding.ts';
-import type { CommandContext } from '../../../src/console/command.ts';
-import { MemoryOutput } from '../../support/run-tool.ts';
+import { commandContext, MemoryOutput } from '../../support/run-tool.ts';
 
 let output: MemoryOutput;
 beforeEach(() => {
@@ -10,7 +9,7 @@ beforeEach(() => {
 });
 
 const skipped = (mode: 'default' | 'strict', text: string, encoding: BufferEncoding = 'utf8') =>
-  bytesBeforeText({ mode, output } as unknown as CommandContext, Buffer.from(text, encoding));
+  bytesBeforeText(commandContext({ mode, output }), Buffer.from(text, encoding));
 
 describe('a byte-order mark', () => {
   it('is no text', () => {

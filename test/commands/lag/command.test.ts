@@ -2,12 +2,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { GroupDelays } from '../../../src/admin/group-delays.ts';
 import Lag from '../../../src/commands/lag/command.ts';
-import type { CommandContext } from '../../../src/console/command.ts';
 import { ParsedOptions } from '../../../src/console/parser/parsed-options.ts';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { type Client, connect } from '../../../src/entry/client.ts';
-import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
-import { MemoryOutput, runTool, type ToolOptions } from '../../support/run-tool.ts';
+import { commandContext, MemoryOutput, runTool, type ToolOptions } from '../../support/run-tool.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -100,10 +98,9 @@ describe('lag', () => {
   ])('does not call a group caught up when its lag is uncertain: %s', async (isUncertain, exitCode) => {
     const output = new MemoryOutput({});
     const group = { group: 'billing', state: 'Empty', lag: 0, isUncertain, partitions: [] };
-    const context = { mode: 'default', env, output, runtime: nodeRuntime, onStop: () => () => undefined };
     const memory = new Map([['delays', { look: async () => [group] }]]);
     const options = new ParsedOptions([], new Map([['max', ['100']]]), []);
-    const command = new Lag({ ...context, memory } as unknown as CommandContext, options);
+    const command = new Lag(commandContext({ env, output, memory }), options);
     await command.run();
     expect([command.exitCode, command.isSettled]).toEqual([exitCode, !isUncertain]);
     expect(output.errors.includes('billing may be further behind')).toBe(isUncertain);

@@ -2,14 +2,11 @@
 import { expect, it } from 'vitest';
 import { checkShareGroupsOptions } from '../../../src/commands/share-groups/check-options.ts';
 import { shareGroupsTable } from '../../../src/commands/share-groups/options.ts';
-import type { CommandContext } from '../../../src/console/command.ts';
 import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
+import { commandContext } from '../../support/run-tool.ts';
 
 const check = (line: string) =>
-  checkShareGroupsOptions(
-    { mode: 'default' } as CommandContext,
-    parseJoptsimple(shareGroupsTable.options, line.split(' ')),
-  );
+  checkShareGroupsOptions(commandContext(), parseJoptsimple(shareGroupsTable.options, line.split(' ')));
 
 it('is a rehearsal of what cannot be rehearsed, since groups would be gone after it', () => {
   expect(() => check('--delete jobs --dry-run')).toThrow('--dry-run does not go with --delete');

@@ -7,7 +7,7 @@ import type { CommandContext } from '../../../src/console/command.ts';
 import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
-import { MemoryOutput } from '../../support/run-tool.ts';
+import { commandContext } from '../../support/run-tool.ts';
 
 vi.mock('../../../src/admin/streams-group-reset.ts', () => ({
   planStreamsGroupReset: async (_client: unknown, group: string, { offsets }: { readonly offsets: unknown }) => {
@@ -26,9 +26,8 @@ vi.mock('../../../src/admin/streams-groups.ts', () => ({
 }));
 
 function resetWith(words: readonly string[], mode: CommandContext['mode'] = 'default', groups = ['a', 'b']) {
-  const files = { readFileSync: () => Buffer.from('a,clicks,0,5\nb,clicks,0,70\n') };
-  const output = new MemoryOutput({});
-  const context = { mode, output, runtime: { files } } as unknown as CommandContext;
+  const files = { 'plan.csv': 'a,clicks,0,5\nb,clicks,0,70\n' };
+  const context = commandContext({ mode, files });
   const options = parseJoptsimple(streamsGroupsTable.options, ['--from-file', 'plan.csv', ...words]);
   return resetStreamsGroups({ client: {} as never, context, options, groups });
 }
@@ -59,9 +58,8 @@ it('in strict mode a misspelt internal topic is told in the words of Kafka', asy
 });
 
 it('a group is reset as its own rows say', async () => {
-  const files = { readFileSync: () => Buffer.from('a,clicks,0,5\nb,clicks,0,70\n') };
-  const output = new MemoryOutput({});
-  const context = { mode: 'default', output, runtime: { files } } as unknown as CommandContext;
+  const files = { 'plan.csv': 'a,clicks,0,5\nb,clicks,0,70\n' };
+  const context = commandContext({ files });
   const options = parseJoptsimple(streamsGroupsTable.options, ['--from-file', 'plan.csv', '--export']);
   const change = { client: {} as never, context, options, groups: ['a', 'b', 'c'] };
   const { texts, failure } = await resetStreamsGroups(change);
@@ -91,7 +89,7 @@ it.each(['default', 'strict'] as const)('deleted groups whose internal topics st
   const kept = [{ group: 'a', topic: 'a-x-changelog', error: denied }];
   removed.mockResolvedValueOnce({ deleted: ['a', 'b'], failed: [], cleaned: ['b'], kept });
   const options = parseJoptsimple(streamsGroupsTable.options, ['--delete', '--delete-all-internal-topics']);
-  const context = { mode, output: new MemoryOutput({}) } as unknown as CommandContext;
+  const context = commandContext({ mode });
   const answer = await removeStreamsGroups({ client: {} as never, context, options, groups: ['a', 'b'] });
   const why = "* Internal topics of the streams group 'a' could not be deleted due to: ";
   const exception = 'org.apache.kafka.common.errors.TopicAuthorizationException: no right';

@@ -2,11 +2,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ActivityWatch } from '../../../src/admin/cluster-activity.ts';
 import { LiveTop } from '../../../src/commands/top/live.ts';
-import type { CommandContext, StopReason } from '../../../src/console/command.ts';
+import type { StopReason } from '../../../src/console/command.ts';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { type Client, connect } from '../../../src/entry/client.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
-import { MemoryOutput, runTool } from '../../support/run-tool.ts';
+import { commandContext, MemoryOutput, runTool } from '../../support/run-tool.ts';
 
 let broker: Broker;
 let client: Client;
@@ -80,14 +80,12 @@ describe('the live view', () => {
         return () => log.push('keys');
       },
     };
-    const context = {
+    const context = commandContext({
       output,
-      runtime: nodeRuntime,
-      onStop: (stopIt: typeof stop) => {
+      onStart: (stopIt) => {
         stop = stopIt;
-        return () => undefined;
       },
-    } as unknown as CommandContext;
+    });
     const running = new LiveTop({
       context,
       terminal,

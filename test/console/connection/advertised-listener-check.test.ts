@@ -1,10 +1,10 @@
 /** An address that a broker names and that nobody can reach is given up on; a broker that is away is not. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
-import type { CommandContext } from '../../../src/console/command.ts';
 import { AdvertisedListenerCheck } from '../../../src/console/connection/advertised-listener-check.ts';
 import { LinkError } from '../../../src/network/client/link.ts';
 import { ManualTime } from '../../support/manual-time.ts';
+import { commandContext } from '../../support/run-tool.ts';
 
 let time: ManualTime;
 let given: Error[];
@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 
 function watchOf(bootstrap: string, named: readonly string[], reachable: readonly string[], code: string) {
-  const context = { runtime: { clock: time } } as unknown as CommandContext;
+  const context = commandContext({ runtime: { clock: time } });
   const watch = new AdvertisedListenerCheck(context, bootstrap, (error) => given.push(error));
   const address = (text: string) => ({ host: text.replace(/:\d+$/, ''), port: Number(/\d+$/.exec(text)?.[0]) });
   watch.cluster = {

@@ -2,8 +2,8 @@
 import { expect, it } from 'vitest';
 import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { Metadata } from '../../../src/client/cluster/metadata.ts';
-import type { CommandContext } from '../../../src/console/command.ts';
 import { activeController } from '../../../src/console/connection/connect-either.ts';
+import { commandContext } from '../../support/run-tool.ts';
 
 it('knows each controller while there is no active one, since each tells its own configs and log levels', async () => {
   const metadata = new Metadata();
@@ -16,6 +16,6 @@ it('knows each controller while there is no active one, since each tells its own
   }));
   const call = async () => ({ errorCode: 0, clusterId: 'c', controllerId: -1, brokers });
   const any = { metadata, call } as unknown as ClusterClient;
-  expect(await activeController({} as CommandContext, any)).toBe(any);
+  expect(await activeController(commandContext(), any)).toBe(any);
   expect(metadata.broker(2)).toMatchObject({ host: 'c2', port: 9093 });
 });

@@ -1,9 +1,8 @@
 /** The lines on stderr about addresses that cannot be reached: one when it begins, one when it is over. */
 import { beforeEach, expect, it } from 'vitest';
-import type { CommandContext } from '../../../src/console/command.ts';
 import { ConnectionWarnings } from '../../../src/console/connection/connection-warnings.ts';
 import { ManualTime } from '../../support/manual-time.ts';
-import { MemoryOutput } from '../../support/run-tool.ts';
+import { commandContext, MemoryOutput } from '../../support/run-tool.ts';
 
 const address = { host: 'queue', port: 9092 };
 const refused = Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' });
@@ -18,7 +17,7 @@ beforeEach(() => {
 });
 
 function newsIn(mode: 'default' | 'strict'): ConnectionWarnings {
-  const context = { mode, output, runtime: { timers: time } } as unknown as CommandContext;
+  const context = commandContext({ mode, output, runtime: { timers: time } });
   return new ConnectionWarnings(context, () => isClosed);
 }
 

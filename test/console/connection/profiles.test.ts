@@ -4,11 +4,10 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { CommandContext } from '../../../src/console/command.ts';
-import { bootstrapOf, clientProperties } from '../../../src/console/connection/connect.ts';
 import { defaultTopic, profilesPath } from '../../../src/console/connection/profiles.ts';
+import { bootstrapOf, clientProperties } from '../../../src/console/connection/target.ts';
 import { ParsedOptions } from '../../../src/console/parser/parsed-options.ts';
-import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
-import { runTool } from '../../support/run-tool.ts';
+import { commandContext, runTool } from '../../support/run-tool.ts';
 
 let home: string;
 
@@ -25,14 +24,7 @@ const kts = (line: string, terminal?: { columns: number; rows: number }) =>
   );
 
 function context(env: Record<string, string> = {}, mode: 'default' | 'strict' = 'default'): CommandContext {
-  return {
-    mode,
-    env: { HOME: home, ...env },
-    output: undefined as unknown as CommandContext['output'],
-    runtime: nodeRuntime,
-    input: undefined as unknown as CommandContext['input'],
-    onStop: () => () => undefined,
-  };
+  return commandContext({ mode, env: { HOME: home, ...env } });
 }
 
 const noOptions = new ParsedOptions([], new Map(), []);
@@ -84,12 +76,12 @@ describe('profiles', () => {
     expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual({ note: 'ours', profiles });
   });
 
-  it('an active one that is gone does not mean the cluster of this machine', () => {
+  it('an active one that is gone does not mean the cluster of this machine', async () => {
     mkdirSync(join(home, '.config/kts'), { recursive: true });
     writeFileSync(join(home, '.config/kts/config.json'), '{"active":"prod","profiles":{}}');
-    expect(() => bootstrapOf(context(), noOptions, '')).toThrow("the active profile 'prod' does not exist");
-    expect(bootstrapOf(context(), withOption, '')).toBe('flag:1');
-    expect(bootstrapOf(context({ KTS_BOOTSTRAP_SERVER: 'env:1' }), noOptions, '')).toBe('env:1');
+    await expect(bootstrapOf(context(), noOptions, '')).rejects.toThrow("the active profile 'prod' does not exist");
+    expect(await bootstrapOf(context(), withOption, '')).toBe('flag:1');
+    expect(await bootstrapOf(context({ KTS_BOOTSTRAP_SERVER: 'env:1' }), noOptions, '')).toBe('env:1');
   });
 
   it.each([
@@ -120,12 +112,12 @@ describe('precedence', () => {
     await kts('profile set a --bootstrap-server profile:1 --topic of-profile');
   });
 
-  it('of the brokers: flag, environment, profile, localhost', () => {
+  it('of the brokers: flag, environment, profile, localhost', async () => {
     const env = { KTS_BOOTSTRAP_SERVER: 'env:1' };
-    expect(bootstrapOf(context(env), withOption, '')).toBe('flag:1');
-    expect(bootstrapOf(context(env), noOptions, '')).toBe('env:1');
-    expect(bootstrapOf(context(), noOptions, '')).toBe('profile:1');
-    expect(bootstrapOf(context({ HOME: '' }), noOptions, '')).toBe('localhost:9092');
+    expect(await bootstrapOf(context(env), withOption, '')).toBe('flag:1');
+    expect(await bootstrapOf(context(env), noOptions, '')).toBe('env:1');
+    expect(await bootstrapOf(context(), noOptions, '')).toBe('profile:1');
+    expect(await bootstrapOf(context({ HOME: '' }), noOptions, '')).toBe('localhost:9092');
   });
 
   it('of the topic: environment, profile', () => {
@@ -133,8 +125,10 @@ describe('precedence', () => {
     expect(defaultTopic(context())).toBe('of-profile');
   });
 
-  it('knows neither in strict mode', () => {
-    expect(() => bootstrapOf(context({ KTS_BOOTSTRAP_SERVER: 'env:1' }, 'strict'), noOptions, 'missing')).toThrow();
+  it('knows neither in strict mode', async () => {
+    await expect(
+      bootstrapOf(context({ KTS_BOOTSTRAP_SERVER: 'env:1' }, 'strict'), noOptions, 'missing'),
+    ).rejects.toThrow();
   });
 });
 

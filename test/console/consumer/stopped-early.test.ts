@@ -1,12 +1,11 @@
 /** A console consumer that is stopped ends at once, and passes over nothing. */
 import { expect, it } from 'vitest';
-import type { CommandContext, StopReason } from '../../../src/console/command.ts';
+import type { StopReason } from '../../../src/console/command.ts';
 import { BulkOutput } from '../../../src/console/consumer/bulk-output.ts';
 import { consumeTo } from '../../../src/console/consumer/consume.ts';
 import { Printed } from '../../../src/console/consumer/printed.ts';
 import { BatchBuilder } from '../../../src/protocol/batch/batch-builder.ts';
-import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
-import { MemoryOutput, runTool } from '../../support/run-tool.ts';
+import { commandContext, MemoryOutput, runTool } from '../../support/run-tool.ts';
 
 it.each([
   ['SIGINT', 130],
@@ -50,7 +49,7 @@ it('leaves records that come behind the stop to the next member of its group', a
   } as never;
   const output = new MemoryOutput({});
   await consumeTo({
-    context: { runtime: nodeRuntime, output } as unknown as CommandContext,
+    context: commandContext({ output }),
     ...{ consumer, progress, maxMessages: -1, timeoutMs: -1, skipErrors: false },
     formatter: () => undefined,
     printed: new Printed(new BulkOutput(output), consumer),

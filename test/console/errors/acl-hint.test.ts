@@ -1,7 +1,6 @@
 /** Who may not do something, or whose brokers lack a feature, is told the way out. */
 import { expect, it } from 'vitest';
 import { tableOf } from '../../../src/commands/all-options.ts';
-import type { CommandContext } from '../../../src/console/command.ts';
 import { CommandError } from '../../../src/console/command-error.ts';
 import { aclHint } from '../../../src/console/errors/acl-hint.ts';
 import { missingFeature } from '../../../src/console/errors/missing-feature.ts';
@@ -9,7 +8,7 @@ import { partialFailure } from '../../../src/console/errors/partial-failure.ts';
 import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
-import { MemoryOutput } from '../../support/run-tool.ts';
+import { commandContext } from '../../support/run-tool.ts';
 
 it.each([
   ['TOPIC_AUTHORIZATION_FAILED', 'topic'],
@@ -32,7 +31,7 @@ it('is told also where a command has its own words for the refusal', () => {
 });
 
 it('counts more than a look at what was not done', () => {
-  const context = { output: new MemoryOutput({}) } as unknown as CommandContext;
+  const context = commandContext();
   const hintFor = (code: number) =>
     partialFailure(context, ['g was not deleted'], { of: 1, hint: 'see the group', cause: new KafkaError(code, '') })
       ?.hint;

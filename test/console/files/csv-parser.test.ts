@@ -1,7 +1,7 @@
 /** CSV as programs and spreadsheets write it. */
 import { describe, expect, it } from 'vitest';
 import { parseCsv } from '../../../src/console/files/csv-parser.ts';
-import { csvCell } from '../../../src/console/show/csv.ts';
+import { csvLine } from '../../../src/console/show/csv.ts';
 
 const cells = (text: string, only?: ',') => parseCsv(text, only).map((row) => row.cells);
 
@@ -25,7 +25,7 @@ describe('rows of cells', () => {
 
   it('come back as they were written', () => {
     const row = ['a "b"', 'x,y;z', 'one\ntwo', '', 'ü'];
-    expect(cells(`${row.map(csvCell).join(',')}\nend,,,,\n`)).toEqual([row, ['end', '', '', '', '']]);
+    expect(cells(`${csvLine(row)}end,,,,\n`)).toEqual([row, ['end', '', '', '', '']]);
   });
 
   it('know the line in which they begin', () => {

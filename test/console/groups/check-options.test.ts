@@ -1,13 +1,12 @@
 /** What the tools for groups refuse before they ask a broker for anything. */
 import { expect, it } from 'vitest';
 import { consumerGroupsTable } from '../../../src/commands/consumer-groups/options.ts';
-import type { CommandContext } from '../../../src/console/command.ts';
 import { checkGroupsOptions } from '../../../src/console/groups/check-options.ts';
 import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
-import { runTool } from '../../support/run-tool.ts';
+import { commandContext, runTool } from '../../support/run-tool.ts';
 
 const check = (line: string, mode: 'default' | 'strict' = 'default') =>
-  checkGroupsOptions({ mode } as CommandContext, parseJoptsimple(consumerGroupsTable.options, line.split(' ')));
+  checkGroupsOptions(commandContext({ mode }), parseJoptsimple(consumerGroupsTable.options, line.split(' ')));
 
 it.each([
   ['--delete --group a b', 'b'],

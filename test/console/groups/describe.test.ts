@@ -1,12 +1,12 @@
 /** Descriptions of groups: in the order in which Kafka's tool has them. */
 import { describe, expect, it } from 'vitest';
 import { consumerGroupsTable } from '../../../src/commands/consumer-groups/options.ts';
-import type { CommandContext } from '../../../src/console/command.ts';
 import { describeGroups, describeGroupsText } from '../../../src/console/groups/describe.ts';
 import { resetOffsets } from '../../../src/console/groups/reset.ts';
 import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 import { ParsedOptions } from '../../../src/console/parser/parsed-options.ts';
 import { AdminCluster } from '../../admin/support/admin-cluster.ts';
+import { commandContext } from '../../support/run-tool.ts';
 
 it('are sorted by name', async () => {
   const cluster = new AdminCluster();
@@ -62,7 +62,7 @@ describe('a group of workers of Connect', () => {
 
   it.each(['g', 'stopped'])('has no offsets to reset: %s', async (group) => {
     const options = parseJoptsimple(consumerGroupsTable.options, ['--to-earliest', '--topic', 'a']);
-    const reset = resetOffsets(cluster.admin, { mode: 'default' } as CommandContext, options, [group]);
+    const reset = resetOffsets(cluster.admin, commandContext(), options, [group]);
     await expect(cluster.until(reset)).rejects.toMatchObject(refusal(group));
   });
 });

@@ -1,11 +1,11 @@
 /** The file of `consumer-groups --reset-offsets --from-file`, as it comes from tools and spreadsheets. */
 import { describe, expect, it } from 'vitest';
-import type { CommandContext } from '../../../src/console/command.ts';
 import { readOffsetsFile } from '../../../src/console/groups/offsets-file.ts';
+import { commandContext } from '../../support/run-tool.ts';
 
 function offsets(content: string | Buffer, mode: 'default' | 'strict' = 'default') {
-  const files = { readFileSync: () => Buffer.from(content as string) };
-  const context = { mode, runtime: { files } } as unknown as CommandContext;
+  const files = { 'offsets.csv': content };
+  const context = commandContext({ mode, files });
   return readOffsetsFile(context, 'offsets.csv', ['ledger', 'other']);
 }
 

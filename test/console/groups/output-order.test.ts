@@ -2,11 +2,10 @@
 import { expect, it } from 'vitest';
 import { listText } from '../../../src/commands/consumer-groups/list.ts';
 import { consumerGroupsTable } from '../../../src/commands/consumer-groups/options.ts';
-import type { CommandContext } from '../../../src/console/command.ts';
 import { resetOffsets, resetText } from '../../../src/console/groups/reset.ts';
 import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 import { AdminCluster } from '../../admin/support/admin-cluster.ts';
-import { MemoryOutput } from '../../support/run-tool.ts';
+import { commandContext } from '../../support/run-tool.ts';
 
 const WORDS = ['--reset-offsets', '--group', 'g', '--group', 'gx', '--all-topics', '--to-current', '--export'];
 
@@ -20,7 +19,7 @@ it.each([
   const committed = [['tt', 0, 5] as const, ['tt', 1, 6] as const];
   cluster.groups.set('g', { state: 'Empty', committed });
   cluster.groups.set('gx', { state: 'Empty', committed: [['tt', 0, 7]] });
-  const context = { mode, output: new MemoryOutput({}) } as unknown as CommandContext;
+  const context = commandContext({ mode });
   const options = parseJoptsimple(consumerGroupsTable.options, WORDS);
   const reset = await cluster.until(resetOffsets(cluster.admin, context, options, ['g', 'gx']));
   expect(resetText(reset)).toBe(text);

@@ -3,39 +3,16 @@ import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { ALL_TABLES } from '../../../src/commands/all-options.ts';
 import { COMMANDS } from '../../../src/commands/table.ts';
-import type { CommandContext } from '../../../src/console/command.ts';
 import { loadCommandTree } from '../../../src/console/oclif/command-tree.ts';
 import { drawPages } from '../../../src/console/oclif/draw-page.ts';
 import { helpGroups, OTHERS } from '../../../src/console/oclif/help-groups.ts';
 import { showHelp } from '../../../src/console/oclif/show-help.ts';
-import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
+import { commandContext } from '../../support/run-tool.ts';
 
 async function pageOf(...words: string[]): Promise<string> {
-  let text = '';
-  const output = {
-    outIsTerminal: false,
-    errIsTerminal: false,
-    colour: false,
-    out: (more: string) => {
-      text += more;
-    },
-    err: () => undefined,
-    bytes: () => undefined,
-    flush: () => undefined,
-    isAbandoned: () => false,
-  };
-  const context: CommandContext = {
-    mode: 'default',
-    env: {},
-    output,
-    runtime: nodeRuntime,
-    input: () => {
-      throw new Error('nobody asks');
-    },
-    onStop: () => () => undefined,
-  };
+  const context = commandContext();
   await showHelp(context, words, async () => ALL_TABLES);
-  return text;
+  return context.output.text;
 }
 
 describe('the tree', () => {

@@ -2,10 +2,9 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { storageTable } from '../../../src/commands/storage/options.ts';
 import { topicsTable } from '../../../src/commands/topics/options.ts';
-import type { CommandContext } from '../../../src/console/command.ts';
 import type { ToolTable } from '../../../src/console/options/table.ts';
 import { withoutLongDashes } from '../../../src/console/parser/long-dashes.ts';
-import { MemoryOutput, runTool } from '../../support/run-tool.ts';
+import { commandContext, MemoryOutput, runTool } from '../../support/run-tool.ts';
 
 let output: MemoryOutput;
 beforeEach(() => {
@@ -13,7 +12,7 @@ beforeEach(() => {
 });
 
 const read = (table: ToolTable, line: string) =>
-  withoutLongDashes(table, line.split(' '), { output } as unknown as CommandContext).join(' ');
+  withoutLongDashes(table, line.split(' '), commandContext({ output })).join(' ');
 
 describe('a long dash', () => {
   it.each([

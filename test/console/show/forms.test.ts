@@ -1,10 +1,11 @@
 /** Tables, CSV and YAML: what is nothing, empty and wide stays what it is. */
 import { describe, expect, it } from 'vitest';
-import { csvText } from '../../../src/console/show/csv.ts';
+import { printable } from '../../../src/base/printable.ts';
+import { csvLine, csvText, withoutFormulaGuard } from '../../../src/console/show/csv.ts';
 import { paints } from '../../../src/console/show/paint.ts';
 import type { Sheet } from '../../../src/console/show/shown.ts';
 import { drawTable } from '../../../src/console/show/table.ts';
-import { displayWidth, printable } from '../../../src/console/show/width.ts';
+import { displayWidth } from '../../../src/console/show/width.ts';
 import { yamlText } from '../../../src/console/show/yaml.ts';
 
 const plain = await paints(false);
@@ -149,5 +150,29 @@ describe('YAML', () => {
   it('leaves plain words plain', () => {
     expect(yamlText({ 'retention.ms': 'a-b/c.d' })).toBe('retention.ms: a-b/c.d\n');
     expect(yamlText([])).toBe('[]\n');
+  });
+});
+
+describe('text from users', () => {
+  it.each([
+    ['=1+1', "'=1+1"],
+    ['-2+3', "'-2+3"],
+    ['@SUM(A1)', "'@SUM(A1)"],
+    ['\t+A1', `"'\t+A1"`],
+    ['a;=1', '"a;=1"'],
+    ['-1.5e3', '-1.5e3'],
+    ['-', '-'],
+    [-1, '-1'],
+    [[-1, 2], '-1 2'],
+  ])('is no formula in CSV: %j', (cell, expected) => {
+    expect(csvLine([cell])).toBe(`${expected}\n`);
+  });
+
+  it('loses its formula guard when it is read back', () => {
+    expect(["'-a", "'a"].map(withoutFormulaGuard)).toEqual(['-a', "'a"]);
+  });
+
+  it('has no raw control characters in YAML', () => {
+    expect(yamlText({ 'k\x7f': '\x1b\x85\u2028\uffff' })).toBe('"k\\u007f": "\\u001b\\u0085\\u2028\\uffff"\n');
   });
 });

@@ -1,0 +1,148 @@
+/**
+ * Decides which cluster a command connects to, and with which client properties. In default mode the servers come from
+ * the first of these sources that names any:
+ *
+ *   1. --bootstrap-server
+ *   2. bootstrap.servers in --command-property
+ *   3. the profile that --profile names
+ *   4. bootstrap.servers in the file of --command-config
+ *   5. KTS_BOOTSTRAP_SERVER
+ *   6. the profile that KTS_PROFILE names, or else the active profile
+ *   7. the node in this container, or else localhost:9092
+ *
+ * A profile's client properties usually hold credentials, so they are used only with that profile's own servers.
+ */
+import type { CommandContext } from '../command.ts';
+import { usageError } from '../command-error.ts';
+import { parsePairs, readPropertiesFile } from '../files/properties-file.ts';
+import type { ParsedOptions } from '../parser/parsed-options.ts';
+import { type NamedProfile, type Profile, selectedProfile } from './profiles.ts';
+
+type Properties = ReadonlyMap<string, string>;
+
+const DEFAULT_BOOTSTRAP = 'localhost:9092';
+const SERVERS_KEY = 'bootstrap.servers';
+/** --command-config and its deprecated names. */
+const FILE_OPTIONS = [
+  ...['command-config', 'consumer.config', 'consumer-config', 'producer.config'],
+  ...['admin.config', 'config-file', 'config'],
+];
+/** --command-property and its deprecated names. */
+const PROPERTY_OPTIONS = ['command-property', 'consumer-property', 'producer-property', 'producer-props'];
+
+/** The files that a run has read. A file may be a pipe, as in `--command-config <(…)`, which can be read only once. */
+const filesRead = new WeakMap<object, Map<string, Promise<Properties>>>();
+
+function readOnce(context: CommandContext, path: string): Promise<Properties> {
+  const run = context.options ?? context;
+  const files = filesRead.get(run) ?? new Map<string, Promise<Properties>>();
+  const properties = files.get(path) ?? readPropertiesFile(context, path);
+  filesRead.set(run, files.set(path, properties));
+  return properties;
+}
+
+async function loadProperties(context: CommandContext, source: Profile['clientConfig']): Promise<Map<string, string>> {
+  if (typeof source === 'string') return new Map(await readOnce(context, source));
+  return new Map(Object.entries(source ?? {}).map(([key, value]) => [key, String(value)]));
+}
+
+/** Resolves the `${provider:…}` references of `config.providers`. The provider code is loaded only if one is configured. */
+export async function withProviders({ env, runtime }: CommandContext, properties: Properties): Promise<Properties> {
+  if (!properties.has('config.providers')) return properties;
+  const { resolveProviders } = await import('../../config/sources/config-providers.ts');
+  return resolveProviders(properties, { env, files: runtime.files });
+}
+
+async function serversIn(context: CommandContext, source: Profile['clientConfig']): Promise<string | undefined> {
+  const properties = await withProviders(context, await loadProperties(context, source));
+  // librdkafka's older name for the same setting.
+  return (properties.get(SERVERS_KEY) ?? properties.get('metadata.broker.list'))?.trim() || undefined;
+}
+
+/** Returns the servers of a profile: its `bootstrapServer`, or else bootstrap.servers in its client properties. */
+export async function profileServers(context: CommandContext, profile: Profile): Promise<string | undefined> {
+  return profile.bootstrapServer ?? serversIn(context, profile.clientConfig);
+}
+
+async function selectedProfileServers(context: CommandContext): Promise<string | undefined> {
+  const profile = selectedProfile(context);
+  return profile === undefined ? undefined : profileServers(context, profile);
+}
+
+function clientFileOf(options: ParsedOptions): string | undefined {
+  // --config is a deprecated name of --command-config in one tool, and something else in others.
+  const isClientFile = (name: string) => name !== 'config' || options.row(name)?.replacedBy === '--command-config';
+  const name = FILE_OPTIONS.find((option) => options.has(option) && isClientFile(option));
+  return name === undefined ? undefined : options.value(name);
+}
+
+/** Returns the servers from sources 1 to 5, or undefined if none of them names any. */
+async function requestedServers(context: CommandContext, options?: ParsedOptions): Promise<string | undefined> {
+  const pairs = parsePairs(PROPERTY_OPTIONS.flatMap((name) => options?.values(name) ?? []));
+  return (
+    options?.value('bootstrap-server') ??
+    (pairs.get(SERVERS_KEY) || undefined) ??
+    (options?.has('profile') ? await selectedProfileServers(context) : undefined) ??
+    (await serversIn(context, options && clientFileOf(options))) ??
+    (context.env['KTS_BOOTSTRAP_SERVER'] || undefined)
+  );
+}
+
+/** Returns the bootstrap servers. `strictMissing` is the message of Kafka's tool for a missing --bootstrap-server. */
+export async function bootstrapOf(
+  context: CommandContext,
+  options: ParsedOptions,
+  strictMissing: string,
+): Promise<string> {
+  if (context.mode === 'strict') {
+    const given = options.value('bootstrap-server');
+    if (given === undefined) throw usageError(strictMissing);
+    return given;
+  }
+  const servers = (await requestedServers(context, options)) ?? (await selectedProfileServers(context));
+  return servers ?? context.localNode?.address ?? DEFAULT_BOOTSTRAP;
+}
+
+function addressesOf(servers: string): string[] {
+  const addresses = servers.split(',').map((address) =>
+    address
+      .trim()
+      .toLowerCase()
+      .replace(/^.*:\/\//, ''),
+  );
+  return addresses.filter((address) => address !== '');
+}
+
+/**
+ * Returns the client properties of `profile` if all of `servers` belong to the profile. Otherwise it prints a warning
+ * that mentions `fileOption` and returns no properties.
+ */
+export async function profileProperties(
+  context: CommandContext,
+  profile: NamedProfile,
+  servers: string | undefined,
+  fileOption = '--command-config',
+): Promise<Map<string, string>> {
+  if (servers === undefined || profile.clientConfig === undefined) return loadProperties(context, profile.clientConfig);
+  const known = addressesOf((await profileServers(context, profile)) ?? DEFAULT_BOOTSTRAP);
+  const foreign = addressesOf(servers).find((address) => !known.includes(address));
+  if (foreign === undefined) return loadProperties(context, profile.clientConfig);
+  const file = typeof profile.clientConfig === 'string' ? profile.clientConfig : 'FILE';
+  context.output.err(
+    `kts: not using the client properties of profile '${profile.name}', because ${foreign} is not one of its servers; ` +
+      `to use them anyway, pass ${fileOption} ${file}\n`,
+  );
+  return new Map();
+}
+
+/** Returns the client properties from `file`. Without a file, default mode uses those of the selected profile. */
+export async function clientProperties(
+  context: CommandContext,
+  file: string | undefined,
+): Promise<Map<string, string>> {
+  if (file !== undefined) return loadProperties(context, file);
+  const { options } = context;
+  const servers = options?.value('bootstrap-controller') ?? (await requestedServers(context, options));
+  const profile = selectedProfile(context, { isRequired: servers === undefined });
+  return profile === undefined ? new Map() : profileProperties(context, profile, servers);
+}

@@ -1,0 +1,74 @@
+/** Text from clients stays text in every output format, and patterns delete nothing on a terminal without confirmation. */
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { type Broker, startBroker } from '../../src/entry/broker.ts';
+import { runTool, type ToolOptions } from '../support/run-tool.ts';
+
+const GROUP = 'g\x1b]0;title\x07';
+const terminal = { columns: 140, rows: 40 };
+let broker: Broker;
+
+const kts = (line: string, options: ToolOptions = {}) =>
+  runTool(line.split(' '), { env: { KTS_BOOTSTRAP_SERVER: broker.bootstrapServers }, ...options });
+
+beforeAll(async () => {
+  broker = await startBroker();
+  await kts('topics --create t');
+  await kts('console-producer t', { stdin: `=1+1\n-5\n${GROUP}\n` });
+  await kts(`console-consumer t --group ${GROUP} --from-beginning --max-messages 1`);
+});
+
+afterAll(() => broker?.stop());
+
+describe('escape sequences', () => {
+  it.each([
+    'lag --partitions',
+    'consumer-groups --describe --all-groups',
+    'consumer-groups --list --output text',
+    'consumer-groups --delete --all-groups --dry-run',
+    'console-consumer t --from-beginning --max-messages 3',
+    'tail t --output csv',
+  ])('are shown, not executed, on a terminal: %s', async (line) => {
+    const { stdout, stderr } = await kts(line, { terminal });
+    expect(stdout).toContain('g\\x1b]0;title\\x07');
+    expect(stdout + stderr).not.toContain('\x1b]');
+  });
+
+  it('reach a pipe unchanged', async () => {
+    expect((await kts('consumer-groups --list')).stdout).toContain(`${GROUP}\n`);
+  });
+});
+
+describe('CSV', () => {
+  it('guards formulas unless --raw-csv is given', async () => {
+    expect((await kts('tail t --output csv')).stdout).toMatch(/,'=1\+1,\n.*,-5,\n/);
+    expect((await kts('tail t --output csv --raw-csv')).stdout).toContain(',=1+1,');
+  });
+
+  it('holds plain numbers where the table has units', async () => {
+    expect((await kts('top --interval 0.1 --output csv')).stdout).toMatch(/^t(?:,[\d.]*){5}$/m);
+  });
+});
+
+describe('topics --delete on a terminal', () => {
+  const create = (prefix: string) => Promise.all(['a', 'b'].map((end) => kts(`topics --create ${prefix}-${end}`)));
+
+  it('lists the matches of a pattern, and deletes them only after a yes', async () => {
+    await create('ask');
+    for (const stdin of ['', '\n', 'n\n']) {
+      const declined = await kts('topics --delete ask.*', { terminal, stdin });
+      expect(declined).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('  ask-a\n  ask-b\n') });
+    }
+    expect(await kts('topics --alter ask.* --partitions 2', { terminal })).toMatchObject({ exitCode: 1 });
+    const confirmed = await kts('topics --delete ask.*', { terminal, stdin: 'y\n' });
+    expect(confirmed).toMatchObject({ exitCode: 0, stdout: 'Deleted topic ask-a.\nDeleted topic ask-b.\n' });
+  });
+
+  it.each([
+    ['named', 'named-a,named-b', { terminal }],
+    ['forced', 'forced.* --force', { terminal }],
+    ['piped', 'piped.*', {}],
+  ])('does not ask if the topics are %s', async (prefix, rest, options) => {
+    await create(prefix);
+    expect(await kts(`topics --delete ${rest}`, options)).toMatchObject({ exitCode: 0, stderr: '' });
+  });
+});
