@@ -1,6 +1,6 @@
 /**
- * The requests about ACLs, as brokers and controllers both take them. As in Kafka, a request with an unknown resource type,
- * operation or permission ends its connection before anything else is checked. A node without an authorizer tells of no ACLs.
+ * The ACL requests, shared by brokers and controllers. As in Kafka, a request with an unknown resource type, operation
+ * or permission type closes its connection before any other check. A node without an authorizer returns no ACLs.
  */
 
 import { type ApiRow, apiRow, CLOSE_CONNECTION, type Handle } from '../network/server/handler.ts';
@@ -30,7 +30,7 @@ function isUnknownAcl(acl: CreateAclsRequest['creations'][number]): boolean {
   return [acl.resourceType, acl.resourcePatternType, acl.operation, acl.permissionType].includes(UNKNOWN);
 }
 
-/** The ACLs as the answer has them: those of one resource pattern together. */
+/** Groups ACLs by resource pattern, as the response requires. */
 function byResource(acls: Iterable<Acl>) {
   const resources = new Map<string, Omit<Acl, 'principal'> & { readonly acls: Acl[] }>();
   for (const acl of acls) {

@@ -1,6 +1,6 @@
 /**
- * The requests that change delegation tokens, as brokers and controllers both take them. A broker checks them and passes
- * them on; the controller checks them again, since clients may ask it directly.
+ * The requests that change delegation tokens, shared by brokers and controllers. A broker validates and forwards them.
+ * The controller validates them again, because clients may contact it directly.
  */
 
 import { type ApiRow, apiRow, type Handle, type RequestContext } from '../network/server/handler.ts';
@@ -28,21 +28,24 @@ import { mayAskForTokens, refuseTokenRequest } from '../security/tokens/delegati
 
 const NO_BYTES = Buffer.alloc(0);
 const NEVER = -1;
-/** These refuse a request before the controller has looked at tokens. Kafka then answers -1 for every time, else 0. */
+/**
+ * Errors that reject a request before the controller looks up any token. Kafka returns -1 for all timestamps with these
+ * errors, and 0 with others.
+ */
 const REFUSED_AT_ONCE: readonly number[] = [
   ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
   ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED,
   ErrorCode.INVALID_PRINCIPAL_TYPE,
 ];
 
-/** Answers name who has asked for a token from version 3 on. */
+/** From version 3, responses name the principal that requested the token. */
 export function requesterFields({ type, name }: Principal, apiVersion: number) {
   return apiVersion < 3 ? {} : { tokenRequesterPrincipalType: type, tokenRequesterPrincipalName: name };
 }
 
 const timeOfRefusal = (errorCode: number) => (REFUSED_AT_ONCE.includes(errorCode) ? NEVER : 0);
 
-/** Whose token is to be made: that of the client, unless the request names another owner. */
+/** The owner of the new token: the requester, unless the request names another owner. */
 export function tokenOwner(request: CreateDelegationTokenRequest, requester: Principal): Principal {
   const { ownerPrincipalType, ownerPrincipalName: name } = request;
   return name ? { type: ownerPrincipalType ?? '', name } : requester;
@@ -52,7 +55,7 @@ export function requireOwnCredentials({ principal }: RequestContext): void {
   if (!mayAskForTokens(principal)) refuseTokenRequest(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
 }
 
-/** For themselves all may create tokens. */
+/** Any user may create tokens for themselves. Creating one for another user needs CreateTokens. */
 export function authorizeOwner(
   authorization: Authorization,
   request: CreateDelegationTokenRequest,

@@ -1,4 +1,6 @@
-/** DescribeConfigs, as brokers and controllers both answer it. What a client may not see is not looked at. */
+/**
+ * DescribeConfigs, shared by brokers and controllers. Resources that the client may not describe are never looked up.
+ */
 import { notDescribed } from '../config/describe-configs.ts';
 import { type ApiRow, apiRow } from '../network/server/handler.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
@@ -14,7 +16,7 @@ import { refusalMessage } from '../security/authorizer/refusals.ts';
 
 type Results = NonNullable<Encodable<typeof describeConfigsResponse>['results']>;
 
-/** `describe` gets the request with only the resources that the client may see. */
+/** `describe` receives the request with only the authorized resources. */
 export function describeConfigsRow(
   authorization: Authorization,
   describe: (request: DescribeConfigsRequest) => Results,
@@ -29,7 +31,7 @@ export function describeConfigsRow(
         if (code !== ErrorCode.NONE) refused.push(notDescribed(resource, code, refusalMessage(code)));
         return code === ErrorCode.NONE;
       });
-      // The refused ones come last, as in Kafka.
+      // Unauthorized resources come last, as in Kafka.
       return { throttleTimeMs: 0, results: [...describe({ ...request, resources }), ...refused] };
     },
     errorResponse: (request, code, message) => ({

@@ -1,6 +1,7 @@
 /**
- * The SASL requests of a client that need not log in, or has done so. They are advertised on every listener, because clients
- * look there before they log in. The log-in itself takes its requests before any handler sees them: see sasl-login.ts.
+ * Handles SASL requests from a client that needs no authentication or has already authenticated. Every listener
+ * advertises these APIs, because clients check for them first. During authentication, sasl-login.ts takes the requests
+ * before any handler sees them.
  */
 
 import { type ApiRow, apiRow } from '../network/server/handler.ts';

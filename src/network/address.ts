@@ -1,4 +1,4 @@
-/** The address of a node, as text and as host and port. */
+/** Parses and formats node addresses. */
 import { AddressError } from '../base/address-error.ts';
 
 export { addressText } from '../base/address-text.ts';
@@ -10,7 +10,7 @@ export interface Address {
 
 const IPV6 = /^[\da-f]*:[\da-f]*:[\da-f:.]*(?:%.+)?$/i;
 
-/** Reads `host:port,[v6]:port,PROTOCOL://host:port`. As in Java, an address of IPv6 needs no brackets. */
+/** Parses `host:port,[v6]:port,PROTOCOL://host:port`. As in Java, an IPv6 address needs no brackets. */
 export function parseAddresses(text: string): Address[] {
   const addresses: Address[] = [];
   for (const part of text.split(',')) {

@@ -1,6 +1,6 @@
 /**
- * A request with its response, as the client sends it. Each file of the client imports the APIs that it needs, and
- * loads no other.
+ * Pairs a request schema with its response schema. Each client file imports only the APIs that it needs, so no others
+ * are loaded.
  */
 import type { Message } from '../protocol/schema.ts';
 

@@ -1,31 +1,33 @@
 /**
- * Cuts the bytes of a connection into frames: four bytes of size, then the frame, each in memory of its own. Large frames
- * are read straight into their buffer (see `target`); of small ones each byte is copied once, out of a buffer that all
- * connections share. So no request keeps anything alive but itself.
+ * Splits a connection's bytes into frames, each prefixed with a four-byte size. Large frames are read directly into
+ * their own buffer (see `target`). Small frames are copied once, out of a buffer that all connections share. A request
+ * therefore retains no memory but its own.
  *
- * Sizes are not trusted: beyond LARGE_FRAME_BYTES a buffer grows with the bytes that really came, and only as far as
- * `reserve` allows it.
+ * The size prefix is not trusted: beyond LARGE_FRAME_BYTES a buffer grows only with the bytes actually received, and
+ * only as far as `reserve` allows.
  */
 import { ProtocolError } from '../protocol/kafka-error.ts';
 
 export const LARGE_FRAME_BYTES = 1024 * 1024;
 
-/** A remaining part smaller than this is not worth a read of its own: what follows it may come with the same one. */
+/** A smaller remainder is not worth a read of its own, because the same read could also deliver the next frame. */
 const DIRECT_BYTES = 16 * 1024;
 
 export interface FrameReaderOptions {
   readonly maxBytes: number;
-  /** Asked whenever a large frame needs more memory; false leaves it waiting for the next call of `next`. */
+  /**
+   * Called whenever a large frame needs more memory. If it returns false, the frame waits for the next call of `next`.
+   */
   readonly reserve: (bytes: number) => boolean;
-  /** Uninitialised bytes for a frame that is not large. */
+  /** Returns uninitialised memory for a frame that is not large. */
   readonly allocate: (size: number) => Buffer;
   /** LARGE_FRAME_BYTES by default; larger where the peer is trusted. */
   readonly largeBytes?: number;
-  /** The smallest remaining part of a frame that is read straight into it. DIRECT_BYTES by default. */
+  /** The smallest remainder of a frame that is read directly into the frame's buffer. Defaults to DIRECT_BYTES. */
   readonly directBytes?: number;
 }
 
-/** The first bytes of a client of TLS. As a frame's size they mean more than 369 MB. */
+/** The first bytes that a TLS client sends. Read as a frame size, they mean more than 369 MB. */
 const TLS_HANDSHAKE = 0x1603;
 
 export class FrameReader {
@@ -52,7 +54,7 @@ export class FrameReader {
     this.#directBytes = options.directBytes ?? DIRECT_BYTES;
   }
 
-  /** Other bounds from the next frame on: of a peer that has not logged in, less is taken. */
+  /** Changes the limits from the next frame on. An unauthenticated peer gets lower limits. */
   bound({ maxBytes, largeBytes }: { readonly maxBytes: number; readonly largeBytes: number }): void {
     this.#maxBytes = maxBytes;
     this.#largeBytes = largeBytes;
@@ -63,12 +65,12 @@ export class FrameReader {
     return this.#frame !== null || this.#sizeBytes > 0;
   }
 
-  /** All that came belongs to frames that `next` has returned. */
+  /** Whether every received byte belongs to a frame that `next` has returned. */
   get isEmpty(): boolean {
     return this.#chunks.length === 0 && !this.isMidFrame;
   }
 
-  /** The memory for the next read: the incomplete frame, when only it can take the bytes, else `scratch`. */
+  /** The buffer for the next read: the incomplete frame if all the bytes must belong to it, otherwise `scratch`. */
   target(scratch: Uint8Array): Uint8Array {
     const frame = this.#frame;
     if (frame === null || this.#chunks.length > 0 || frame.length - this.#filled < this.#directBytes) return scratch;
@@ -76,8 +78,8 @@ export class FrameReader {
   }
 
   /**
-   * Accepts received bytes. They are borrowed until `keep`, unless they were read into the frame. Returns true where the
-   * frame needs more of them: `next` and `keep` have nothing to do then.
+   * Accepts received bytes. They are borrowed until `keep`, unless they were read directly into the frame. Returns true
+   * if the frame is still incomplete after a direct read, in which case `next` and `keep` need not be called.
    */
   push(bytes: Uint8Array): boolean {
     const frame = this.#frame;
@@ -103,7 +105,10 @@ export class FrameReader {
     if (last === 0) this.#chunkAt = 0;
   }
 
-  /** The next whole frame without its size, or null until more bytes come. Throws a ProtocolError for a bad size. */
+  /**
+   * Returns the next complete frame without its size prefix, or null if more bytes are needed. Throws a ProtocolError
+   * for an invalid size.
+   */
   next(): Buffer | null {
     if (this.#frame === null) {
       if (!this.#readSize()) return null;
@@ -163,7 +168,7 @@ export class FrameReader {
   #advance(chunk: Uint8Array, bytes: number): void {
     this.#chunkAt += bytes;
     if (this.#chunkAt < chunk.length) return;
-    // Mostly it is the only one, and `pop` costs a tenth of `shift`.
+    // There is usually only one chunk, and `pop` costs a tenth of `shift`.
     if (this.#chunks.length === 1) this.#chunks.pop();
     else this.#chunks.shift();
     this.#chunkAt = 0;

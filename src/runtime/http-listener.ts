@@ -1,6 +1,6 @@
 /**
- * A small HTTP server for the inspection of a node. It answers GET and HEAD. A client that is slow or silent costs only
- * a socket and a piece of text until its time is over, and the number of clients is bounded.
+ * A small HTTP server for inspecting a node. It serves GET and HEAD. The number of clients is limited, and a slow or
+ * silent client costs only a socket and one chunk of text until it times out.
  */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -9,11 +9,11 @@ import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import type { ListenerHandle } from './runtime.ts';
 
-/** Metrics shrink to a twentieth all the same. */
+/** Even the fastest level compresses metrics to a twentieth. */
 const FASTEST = 1;
 const MAX_CONNECTIONS = 32;
 const REQUEST_TIMEOUT_MS = 10_000;
-/** How long a connection may be silent: longer than the pause between two scrapes. */
+/** The idle timeout, which is longer than the interval between two scrapes. */
 const SILENCE_MS = 120_000;
 
 export interface HttpAnswer {
@@ -22,7 +22,9 @@ export interface HttpAnswer {
   readonly body: string | AsyncIterable<string>;
 }
 
-/** `path` is without the query. Rejects with the socket's error (EADDRINUSE…). An empty host means every address. */
+/**
+ * `path` has no query string. An empty host binds all addresses. Rejects with the socket's error, such as EADDRINUSE.
+ */
 export async function listenHttp(
   { host, port }: { readonly host: string; readonly port: number },
   answer: (path: string) => HttpAnswer,
@@ -31,7 +33,7 @@ export async function listenHttp(
   server.maxConnections = MAX_CONNECTIONS;
   server.setTimeout(SILENCE_MS);
   server.on('request', (request, response) => {
-    // The peer has closed the connection, so that the error needs no answer.
+    // The peer has closed the connection, so no error response is needed.
     respond(request, response, answer).catch(() => response.destroy());
   });
   await new Promise<void>((resolve, reject) => {

@@ -1,6 +1,6 @@
 /**
- * What a client needs for its connections, made of Java's keys: `security.protocol`, `ssl.*` and `sasl.*`. Clients of
- * programs and commands use it, and the nodes of a cluster among each other.
+ * Builds the TLS settings and SASL login for outgoing connections from Java's keys: `security.protocol`, `ssl.*` and
+ * `sasl.*`. It is used by library clients, by commands, and by nodes that connect to each other.
  */
 import { ConfigError } from '../config/config-error.ts';
 import type { SecurityProtocol } from '../config/listeners.ts';
@@ -9,19 +9,19 @@ import { plainLogin, type SaslLogin, scramLogin, scramMechanism } from './sasl/c
 import type { JaasModule } from './sasl/jaas.ts';
 import { withDefaultStore } from './tls/default-stores.ts';
 
-/** The text of a key with its default; null when it has none. */
+/** Returns a key's value or its default, or null if it has neither. */
 export type KeyValue = (name: string) => string | null;
 
 export interface ClientSecurityOptions {
   readonly protocol: SecurityProtocol;
-  /** The SASL mechanism, where the protocol has SASL. */
+  /** The SASL mechanism, if the protocol uses SASL. */
   readonly mechanism: string;
   readonly value: KeyValue;
   readonly jaas: () => JaasModule;
   readonly runtime: Runtime;
   /** The system properties in KAFKA_OPTS, which may name a proxy and a default trust store. */
   readonly systemProperties?: ReadonlyMap<string, string> | undefined;
-  /** Called when certificates were replaced by what cannot be read, and the former ones go on being used. */
+  /** Called when replaced certificates cannot be read and the previous ones stay in use. */
   readonly certificatesKept?: ((failure: unknown) => void) | undefined;
 }
 
@@ -30,7 +30,7 @@ export interface ClientSecurity {
   readonly login?: SaslLogin | undefined;
 }
 
-/** Throws a ConfigError for what cannot work. */
+/** Throws a ConfigError for an invalid configuration. */
 export async function clientSecurity(options: ClientSecurityOptions): Promise<ClientSecurity> {
   const { protocol, value, runtime } = options;
   const login = protocol.startsWith('SASL_') ? await loginOf(options) : undefined;

@@ -1,12 +1,12 @@
-/** Who a connection belongs to (Kafka's KafkaPrincipal): what listeners find out, and what ACLs and quotas name. */
+/** The identity of a connection (Kafka's KafkaPrincipal). Listeners establish it, and ACLs and quotas refer to it. */
 import type { BrokerPolicy } from './authorizer/broker-policy.ts';
 
 export interface Principal {
-  /** `User`. */
+  /** Usually `User`. */
   readonly type: string;
   /** `ANONYMOUS` on plaintext listeners. */
   readonly name: string;
-  /** It logged in with a delegation token, which may not be used to create others. */
+  /** Whether the client authenticated with a delegation token, which cannot be used to create further tokens. */
   readonly tokenAuthenticated?: boolean;
   /** Set on a controller if a ZooKeeper-era broker with an authorizer forwarded the request. */
   readonly brokerPolicy?: BrokerPolicy;
@@ -14,10 +14,12 @@ export interface Principal {
 
 export const ANONYMOUS: Principal = { type: 'User', name: 'ANONYMOUS' };
 
-/** The node itself, when its broker asks the controller of the same process. No connection can get this principal. */
+/**
+ * The node itself, when its broker calls the controller in the same process. No connection can obtain this principal.
+ */
 export const THIS_NODE: Principal = { ...ANONYMOUS };
 
-/** `User:alice`, as records and ACLs have it. */
+/** Formats a principal as records and ACLs do: `User:alice`. */
 export function principalText({ type, name }: Principal): string {
   return `${type}:${name}`;
 }

@@ -25,7 +25,7 @@ export function addedText(steps: readonly AddedAcls[]): string {
   return text;
 }
 
-/** Printed only when a later step has failed. */
+/** Printed only if a later step fails. */
 export function removedText(removed: readonly ResourceAcls[]): string {
   return removed
     .map(({ resource, entries }) => `Removed from resource \`${resourceText(resource)}\`:\n${entriesText(entries)}\n\n`)
@@ -41,7 +41,9 @@ function question({ resource, entries }: ResourceAcls): string {
 const NO_CONSOLE =
   'Cannot invoke "java.io.Console.readLine()" because the return value of "java.lang.System.console()" is null';
 
-/** Kafka's tool asks on stdout, about the request and not about existing rules, and fails without a terminal. */
+/**
+ * Kafka's tool prompts on stdout, describes the request instead of the existing rules, and fails without a terminal.
+ */
 async function isConfirmedStrictly(context: CommandContext, rules: ResourceAcls): Promise<boolean> {
   const { output } = context;
   output.out(`${question(rules)}\n`);
@@ -70,7 +72,7 @@ interface RemoveOptions {
   readonly force: boolean;
 }
 
-/** Returns true when the rules are to be removed. A dry run records what would be removed. */
+/** Returns true if the rules should be removed. A dry run records what would be removed. */
 async function isWanted(
   context: CommandContext,
   client: AdminClient,
@@ -86,8 +88,7 @@ async function isWanted(
 }
 
 /**
- * When the work fails, this reports the rules that were removed before, and those that the same request has removed
- * afterwards.
+ * If a step fails, the result still lists the rules that were removed, including those removed by the failing request.
  */
 export async function removeRules(
   context: CommandContext,

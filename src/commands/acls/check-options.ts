@@ -1,4 +1,4 @@
-/** Checks which options of `acls` go together, in the same order as Kafka's tool. */
+/** Validates the combination of `acls` options, in the same order as Kafka's tool. */
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';

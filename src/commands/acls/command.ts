@@ -1,4 +1,4 @@
-/** `kts acls`: kafka-acls.sh. */
+/** `kts acls`, the equivalent of kafka-acls.sh. */
 import { type AclAdditions, aclsByResource, addAcls, type BegunAcls, type ResourceAcls } from '../../admin/acls.ts';
 import { AddressError } from '../../base/address-error.ts';
 import { EXIT } from '../../base/kts-error.ts';
@@ -74,7 +74,7 @@ export default class Acls extends Command<AclsResult> {
     return this.strict || !(failure instanceof KafkaError) ? result : { ...result, failure: this.#explained(failure) };
   }
 
-  /** Warns when no rule matched. A rule has to be named completely, with its operation, which is easily overlooked. */
+  /** Warns that no rule matched. A rule must be named in full, including its operation, which is easy to overlook. */
   #tellOfNothing(rules: readonly ResourceAcls[]): void {
     const { options } = this;
     const byDefault = rules.some(({ entries }) => entries.length > 0) && !options.has('operation');
@@ -110,8 +110,8 @@ export default class Acls extends Command<AclsResult> {
   }
 
   /**
-   * Kafka's tool prints what it is about to do before it fails. The rules that were really created are reported
-   * instead.
+   * Kafka's tool prints what it is about to do before it fails. Default mode reports the rules that were actually
+   * created.
    */
   #begunText({ created, ...begun }: BegunAcls): string {
     if (this.strict) return addedText([begun]);

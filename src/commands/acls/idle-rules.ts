@@ -1,13 +1,13 @@
 /**
- * Finds rules that are valid and apply to nothing, because the text means something else to Kafka than to people: an
- * asterisk within a name, the name of a host, a list of users. Kafka takes them without a word. A right that is missing is
- * noticed some day; a denial that denies nobody is not.
+ * Detects rules that are valid but match nothing, because Kafka reads them differently than intended: an asterisk
+ * within a name, a host name, or a list of users. Kafka accepts them silently. A missing permission is noticed
+ * eventually, but a deny rule that denies nobody is not.
  */
 import type { ResourceAcls } from '../../admin/acls.ts';
 import { hostAddress, isAddress } from '../../base/ip-address.ts';
 import type { AclEntry, AclResource } from '../../client/admin/acls.ts';
 
-/** A line for each text that misleads. */
+/** Returns one warning per misleading value. */
 export function idleRules(rules: readonly ResourceAcls[]): string[] {
   const entries = rules.flatMap((one) => one.entries);
   const found = [
@@ -45,7 +45,7 @@ function principalProblem(principal: string): string | null {
 }
 
 function hostProblem({ host, permission }: AclEntry): string | null {
-  // The broker itself refuses what is no range.
+  // The broker itself rejects an invalid range.
   if (host === '*' || host.includes('/')) return null;
   const isOne = isAddress(host);
   if (isOne && hostAddress(host) === host) return null;

@@ -1,4 +1,4 @@
-/** Rules as data, tables and CSV. */
+/** Formats ACLs as data, tables and CSV. */
 import {
   type AclAdditions,
   type AddedAcls,
@@ -50,7 +50,7 @@ function partlyAdded({ resource, created, existing }: BegunAcls): AddedAcls {
   return { resource, entries: created, existing };
 }
 
-/** People read the sentence about what was done; data is for programs. */
+/** On a terminal the text output describes the change, so there is no table. The data is for programs. */
 export function showAdded(result: AclAdditions, dryRun: boolean): Shown {
   const { begun } = result;
   const partly = begun === undefined || begun.created.length === 0 ? [] : [partlyAdded(begun)];

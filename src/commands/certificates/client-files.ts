@@ -1,8 +1,8 @@
-/** The properties that use the certificates of a node or a user. Each file is there to be added to, so it is written only once. */
+/** The properties files that use a node's or user's certificates. Users may edit them, so each is written only once. */
 import { join } from 'node:path';
 import { formatProperties } from '../../config/sources/properties.ts';
 
-/** `User:alice` is who shows the certificate of alice, and `User:nodes` is each node. */
+/** Maps alice's certificate to `User:alice`, and every node's certificate to `User:nodes`. */
 const PRINCIPAL_RULES = 'RULE:^CN=.*,OU=nodes$/nodes/,RULE:^CN=(.*)$/$1/,DEFAULT';
 
 function stores(folder: string, password: string): [string, string][] {
@@ -37,7 +37,7 @@ export function userProperties(folder: string, password: string): string {
   return formatProperties([['security.protocol', 'SSL'], ...stores(folder, password)], USER_NOTE);
 }
 
-/** For kcat -F, and for clients on librdkafka. */
+/** For `kcat -F` and other librdkafka clients. */
 export function librdkafkaConfig(folder: string): string {
   return [
     'security.protocol=ssl',

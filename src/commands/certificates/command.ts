@@ -1,4 +1,4 @@
-/** `kts certificates`: what TLS needs, without keytool and openssl. */
+/** `kts certificates` creates and inspects TLS certificates without keytool or openssl. */
 import { resolve } from 'node:path';
 import { EXIT } from '../../base/kts-error.ts';
 import { Command } from '../../console/command.ts';
@@ -72,7 +72,7 @@ export default class Certificates extends Command<Answer> {
   }
 }
 
-/** The text is paths alone, for scripts. */
+/** The text output has only the paths, for scripts. */
 function ofMade(made: readonly Made[]): Answer {
   const shown: Shown = {
     data: made.map(({ expiresMs, isNew, ...rest }) => ({ ...rest, expires: dayText(expiresMs), isNew })),
@@ -91,7 +91,7 @@ function ofMade(made: readonly Made[]): Answer {
   return { text: made.map(({ file }) => file).join('\n'), shown };
 }
 
-/** Sentences say it best on a terminal too. */
+/** There is no table, because the text output is also the clearest on a terminal. */
 function shownLook(looked: readonly Looked[]): Shown {
   const data = looked.map(({ validFromMs, validUntilMs, ...rest }) => ({
     ...rest,

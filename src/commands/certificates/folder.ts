@@ -1,7 +1,7 @@
 /**
- * The directory of `kts certificates create`: a folder for the authority, and one for each node and user, which has all that
- * its owner needs. An authority that is there is kept. What is made again gets a new key and certificate, and keeps its password
- * and its properties, so that a running node goes on with the new ones.
+ * The directory of `kts certificates create`: one folder for the CA, and one self-contained folder per node and user.
+ * An existing CA is reused. A reissued node or user gets a new key and certificate but keeps its password and
+ * properties, so a running node picks up the new files.
  */
 import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ import { type Authority, certificatePem, issue, keyFromPem, keyPem, type Subject
 import { keyStore, trustStore } from './stores.ts';
 
 const DAY_MS = 86_400_000;
-/** Clocks of other machines may be behind. */
+/** Certificates are backdated by this much, because other machines' clocks may be behind. */
 const SLACK_MS = 3_600_000;
 const AUTHORITY_DAYS = 3650;
 const PASSWORD_BYTES = 18;
@@ -24,10 +24,10 @@ const AUTHORITY_SUBJECT: Subject = { name: 'kts authority' };
 export interface Made {
   readonly kind: 'authority' | 'node' | 'user';
   readonly name: string;
-  /** The file to use, or the certificate of the authority. */
+  /** The properties file to use, or the CA's certificate. */
   readonly file: string;
   readonly expiresMs: number;
-  /** Nothing was there before. */
+  /** False if it already existed. */
   readonly isNew: boolean;
 }
 
@@ -55,7 +55,7 @@ export class CertificateFolder {
     return this.#runtime.files.statSync(join(this.#path, AUTHORITY, 'key.pem')) !== null;
   }
 
-  /** The authority that is there, or a new one. */
+  /** Loads the existing CA or creates one. */
   authority(): Authority & { readonly made: Made } {
     const { files, random } = this.#runtime;
     const folder = join(this.#path, AUTHORITY);
@@ -68,7 +68,7 @@ export class CertificateFolder {
       files.makeDirectorySync(this.#path);
       makePrivateDirectory(files, folder);
       writePrivateFile(files, file, certificatePem(identity.certificate));
-      // Last: an authority is there when its key is.
+      // The key is written last, because its presence marks the CA as complete.
       writePrivateFile(files, join(folder, 'key.pem'), keyPem(identity.key));
     }
     const expiresMs = new X509Certificate(identity.certificate).validToDate.getTime();

@@ -1,4 +1,4 @@
-/** Reads certificates from whatever people have: PEM, key stores, or the properties of a node or client that name them. */
+/** Reads certificates from PEM files, key stores, or the node or client properties that refer to them. */
 import { dirname, join, resolve } from 'node:path';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { parseProperties } from '../../config/sources/properties.ts';
@@ -12,9 +12,9 @@ import {
 } from '../../security/tls/key-store.ts';
 
 export interface Found {
-  /** The keys and certificates of who uses the file. */
+  /** The keys and certificates of the file's owner. */
   readonly own: readonly StoreEntry[];
-  /** Authorities that the properties trust; undefined where the file says nothing about that. */
+  /** The CAs that the properties trust. Undefined if the file names no trust store. */
   readonly trusted?: readonly StoreEntry[];
 }
 
@@ -34,7 +34,7 @@ function without(path: string, why: string): KtsError {
   return new KtsError(`${path} ${why}`, { hint, exitCode: EXIT.usage });
 }
 
-/** One entry where the text has a key, else one for each certificate. */
+/** Returns one entry if the text has a key, and otherwise one per certificate. */
 function pemFile(text: string, keyPassword: string | undefined): StoreEntry[] {
   const isOpen = keyPassword !== undefined || !text.includes('ENCRYPTED');
   if (text.includes('PRIVATE KEY-----') && isOpen) return [pemKeyEntry(text, text, keyPassword ?? null)];
@@ -43,7 +43,7 @@ function pemFile(text: string, keyPassword: string | undefined): StoreEntry[] {
 
 export class CertificateFinder {
   readonly #files: Files;
-  /** Properties with the password of a store. Without them those beside the store are asked. */
+  /** The properties file with the store's password. If absent, the properties files next to the store are searched. */
   readonly #config: string | undefined;
 
   constructor(files: Files, config: string | undefined) {
@@ -67,7 +67,7 @@ export class CertificateFinder {
     return trusted === undefined ? { own } : { own, trusted };
   }
 
-  /** The store of the properties, which is a file or stands in them. */
+  /** Reads the store that the properties define, either inline or as a file. */
   #named(properties: Properties, store: string, inline: string): StoreEntry[] | undefined {
     const value = (name: string) => properties.get(`${store}.${name}`);
     const keyPassword = properties.get('ssl.key.password');
@@ -94,7 +94,7 @@ export class CertificateFinder {
     }
   }
 
-  /** So that no password has to be typed, where others can see it. */
+  /** Takes the password from a properties file, so that it never appears on a command line. */
   #passwordOf(path: string): string | undefined {
     const isOther = (location: string | undefined) => location === undefined || resolve(location) !== resolve(path);
     for (const file of this.#config === undefined ? this.#propertiesBeside(path) : [this.#config]) {

@@ -1,6 +1,6 @@
 /**
- * Makes certificates (RFC 5280): an authority that signs itself, and those of nodes and users that it signs. Keys are of the
- * curve P-256, which every client of Kafka knows: a handshake costs a tenth of what it costs with RSA.
+ * Issues certificates (RFC 5280): a self-signed CA, and the node and user certificates that it signs. Keys use the
+ * P-256 curve, which every Kafka client supports and whose handshake costs a tenth of an RSA handshake.
  */
 import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
@@ -25,7 +25,7 @@ export interface Subject {
 export interface Wanted {
   readonly kind: 'authority' | 'node' | 'user';
   readonly subject: Subject;
-  /** Host names and addresses under which a node is reached. */
+  /** The host names and addresses of a node. */
   readonly hosts: readonly string[];
   readonly fromMs: number;
   readonly untilMs: number;
@@ -41,10 +41,10 @@ const SERIAL_BYTES = 16;
 
 const extension = (extnID: string, value: object, critical = false): x509.Extension =>
   new x509.Extension({ extnID, critical, extnValue: new OctetString(AsnConvert.serialize(value)) });
-/** A reader that does not know the extension must refuse the certificate. */
+/** A verifier that does not know a critical extension must reject the certificate. */
 const critical = (id: string, value: object): x509.Extension => extension(id, value, true);
 
-/** The parts from the general to the particular. As text a name is the other way round: `CN=kafka1,OU=nodes`. */
+/** The parts go from general to specific. The text form has the reverse order: `CN=kafka1,OU=nodes`. */
 function nameOf({ name, unit }: Subject): x509.Name {
   const part = (type: string, utf8String: string): x509.RelativeDistinguishedName =>
     new x509.RelativeDistinguishedName([
@@ -68,14 +68,14 @@ function usageOf({ kind }: Wanted): x509.Extension[] {
 }
 
 function hostNames({ hosts }: Wanted): x509.Extension[] {
-  // The library misreads an IPv6 address that ends like one of IPv4, and so it gets the plain form.
+  // The library misparses an IPv6 address with an IPv4 suffix, so the address is normalised first.
   const names = hosts.map(
     (host) => new x509.GeneralName(isAddress(host) ? { iPAddress: hostAddress(host) } : { dNSName: host }),
   );
   return names.length === 0 ? [] : [extension(x509.id_ce_subjectAltName, new x509.SubjectAlternativeName(names))];
 }
 
-/** The library writes the bytes as they are: the first one must neither mean minus nor be a needless zero. */
+/** The library writes the bytes unchanged, so the first must be neither negative nor a redundant zero. */
 function serialNumber(random: Random): ArrayBuffer {
   return Uint8Array.from([1, ...random.bytes(SERIAL_BYTES)]).buffer;
 }
@@ -83,18 +83,18 @@ function serialNumber(random: Random): ArrayBuffer {
 const infoOf = (key: KeyObject): x509.SubjectPublicKeyInfo =>
   AsnConvert.parse(createPublicKey(key).export({ type: 'spki', format: 'der' }), x509.SubjectPublicKeyInfo);
 
-/** By this id a certificate names the key that has signed it. */
+/** The key identifier, by which a certificate refers to the key that signed it. */
 const keyId = (key: KeyObject): Buffer =>
   createHash('sha1')
     .update(Buffer.from(infoOf(key).subjectPublicKey))
     .digest();
 
-/** An authority of `kts certificates`, whose subject is known. */
+/** A CA created by `kts certificates`, whose subject is known. */
 export interface Authority extends Identity {
   readonly subject: Subject;
 }
 
-/** Makes a key and its certificate, signed by `authority`, or by itself where there is none. */
+/** Generates a key and its certificate. The certificate is signed by `authority`, or self-signed if that is absent. */
 export function issue(wanted: Wanted, random: Random, authority?: Authority): Identity {
   const { privateKey: key } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const signer = authority ?? { key, subject: wanted.subject };

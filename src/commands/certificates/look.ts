@@ -1,4 +1,4 @@
-/** What a certificate is for, as people would say it, and what is wrong with it. */
+/** Describes certificates in plain language and finds their problems. */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { isAddress } from '../../base/ip-address.ts';
 import type { StoreEntry } from '../../security/tls/key-store.ts';
@@ -6,7 +6,7 @@ import { subjectName } from '../../security/tls/x509.ts';
 import type { Found } from './found.ts';
 
 export interface Looked {
-  /** `CN=alice,OU=users`: the principal of a client that shows it. */
+  /** The subject, such as `CN=alice,OU=users`. It is the principal of a client that presents the certificate. */
   readonly name: string;
   readonly use: 'own key' | 'trusted' | 'certificate';
   readonly hosts: readonly string[];
@@ -18,13 +18,13 @@ export interface Looked {
 
 export interface LookOptions {
   readonly nowMs: number;
-  /** The name or address that the first certificates have to be valid for. */
+  /** The host name or address for which the leaf certificates must be valid. */
   readonly host: string | undefined;
 }
 
 export const dayText = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
 
-/** Only nodes need names of hosts: where a certificate says what it is for, and it is not for servers, it is a user's. */
+/** Only nodes need host names. A certificate whose extended key usage lacks serverAuth belongs to a user. */
 const SERVER_AUTH = '1.3.6.1.5.5.7.3.1';
 const isForServers = (certificate: X509Certificate) => certificate.keyUsage?.includes(SERVER_AUTH) ?? !certificate.ca;
 
@@ -50,7 +50,7 @@ function hostProblems(certificate: X509Certificate, host: string | undefined): s
 const isSignedBy = (certificate: X509Certificate, authority: X509Certificate) =>
   certificate.checkIssued(authority) && certificate.verify(authority.publicKey);
 
-/** The authority has to be among the trusted ones, directly or through the chain. */
+/** The issuer must be in the trust store, directly or through the chain. */
 function trustProblems(chain: readonly X509Certificate[], trusted: readonly X509Certificate[] | undefined): string[] {
   const [own, ...rest] = chain as [X509Certificate, ...X509Certificate[]];
   let last = own;
@@ -80,7 +80,7 @@ function looked(certificate: X509Certificate, use: Looked['use'], problems: read
   };
 }
 
-/** Every certificate of the file, the own ones first. */
+/** Inspects every certificate in the file, the owner's first. */
 export function look({ own, trusted }: Found, { nowMs, host }: LookOptions): Looked[] {
   const parsed = (entry: StoreEntry) => entry.certificates.map((der) => new X509Certificate(der));
   const authorities = trusted?.flatMap(parsed);
@@ -105,7 +105,7 @@ const USES: Readonly<Record<Looked['use'], string>> = {
   certificate: 'a certificate without its key',
 };
 
-/** A paragraph for each certificate. */
+/** Formats one paragraph per certificate. */
 export function lookedText(certificates: readonly Looked[]): string {
   return certificates
     .map(({ name, use, hosts, signedBy, validUntilMs, problems }) =>

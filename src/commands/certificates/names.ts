@@ -1,12 +1,12 @@
-/** Whether certificates can be made for the names that were typed. */
+/** Validates the host names, user names and validity period given to `kts certificates create`. */
 import { isAddress } from '../../base/ip-address.ts';
 import { usageError } from '../../console/command-error.ts';
 
 const RESERVED = ['authority', 'nodes'];
-/** So that a name is a folder, and means the same in every notation of distinguished names. */
+/** A user name must be a valid folder name, and need no escaping in any notation for distinguished names. */
 const USER = /^\w[\w.@-]*$/;
 const HOST = /^(?:\*\.)?(?:[a-z\d_](?:[a-z\d_-]*[a-z\d_])?\.)*[a-z\d_](?:[a-z\d_-]*[a-z\d_])?$/i;
-/** All that resolves to this machine is reached in these three ways. */
+/** A certificate for localhost also covers both loopback addresses. */
 const LOCAL = ['localhost', '127.0.0.1', '::1'];
 const MAX_DAYS = 3650;
 

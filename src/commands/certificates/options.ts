@@ -1,4 +1,4 @@
-/** `certificates`: kts's own, in place of keytool and openssl. */
+/** The options of `certificates`, a kts command that replaces keytool and openssl. */
 import { flag, OUTPUT, tool, value } from '../../console/options/table.ts';
 
 const HELP = flag('--help', 'print this page', { short: '-h' });

@@ -1,4 +1,4 @@
-/** Writes key and trust stores in the format PKCS12 (RFC 7292), as Java's keytool does since Java 17. */
+/** Writes key and trust stores in PKCS12 format (RFC 7292), as keytool does since Java 17. */
 import { createHash, createHmac } from 'node:crypto';
 import { ContentInfo, id_data } from '@peculiar/asn1-cms';
 import * as pfx from '@peculiar/asn1-pfx';
@@ -11,19 +11,19 @@ import type { Identity } from './issue.ts';
 const OID = {
   friendlyName: '1.2.840.113549.1.9.20',
   localKeyId: '1.2.840.113549.1.9.21',
-  /** Java trusts a certificate in a PKCS12 store only where this attribute says for what. */
+  /** Java trusts a certificate in a PKCS12 store only if it has this attribute. */
   trustedKeyUsage: '2.16.840.1.113894.746875.1.1',
   anyUsage: '2.5.29.37.0',
 } as const;
 
 const SALT_BYTES = 16;
-/** Passwords are random, so that many rounds of hashing would protect nothing more. */
+/** The passwords are random, so more iterations would add no protection. */
 const MAC_KEY = { digest: 'sha256', purpose: 3, iterations: 2048, size: 32 } as const;
 
 const octets = (bytes: Uint8Array | ArrayBuffer): ArrayBuffer => AsnConvert.serialize(new OctetString(bytes));
 const data = (content: ArrayBuffer): ContentInfo => new ContentInfo({ contentType: id_data, content: octets(content) });
 
-/** The constructor of this class drops what it is given. */
+/** The class's constructor ignores its arguments. */
 const attribute = (attrId: string, value: ArrayBuffer): pfx.PKCS12Attribute =>
   Object.assign(new pfx.PKCS12Attribute(), { attrId, attrValues: [value] });
 const named = (alias: string): pfx.PKCS12Attribute =>
@@ -56,7 +56,7 @@ export interface StoreOptions {
   readonly random: Random;
 }
 
-/** A certificate with its key, which the password encrypts. */
+/** A key store with one certificate and its key, encrypted with the password. */
 export function keyStore({ certificate, key }: Identity, options: StoreOptions): Buffer {
   const id = createHash('sha1').update(certificate).digest();
   const bagAttributes = [named(options.alias), attribute(OID.localKeyId, octets(id))];
@@ -66,7 +66,7 @@ export function keyStore({ certificate, key }: Identity, options: StoreOptions):
   return store([keyBag, certificateBag(certificate, bagAttributes)], options);
 }
 
-/** The certificate of an authority that is trusted. */
+/** A trust store with one CA certificate. */
 export function trustStore(certificate: Buffer, options: StoreOptions): Buffer {
   const trusted = attribute(OID.trustedKeyUsage, AsnObjectIdentifierConverter.toASN(OID.anyUsage).toBER());
   return store([certificateBag(certificate, [named(options.alias), trusted])], options);

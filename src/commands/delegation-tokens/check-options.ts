@@ -1,4 +1,4 @@
-/** Which options of `delegation-tokens` go together, in the order in which Kafka's tool finds fault. */
+/** Validates the combination of `delegation-tokens` options, in the same order as Kafka's tool. */
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
@@ -6,7 +6,7 @@ import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 const ACTIONS = ['create', 'renew', 'expire', 'describe'] as const;
 export type TokenAction = (typeof ACTIONS)[number];
 
-/** Kafka's tool wants the periods as well, for which default mode has defaults. */
+/** The options that Kafka's tool requires. Default mode has defaults for the periods. */
 const NEEDED: Readonly<Record<TokenAction, readonly string[]>> = {
   create: ['max-life-time-period'],
   renew: ['hmac', 'renew-time-period'],

@@ -1,4 +1,4 @@
-/** `kts delegation-tokens`: kafka-delegation-tokens.sh. */
+/** `kts delegation-tokens`, the equivalent of kafka-delegation-tokens.sh. */
 import { Command, type StrictFailure } from '../../console/command.ts';
 import type { CommandError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
@@ -29,7 +29,7 @@ export default class DelegationTokens extends Command<Answer> {
       return { text: `${calling}\n${text}`, ...(tokens === undefined ? {} : { tokens }) };
     } catch (error) {
       if (!this.strict) throw error;
-      // Kafka's tool has said what it does by then.
+      // Kafka's tool has already printed its "Calling …" line at this point.
       return { text: `${calling}\n`, failure: error };
     } finally {
       cluster.close();
@@ -37,7 +37,7 @@ export default class DelegationTokens extends Command<Answer> {
   }
 
   render({ text, failure }: Answer): void {
-    // Kafka's tool leaves the line open behind a new expiry date.
+    // Kafka's tool prints no newline after a new expiry date.
     this.context.output.out(this.strict || text.endsWith('\n') ? text : `${text}\n`);
     if (failure !== undefined) throw failure;
   }

@@ -1,4 +1,4 @@
-/** Delegation tokens in the columns of kafka-delegation-tokens.sh, and as data. */
+/** Formats delegation tokens in the columns of kafka-delegation-tokens.sh, and as data. */
 import type { DelegationToken, Principal } from '../../client/admin/tokens.ts';
 import type { Shown } from '../../console/show/shown.ts';
 
@@ -9,7 +9,7 @@ export function principalText({ principalType, principalName }: Principal): stri
   return `${principalType}:${principalName}`;
 }
 
-/** `2026-01-31T12:00` in the time zone of this machine. */
+/** Formats a time as `2026-01-31T12:00` in the local time zone. */
 export function minuteText(ms: number): string {
   const date = new Date(ms);
   const two = (number: number) => String(number).padStart(2, '0');

@@ -1,4 +1,4 @@
-/** What each action of `delegation-tokens` asks the brokers, and what Kafka's tool says before and after it. */
+/** The request for each `delegation-tokens` action, and the text that Kafka's tool prints before and after it. */
 import {
   createToken,
   type DelegationToken,
@@ -21,12 +21,12 @@ export interface TokenAnswer {
 }
 
 export interface TokenWork {
-  /** The line that comes before the request. */
+  /** The line that is printed before the request. */
   readonly calling: string;
   readonly run: (cluster: ClusterClient) => Promise<TokenAnswer>;
 }
 
-/** Brokers take it for their own default, or for the present moment. */
+/** Brokers read this value as their own default, or as the current time. */
 const UNSET = -1;
 
 function principalOf(text: string): Principal {
@@ -84,7 +84,7 @@ function prolong(kind: 'renew' | 'expire', options: ParsedOptions, isStrict: boo
   };
 }
 
-/** Kafka's tool repeats the secret of a token, and so does strict mode. */
+/** Kafka's tool echoes the token's secret, and so does strict mode. */
 export function tokenWork(action: TokenAction, options: ParsedOptions, isStrict: boolean): TokenWork {
   if (action === 'create') return create(options);
   return action === 'describe' ? describe(options) : prolong(action, options, isStrict);

@@ -1,4 +1,4 @@
-/** Converts the arguments of `acls` to resources and rules like Kafka's tool, and prints them like Java. */
+/** Converts the arguments of `acls` to resources and rules as Kafka's tool does, and formats them as Java does. */
 import { operationsOfRoles, type ResourceAcls, supportedOperations, unsupportedAcl } from '../../admin/acls.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
@@ -26,7 +26,7 @@ const NAMED: readonly (readonly [option: string, type: AclResourceType])[] = [
   ['user-principal', 'USER'],
 ];
 
-// ---- the text of Java's classes ----
+// ---- Java's toString formats ----
 
 export function resourceText({ type, name, pattern }: AclResource): string {
   return `ResourcePattern(resourceType=${type}, name=${name}, patternType=${pattern})`;
@@ -40,9 +40,9 @@ export function entriesText(entries: readonly AclEntry[]): string {
   return entries.map((entry) => `\t${entryText(entry)}`).join('\n');
 }
 
-// ---- the arguments ----
+// ---- Arguments ----
 
-/** The operation as `AlterConfigs`, from a text in any case. */
+/** Formats an operation in Pascal case, such as `AlterConfigs`. */
 function pascalName(operation: AclOperation): string {
   return operation.toLowerCase().replace(/(?:^|_)([a-z])/g, (_, letter: string) => letter.toUpperCase());
 }
@@ -96,7 +96,7 @@ function entriesOf(options: ParsedOptions, operations: readonly AclOperation[]):
   return [...of('ALLOW', 'allow-principal', 'allow-host'), ...of('DENY', 'deny-principal', 'deny-host')];
 }
 
-/** The named resources, which are filters for listing and removing. `word` is the topic of default mode. */
+/** The named resources, which act as filters for listing and removing. `word` is the topic argument of default mode. */
 export function resourcesOf(options: ParsedOptions, word: string | undefined): AclResource[] {
   const pattern = patternOf(options);
   const resources: AclResource[] = [];
@@ -150,8 +150,7 @@ function checkOperations(options: ParsedOptions, rules: readonly ResourceAcls[])
 }
 
 /**
- * The rules that --add creates, and those that --remove searches. Without a principal --remove selects all rules of the
- * resource.
+ * The rules that --add creates or --remove matches. Without a principal, --remove matches all rules of the resource.
  */
 export function rulesOf(options: ParsedOptions, word: string | undefined): ResourceAcls[] {
   const roles = {

@@ -16,7 +16,10 @@ const TIMEOUT_MS = 2_000;
 /** The kind of nodes that DescribeCluster returns. */
 export const EndpointType = { brokers: 1, controllers: 2 } as const;
 
-/** Returns an answer for each type; null where the node is no controller. Rejects when the node does not answer. */
+/**
+ * Returns one response per endpoint type, or null if the node is not a controller. Rejects if the node does not
+ * respond.
+ */
 export async function askController(
   address: Address,
   endpointTypes: readonly number[],

@@ -1,7 +1,8 @@
 /**
- * Prepares a connection before requests are sent over it. Every connection that a node or a client opens passes here:
- * `connect` establishes the transport (TLS wraps the socket), and `authenticate` follows the exchange of versions (SASL
- * logs in). The plaintext form is here; secure-channel.ts has the others, and is loaded only where one is asked for.
+ * Secures a connection before requests are sent over it. Every connection that a node or client opens uses this:
+ * `connect` establishes the transport (with TLS if configured), and `authenticate` runs after the ApiVersions exchange
+ * (with SASL if configured). This file has the plaintext implementation. secure-channel.ts has the others, and is
+ * loaded only when needed.
  */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { saslHandshakeRequest, saslHandshakeResponse } from '../../protocol/messages/sasl-handshake.ts';
@@ -12,7 +13,7 @@ import { type Link, LinkError } from './link.ts';
 
 export interface Authentication {
   readonly timeoutMs: number;
-  /** The connection before this one ended before the node had answered any request. */
+  /** Whether the previous connection closed before the node responded to any request. */
   readonly hungUp: boolean;
 }
 
@@ -20,11 +21,11 @@ export interface ChannelSecurity {
   /** Rejects with Node's error when the connection cannot be opened. */
   connect(sockets: Sockets, address: Address, timeoutMs: number): Promise<Connection>;
   /**
-   * Rejects with a LinkError when the node refuses this client. Resolves to the ms after which the node ends the session
-   * unless the client has authenticated again (KIP-368); 0 where it never does.
+   * Rejects with a LinkError if the node rejects this client. Resolves to the session lifetime in ms, within which the
+   * client must re-authenticate (KIP-368), or to 0 if the session never expires.
    */
   authenticate(link: Link, options: Authentication): Promise<number>;
-  /** The reason behind the error with which a connection has ended, where this layer knows it. */
+  /** Translates the error that closed a connection into its underlying reason, if this layer knows it. */
   explain?(error: Error, address: Address): Error;
 }
 
@@ -34,8 +35,8 @@ export const PLAINTEXT: ChannelSecurity = {
   connect: (sockets, { host, port }, timeoutMs) => sockets.connect({ host, port, timeoutMs }),
 
   /**
-   * A listener with SASL answers ApiVersions to every client, and closes the connection at the next request. So after
-   * such a close the next attempt asks the node for its SASL mechanisms: a plaintext listener has none.
+   * A SASL listener responds to ApiVersions from any client and closes the connection at the next request. After such a
+   * close, the next attempt asks the node for its SASL mechanisms. A plaintext listener has none.
    */
   async authenticate(link, { timeoutMs, hungUp }) {
     const version = hungUp ? link.version(SASL_HANDSHAKE) : undefined;
@@ -47,7 +48,7 @@ export const PLAINTEXT: ChannelSecurity = {
   },
 };
 
-/** Builds the security with the first connection, so that no one else waits for the code of TLS and SASL. */
+/** Defers `build` until the first connection, so that the TLS and SASL code is loaded only when it is used. */
 export function builtOnUse(build: () => Promise<ChannelSecurity>): ChannelSecurity {
   let building: Promise<ChannelSecurity> | undefined;
   let built = PLAINTEXT;

@@ -1,6 +1,7 @@
 /**
- * A connection to a broker: versions are agreed when it opens, requests go out at once and are answered in order, each
- * within its time. After a failure of any kind it is closed, and every request that waits learns why.
+ * A connection to a broker. API versions are negotiated when it opens. Requests are sent immediately, each with its own
+ * timeout, and responses arrive in order. Any failure closes the connection and rejects all pending requests with the
+ * reason.
  */
 import { KTS_VERSION } from '../../base/versions.ts';
 import { ApiKey } from '../../protocol/apis.ts';
@@ -18,19 +19,19 @@ import { SaslSession } from './sasl-session.ts';
 const API_VERSIONS = api(apiVersionsRequest, apiVersionsResponse);
 const SOFTWARE_NAME = 'kts';
 
-/** The requests of a log-in, for which all others wait. */
+/** The SASL requests. All other requests wait for them during re-authentication. */
 const LOG_IN: ReadonlySet<number> = new Set([ApiKey.SaslHandshake, ApiKey.SaslAuthenticate]);
 
-/** What precedes each frame. */
+/** The size prefix of each frame. */
 const FRAME_SIZE_BYTES = 4;
 
-/** A larger answer is damage: brokers cut theirs far below. */
+/** A larger size indicates corruption, because brokers limit their responses to far less. */
 const MAX_FRAME_BYTES = 0x7fff_ffff;
 
-/** Small answers of all links; used up before the next read. */
+/** The read buffer for small responses, shared by all links. It is consumed before the next read. */
 const SCRATCH = new Uint8Array(64 * 1024);
 
-/** The first bytes of an answer that is none of Kafka's: a TLS alert, or a line of HTTP. */
+/** Recognises a first response that is not Kafka's protocol: a TLS alert or an HTTP status line. */
 function foreignProtocol(bytes: Uint8Array): string | undefined {
   if (bytes[0] === 0x15 && bytes[1] === 0x03) return 'TLS';
   return Buffer.from(bytes.subarray(0, 5)).toString('latin1') === 'HTTP/' ? 'HTTP' : undefined;
@@ -101,7 +102,10 @@ export class ClientLink implements Link {
     return new LinkError(reason, { address: this.address, cause });
   }
 
-  /** One timer per connection; what was used meanwhile is looked at again when its time is up. */
+  /**
+   * One timer per connection. If the connection was used in the meantime, the timer is set again for the remaining
+   * time.
+   */
   #watchIdle(afterMs: number): void {
     const look = () => {
       const left = this.#usedAtMs + this.#idleMs - this.#runtime.clock.monotonicMs();
@@ -126,14 +130,14 @@ export class ClientLink implements Link {
     return link;
   }
 
-  /** A node may end the session of a client that does not log in again in time. */
+  /** A node may close the connection of a client that does not re-authenticate in time. */
   #keepSession(lifetimeMs: number, logIn: () => Promise<number>): void {
     if (lifetimeMs <= 0) return;
     const renew = async (): Promise<number> => {
       try {
         return await logIn();
       } catch (error) {
-        // Who gives the tokens may be away for a moment: then another connection may succeed.
+        // The token provider may be down only briefly, so a new connection may succeed.
         this.#fail(error instanceof LinkError ? error : this.#error(reasonOf(error), error));
         return 0;
       }
@@ -141,12 +145,15 @@ export class ClientLink implements Link {
     this.#session = new SaslSession(lifetimeMs, { ...this.#runtime, logIn: renew });
   }
 
-  /** The newest ApiVersions that we know; a broker that does not know it answers with version 0 and what it knows. */
+  /**
+   * Sends the newest ApiVersions version. A broker that does not support it responds in version 0 with the range that
+   * it supports.
+   */
   async #agree(timeoutMs: number, expected: NodeIdentity | undefined): Promise<void> {
     const own = API_VERSIONS.request.validVersions?.max ?? 0;
     const value = { clientSoftwareName: SOFTWARE_NAME, clientSoftwareVersion: KTS_VERSION, ...expected };
     const frame = await this.#exchange(API_VERSIONS, own, value, timeoutMs);
-    // The error code is the first field behind the correlation id, in every version.
+    // In every version the error code is the first field after the correlation id.
     let code = frame.readInt16BE(4);
     if (code === ErrorCode.REBOOTSTRAP_REQUIRED) {
       throw new LinkError('another node has this address by now', {
@@ -209,7 +216,7 @@ export class ClientLink implements Link {
     return this.#exchangeNow(frame, correlationId, timeoutMs);
   }
 
-  /** Null when the frame may be sent now. */
+  /** Returns null if the frame may be sent now. */
   #renewing(frame: Buffer): Promise<void> | null {
     return this.#session === null || LOG_IN.has(frame.readInt16BE(FRAME_SIZE_BYTES)) ? null : this.#session.renewing;
   }
@@ -223,7 +230,7 @@ export class ClientLink implements Link {
       const late = () => {
         if (this.#waiting.includes(waiting)) this.#fail(this.#error(`no answer within ${Math.round(timeoutMs)} ms`));
       };
-      // After a process has stood still its timers are run first, and what has come meanwhile is read behind them.
+      // After the process was suspended, timers fire before pending input is read. Let that input be read first.
       const timer = this.#runtime.timers.after(timeoutMs, () => this.#runtime.timers.soon(late));
       const sentAtMs = this.#runtime.clock.monotonicMs();
       const apiKey = frame.readInt16BE(4);
@@ -235,7 +242,7 @@ export class ClientLink implements Link {
     });
   }
 
-  /** Stamps a prepared request frame with a number of this connection and sends it. */
+  /** Writes this connection's next correlation id into a prepared request frame and sends it. */
   async sendPrepared<In, Out>(which: Api<In, Out>, version: number, frame: Buffer, timeoutMs: number): Promise<Out> {
     const correlationId = this.#newCorrelationId();
     frame.writeInt32BE(correlationId, 8);

@@ -1,18 +1,20 @@
 /**
- * The recent failures of the addresses that a client connects to (Kafka's ClusterConnectionStates). After a failure an
- * address is not tried for a while, which grows with each failure in a row, and the next attempt is given more time.
+ * Tracks recent connection failures per address (Kafka's ClusterConnectionStates). Each consecutive failure increases
+ * both the backoff before the next attempt and that attempt's timeout.
  */
 import { type Backoff, backoffMs, jittered } from '../../base/backoff.ts';
 import type { Clock, Random } from '../../runtime/runtime.ts';
 
 export interface ReconnectSettings {
-  /** socket.connection.setup.timeout.ms: doubled with each failure in a row, up to the maximum. */
+  /** socket.connection.setup.timeout.ms. It doubles with each consecutive failure, up to the maximum. */
   readonly connectTimeoutMs: number;
-  /** socket.connection.setup.timeout.max.ms; without it the time does not grow. */
+  /** socket.connection.setup.timeout.max.ms. If absent, the timeout does not grow. */
   readonly connectTimeoutMaxMs?: number;
-  /** Without it a failed address may be tried again at once, and the caller does the waiting. */
+  /** If absent, a failed address may be retried at once, and the caller is responsible for backoff. */
   readonly reconnectBackoff?: Backoff;
-  /** Spreads the pauses of clients that have lost the same node. Without it the pauses are exact. */
+  /**
+   * Adds jitter, so that clients that lost the same node do not reconnect together. If absent, the backoff is exact.
+   */
   readonly jitter?: Random;
 }
 
@@ -22,7 +24,7 @@ interface Failing {
   hungUp: boolean;
 }
 
-/** More addresses than a cluster has nodes. The limit keeps old addresses from being remembered for ever. */
+/** More addresses than any cluster has nodes. The limit keeps stale addresses from accumulating. */
 const MAX_FAILING = 1_000;
 
 export class ConnectionStates {
@@ -35,7 +37,7 @@ export class ConnectionStates {
     this.#clock = clock;
   }
 
-  /** How long the address must not be tried yet; 0 when it may be tried. */
+  /** The remaining backoff for the address, or 0 if it may be tried now. */
   delayMs(address: string): number {
     const failing = this.#failing.get(address);
     return failing === undefined ? 0 : Math.max(0, failing.retryAtMs - this.#clock.monotonicMs());
@@ -47,7 +49,7 @@ export class ConnectionStates {
     return backoffMs(growing, this.#failing.get(address)?.failures ?? 0);
   }
 
-  /** The last connection ended before the node had answered any request. */
+  /** Whether the last connection closed before the node responded to any request. */
   hungUp(address: string): boolean {
     return this.#failing.get(address)?.hungUp ?? false;
   }
@@ -64,7 +66,9 @@ export class ConnectionStates {
     failing.failures++;
   }
 
-  /** The node accepted the connection and closed it without an answer. It may be tried again at once. */
+  /**
+   * Records that the node accepted the connection and closed it without a response. The address may be retried at once.
+   */
   lostUnanswered(address: string): void {
     this.#failingAt(address).hungUp = true;
   }

@@ -1,8 +1,9 @@
 /**
- * The requesting side of an incremental fetch session (KIP-227), for consumers and followers alike: which partitions the
- * broker has been told of, and what the next request must name. Pure bookkeeping.
+ * The client side of an incremental fetch session (KIP-227), used by consumers and followers. It tracks which
+ * partitions the broker knows and which the next request must list, and does no I/O.
  *
- * A request that may not have arrived ends the session: the next one names everything, and the broker drops the old one.
+ * If a request may have been lost, the session ends: the next request lists all partitions, and the broker drops the
+ * old session.
  */
 const FIRST_EPOCH = 0;
 const FINAL_EPOCH = -1;
@@ -11,19 +12,19 @@ const MAX_EPOCH = 0x7fff_ffff;
 export interface SessionFetch<Member> {
   readonly sessionId: number;
   readonly sessionEpoch: number;
-  /** All members in a full request, else those that are new or have moved. */
+  /** All members in a full request; otherwise only the new and changed ones. */
   readonly members: readonly Member[];
   readonly forgotten: readonly Member[];
 }
 
 export class FetchSessionHandler<Member> {
-  /** The key has topic and partition. A topic that was deleted and created anew has another key. */
+  /** The key identifies topic and partition. A topic that was deleted and recreated has a different key. */
   readonly #keyOf: (member: Member) => string;
   #sessionId = 0;
   #epoch = FIRST_EPOCH;
   readonly #members = new Map<string, Member>();
   #moved = new Set<Member>();
-  /** Members that the broker still has and must be told to forget. */
+  /** Members that are still in the broker's session and must be listed as forgotten. */
   readonly #forgotten = new Map<string, Member>();
 
   constructor(keyOf: (member: Member) => string) {
@@ -39,7 +40,7 @@ export class FetchSessionHandler<Member> {
     return this.#members.values();
   }
 
-  /** Some members were added or have moved since the last request. */
+  /** Whether any member was added or changed since the last request. */
   get hasMoved(): boolean {
     return this.#moved.size > 0;
   }
@@ -49,8 +50,9 @@ export class FetchSessionHandler<Member> {
   }
 
   /**
-   * Adds a member, or marks it as moved, so that the next request names it. It goes behind all others: a broker without a session
-   * serves partitions in the order of the request, and those that are always full must not keep the others waiting.
+   * Adds a member or marks it as changed, so that the next request lists it. The member moves to the end: without a
+   * session the broker serves partitions in request order, and partitions that always have data must not starve the
+   * others.
    */
   put(member: Member): void {
     const key = this.#keyOf(member);
@@ -58,7 +60,8 @@ export class FetchSessionHandler<Member> {
     if (known !== undefined && known !== member) this.#moved.delete(known);
     if (known !== undefined) this.#members.delete(key);
     this.#members.set(key, member);
-    // The broker adds a request's partitions before it forgets others, so that one must not be in both lists.
+    // The broker adds a request's partitions before it removes the forgotten ones, so a partition must not be in both
+    // lists.
     this.#forgotten.delete(key);
     this.#moved.add(member);
   }
@@ -68,12 +71,12 @@ export class FetchSessionHandler<Member> {
     if (this.#members.get(key) !== member) return;
     this.#members.delete(key);
     this.#moved.delete(member);
-    // The member is forgotten even while the session's first request is under way, since the broker will know it
+    // Forget the member even if the session's first request is still in flight, because the broker will know it
     // afterwards.
     this.#forgotten.set(key, member);
   }
 
-  /** Makes the session hold exactly `wanted`. Members for which `isSame` holds are not named again. */
+  /** Makes the session hold exactly `wanted`. Members for which `isSame` is true are not sent again. */
   replaceAll(wanted: readonly Member[], isSame: (known: Member, wanted: Member) => boolean): void {
     const keys = new Set(wanted.map(this.#keyOf));
     for (const [key, member] of [...this.#members]) if (!keys.has(key)) this.drop(member);
@@ -92,13 +95,13 @@ export class FetchSessionHandler<Member> {
     return { sessionId: this.#sessionId, sessionEpoch: this.#epoch, members, forgotten };
   }
 
-  /** The request that ends the session; null when the broker keeps none. */
+  /** The request that closes the session, or null if the broker has no session. */
   final(): SessionFetch<Member> | null {
     if (this.#sessionId === 0) return null;
     return { sessionId: this.#sessionId, sessionEpoch: FINAL_EPOCH, members: [], forgotten: [] };
   }
 
-  /** The broker has answered. The id is 0 when it keeps no session. */
+  /** Records the broker's response. The id is 0 if the broker keeps no session. */
   answered(sessionId: number): void {
     if (sessionId === 0) this.refused();
     else {
@@ -108,14 +111,14 @@ export class FetchSessionHandler<Member> {
   }
 
   /**
-   * It is unknown whether the broker has processed the last request. The next one names the old id, so that the broker
-   * can drop that session.
+   * Records that the last request may or may not have been processed. The next request carries the old id, so that the
+   * broker can drop that session.
    */
   failed(): void {
     this.#epoch = FIRST_EPOCH;
   }
 
-  /** The broker does not know the session. */
+  /** Records that the broker does not know the session. */
   refused(): void {
     this.#sessionId = 0;
     this.#epoch = FIRST_EPOCH;

@@ -1,4 +1,4 @@
-/** What went over the connections of a client, those that have ended among them. */
+/** Traffic counters for all of a client's connections, including closed ones. */
 export class LinkTraffic {
   requests = 0;
   responses = 0;

@@ -11,7 +11,7 @@ export interface VersionRange {
   readonly max: number;
 }
 
-/** Who the metadata say is at an address. */
+/** The node that the metadata expects at an address. */
 export interface NodeIdentity {
   readonly clusterId: string;
   readonly nodeId: number;
@@ -24,35 +24,41 @@ export interface LinkOptions {
   readonly clientId: string;
   readonly connectTimeoutMs: number;
   readonly requestTimeoutMs: number;
-  /** Closed after so long without a request; below 0 never. */
+  /** The idle timeout. A negative value disables it. */
   readonly idleMs: number;
-  /** Set where the connection is of no use with any other node. Brokers before Kafka 4.4 do not tell. */
+  /** Set if the connection must reach exactly this node. Brokers before Kafka 4.4 do not check it. */
   readonly expected?: NodeIdentity | undefined;
-  /** The connection before this one ended before the node had answered any request. */
+  /** Whether the previous connection closed before the node responded to any request. */
   readonly hungUp?: boolean;
-  /** Memory for an answer, where it is not to have its own. The same bytes may be given again once that answer is used up. */
+  /**
+   * Provides the buffer for a response instead of a new allocation. It may return the same memory again once that
+   * response has been consumed.
+   */
   readonly allocate?: (bytes: number) => Buffer;
-  /** Where the bytes of this connection are counted. */
+  /** The counters for this connection's traffic. */
   readonly traffic?: LinkTraffic;
-  /** The connection has ended, for any reason; called once. */
+  /** Called once when the connection closes, for any reason. */
   readonly onClosed?: (error: Error) => void;
-  /** A request ended: answered, or failed with the error. */
+  /** Called when a request gets its response or fails. */
   readonly onRequest?: (apiKey: number, durationMs: number, error: Error | null) => void;
 }
 
 export interface Link {
   readonly address: Address;
   readonly isOpen: boolean;
-  /** False until something was answered besides the question for versions. */
+  /** False until the node has responded to a request other than the initial ApiVersions. */
   readonly hasAnswered?: boolean;
-  /** The newest version of both sides, at most `limit`; undefined when the broker lacks the API. */
+  /** The newest version that both sides support, at most `limit`. Undefined if the broker lacks the API. */
   version(api: Api<unknown, unknown>, limit?: number): number | undefined;
-  /** The versions that the other side has of an API; undefined when it lacks it. */
+  /** The versions of an API that the peer supports. Undefined if it lacks the API. */
   range?(apiKey: number): VersionRange | undefined;
   send<In, Out>(api: Api<In, Out>, version: number, value: In, timeoutMs: number): Promise<Out>;
-  /** Like `send`, with a whole request frame made elsewhere: only its correlation id is set. */
+  /** Like `send`, but for a request frame that is already encoded. Only its correlation id is set. */
   sendPrepared<In, Out>(api: Api<In, Out>, version: number, frame: Buffer, timeoutMs: number): Promise<Out>;
-  /** For requests that are never answered (acks=0). Resolves when the bytes are on their way, for which they get some time. */
+  /**
+   * For requests that get no response (acks=0). Resolves when the bytes have been written, and rejects after the
+   * timeout.
+   */
   sendPreparedUnanswered(frame: Buffer, timeoutMs: number): Promise<void>;
   close(): void;
 }
@@ -70,20 +76,23 @@ interface LinkErrorOptions {
   readonly tokenRetry?: TokenError['retry'];
 }
 
-/** The connection failed, or ended before the answer came: whether the request was seen is unknown. */
+/**
+ * The connection failed or closed before the response arrived, so it is unknown whether the broker processed the
+ * request.
+ */
 export class LinkError extends Error {
   override readonly name = 'LinkError';
-  /** The message without the broker's name. */
+  /** The message without the broker's address. */
   readonly reason: string;
-  /** What the other side speaks in place of Kafka's plain protocol: TLS, SASL, HTTP. Another attempt will not help. */
+  /** The protocol that the peer uses instead of the expected one, such as TLS, SASL or HTTP. Retrying will not help. */
   readonly speaks: string | undefined;
-  /** One side does not accept who the other one is. Another attempt will not help. */
+  /** One side rejected the other's identity. Retrying will not help. */
   readonly isRefused: boolean;
-  /** Another node has the address by now, perhaps of another cluster. */
+  /** The address now belongs to a different node, possibly in another cluster. */
   readonly isOtherNode: boolean;
-  /** What to do about it. */
+  /** What the user can do about the error. */
   readonly hint: string | undefined;
-  /** The message that the broker has sent with its refusal. */
+  /** The error message that the broker sent with its rejection. */
   readonly theirWords: string | undefined;
   /** Set if the source of OAuth tokens failed, and not the broker. `reason` then names that source. */
   readonly tokenRetry: TokenError['retry'] | undefined;
@@ -100,7 +109,7 @@ export class LinkError extends Error {
     this.tokenRetry = options.tokenRetry;
   }
 
-  /** Another attempt will not help. */
+  /** Whether retrying cannot help. */
   get isFinal(): boolean {
     return this.isRefused || this.speaks !== undefined;
   }
@@ -111,7 +120,7 @@ export function isTokenFailure(error: unknown): error is LinkError {
   return error instanceof LinkError && error.tokenRetry !== undefined;
 }
 
-/** Why a broker could not be reached, for people. */
+/** Describes why a broker could not be reached, for use in messages. */
 export function reasonOf(error: unknown): string {
   if (error instanceof LinkError) return error.reason;
   const code = (error as NodeJS.ErrnoException | undefined)?.code;

@@ -1,9 +1,9 @@
 /**
- * The connections that a client or a node keeps to others (Kafka's NetworkClient): one for each address and purpose, opened
- * when it is asked for, shared by all who ask, and opened anew once it was lost.
+ * The connections that a client or node keeps to other nodes (Kafka's NetworkClient). There is one per address and
+ * purpose. It is opened on demand, shared by all callers, and reopened after it is lost.
  *
- * Invariants: at most one connection for an address and purpose exists or is being opened; `connect` settles when its
- * connection is disconnected or the client closes; a connection that opens after that is closed at once.
+ * Invariants: at most one connection per address and purpose is open or opening. `connect` settles when its connection
+ * is disconnected or the client closes, and a connection that opens after that is closed immediately.
  */
 import { addressText } from '../../base/address-text.ts';
 import { KtsError } from '../../base/kts-error.ts';
@@ -16,14 +16,17 @@ import { ConnectionStates, type ReconnectSettings } from './connection-states.ts
 import { type Link, LinkError, type NodeIdentity, type OpenLink, reasonOf } from './link.ts';
 import { LinkTraffic } from './link-traffic.ts';
 
-/** What a client's owner wants to hear of its connections. */
+/** Callbacks for connection events. */
 export interface ConnectionEvents<Node extends Address> {
   connected?(node: Node, durationMs: number): void;
-  /** It could not be connected to, or (`isOver` false) has not answered for `slowMs` and is still waited for. */
+  /**
+   * The connection attempt failed. If `isOver` is false, the node has been silent for `slowMs` and the attempt
+   * continues.
+   */
   unreachable?(node: Node, error: unknown, isOver?: boolean): void;
   readonly slowMs?: number;
   disconnected?(node: Node, error: Error): void;
-  /** A request was answered, or failed with the error. */
+  /** A request got its response, or failed with the error. */
   requested?(node: Node, apiKey: number, durationMs: number, error: Error | null): void;
 }
 
@@ -31,23 +34,23 @@ export interface NetworkClientOptions<Node extends Address> extends ReconnectSet
   readonly runtime: Runtime;
   readonly security: ChannelSecurity;
   readonly clientId: string;
-  /** How long the answer may take that tells the node's versions. */
+  /** The timeout of the ApiVersions request. */
   readonly requestTimeoutMs: number;
-  /** connections.max.idle.ms; without it connections stay. */
+  /** connections.max.idle.ms. If absent, idle connections stay open. */
   readonly idleMs?: number;
-  /** A connection that was lost is opened again without being asked for: whether the node refuses it is news. */
+  /** Reopens a lost connection immediately, so that the owner learns whether the node now refuses connections. */
   readonly reconnectsAtOnce?: boolean;
   readonly events?: ConnectionEvents<Node>;
   readonly openLink?: OpenLink;
 }
 
 export interface ConnectOptions {
-  /** Names a connection of its own, for requests that hold others up. */
+  /** Selects a separate connection, for requests that would block others. */
   readonly purpose?: string;
   readonly deadline?: Deadline;
-  /** Memory for the answers of this connection. */
+  /** Provides the buffers for this connection's responses. */
   readonly allocate?: (bytes: number) => Buffer;
-  /** Who has to be there. An open connection is shared without asking again. */
+  /** The node that must be at the address. An already open connection is shared without this check. */
   readonly expected?: NodeIdentity;
 }
 
@@ -57,9 +60,9 @@ interface NodeConnection<Node> {
   readonly node: Node;
   readonly opening: PromiseWithResolvers<Link>;
   link: Link | null;
-  /** Why it ended, perhaps before it was known to be open. */
+  /** The error that closed the connection, possibly before it was reported as open. */
   ended: Error | null;
-  /** The pause before it is opened. */
+  /** The backoff timer before the connection is opened. */
   delay: TimerHandle | null;
 }
 
@@ -81,7 +84,7 @@ export class NetworkClient<Node extends Address = Address> {
     return this.#closed !== null;
   }
 
-  /** How long the address is still left alone after a failure; 0 when it may be tried, or is connected. */
+  /** The remaining backoff for the address, or 0 if it may be tried now or is connected. */
   connectionDelayMs(node: Node): number {
     return this.#states.delayMs(addressText(node));
   }
@@ -92,7 +95,7 @@ export class NetworkClient<Node extends Address = Address> {
     return link?.isOpen ? link : undefined;
   }
 
-  /** Opens or shares. Rejects with a LinkError that names the address. */
+  /** Opens a connection or shares the existing one. Rejects with a LinkError that names the address. */
   connect(node: Node, options: ConnectOptions = {}): Promise<Link> {
     const { purpose = '' } = options;
     const key = purpose + addressText(node);
@@ -108,18 +111,18 @@ export class NetworkClient<Node extends Address = Address> {
     return opening.promise;
   }
 
-  /** Ends a connection, or the attempt to open it: whatever waits for it fails with the cause. */
+  /** Closes a connection or aborts the attempt to open it. Callers that wait for it are rejected with the cause. */
   disconnect(node: Node, cause: Error, purpose = ''): void {
     const connection = this.#connections.get(purpose + addressText(node));
     if (connection !== undefined) this.#end(connection, cause);
   }
 
-  /** Ends all connections, and the attempts to open one. */
+  /** Closes all connections and aborts all connection attempts. */
   disconnectAll(cause: Error): void {
     for (const connection of [...this.#connections.values()]) this.#end(connection, cause);
   }
 
-  /** Ends all connections. Who connects later is refused with the cause. */
+  /** Closes all connections. Later calls of `connect` are rejected with the cause. */
   close(cause: Error = new LinkError('the client is closed')): void {
     this.#closed = cause;
     this.disconnectAll(cause);
@@ -205,7 +208,7 @@ export class NetworkClient<Node extends Address = Address> {
     this.#states.connected(addressText(node));
     this.#events.connected?.(node, durationMs);
     opening.resolve(link);
-    // It may have ended in the very turn in which it opened.
+    // The connection may have closed in the same event loop turn in which it opened.
     if (connection.ended !== null) this.#lost(connection, link, connection.ended);
   }
 
@@ -215,7 +218,7 @@ export class NetworkClient<Node extends Address = Address> {
     this.#connections.delete(key);
     this.#states.failed(addressText(node));
     this.#events.unreachable?.(node, error);
-    // A KtsError says that no connection can be made as the client is set up.
+    // A KtsError means that the client's configuration makes any connection impossible.
     const isKnown = error instanceof LinkError || error instanceof KtsError;
     opening.reject(isKnown ? error : new LinkError(reasonOf(error), { address: node, cause: error }));
   }

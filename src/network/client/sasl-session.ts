@@ -1,18 +1,21 @@
 /**
- * The time for which a node takes a log-in (KIP-368). Shortly before it is over the client logs in again on the same
- * connection, with the next request that it has to send: what is under way is answered first, and what comes meanwhile
- * waits, because a node takes nothing else during a log-in. A connection without requests does nothing.
+ * Re-authenticates a connection before its SASL session expires (KIP-368). The first request after the renewal time
+ * triggers it. Requests in flight complete first and new requests wait, because a node accepts nothing else during
+ * authentication. An idle connection does nothing.
  */
 import type { Clock, Random } from '../../runtime/runtime.ts';
 
-/** The part of the time after which to log in again, spread so that connections of one age do not do it at once. */
+/**
+ * The fraction of the session lifetime after which to re-authenticate. Jitter keeps connections of the same age from
+ * doing so together.
+ */
 const FIRST_PART = 0.85;
 const SPREAD_PERCENT = 10;
 
 interface SaslSessionOptions {
   readonly clock: Clock;
   readonly random: Random;
-  /** Returns the new lifetime. A rejection must end the connection. */
+  /** Returns the new session lifetime. A rejection must close the connection. */
   readonly logIn: () => Promise<number>;
 }
 
@@ -32,7 +35,7 @@ export class SaslSession {
     return clock.monotonicMs() + lifetimeMs * (FIRST_PART + random.int(SPREAD_PERCENT) / 100);
   }
 
-  /** Null when a request may be sent now, else a promise after which it may. Callers go on in the order of their calls. */
+  /** Null if a request may be sent now; otherwise a promise that resolves when it may. Callers resume in call order. */
   get renewing(): Promise<void> | null {
     if (this.#renewing === null && this.#options.clock.monotonicMs() >= this.#renewAtMs) {
       this.#renewing = this.#renew();

@@ -1,6 +1,6 @@
 /**
- * What connections pass with TLS, SASL or both: the handshakes, and why they fail, in words that name the cause and the
- * way out. An end that does not accept the other one will not do so at another attempt: such errors say `isRefused`.
+ * The client side of the TLS and SASL handshakes, with errors that name the cause and the remedy. If one side rejects
+ * the other, a retry cannot succeed, and the error has `isRefused` set.
  */
 import { SECURITY_LEVEL } from '../../config/keys/kts-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -19,7 +19,7 @@ const SASL_AUTHENTICATE = api(saslAuthenticateRequest, saslAuthenticateResponse)
 const NOTHING = Buffer.alloc(0);
 
 export interface SecureChannelOptions {
-  /** Asked for each connection. The same settings have to be the same object. */
+  /** Called for each connection. It must return the same object while the settings are unchanged. */
   readonly tls?: (() => ClientTls) | undefined;
   readonly login?: SaslLogin | undefined;
 }
@@ -38,7 +38,7 @@ export function secureChannel({ tls, login }: SecureChannelOptions): ChannelSecu
         throw isHangUp(error as Error) ? afterHangUp(address, hungUp) : explained(error as Error, address);
       }
     },
-    // With TLS 1.3 a client hears only after its handshake that its certificate is refused.
+    // With TLS 1.3 a client learns that its certificate was rejected only after its own handshake has completed.
     explain: explained,
     authenticate(link, options) {
       return login === undefined ? PLAINTEXT.authenticate(link, options) : logIn(link, login, options.timeoutMs);
@@ -152,8 +152,8 @@ function isHangUp(error: Error & { readonly code?: string }): boolean {
 }
 
 /**
- * A plaintext listener of a broker takes the greeting for the size of a huge frame and hangs up. So does a broker that is
- * just stopping, though not twice.
+ * A plaintext listener reads the ClientHello as the size of a huge frame and closes the connection. A broker that is
+ * shutting down also closes it, but not twice in a row.
  */
 function afterHangUp(address: Address, hungUp: Set<string>): LinkError {
   const text = addressText(address);
@@ -184,7 +184,7 @@ async function logIn(link: Link, login: SaslLogin, timeoutMs: number): Promise<n
   }
   try {
     const lifetimeMs = await exchange(link, login, sends, timeoutMs);
-    // Version 0 of the answers tells no end at all.
+    // Version 0 of the response has no session lifetime.
     if (lifetimeMs > 0 || sends === 0 || !login.isToken) return lifetimeMs;
     throw new KafkaError(ErrorCode.DELEGATION_TOKEN_EXPIRED, 'the delegation token has expired');
   } catch (error) {
@@ -201,10 +201,13 @@ async function logIn(link: Link, login: SaslLogin, timeoutMs: number): Promise<n
   }
 }
 
-/** Other errors of a log-in come from this end: no token could be had, or the broker has not proved who it is. */
+/**
+ * A rejection by the broker. Other authentication errors arise locally: no token was available, or the broker failed to
+ * prove its identity.
+ */
 class BrokerRefusal extends KafkaError {}
 
-/** Sends what the mechanism says until it has nothing more to say. */
+/** Exchanges the mechanism's messages until it completes, and returns the session lifetime. */
 async function exchange(link: Link, login: SaslLogin, version: number, timeoutMs: number): Promise<number> {
   const steps = login.begin();
   let lifetimeMs = 0;

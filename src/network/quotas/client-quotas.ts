@@ -1,9 +1,8 @@
 /**
- * The quotas of a node's clients (KIP-13, 124, 219, 599): bytes that they produce and fetch, the time that their requests
- * take, changes to topics that they ask for. A client over its quota is answered at once, with the time for which it has
- * to wait, and its connection is neither read nor served for that time.
+ * A node's client quotas (KIP-13, 124, 219, 599): produced and fetched bytes, request time, and partition mutations. A
+ * client over its quota gets its response at once, with a throttle time, and its connection is muted for that time.
  *
- * Nothing is measured while no client has a quota: callers ask `isSet` first.
+ * Nothing is measured while no quota is set, so callers check `isSet` first.
  */
 import type { Clock } from '../../runtime/runtime.ts';
 import type { RequestContext } from '../server/handler.ts';
@@ -18,30 +17,33 @@ export interface ClientQuotasOptions {
   readonly controllerWindows: QuotaWindows;
 }
 
-/** A limit of an entity, as the metadata has it; a null value removes it. */
+/** An entity's limit as stored in the metadata. A null value removes the limit. */
 export interface LimitChange {
   readonly entity: readonly { readonly entityType: string; readonly entityName: string | null }[];
   readonly key: string;
   readonly value: number | null;
 }
 
-/** Answers have 32 bits for the time. A quota of one byte a second, which is to stop a client, soon asks for more. */
+/**
+ * The throttle time is an int32 in responses. A quota of one byte per second, used to block a client, soon exceeds
+ * that.
+ */
 const MAX_THROTTLE_MS = 2 ** 31 - 1;
 
-/** Whom a quota is about. */
+/** The client to which a quota applies. */
 export type QuotaClient = Pick<RequestContext, 'principal' | 'clientId'>;
 
 export class ClientQuotas {
   readonly produce: QuotaSensors<PacedRate>;
   readonly fetch: QuotaSensors<PacedRate>;
-  /** In per cent of the time of a thread. */
+  /** In percent of one thread's time. */
   readonly request: QuotaSensors<PacedRate>;
   readonly controllerMutation: QuotaSensors<TokenBucket>;
-  /** New connections of addresses, which stand in the place of users. */
+  /** The connection creation rate per IP address. The address takes the place of the user. */
   readonly connection: QuotaSensors<SampledRate>;
   readonly #options: ClientQuotasOptions;
   readonly #byKey: ReadonlyMap<string, Pick<QuotaSensors<QuotaMeter>, 'setLimit'>>;
-  /** Whether there is any quota. A plain field, because every request asks. */
+  /** Whether any quota is set. It is a plain field because every request reads it. */
   isSet = false;
 
   constructor(options: ClientQuotasOptions) {
@@ -76,7 +78,7 @@ export class ClientQuotas {
     return this.#options.clock.monotonicMs();
   }
 
-  /** For how long a client has to wait that has produced these bytes; 0 within its quota. */
+  /** Records produced bytes and returns the throttle time, which is 0 within the quota. */
   produced(client: QuotaClient, bytes: number): number {
     const nowMs = this.nowMs();
     const sensor = sensorOf(this.produce, client, nowMs);
@@ -84,14 +86,14 @@ export class ClientQuotas {
     return noted(sensor, sensor.meter.use(bytes, sensor.limit, nowMs), nowMs);
   }
 
-  /** For how long a client has to wait before it may fetch these bytes; 0 when it may now. */
+  /** Returns how long the client must wait before it may fetch these bytes, or 0 if it may fetch now. */
   fetching(client: QuotaClient, bytes: number): number {
     const nowMs = this.nowMs();
     const sensor = sensorOf(this.fetch, client, nowMs);
     return sensor === null ? 0 : this.#untilNextFetch(sensor, sensor.meter.excessMs(bytes, sensor.limit, nowMs));
   }
 
-  /** For how long a client has to wait that is given these bytes; 0 within its quota. */
+  /** Records fetched bytes and returns the throttle time, which is 0 within the quota. */
   fetched(client: QuotaClient, bytes: number): number {
     const nowMs = this.nowMs();
     const sensor = sensorOf(this.fetch, client, nowMs);
@@ -99,27 +101,30 @@ export class ClientQuotas {
   }
 
   /**
-   * Heartbeats may come over the same connection, and would miss their session where a batch is worth minutes of the quota. A
-   * client that comes back too early is told to wait on.
+   * Caps the throttle time. Heartbeats may share the connection, and the session would expire if one batch used minutes
+   * of quota. A client that returns too early is throttled again.
    */
   #untilNextFetch(sensor: QuotaSensor<PacedRate>, excessMs: number): number {
     return noted(sensor, Math.min(excessMs, this.#fetchSpanMs), this.nowMs());
   }
 
-  /** The most that a client can fetch at once without having to wait in any case. */
+  /** The largest fetch that can succeed without being throttled. */
   maxFetchBytes(client: QuotaClient): number {
     const sensor = sensorOf(this.fetch, client, this.nowMs());
     if (sensor === null) return Number.MAX_SAFE_INTEGER;
     return Math.floor((sensor.limit * this.#fetchSpanMs) / 1000);
   }
 
-  /** The windows but for the current one. Where there is no other, that one: a consumer has to wait, and to get on. */
+  /**
+   * The span of all windows except the current one, but at least one window, so that a consumer is both throttled and
+   * able to make progress.
+   */
   get #fetchSpanMs(): number {
     const { samples, windowMs } = this.#options.windows;
     return Math.max(1, samples - 1) * windowMs;
   }
 
-  /** For how long an address has to wait that makes another connection; then the connection does not count. */
+  /** Records a new connection from the address and returns the throttle time. A throttled connection is not counted. */
   connecting(address: string): number {
     if (!this.connection.isSet) return 0;
     const nowMs = this.nowMs();
@@ -131,7 +136,7 @@ export class ClientQuotas {
     return noted(sensor, excessMs, nowMs);
   }
 
-  /** For how long a client has to wait whose requests have kept a thread busy; at most for one window. */
+  /** Records the time that a client's requests took and returns the throttle time, which is at most one window. */
   busy(client: QuotaClient, busyMs: number): number {
     const nowMs = this.nowMs();
     const sensor = sensorOf(this.request, client, nowMs);
@@ -149,7 +154,7 @@ export function sensorOf<Meter extends QuotaMeter>(
   return quota.isSet ? quota.of(principal.name, clientId ?? '', nowMs) : null;
 }
 
-/** Keeps the time of a throttle for the metrics, and returns what an answer can say of it. */
+/** Records a throttle time in the metrics, and returns it capped to fit a response. */
 export function noted(sensor: QuotaSensor<QuotaMeter>, excessMs: number, nowMs: number): number {
   const throttleTimeMs = Math.min(excessMs, MAX_THROTTLE_MS);
   if (throttleTimeMs > 0) {

@@ -1,7 +1,7 @@
 /**
- * Limits how many connections are made in a second (KIP-612): to a node, to one of its listeners, and from one address.
- * Beyond the first two limits a connection waits until its turn comes, and those behind it with it; beyond the third it is
- * closed after a while, so that its client does not come again at once.
+ * Limits the connection creation rate (KIP-612) per node, per listener and per IP address. Over the node or listener
+ * limit, connections queue. Over the address limit, a connection is closed after a delay, so that its client does not
+ * reconnect at once.
  */
 import type { Timers } from '../../runtime/runtime.ts';
 import type { ClientQuotas } from './client-quotas.ts';
@@ -13,7 +13,7 @@ export interface ConnectionRateLimits {
   readonly perListener: ReadonlyMap<string, number>;
 }
 
-/** A connection that has just been made. */
+/** A newly accepted connection. */
 export interface Arrival {
   readonly listener: string;
   readonly address: string;
@@ -23,13 +23,13 @@ export interface Arrival {
   readonly refuse: (reason: string) => void;
 }
 
-/** Without a limit, as Kafka writes it. */
+/** Kafka's value for no limit. */
 const UNLIMITED = 2 ** 31 - 1;
-/** The most connections that wait on one listener. */
+/** The maximum number of connections queued on one listener. */
 const MAX_WAITING = 1000;
 /**
- * Clients give up after ten seconds and come again. Were their former connections served first, each in its turn, those that still
- * have a client would be reached too late for ever.
+ * Clients time out after ten seconds and reconnect. If their abandoned connections kept their place in the queue, live
+ * connections would never be reached in time.
  */
 const PATIENCE_MS = 5000;
 
@@ -59,12 +59,12 @@ export class ConnectionRates {
     this.#isLimited = [limits.total, ...limits.perListener.values()].some((limit) => limit < UNLIMITED);
   }
 
-  /** Otherwise connections need not ask. */
+  /** Whether any limit applies. If not, callers can skip `admit`. */
   get isSet(): boolean {
     return this.#isLimited || this.#quotas.connection.isSet || this.#waitingCount > 0;
   }
 
-  /** Calls `enter` or `refuse`, at once or later. */
+  /** Calls `enter` or `refuse`, immediately or later. */
   admit(arrival: Arrival): void {
     const { waiting } = this.#listener(arrival.listener);
     if (!this.#isLimited && waiting.length === 0) {
@@ -80,7 +80,7 @@ export class ConnectionRates {
     if (waiting.length === 1) this.#serve(arrival.listener);
   }
 
-  /** Lets waiting connections in, one after the other, until the rate asks for a pause. */
+  /** Admits queued connections in order until the rate limit requires a pause. */
   #serve(name: string): void {
     const { waiting } = this.#listener(name);
     for (let next = waiting[0]; next !== undefined; next = waiting[0]) {
@@ -112,7 +112,7 @@ export class ConnectionRates {
     if (first !== undefined) this.#enter(first);
   }
 
-  /** Counts the connection. At most one window, as in Kafka. */
+  /** Counts the connection and returns the delay, which is at most one window, as in Kafka. */
   #excessMs({ listener, isProtected }: Arrival): number {
     const nowMs = this.#quotas.nowMs();
     const { total, perListener } = this.#limits;

@@ -1,6 +1,6 @@
 /**
- * The partitions that one request creates and deletes, held against the quota of its client (KIP-599). Clients that know
- * the error are refused while the quota is overdrawn; older ones are served, and have to wait afterwards.
+ * Charges the partitions that one request creates and deletes to its client's quota (KIP-599). Clients that know
+ * THROTTLING_QUOTA_EXCEEDED are rejected while the quota is exceeded. Older clients are served and then throttled.
  */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -9,7 +9,7 @@ import { type ClientQuotas, noted, sensorOf } from './client-quotas.ts';
 import type { QuotaSensor } from './quota-sensors.ts';
 import type { TokenBucket } from './token-bucket.ts';
 
-/** Kafka's words. */
+/** Kafka's message. */
 export const EXCEEDED_MESSAGE = 'The throttling quota has been exceeded.';
 
 export class MutationQuota {
@@ -24,7 +24,7 @@ export class MutationQuota {
     this.#isStrict = isStrict;
   }
 
-  /** Throws THROTTLING_QUOTA_EXCEEDED where the partitions must not be touched. */
+  /** Throws THROTTLING_QUOTA_EXCEEDED if the mutation must not be applied. */
   take(partitions: number): void {
     const { meter, limit } = this.#sensor;
     const nowMs = this.#quotas.nowMs();
@@ -36,7 +36,7 @@ export class MutationQuota {
     if (!this.#isStrict && meter.excessMs(limit, nowMs) > 0) this.#isExceeded = true;
   }
 
-  /** For the answer, which may come much later than the decision. */
+  /** The throttle time as of now, because the response may be sent long after the decision. */
   throttleTimeMs(): number {
     if (!this.#isExceeded) return 0;
     const nowMs = this.#quotas.nowMs();
@@ -44,7 +44,10 @@ export class MutationQuota {
   }
 }
 
-/** Null where the client has no such quota. `strictSince`: the first version of the API whose clients know the error. */
+/**
+ * Returns null if the client has no mutation quota. `strictSince` is the first API version whose clients know
+ * THROTTLING_QUOTA_EXCEEDED.
+ */
 export function mutationQuota(
   quotas: ClientQuotas | undefined,
   context: RequestContext,

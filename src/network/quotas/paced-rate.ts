@@ -1,17 +1,17 @@
 /**
- * Keeps a client to its quota over any longer time. A client that has just begun, or used less than it may, can be ahead of
- * its quota by the length of the windows, as in Kafka. Once it is further ahead it waits until the quota has caught up, and from
- * then on goes at its pace.
+ * Holds a client to its quota over the long run. As in Kafka, a client that is new or has been under its quota may
+ * burst ahead by the span of the windows. Beyond that it waits until the quota catches up, and then proceeds at the
+ * quota's pace.
  *
- * Kafka compares a rate over samples with the quota, and lets a client that always wants more have a tenth more than that.
+ * Kafka instead compares a sampled rate with the quota, which lets a saturating client exceed the quota by a tenth.
  */
 import { type QuotaWindows, SampledRate } from './sampled-rate.ts';
 
-/** A client that was told when to come back may be as much too early: clocks and timers differ. */
+/** A throttled client may return this much too early, because clocks and timers differ. */
 const EARLY_MS = 5;
 /**
- * What it owes is gathered until this much is worth a wait. Each wait costs the broker a timer and the connection's turns of pause
- * and resume, which is more than a small request does.
+ * Smaller excesses accumulate until they reach this delay. Each wait costs a timer and a pause and resume of the
+ * connection, which is more than a small request costs.
  */
 const LEAST_WAIT_MS = 20;
 
@@ -19,9 +19,9 @@ export class PacedRate {
   /** For metrics. */
   readonly #rate: SampledRate;
   readonly #spanMs: number;
-  /** What was used and is not covered by the quota yet; below 0 the client has used less than it may. */
+  /** Usage that the quota has not covered yet. It is negative if the client has used less than its quota. */
   #ahead = 0;
-  /** How far it may get ahead before it has to wait. */
+  /** How far the client may run ahead before it is throttled. */
   #mostMs: number;
   #seenMs: number;
   #limit = 0;
@@ -33,7 +33,7 @@ export class PacedRate {
     this.#seenMs = nowMs;
   }
 
-  /** How long the client has to wait now that it has used this; 0 within its quota. */
+  /** Records usage and returns the throttle time, which is 0 within the quota. */
   use(amount: number, limit: number, nowMs: number): number {
     this.#settle(limit, nowMs);
     this.#rate.record(amount, nowMs);
@@ -41,7 +41,9 @@ export class PacedRate {
     return this.#waitMs(this.#ahead, limit);
   }
 
-  /** How long it has to wait before it may use this. A client that is not ahead may use anything. */
+  /**
+   * Returns how long the client must wait before it may use `amount`. A client that is not ahead may use any amount.
+   */
   excessMs(amount: number, limit: number, nowMs: number): number {
     this.#settle(limit, nowMs);
     return this.#ahead * 1000 <= limit * EARLY_MS ? 0 : this.#waitMs(this.#ahead + amount, limit);
@@ -56,7 +58,7 @@ export class PacedRate {
     return this.#ahead <= 0 && this.#rate.isFresh(limit, nowMs);
   }
 
-  /** Until the quota has caught up, where `wanted` would be too far ahead of it. */
+  /** Returns the time until the quota catches up, or 0 if `wanted` is within the allowed burst. */
   #waitMs(wanted: number, limit: number): number {
     if ((wanted * 1000) / limit <= Math.max(this.#mostMs, LEAST_WAIT_MS)) return 0;
     this.#mostMs = 0;
@@ -64,7 +66,8 @@ export class PacedRate {
   }
 
   #settle(limit: number, nowMs: number): void {
-    // Under another quota it may get ahead once more, or it would wait for what the former one has counted.
+    // A changed limit allows a new burst. Otherwise the client would be throttled for usage counted under the old
+    // limit.
     if (limit !== this.#limit) this.#mostMs = this.#spanMs;
     this.#limit = limit;
     const perMs = limit / 1000;

@@ -1,14 +1,14 @@
 /**
- * The limits of one kind of quota, by user and client id, and which of them holds for a client. The most special one
- * does, in Kafka's order: a user's own come before those of all users, and those before what client ids have alone.
+ * Stores the limits of one kind of quota by user and client id, and finds the one that applies to a client. The most
+ * specific limit wins, in Kafka's order: the user's own, then the default user's, then those for the client id alone.
  */
 
-/** A name, null for the default, undefined where the limit is not about a user, or a client id. */
+/** A name, null for the default entity, or undefined if the limit has no such component. */
 type Part = string | null | undefined;
 
 export interface FoundLimit {
   readonly limit: number;
-  /** Clients share what the limit allows where it does not tell them apart: then the part is empty. */
+  /** Empty if the limit does not distinguish clients by this component. Such clients share the limit. */
   readonly user: string;
   readonly clientId: string;
 }
@@ -29,7 +29,7 @@ export class QuotaLimits {
     else this.#byUser.set(user, byClientId);
   }
 
-  /** Null when nothing limits the client. */
+  /** Returns null if no limit applies to the client. */
   find(user: string, clientId: string): FoundLimit | null {
     return (
       this.#ofUser(user, user, clientId) ?? this.#ofUser(null, user, clientId) ?? this.#ofUser(undefined, '', clientId)

@@ -1,30 +1,30 @@
 /**
- * What each client has used of one kind of quota. Clients that share a limit share a sensor. Without limits nothing is
- * looked up or kept. With them a sensor goes once its client has been quiet for a minute and owes nothing, and there are
- * never more than MAX_SENSORS.
+ * Tracks each client's usage of one kind of quota. Clients that share a limit share a sensor. Without limits nothing is
+ * stored. A sensor is removed once its client has been idle for a minute and has no excess, and there are never more
+ * than MAX_SENSORS.
  */
 import { QuotaLimits } from './quota-limits.ts';
 import { SampledRate } from './sampled-rate.ts';
 
 export interface QuotaMeter {
-  /** A new one would tell the same. */
+  /** Whether the meter is equivalent to a new one, and so can be discarded. */
   isFresh(limit: number, nowMs: number): boolean;
 }
 
 export interface QuotaSensor<Meter extends QuotaMeter> {
-  /** Empty where the limit is for all users, or all client ids, together. */
+  /** Empty if the limit is shared by all users, or by all client ids. */
   readonly user: string;
   readonly clientId: string;
   limit: number;
   readonly meter: Meter;
   lastUsedMs: number;
-  /** The times for which the client was throttled, and how often it was. */
+  /** The client's throttle times, and how often it was throttled. */
   readonly throttled: { readonly times: SampledRate; readonly count: SampledRate };
 }
 
 const QUIET_MS = 60_000;
 const SWEEP_MS = 10_000;
-/** A client that invents client ids must not fill the memory. */
+/** Keeps a client that generates client ids from exhausting memory. */
 const MAX_SENSORS = 10_000;
 /** Kafka's default for metrics, two samples of 30 seconds. */
 const THROTTLE_WINDOWS = { samples: 2, windowMs: 30_000 };
@@ -33,18 +33,21 @@ export class QuotaSensors<Meter extends QuotaMeter> {
   readonly #limits = new QuotaLimits();
   readonly #newMeter: (nowMs: number) => Meter;
   readonly #sensors = new Map<string, QuotaSensor<Meter>>();
-  /** The sensor of each user and client id, null without a limit: found once, until a limit changes. */
+  /** Caches the sensor for each user and client id until a limit changes. Null means no limit. */
   #found = new Map<string, Map<string, QuotaSensor<Meter> | null>>();
   #foundCount = 0;
   #sweepMs = 0;
-  /** Whether any client has a limit. A plain field, because every request asks. */
+  /** Whether any client has a limit. It is a plain field because every request reads it. */
   isSet = false;
 
   constructor(newMeter: (nowMs: number) => Meter) {
     this.#newMeter = newMeter;
   }
 
-  /** Undefined where the limit is not about a user, or a client id; null for the default. Without a limit it is removed. */
+  /**
+   * For `user` and `clientId`, undefined means no such component and null means the default entity. A null `limit`
+   * removes the limit.
+   */
   setLimit(user: string | null | undefined, clientId: string | null | undefined, limit: number | null): void {
     this.#limits.set(user, clientId, limit);
     this.isSet = !this.#limits.isEmpty;
@@ -52,7 +55,7 @@ export class QuotaSensors<Meter extends QuotaMeter> {
     if (!this.isSet) this.#sensors.clear();
   }
 
-  /** Null when nothing limits the client. */
+  /** Returns null if no limit applies to the client. */
   of(user: string, clientId: string, nowMs: number): QuotaSensor<Meter> | null {
     if (nowMs >= this.#sweepMs) this.#sweep(nowMs);
     let sensor = this.#found.get(user)?.get(clientId);

@@ -1,7 +1,7 @@
 /**
- * Holds the requests of a server against the quotas of their clients. An answer leaves at once and says for how long the
- * client has to wait; its connection is muted for that time whether the client heeds it or not (KIP-219). What nodes ask
- * of each other is exempt, as in Kafka.
+ * Applies client quotas to a server's requests. The response is sent at once with a throttle time, and the connection
+ * is muted for that time whether or not the client honours it (KIP-219). As in Kafka, requests between nodes are
+ * exempt.
  */
 import { APIS, ApiKey } from '../../protocol/apis.ts';
 import type { FetchRequest } from '../../protocol/messages/fetch.ts';
@@ -22,14 +22,14 @@ function isExempt({ apiKey, body }: ServerRequest): boolean {
   return replicaId >= 0 || replicaState.replicaId >= 0;
 }
 
-/** Where a request came from. */
+/** The connection that a request came from. */
 export interface MutableOrigin {
-  /** Reads and starts nothing until the returned function is called. */
+  /** Stops reading and starting requests until the returned function is called. */
   mute(): () => void;
   whenClosed(run: () => void): () => void;
 }
 
-/** What a request has cost so far. */
+/** The time that a request has used so far. */
 interface Work {
   readonly origin: MutableOrigin;
   busyMs: number;
@@ -39,9 +39,9 @@ interface Work {
 export class RequestThrottle {
   readonly #quotas: ClientQuotas;
   readonly #timers: Timers;
-  /** A quota that is set now has not seen the requests that have begun, and leaves them alone. */
+  /** Requests that began before a quota was set have no entry and are not throttled. */
   readonly #work = new WeakMap<ServerRequest, Work>();
-  /** The time of all requests together, and the last of them. */
+  /** The total time charged to requests, and the most recent request. */
   #countedMs = 0;
   #last: ServerRequest | null = null;
   #isInTurn = false;
@@ -51,15 +51,16 @@ export class RequestThrottle {
     this.#timers = timers;
   }
 
-  /** Whether any client has a quota. Otherwise nothing else here is called. */
+  /** Whether any client has a quota. If not, no other method is called. */
   get isSet(): boolean {
     return this.#quotas.isSet;
   }
 
   /**
-   * The loop serves a connection until the returned function is called. What it does beside the requests, cutting frames out of
-   * the input and handing answers to the system, can take as long as they do, and the client's next answer tells it. `request` is
-   * the one that is being answered, if any. Null within another turn.
+   * Starts timing the event loop's work for one connection, until the returned function is called. Framing input and
+   * writing responses can take as long as the requests themselves, so that time is charged too and shows in the
+   * client's next response. `request` is the request being completed, if any. Returns null if a turn is already being
+   * timed.
    */
   beginTurn(request: ServerRequest | null = null): (() => void) | null {
     if (this.#isInTurn) return null;
@@ -79,7 +80,7 @@ export class RequestThrottle {
     this.#work.set(request, { origin, busyMs: 0, sinceMs: this.#quotas.nowMs() });
   }
 
-  /** The handler has returned; its answer may come later, for example when records are committed. */
+  /** Stops the clock when the handler returns. The response may come later, for example when records are committed. */
   pause(request: ServerRequest): void {
     const work = this.#work.get(request);
     if (work === undefined) return;
@@ -88,19 +89,19 @@ export class RequestThrottle {
     this.#last = request;
   }
 
-  /** What was done for several requests together is shared among them. */
+  /** Charges a request its share of work that was done for several requests together. */
   add(request: ServerRequest, busyMs: number): void {
     const work = this.#work.get(request);
     if (work !== undefined) work.busyMs += busyMs;
   }
 
-  /** The answer with the time for which its client has to wait, and a mute connection for that time. */
+  /** Adds the throttle time to the response and mutes the connection for that time. */
   answer(request: ServerRequest, result: HandlerResult<unknown>): HandlerResult<unknown> {
     const work = this.#work.get(request);
     if (work === undefined || result === CLOSE_CONNECTION || isExempt(request)) return result;
     const busyMs = result === NO_RESPONSE ? 0 : this.#quotas.busy(request, work.busyMs);
     const bytesMs = request.apiKey === ApiKey.Produce ? this.#quotas.produced(request, request.frame.length) : 0;
-    // The handler of a fetch, and the controller, may have found that their quotas are exceeded.
+    // The fetch handler or the controller may already have set a throttle time for its own quota.
     const saidMs = result === NO_RESPONSE ? 0 : ((result as { throttleTimeMs?: number }).throttleTimeMs ?? 0);
     const throttleTimeMs = Math.max(busyMs, bytesMs, saidMs);
     work.sinceMs = this.#quotas.nowMs();
@@ -109,7 +110,7 @@ export class RequestThrottle {
     return result === NO_RESPONSE ? result : { ...(result as object), throttleTimeMs };
   }
 
-  /** Reading the records of an answer takes time too, which the client's next answer tells. */
+  /** Charges the time spent reading the response's records, which shows in the client's next response. */
   sent(request: ServerRequest): void {
     const work = this.#work.get(request);
     if (work === undefined || isExempt(request)) return;

@@ -1,10 +1,10 @@
 /**
- * How much was recorded in a second, over the samples of the last windows, as Kafka counts it: a sample begins with the
- * first record after the one before it is over, and one that reaches into the windows counts whole. A client that has
- * just begun is measured as if it had been quiet for all windows but the last.
+ * A per-second rate over the samples of the last windows, computed as in Kafka. A sample starts with the first value
+ * recorded after the previous sample ended, and a sample that overlaps the windows counts in full. A new client is
+ * measured as if it had been idle for all windows but the last.
  */
 export interface QuotaWindows {
-  /** The current one included. */
+  /** Includes the current sample. */
   readonly samples: number;
   readonly windowMs: number;
 }
@@ -24,7 +24,7 @@ export class SampledRate {
     this.#windows = windows;
   }
 
-  /** A negative amount takes back what was recorded. */
+  /** A negative amount undoes an earlier recording. */
   record(amount: number, nowMs: number): void {
     const current = this.#samples.at(-1);
     if (current !== undefined && nowMs - current.startMs < this.#windows.windowMs) {
@@ -43,7 +43,7 @@ export class SampledRate {
     return (sum * 1000) / this.#measuredMs(nowMs);
   }
 
-  /** How long nothing may be recorded until the rate is down to the limit; 0 when it is not above. */
+  /** How long nothing may be recorded for the rate to drop to the limit, or 0 if the rate is within the limit. */
   excessMs(limit: number, nowMs: number): number {
     const rate = this.perSecond(nowMs);
     return rate > limit ? Math.round(((rate - limit) / limit) * this.#measuredMs(nowMs)) : 0;

@@ -1,12 +1,12 @@
 /**
- * A bucket that fills at the rate of a quota and holds what fits into its windows (KIP-599). It may be overdrawn by one
- * taking: then it is empty until it has filled again.
+ * A token bucket that fills at the quota's rate and holds the tokens of all its windows (KIP-599). One withdrawal may
+ * overdraw it, and it then stays empty until the debt is repaid.
  */
 import type { QuotaWindows } from './sampled-rate.ts';
 
 export class TokenBucket {
   readonly #spanSeconds: number;
-  /** Full when it is new. */
+  /** A new bucket is full. */
   #tokens = Number.POSITIVE_INFINITY;
   #filledMs = 0;
 
@@ -25,7 +25,7 @@ export class TokenBucket {
     this.#tokens = this.tokens(limit, nowMs) - count;
   }
 
-  /** How long it takes until nothing is owed. */
+  /** The time until the debt is repaid. */
   excessMs(limit: number, nowMs: number): number {
     const tokens = this.tokens(limit, nowMs);
     return tokens < 0 ? Math.round((-tokens / limit) * 1000) : 0;

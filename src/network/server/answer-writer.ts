@@ -1,6 +1,6 @@
 /**
- * The way out of a connection: answers of one turn are joined while they are small, the buffers of large ones go back to the
- * pool once the system has taken them, and a peer that does not read is noticed.
+ * Writes a connection's responses. It joins the small responses of one event loop turn, returns the buffers of large
+ * ones to the pool once the kernel has taken them, and detects a peer that does not read.
  */
 import type { Connection } from '../../runtime/runtime.ts';
 import type { FramePool } from './frame-pool.ts';
@@ -8,14 +8,14 @@ import type { NetworkMetrics } from './network-metrics.ts';
 
 /** Above this, a peer counts as a slow reader until the kernel has taken everything. Not below 64 KiB: see onDrain. */
 const MAX_UNREAD_BYTES = 512 * 1024;
-/** Answers of one turn are joined up to this size. */
+/** Responses of one turn are joined up to this size. */
 const JOIN_BYTES = 16 * 1024;
 
-/** Of all connections of a server together. */
+/** State shared by all connections of a server. */
 export interface AnswersShared {
   readonly pool: FramePool;
   readonly metrics: NetworkMetrics;
-  /** Bytes of large answers that sockets have not taken yet. */
+  /** Bytes of large responses that sockets have not taken yet. */
   answerBytes: number;
 }
 
@@ -30,7 +30,7 @@ export class AnswerWriter {
     this.#shared = shared;
   }
 
-  /** True when so much is ready that it should leave now. */
+  /** Returns true if enough is queued that it should be flushed now. */
   add(answer: Buffer): boolean {
     this.#shared.metrics.responses++;
     this.#ready.push(answer);
@@ -38,7 +38,7 @@ export class AnswerWriter {
     return this.#readyBytes > MAX_UNREAD_BYTES / 4;
   }
 
-  /** Writes all that is ready. True when the peer reads too slowly. */
+  /** Writes all queued responses. Returns true if the peer reads too slowly. */
   flush(): boolean {
     const ready = this.#ready;
     if (ready.length === 0) return false;

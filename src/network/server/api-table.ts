@@ -1,12 +1,12 @@
 /**
- * The APIs that a listener answers, by their keys. A node starts with the rows that it needs for that, announces the APIs
- * whose code it loads afterwards, and then adds their rows: ApiVersions names all of them from the beginning, and a request
- * for an announced API waits for its row.
+ * The APIs that a listener serves, by API key. A node starts with only the rows that it needs, announces the other
+ * APIs, and adds their rows once their code is loaded. ApiVersions lists all of them from the start, and a request for
+ * an announced API waits for its row.
  */
 import { type Api, advertisedVersions } from '../../protocol/apis.ts';
 import type { ApiRow } from './handler.ts';
 
-/** What ApiVersions tells of an API. */
+/** What ApiVersions reports for an API. */
 export type ApiRange = Pick<ApiRow, 'apiKey' | 'minVersion' | 'maxVersion'>;
 
 export class ApiTable extends Map<number, ApiRow> {
@@ -14,7 +14,7 @@ export class ApiTable extends Map<number, ApiRow> {
   readonly #isServed: () => boolean | Promise<boolean>;
   #waiting: (() => void)[] = [];
 
-  /** `isServed` is asked by each request that has to wait: whether its API will have a row soon. */
+  /** `isServed` is called for each request that has to wait, and tells whether the API's row will be added soon. */
   constructor(rows: readonly ApiRow[] = [], isServed: () => boolean | Promise<boolean> = () => true) {
     super(rows.map((row) => [row.apiKey, row]));
     this.#isServed = isServed;
@@ -38,7 +38,7 @@ export class ApiTable extends Map<number, ApiRow> {
     for (const go of waiting) go();
   }
 
-  /** No more rows will come: what was announced and has none is no API of this listener. */
+  /** Declares that no more rows will be added. Announced APIs without a row are withdrawn. */
   complete(): void {
     this.#announced.clear();
     this.add([]);
@@ -53,8 +53,8 @@ export class ApiTable extends Map<number, ApiRow> {
   }
 
   /**
-   * Null where the API has a row, or will never have one. Else resolves when there are more rows, or with false where the
-   * client has to look for another broker, because this one does not serve yet.
+   * Returns null if the API has a row or will never have one. Otherwise the promise resolves to true when rows are
+   * added, or to false if this broker is not serving yet and the client should try another.
    */
   whenAdded(apiKey: number): Promise<boolean> | null {
     return this.#announced.has(apiKey) ? this.#whenAdded(apiKey) : null;

@@ -1,7 +1,4 @@
-/**
- * The answer to ApiVersions: it derives from the rows of the listener's handler table, so that nothing is advertised
- * that is not handled.
- */
+/** Builds the ApiVersions response from the listener's handler table, so that only handled APIs are advertised. */
 
 import { ApiKey, apiOf } from '../../protocol/apis.ts';
 import { type ApiVersionsRequest, apiVersionsResponse } from '../../protocol/messages/api-versions.ts';
@@ -41,12 +38,12 @@ function isSoftwareName(text: string): boolean {
 }
 
 /**
- * The answer to an unsupported version of ApiVersions: it has version 0, and names the one range that the client needs
- * to try again.
+ * The response to an unsupported version of ApiVersions. It is encoded as version 0 and lists only the range that the
+ * client needs to retry.
  */
 export const UNSUPPORTED_API_VERSIONS: ApiVersionsAnswer = { errorCode: UNSUPPORTED_VERSION, apiKeys: [OWN_RANGE] };
 
-/** The answer to an invalid request, or to one that is meant for another node; null when the request is valid. */
+/** The error response for a request that is invalid or meant for another node, or null if the request is valid. */
 export function apiVersionsRefusal(
   request: ApiVersionsRequest,
   version: number,
@@ -62,7 +59,7 @@ export function apiVersionsRefusal(
 
 export function apiVersionsAnswer(table: ApiTable, version: number, features: FeatureVersions): ApiVersionsAnswer {
   const apiKeys = table.ranges.flatMap(({ apiKey, minVersion, maxVersion }) => {
-    // A broker can take of a forwarded request only the versions that the controller takes.
+    // For a forwarded request, a broker can accept only the versions that the controller accepts.
     const limit = apiOf(apiKey)?.forwardable && features.ofController ? features.ofController(apiKey) : null;
     if (limit === undefined) return [];
     if (limit === null) return [{ apiKey, minVersion, maxVersion }];

@@ -1,7 +1,7 @@
 /**
- * Who a connection belongs to. A listener with an `Authenticator` asks it about each new connection, before any request
- * is handled: the transport may tell already (the certificate of a TLS client), else a `Login` takes the first frames.
- * Listeners without one serve everybody as User:ANONYMOUS.
+ * Determines the principal of a connection. A listener calls its `Authenticator` for each new connection, before any
+ * request is handled. Either the transport provides the principal (a TLS client certificate), or a `Login` handles the
+ * first frames. On a listener without an authenticator, every client is User:ANONYMOUS.
  */
 import type { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Connection } from '../../runtime/runtime.ts';
@@ -16,30 +16,32 @@ export interface ConnectionNames {
   readonly listenerName: string;
 }
 
-/** The log-in of one connection, and all later ones (KIP-368). */
+/** The authentication of one connection, including re-authentication (KIP-368). */
 export interface Login {
-  /** Frames before the end of the first log-in may not be larger. */
+  /** The maximum frame size until the first authentication completes. */
   readonly maxReceiveBytes: number;
-  /** True from the end of the first log-in on. One that takes too long ends its connection by itself. */
+  /**
+   * True once the first authentication has completed. An authentication that times out closes the connection itself.
+   */
   readonly isComplete: boolean;
   /**
-   * True for a frame of a log-in, and for what comes behind the end of a session; false for a request that the listener's
-   * handlers answer. It may be asked about the same frame again.
+   * True for an authentication frame, and for any frame after the session has expired. False for a request that the
+   * listener's handlers serve. It may be called more than once for the same frame.
    */
   claims(frame: Buffer): boolean;
-  /** Takes a frame that it has claimed, once all frames before it are answered. */
+  /** Handles a claimed frame, once all earlier requests have their responses. */
   receive(frame: Buffer): Promise<LoginStep>;
-  /** The connection has ended. */
+  /** Called when the connection has closed. */
   close(): void;
 }
 
 export interface LoginStep {
-  /** A whole frame with its size; null sends nothing. */
+  /** A complete frame with its size prefix, or null to send nothing. */
   readonly answer: Buffer | null;
-  /** The frame was a request of another kind, which gets this error as its own answer. */
+  /** Set if the frame was an unexpected request, which gets this error in its own response format. */
   readonly outOfTurn?: KafkaError;
-  /** The log-in is complete: whose the connection is from now on. */
+  /** Set when authentication is complete: the connection's principal from now on. */
   readonly principal?: Principal;
-  /** The log-in has failed: the connection ends behind the answer. */
+  /** Authentication failed, and the connection closes after the response. */
   readonly hasFailed?: boolean;
 }

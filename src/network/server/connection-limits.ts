@@ -1,18 +1,18 @@
 /**
- * Limits the number of connections: in total, for one listener, and from one address (max.connections and related
- * keys). As in Kafka, a client beyond the first two limits waits until another connection ends, and one beyond the
- * third is refused.
+ * Limits the number of connections in total, per listener and per IP address (max.connections and related keys). As in
+ * Kafka, a client over the first two limits waits until another connection closes, and a client over the third is
+ * rejected.
  */
 export interface ConnectionLimitOptions {
   readonly maxConnections: number;
-  /** Limits by the listener's name. Other listeners have the limit `maxConnections`. */
+  /** Limits by listener name. Other listeners are limited by `maxConnections`. */
   readonly perListener?: ReadonlyMap<string, number>;
   readonly maxConnectionsPerIp: number;
   /** Limits by address, in the form in which the socket reports it. */
   readonly perIpOverrides: ReadonlyMap<string, number>;
 }
 
-/** A connection that asks to be admitted. */
+/** A connection that is waiting to be admitted. */
 export interface Newcomer {
   readonly listener: string;
   readonly address: string;
@@ -26,7 +26,7 @@ export interface Newcomer {
   readonly refuse: (reason: string) => void;
 }
 
-/** The most connections that may wait. Each one holds a socket, and most clients give up and come again. */
+/** The maximum number of waiting connections. Each holds a socket, and most clients time out and reconnect anyway. */
 const MAX_WAITING = 1000;
 
 export class ConnectionLimits {
@@ -61,7 +61,9 @@ export class ConnectionLimits {
     return Math.max(0, this.#count - this.#options.maxConnections);
   }
 
-  /** Returns true when the connection has to wait. Otherwise it was admitted or refused before this returns. */
+  /**
+   * Returns true if the connection has to wait. Otherwise it has been admitted or rejected by the time this returns.
+   */
   admit(newcomer: Newcomer): boolean {
     const queue = this.#queueOf(newcomer.listener);
     if (queue.size === 0 && this.#hasSlot(newcomer)) {
@@ -90,7 +92,7 @@ export class ConnectionLimits {
     this.#admitWaiting();
   }
 
-  /** Refuses all waiting connections, because the node stops. */
+  /** Rejects all waiting connections when the node stops. */
   refuseWaiting(reason: string): void {
     for (const queue of this.#waiting.values()) {
       for (const newcomer of [...queue]) {

@@ -1,4 +1,4 @@
-/** What a server and all its connections share: memory with its bounds, and who is told of what. */
+/** What a server shares with all its connections: bounded memory, and callbacks to the server. */
 import type { Logger } from '../../base/logger.ts';
 import type { AnswersShared } from './answer-writer.ts';
 import type { RequestMemory } from './request-memory.ts';
@@ -7,13 +7,13 @@ import type { ServerConnection } from './server-connection.ts';
 export interface ConnectionShared extends AnswersShared {
   readonly maxRequestBytes: number;
   readonly memory: RequestMemory;
-  /** That of clients who have not logged in, so that they hold up only each other. */
+  /** A separate account for unauthenticated clients, so that they can delay only each other. */
   readonly loginMemory: RequestMemory;
-  /** What small requests are read into; empty again before the next read of any connection. */
+  /** The buffer that small requests are read into. It is emptied before the next read on any connection. */
   readonly scratch: Uint8Array;
   readonly logger: Logger;
   touched(connection: ServerConnection): void;
-  /** A large frame has to wait because there is no memory for more of it. */
+  /** Called when a large frame has to wait for memory. */
   crowded(): void;
   closed(connection: ServerConnection): void;
 }

@@ -1,7 +1,7 @@
 /**
- * From a frame to an outcome: which row answers it, with which errors. Knows handler tables and codecs, no sockets and
- * no order. An API or version that the listener does not have ends the connection, as Kafka's does; ApiVersions is
- * answered here, from the table, and always.
+ * Turns a request frame into an outcome: finds the handler row, runs it and maps its errors. The dispatcher knows
+ * handler tables and codecs, but not sockets or ordering. As in Kafka, an API or version that the listener does not
+ * support closes the connection. ApiVersions always gets a response, built here from the table.
  */
 import { AssertionFailure } from '../../base/assert.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
@@ -35,11 +35,11 @@ export interface DispatcherOptions {
   readonly pool: FramePool;
   readonly logger: Logger;
   readonly metrics: NetworkMetrics;
-  /** Null where no metrics are collected. */
+  /** Null if no metrics are collected. */
   readonly requestMetrics: RequestMetrics | null;
-  /** Null where clients have no quotas. */
+  /** Null if clients have no quotas. */
   readonly throttle: RequestThrottle | null;
-  /** A failed assert in a handler: the node has to stop. */
+  /** Called when an assertion fails in a handler. The node must stop. */
   readonly onBug: (failure: AssertionFailure) => void;
 }
 
@@ -65,19 +65,19 @@ export class Dispatcher {
     this.#allocate = (size) => options.pool.take(size);
   }
 
-  /** Null where the request can be accepted. Else see `ApiTable.whenAdded`. */
+  /** Returns null if the request can be accepted now. Otherwise see `ApiTable.whenAdded`. */
   whenLoaded(frame: Buffer): Promise<boolean> | null {
     const { table } = this.#options;
     return table.isComplete || frame.length < API_KEY_BYTES ? null : table.whenAdded(int16At(frame, 0));
   }
 
-  /** See `RequestThrottle.beginTurn`. Null where no client has a quota. */
+  /** See `RequestThrottle.beginTurn`. Returns null if no client has a quota. */
   beginTurn(request?: ServerRequest): (() => void) | null {
     const { throttle } = this.#options;
     return throttle?.isSet ? throttle.beginTurn(request) : null;
   }
 
-  /** Throws a ProtocolError where the connection has to end. */
+  /** Throws a ProtocolError if the connection must be closed. */
   accept(origin: DispatchOrigin, frame: Buffer): ServerRequest {
     const header = decodeRequestHeader(frame);
     const { apiKey, apiVersion } = header;
@@ -96,8 +96,8 @@ export class Dispatcher {
   }
 
   /**
-   * Starts a request. Returns null when it will be answered later, through `done`, and its outcome otherwise. Throws a
-   * ProtocolError when the body is malformed.
+   * Starts a request and returns its outcome, or null if the outcome will be passed to `done` later. Throws a
+   * ProtocolError if the body is malformed.
    */
   start(
     request: ServerRequest,
@@ -148,7 +148,7 @@ export class Dispatcher {
     }
   }
 
-  /** Null where the result is a promise: its outcome goes to `done`. */
+  /** Returns null if the result is a promise, whose outcome is passed to `done`. */
   #await(
     request: ServerRequest,
     result: HandlerResult<unknown> | Promise<HandlerResult<unknown>>,
@@ -169,7 +169,10 @@ export class Dispatcher {
     return null;
   }
 
-  /** Answers a request that its client may not send now. Throws a ProtocolError when it is malformed. */
+  /**
+   * Builds the error response to a request that the client may not send now. Throws a ProtocolError if the request is
+   * malformed.
+   */
   refuse(origin: DispatchOrigin, frame: Buffer, error: KafkaError): Outcome {
     const request = this.accept(origin, frame);
     request.body = decodeMessage(request.row.request, request.apiVersion, frame, request.bodyStart);
@@ -208,7 +211,8 @@ export class Dispatcher {
       times?.encoded(request, result);
       return frame;
     } catch (error) {
-      // The answer does not match its own schema, or its records could not be read. No error answer is possible then.
+      // The response does not match its schema, or its records could not be read. An error response is not possible at
+      // this point.
       this.#report(request, error);
       return 'close';
     }

@@ -1,12 +1,12 @@
 /**
- * Reuses the buffers of all but the smallest frames, in and out. A new buffer of a megabyte costs page faults and
- * sometimes a full garbage collection (a quarter of the CPU of a large Produce, measured). Sizes are powers of two, so
- * that a buffer fits its next user; the total that is kept is bounded.
+ * Reuses the buffers of all but the smallest request and response frames. Allocating a megabyte costs page faults and
+ * sometimes a full garbage collection (measured at a quarter of the CPU time of a large Produce). Sizes are powers of
+ * two so that buffers can be reused, and the total retained is bounded.
  */
 const SMALLEST = 4 * 1024;
 const LARGEST = 16 * 1024 * 1024;
 
-/** A mark on the memory itself: looking it up in a WeakSet costs more than all else that happens here. */
+/** The owner is marked on the buffer itself, because a WeakSet lookup would cost more than everything else here. */
 type PooledMemory = ArrayBufferLike & { lentBy?: FramePool | null };
 
 export class FramePool {
@@ -35,8 +35,8 @@ export class FramePool {
   }
 
   /**
-   * Takes a frame back, which must not be used any more. A frame that is not from `take`, or only a view of one, is
-   * ignored, and so is one that was taken back already.
+   * Returns a frame to the pool; the caller must not use it afterwards. Ignores a frame that did not come from `take`,
+   * is only a view of one, or was already returned.
    */
   give(frame: Buffer): void {
     const memory: PooledMemory = frame.buffer;

@@ -1,6 +1,6 @@
 /**
- * The interface of request handlers: one row per API and kind of listener. Routing and error answers derive from it;
- * its key, versions and ordering come from the API's row in protocol/apis.ts. Handlers know neither sockets nor frames.
+ * The interface of request handlers: one row per API and kind of listener. Routing and error responses derive from the
+ * row. Its key, versions and ordering come from protocol/apis.ts. Handlers know nothing of sockets or frames.
  */
 import { type Api, advertisedVersions, apiOf } from '../../protocol/apis.ts';
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts';
@@ -17,16 +17,21 @@ export interface RequestContext {
   readonly listenerName: string;
   readonly clientAddress: string;
   readonly principal: Principal;
-  /** From ApiVersions version 3 on, else `unknown`. */
+  /** Reported by ApiVersions from version 3 on; otherwise `unknown`. */
   readonly clientSoftwareName: string;
   readonly clientSoftwareVersion: string;
-  /** The whole request without its size bytes, for forwarding in an Envelope. Valid until the answer is given. */
+  /**
+   * The whole request without its size prefix, for forwarding in an Envelope. It is valid until the handler has
+   * responded.
+   */
   readonly frame: Buffer;
-  /** Registers a function that runs when the connection closes before the answer. The returned function removes it. */
+  /**
+   * Registers a callback that runs if the connection closes before the response. The returned function unregisters it.
+   */
   onConnectionClosed(run: () => void): () => void;
   /**
-   * For a pipelined request that has to wait before it takes effect: no later request of its connection starts until the
-   * returned function is called. Absent where requests do not come over a connection.
+   * For a pipelined request that must wait before it takes effect: no later request on the connection starts until the
+   * returned function is called. Absent if the request did not come over a connection.
    */
   holdConnection?(): () => void;
 }
@@ -39,7 +44,10 @@ export const CLOSE_CONNECTION: unique symbol = Symbol('close connection');
 
 export type HandlerResult<Res> = Res | typeof NO_RESPONSE | typeof CLOSE_CONNECTION;
 
-/** An answer that is there before the turn of the event loop is over: what a promise would do, at a fraction of its costs. */
+/**
+ * A response that becomes available before the current event loop turn ends. It does the job of a promise at a fraction
+ * of the cost.
+ */
 export class LaterAnswer<Res> {
   readonly compute: () => HandlerResult<Res> | Promise<HandlerResult<Res>>;
   #run: ((busyMs: number) => void) | null = null;
@@ -48,20 +56,21 @@ export class LaterAnswer<Res> {
     this.compute = compute;
   }
 
-  /** Called once it can be computed, with its share of the time that this has taken. */
+  /** Signals that the response can be computed. `busyMs` is this request's share of the time spent. */
   due(busyMs = 0): void {
     this.#run?.(busyMs);
   }
 
   /**
-   * Whoever gets the answer says here what is to be done once it is due. V8 makes a function that is assigned to a property right
-   * where it is written in its old memory, where it would keep all that it uses until the next full garbage collection.
+   * Registers the callback for `due`. This is a method because V8 allocates a function literal that is assigned
+   * directly to a property in old space, where it would retain everything it captures until the next full garbage
+   * collection.
    */
   whenDue(run: (busyMs: number) => void): void {
     this.#run = run;
   }
 
-  /** For those who can only wait for promises. */
+  /** For callers that need a promise. */
   promise(): Promise<HandlerResult<Res>> {
     return new Promise<number>((resolve) => this.whenDue(resolve)).then(this.compute);
   }
@@ -81,15 +90,15 @@ export interface ApiRow<Req extends Message = Message, Res extends Message = Mes
   readonly minVersion: number;
   readonly maxVersion: number;
   /**
-   * A `pipelined` request (Produce) may start before earlier pipelined requests of its connection are answered; all
-   * others wait for every request before them. Answers always leave in order of arrival. The frame of a pipelined
-   * request is reused once its answer is given, so that decoded views into it must be copied if they are to last.
+   * A `pipelined` request (Produce) may start before earlier pipelined requests on its connection have completed. Any
+   * other request waits for all earlier ones. Responses are always sent in request order. The frame of a pipelined
+   * request is reused after its response, so decoded views into it must be copied if they are kept.
    */
   readonly ordering: 'serial' | 'pipelined';
   readonly handle: Handle<Decoded<Req>, Encodable<Res>>;
-  /** The name in the metrics, where it depends on the request; by default `name`. */
+  /** The name in the metrics, if it depends on the request. Defaults to `name`. */
   readonly measuredAs?: (request: Decoded<Req>) => string;
-  /** The answer when `handle` has thrown an error: it has `code` in every part that has an error code. */
+  /** Builds the response when `handle` throws. It must set `code` in every part that has an error code. */
   readonly errorResponse: (
     request: Decoded<Req>,
     code: number,

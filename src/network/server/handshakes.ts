@@ -1,27 +1,27 @@
 /**
- * The TLS handshakes of new connections. Bounds: each is over in time, and only so many are underway at once; further
- * connections wait, and cost a socket each. Where connections wait, those whose client lets a handshake hang are ended
- * sooner, so that half-open ones hold up no others.
+ * Runs the TLS handshakes of new connections, with a timeout and a limit on concurrent handshakes. Further connections
+ * wait, at the cost of one socket each. While connections are waiting, stalled handshakes time out sooner, so that
+ * half-open connections cannot block others.
  */
 import { causeText, type Logger } from '../../base/logger.ts';
 import type { Connection, Runtime, ServerTls, TimerHandle } from '../../runtime/runtime.ts';
 
-/** A client in Java on a busy machine takes more than ten seconds for its first one. Kafka sets no limit. */
+/** A Java client on a busy machine can take more than ten seconds for its first handshake. Kafka sets no limit. */
 const TIME_LIMIT_MS = 30_000;
-/** The time that a handshake has for certain: several round trips around the world. */
+/** The time that every handshake is guaranteed: several round trips around the world. */
 const PATIENCE_MS = 2000;
 const MAX_UNDERWAY = 1000;
 const MAX_WAITING = 10_000;
 const LOOK_EVERY_MS = 500;
 
 export interface Handshake {
-  /** As it was accepted. */
+  /** The accepted connection, before TLS. */
   readonly connection: Connection;
   readonly listenerName: string;
-  /** Asked when the handshake begins, since certificates may change while the node runs. */
+  /** Called when the handshake begins, because certificates may change while the node runs. */
   readonly tls: () => ServerTls;
   readonly done: (secured: Connection) => void;
-  /** Always called when `done` is not. */
+  /** Called whenever `done` is not. */
   readonly failed: () => void;
 }
 
@@ -29,14 +29,14 @@ export class Handshakes {
   readonly #runtime: Pick<Runtime, 'clock' | 'timers'>;
   readonly #logger: Logger;
   readonly #shutOut: () => number;
-  /** Each with the time of its beginning, oldest first. */
+  /** Handshakes in progress with their start times, oldest first. */
   readonly #underway = new Map<Handshake, number>();
   readonly #waiting = new Set<Handshake>();
-  /** Those that took too long. Their errors look as if the clients had left. */
+  /** Handshakes that timed out. Their errors are indistinguishable from a client disconnect. */
   readonly #ended = new WeakSet<Handshake>();
   #timer: TimerHandle | null = null;
 
-  /** `shutOut` counts the connections that wait for others to end, because `max.connections` is reached. */
+  /** `shutOut` returns the number of connections that are waiting because `max.connections` is reached. */
   constructor(runtime: Pick<Runtime, 'clock' | 'timers'>, logger: Logger, shutOut: () => number) {
     this.#runtime = runtime;
     this.#logger = logger;
@@ -60,7 +60,7 @@ export class Handshakes {
     });
   }
 
-  /** Ends all of them, because the node stops. */
+  /** Aborts all handshakes when the node stops. */
   close(): void {
     this.#timer?.cancel();
     this.#timer = null;
@@ -77,7 +77,7 @@ export class Handshakes {
       (error: unknown) => {
         this.#left(handshake);
         const hasLeft = (error as { code?: unknown }).code === 'ECONNRESET';
-        // Programs that watch a port connect and leave.
+        // Port monitors connect and disconnect at once, which is not worth logging.
         if (this.#ended.has(handshake)) this.#say(handshake, 'it took too long');
         else if (!hasLeft) this.#say(handshake, causeText(error));
         handshake.failed();

@@ -1,6 +1,6 @@
-/** Plain counters of a request server, over all its listeners. Times and errors by API stand in request-metrics.ts. */
+/** A request server's counters, over all its listeners. Times and errors per API are in request-metrics.ts. */
 export class NetworkMetrics {
-  /** By the listener's name. */
+  /** By listener name. */
   readonly listeners = new Map<string, ListenerMetrics>();
   connectionsAccepted = 0;
   connectionsOpen = 0;
@@ -10,11 +10,14 @@ export class NetworkMetrics {
   bytesOut = 0;
   requests = 0;
   responses = 0;
-  /** Connections ended over bytes that are not Kafka's protocol. */
+  /** Connections closed because they sent bytes that are not Kafka's protocol. */
   protocolErrors = 0;
   /** Handlers that failed with something other than a KafkaError. */
   handlerFailures = 0;
-  /** Times that a connection's reading was stopped: its own requests, all requests' memory, or its unread answers. */
+  /**
+   * How often a connection was paused, because of its own queued requests, the request memory limit, or its unread
+   * responses.
+   */
   pauses = 0;
 }
 

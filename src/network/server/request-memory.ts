@@ -1,13 +1,13 @@
 /**
- * Limits the memory of requests over all connections. There are two accounts: one for complete requests that are not
- * answered yet, and one for the bytes of large frames that are still arriving. So a client that stops in the middle of a
- * large frame holds no more than it has sent, and delays no small ones.
+ * Limits request memory across all connections. There are two accounts: one for complete requests that await their
+ * response, and one for large frames that are still arriving. A client that stalls within a large frame therefore holds
+ * no more than it has sent, and delays no small requests.
  *
- * There is no deadlock: one arriving frame may always go beyond the limit, a request never has to wait for all others,
- * and callers let pass what others may be waiting for.
+ * Deadlock is impossible: one arriving frame may always exceed the limit, no request has to wait for all others, and
+ * callers let through the requests that others may depend on.
  */
 
-/** A request counts for no more than this part of the limit when it is admitted. Its bytes are in memory already. */
+/** For admission, a request counts as at most this fraction of the limit. Its bytes are already in memory. */
 const LARGEST_CLAIM = 1 / 4;
 
 export class RequestMemory {
@@ -15,7 +15,7 @@ export class RequestMemory {
   readonly #waiting = new Set<() => void>();
   #requestBytes = 0;
   #arrivingBytes = 0;
-  /** Whose arriving frame has gone beyond the limit. */
+  /** The owner of the one arriving frame that has exceeded the limit. */
   #beyond: object | null = null;
   #waking = false;
   #freed = false;
@@ -32,12 +32,12 @@ export class RequestMemory {
     return this.#arrivingBytes;
   }
 
-  /** Large frames that are arriving fill their account, and connections wait. */
+  /** Whether arriving frames have filled their account and connections are waiting. */
   get isCrowded(): boolean {
     return this.#beyond !== null && this.#waiting.size > 0;
   }
 
-  /** With `mayPass` it is admitted in any case. */
+  /** With `mayPass` the request is admitted regardless of the limit. */
   admit(bytes: number, mayPass: boolean): boolean {
     const claim = Math.min(bytes, this.#limitBytes * LARGEST_CLAIM);
     if (!mayPass && this.#requestBytes + claim > this.#limitBytes) return false;
@@ -50,7 +50,7 @@ export class RequestMemory {
     this.#wake();
   }
 
-  /** `owner` stands for the connection. It has one frame at a time. */
+  /** `owner` identifies the connection, which receives one frame at a time. */
   reserveArriving(bytes: number, owner: object): boolean {
     if (this.#arrivingBytes + bytes > this.#limitBytes) {
       if (this.#beyond !== null && this.#beyond !== owner) return false;
@@ -60,7 +60,7 @@ export class RequestMemory {
     return true;
   }
 
-  /** The frame of the owner is complete, or will never be. */
+  /** Called when the owner's frame is complete or abandoned. */
   releaseArriving(bytes: number, owner: object): void {
     if (this.#beyond === owner) this.#beyond = null;
     this.#arrivingBytes -= bytes;
@@ -76,12 +76,12 @@ export class RequestMemory {
     this.#waiting.delete(retry);
   }
 
-  /** All waiting connections try again in the order of their arrival. Those that still do not fit go to the end. */
+  /** Retries all waiting connections in arrival order. Those that still do not fit move to the end. */
   #wake(): void {
     this.#freed = true;
     if (this.#waking) return;
     this.#waking = true;
-    // A retry may itself release memory, so that earlier ones are tried again.
+    // A retry may itself release memory, in which case earlier waiters are retried.
     while (this.#freed && this.#waiting.size > 0) {
       this.#freed = false;
       for (const retry of [...this.#waiting]) {

@@ -1,24 +1,24 @@
 /**
- * Measures for each API how often it is requested, what it answers, and where the time of its requests goes (Kafka's
- * RequestMetrics). A node whose metrics are not read measures nothing.
+ * Measures request counts, error codes and timing per API (Kafka's RequestMetrics). A node whose metrics are not read
+ * measures nothing.
  *
- * A request passes five moments: its bytes have arrived, its handler begins, the handler returns (with an answer or a
- * promise), the answer is there, and the answer is encoded with the records that it reads from files. Then it waits for
- * the answers of earlier requests.
+ * Five timestamps are taken per request: its bytes arrive, the handler starts, the handler returns (a response or a
+ * promise), the response is ready, and the response is encoded, including records read from files. The response then
+ * waits for those of earlier requests.
  */
 import { Histogram } from '../../base/histogram.ts';
 import { inVersions, type StructSpec } from '../../protocol/schema.ts';
 import type { Clock } from '../../runtime/runtime.ts';
 import type { ApiRow } from './handler.ts';
 
-/** Of one API. Fetch has those of consumers and of followers beside its own, as in Kafka. */
+/** The metrics of one API. As in Kafka, Fetch also has separate metrics for consumers and followers. */
 export class ApiMetrics {
   readonly name: string;
-  /** That of the API, where this is a part of it. */
+  /** The metrics of the whole API, if these cover only a part of it. */
   readonly whole: ApiMetrics | null;
   /** By version. */
   readonly requests: number[] = [];
-  /** By error code, NONE among them: one for each part of an answer that has a code. */
+  /** By error code, including NONE. Each part of a response that has an error code counts once. */
   readonly errors = new Map<number, number>();
   readonly requestQueue = new Histogram();
   readonly local = new Histogram();
@@ -56,7 +56,7 @@ export class ApiMetrics {
 
 type Answer = Readonly<Record<string, unknown>>;
 
-/** Where an answer has error codes, so that nothing else of it is looked at. */
+/** The locations of error codes in a response, so that no other fields are visited. */
 interface ErrorFields {
   readonly hasCode: boolean;
   readonly nested: readonly { readonly name: string; readonly fields: ErrorFields }[];
@@ -72,11 +72,11 @@ function errorFieldsOf({ fields }: StructSpec, apiVersion: number): ErrorFields 
   return { hasCode: present.some(([name]) => name === 'errorCode'), nested };
 }
 
-/** What of a request its metrics need. */
+/** The parts of a request that the metrics need. */
 interface MeasuredRequest {
   readonly row: ApiRow;
   readonly apiVersion: number;
-  /** Undefined where it was never decoded. */
+  /** Undefined if the body was never decoded. */
   readonly body: unknown;
 }
 
@@ -109,7 +109,10 @@ export class RequestMetrics {
   }
 }
 
-/** The moments of one request, in whole microseconds. What has not come yet is as long ago as what came last. */
+/**
+ * The timestamps of one request, in whole microseconds. A step that has not happened yet has the timestamp of the last
+ * one that has.
+ */
 export class RequestTimes {
   readonly #metrics: RequestMetrics;
   readonly #arrived: number;
@@ -135,14 +138,14 @@ export class RequestTimes {
     this.#encoded = this.#started;
   }
 
-  /** The handler has returned; unless it returned a promise, with the answer. */
+  /** The handler has returned a response or a promise. */
   handled(): void {
     this.#handled = this.#metrics.now();
     this.#settled = this.#handled;
     this.#encoded = this.#handled;
   }
 
-  /** The promise of the handler has ended. */
+  /** The handler's promise has settled. */
   settled(): void {
     this.#settled = this.#metrics.now();
     this.#encoded = this.#settled;
@@ -152,11 +155,11 @@ export class RequestTimes {
     this.#encoded = this.#metrics.now();
     const api = this.#metrics.of(request);
     this.#api = api;
-    // Kafka tells the errors of an API as a whole.
+    // Kafka reports errors only for the API as a whole.
     (api.whole ?? api).countErrors(request.apiVersion, answer);
   }
 
-  /** The turn of the answer has come; `atOnce` when it had to wait for none before it. */
+  /** The response is being sent. `atOnce` is true if it did not have to wait for earlier responses. */
   left(request: MeasuredRequest, atOnce: boolean): void {
     const left = atOnce ? this.#encoded : this.#metrics.now();
     const api = this.#api ?? this.#metrics.of(request);
@@ -175,7 +178,7 @@ export class RequestTimes {
   }
 }
 
-/** Begins anew every 71 minutes: differences are right all the same, and a small number costs no memory. */
+/** Wraps around every 71 minutes. Differences remain correct, and a small integer needs no heap allocation. */
 function toMicros(ms: number): number {
   return (ms * 1000) | 0;
 }

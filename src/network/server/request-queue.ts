@@ -1,4 +1,7 @@
-/** The requests of one connection that are read and not answered, oldest first. Those that have started stand in front. */
+/**
+ * One connection's requests that have been read and await their response, oldest first. Started requests are at the
+ * front.
+ */
 import type { ServerRequest } from './server-request.ts';
 
 export class RequestQueue {
@@ -8,12 +11,12 @@ export class RequestQueue {
   #count = 0;
   #bytes = 0;
 
-  /** The oldest. */
+  /** The oldest request. */
   get head(): ServerRequest | null {
     return this.#head;
   }
 
-  /** The first that has not started. */
+  /** The first request that has not started. */
   get toStart(): ServerRequest | null {
     return this.#toStart;
   }
@@ -22,7 +25,7 @@ export class RequestQueue {
     return this.#count;
   }
 
-  /** Of the frames. */
+  /** The total size of the queued frames. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -33,7 +36,7 @@ export class RequestQueue {
     return count;
   }
 
-  /** How many have their answers, and wait for those of earlier ones. */
+  /** The number of completed requests whose responses wait for earlier ones. */
   get answered(): number {
     let count = 0;
     for (let request = this.#head; request !== null; request = request.next) if (request.outcome !== null) count++;
@@ -49,24 +52,24 @@ export class RequestQueue {
     this.#toStart ??= request;
   }
 
-  /** `request` is the one that `toStart` has told. */
+  /** `request` must be the current `toStart`. */
   start(request: ServerRequest): void {
     this.#toStart = request.next;
   }
 
-  /** Takes out the oldest, which has started. */
+  /** Removes the oldest request, which must have started. */
   takeStarted(): ServerRequest | null {
     const request = this.#head;
     if (request === null) return null;
     this.#head = request.next;
     if (this.#head === null) this.#tail = null;
-    // One that has grown old would keep the young one behind it alive, and so on through all that ever came.
+    // A request in V8's old space would otherwise keep its successor alive, and with it every later request.
     request.next = null;
     this.#forget(request);
     return request;
   }
 
-  /** Takes out all that have not started, and passes each to `dropped`. */
+  /** Removes all requests that have not started, and passes each to `dropped`. */
   dropUnstarted(dropped: (request: ServerRequest) => void): void {
     let request = this.#toStart;
     let last: ServerRequest | null = null;

@@ -1,6 +1,7 @@
 /**
- * The server side of a node: named listeners, each with its own handler table, over one account of connections, memory
- * and time. Idle connections are found by one coarse timer over a list by age, not by a timer each.
+ * The server side of a node: named listeners, each with its own handler table, that share limits on connections, memory
+ * and time. One coarse timer finds idle connections in a list ordered by last activity, so there is no timer per
+ * connection.
  */
 import type { AssertionFailure } from '../../base/assert.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
@@ -20,57 +21,68 @@ import { RequestMemory } from './request-memory.ts';
 import type { RequestMetrics } from './request-metrics.ts';
 import { ServerConnection } from './server-connection.ts';
 
-/** Requests read and not answered, over all connections, where `queued.max.request.bytes` sets nothing. */
+/** The memory limit for pending requests across all connections, if `queued.max.request.bytes` is not set. */
 export const DEFAULT_REQUEST_MEMORY_BYTES = 64 * 1024 * 1024;
 
-/** Large messages of log-ins that are arriving, over all connections. Most log-ins have none. */
+/**
+ * The memory limit for large authentication frames that are still arriving, across all connections. Most
+ * authentications have none.
+ */
 const LOGIN_MEMORY_BYTES = 16 * 1024 * 1024;
 
 export interface RequestServerOptions {
   readonly runtime: Pick<Runtime, 'clock' | 'timers' | 'sockets'>;
   readonly logger: Logger;
   readonly socketRequestMaxBytes: number;
-  /** Below 1: DEFAULT_REQUEST_MEMORY_BYTES. */
+  /** A value below 1 means DEFAULT_REQUEST_MEMORY_BYTES. */
   readonly queuedMaxRequestBytes?: number;
-  /** Without them there are no limits. */
+  /** If absent, connections are not limited. */
   readonly limits?: ConnectionLimitOptions;
-  /** Below 0: never. */
+  /** A negative value disables the idle timeout. */
   readonly connectionsMaxIdleMs?: number;
   readonly backlog?: number;
-  /** For ApiVersions; asked at each request. */
+  /** Called for each ApiVersions request. */
   readonly features: () => FeatureVersions;
-  /** Absent: how long requests take is not measured. */
+  /** If absent, request times are not measured. */
   readonly requestMetrics?: RequestMetrics;
-  /** Absent: clients have no quotas. */
+  /** If absent, clients have no quotas. */
   readonly throttle?: RequestThrottle;
-  /** Absent: connections may come as quickly as they like. */
+  /** If absent, the connection creation rate is not limited. */
   readonly connectionRates?: ConnectionRates;
-  /** A failed assert in a handler: the node has to stop. */
+  /** Called when an assertion fails in a handler. The node must stop. */
   readonly onBug: (failure: AssertionFailure) => void;
 }
 
 export interface ListenerOptions {
   /** As in `listeners`, in upper case. */
   readonly name: string;
-  /** Empty: every address. */
+  /** An empty host binds all addresses. */
   readonly host: string;
-  /** 0: a free one. */
+  /** Port 0 picks a free port. */
   readonly port: number;
   readonly table: ApiTable;
-  /** `max.connections` counts only this listener's own connections: brokers and controllers must reach each other. */
+  /**
+   * `max.connections` counts only this listener's own connections, because brokers and controllers must always be able
+   * to reach each other.
+   */
   readonly isProtected?: boolean;
-  /** Answers a connection that begins with a word of four letters instead of a frame, and ends it; undefined: no such word. */
+  /**
+   * Returns the reply to a connection that starts with a four-letter command instead of a frame; the connection then
+   * closes. Returns undefined for an unknown command.
+   */
   readonly answerWord?: (word: string) => string | undefined;
-  /** Finds out who a connection belongs to, before its first request is handled. Absent: every one is User:ANONYMOUS. */
+  /**
+   * Determines a connection's principal before its first request is handled. If absent, every client is User:ANONYMOUS.
+   */
   readonly authenticator?: Authenticator;
-  /** The listener speaks TLS, with what this returns when a connection comes: certificates change while a node runs. */
+  /** Enables TLS. It is called for each connection, because certificates may change while the node runs. */
   readonly tls?: () => ServerTls;
 }
 
 export interface Listener {
   readonly name: string;
   readonly host: string;
-  /** The bound one. */
+  /** The port that was actually bound. */
   readonly port: number;
 }
 
@@ -79,12 +91,15 @@ const NO_LIMITS: ConnectionLimitOptions = {
   maxConnectionsPerIp: Number.POSITIVE_INFINITY,
   perIpOverrides: new Map(),
 };
-/** The time that a client has to log in for certain. Where others wait for its place, it has no more. */
+/**
+ * The time that every client is guaranteed for authentication. It gets no more if other connections are waiting for its
+ * slot.
+ */
 const LOGIN_PATIENCE_MS = 2000;
 const MAKE_ROOM_EVERY_MS = 500;
-/** How long a client may be silent in the middle of a large frame while there is no memory for those of others. */
+/** How long a client may stall within a large frame while other frames are waiting for memory. */
 const FRAME_PATIENCE_MS = 10_000;
-/** How often it is said that clients wait for a connection to end. */
+/** The minimum interval between warnings that clients are waiting for a connection slot. */
 const WAITING_SAID_MS = 60_000;
 
 const MAX_INDEX = 2 ** 31;
@@ -93,7 +108,7 @@ const SCRATCH_BYTES = 64 * 1024;
 export class RequestServer {
   readonly metrics = new NetworkMetrics();
   readonly #limits: ConnectionLimits;
-  /** Null while no listener has TLS: a node without it does not load them. */
+  /** Null until a listener uses TLS, so that a plaintext node does not load the code. */
   #handshakes: Handshakes | null = null;
   readonly #protectedListeners = new Set<string>();
   #waitingSaidMs = Number.NEGATIVE_INFINITY;
@@ -103,7 +118,7 @@ export class RequestServer {
   readonly #shared: ConnectionShared;
   readonly #handles: ListenerHandle[] = [];
   readonly #connections = new Set<ServerConnection>();
-  /** Connections that had to log in when they came, oldest first, with the time of their coming. */
+  /** Connections that had to authenticate, with their arrival times, oldest first. */
   readonly #strangers = new Map<ServerConnection, number>();
   #roomTimer: TimerHandle | null = null;
   #oldest: ServerConnection | null = null;
@@ -133,17 +148,17 @@ export class RequestServer {
     };
   }
 
-  /** Those that are open now. */
+  /** The open connections. */
   get connections(): ReadonlySet<ServerConnection> {
     return this.#connections;
   }
 
-  /** Bytes of large answers that clients have not taken yet. */
+  /** Bytes of large responses that clients have not read yet. */
   get answerBytes(): number {
     return this.#shared.answerBytes;
   }
 
-  /** They may be altered while the node runs: who waits may enter, and connections that are too many end. */
+  /** The limits may change while the node runs: waiting connections are admitted, and excess connections are closed. */
   set limits(limits: ConnectionLimitOptions) {
     this.#limits.options = limits;
     this.#closeExcess();
@@ -176,21 +191,21 @@ export class RequestServer {
     return { name: options.name, host: handle.host, port: handle.port };
   }
 
-  /** Loads what a listener with TLS needs, so that it opens at once. */
+  /** Preloads the TLS code, so that a TLS listener opens without delay. */
   async prepareTls(): Promise<void> {
     const { runtime, logger } = this.#options;
     const { Handshakes } = await import('./handshakes.ts');
     this.#handshakes ??= new Handshakes(runtime, logger, () => this.#limits.waitingCount);
   }
 
-  /** No new connections; those that are open go on. */
+  /** Stops accepting connections. Open connections continue. */
   async stopAccepting(): Promise<void> {
     await Promise.all(this.#handles.splice(0).map((handle) => handle.close()));
   }
 
   /**
-   * Stops accepting and reading, lets every request that has started be answered and its answer leave, then ends the
-   * connections. What is not through after `graceMs` is cut.
+   * Stops accepting and reading, sends the responses of all started requests, and then closes the connections.
+   * Connections that are still open after `graceMs` are destroyed.
    */
   async close(graceMs: number): Promise<void> {
     this.#closing = true;
@@ -241,7 +256,7 @@ export class RequestServer {
     connection.destroy();
   }
 
-  /** `isHeld`: nothing has been read of the connection yet, because it had to wait for its turn. */
+  /** `isHeld` is true if the connection was paused while it waited for the rate limit. */
   #accept(connection: Connection, listener: ListenerOptions, dispatcher: Dispatcher, isHeld = false): void {
     const refuse = (reason: string): void => this.#refuse(connection, reason);
     if (this.#closing) {
@@ -259,7 +274,7 @@ export class RequestServer {
       if (isHeld && listener.tls === undefined) connection.resume();
       return;
     }
-    // What it sends stays in the kernel until it is its turn.
+    // The client's data stays in the kernel until the connection is admitted.
     connection.pause();
     connection.onClose(() => this.#limits.forget(newcomer));
     newcomer.enter = () => {
@@ -270,7 +285,7 @@ export class RequestServer {
     this.#makeRoomLater();
   }
 
-  /** Looks again and again as long as there are clients who wait, and others who may have to make room for them. */
+  /** Checks periodically while clients are waiting and other connections could be closed to make room for them. */
   #makeRoomLater(): void {
     if (this.#roomTimer !== null || this.#closing) return;
     const isFull = this.#strangers.size > 0 && this.#limits.waitingCount > 0;
@@ -288,7 +303,9 @@ export class RequestServer {
     return this.memory.isCrowded || this.#shared.loginMemory.isCrowded;
   }
 
-  /** Clients that vanish in the middle of a large frame are noticed late, and hold what they have sent until then. */
+  /**
+   * A client that disappears within a large frame is noticed late, and until then holds memory for what it has sent.
+   */
   #endSilentFrames(): void {
     const before = this.#options.runtime.clock.monotonicMs() - FRAME_PATIENCE_MS;
     let next = this.#oldest;
@@ -303,7 +320,7 @@ export class RequestServer {
     }
   }
 
-  /** Who connects and does not log in must not keep out those who would. */
+  /** Clients that connect and never authenticate must not lock out those that would. */
   #endStrangers(): void {
     const before = this.#options.runtime.clock.monotonicMs() - LOGIN_PATIENCE_MS;
     let wanted = this.#limits.waitingCount;
@@ -374,7 +391,10 @@ export class RequestServer {
     this.#closeExcess();
   }
 
-  /** A protected connection may come beyond the limit: then the client's that was quiet the longest makes room for it. */
+  /**
+   * A protected connection may exceed the limit. The client connection that has been idle the longest is then closed to
+   * make room.
+   */
   #closeExcess(): void {
     while (this.#limits.excess > 0) {
       let quietest = this.#oldest;
@@ -382,7 +402,7 @@ export class RequestServer {
       if (quietest === null) return;
       this.#options.logger.info(`About to close ${quietest.connectionId}: there are more than max.connections`);
       quietest.destroy();
-      // Its place is free at once, not when the socket says so.
+      // Free the slot now instead of waiting for the socket's close event.
       this.#forget(quietest);
     }
   }
@@ -426,7 +446,10 @@ export class RequestServer {
     connection.newer = null;
   }
 
-  /** Ten looks per idle time, at most one a second: a connection lives at most a tenth longer than configured. */
+  /**
+   * Checks ten times per idle timeout, but at most once per second, so a connection outlives the timeout by at most a
+   * tenth.
+   */
   #startIdleTimer(): void {
     const idleMs = this.#options.connectionsMaxIdleMs ?? -1;
     if (idleMs < 0 || this.#idleTimer !== null || this.#closing) return;
@@ -448,7 +471,7 @@ export class RequestServer {
       const connection = this.#oldest;
       if (connection === null || connection.lastActiveMs > before) return;
       if (connection.isBusy) {
-        // Its client waits for us, not the reverse.
+        // The client is waiting for this node, so the connection is not idle.
         this.#touch(connection);
         continue;
       }

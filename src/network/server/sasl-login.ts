@@ -1,8 +1,8 @@
 /**
- * SASL on a server's connection, frame by frame, as in Kafka: SaslHandshake names the mechanism, and its messages follow
- * in SaslAuthenticate requests, or bare after version 0 of the handshake. Before the end nothing but that and
- * ApiVersions is answered. A client may log in anew over the same connection (KIP-368), and has to when its session has a
- * limit. Refusals wait for `failureDelayMs`, which slows down guessing.
+ * The server side of SASL, frame by frame, as in Kafka. SaslHandshake selects the mechanism, whose messages follow in
+ * SaslAuthenticate requests, or as raw frames after handshake version 0. Until authentication completes, only these and
+ * ApiVersions are served. A client may re-authenticate on the same connection (KIP-368), and must do so if its session
+ * expires. Failures are delayed by `failureDelayMs` to slow down password guessing.
  */
 import { inSetOrder } from '../../base/java/order.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
@@ -21,15 +21,18 @@ import type { Authenticator, ConnectionNames, Login, LoginStep } from './authent
 export interface SaslOptions {
   readonly runtime: Pick<Runtime, 'clock' | 'timers'>;
   readonly logger: Logger;
-  /** Those that the listener allows, by name. */
+  /** The mechanisms that the listener enables, by name. */
   readonly mechanisms: ReadonlyMap<string, SaslMechanism>;
   readonly maxReceiveBytes: number;
   readonly failureDelayMs: number;
-  /** Called before a mechanism is used. Where it resolves to false, users are not known yet, and the connection ends. */
+  /**
+   * Called before a mechanism is used. If it resolves to false, the users are not loaded yet and the connection is
+   * closed.
+   */
   readonly isReady: () => boolean | Promise<boolean>;
 }
 
-/** What a client may take for its first log-in, whatever it sends meanwhile. */
+/** The timeout for a client's first authentication, regardless of what it sends meanwhile. */
 const TIME_LIMIT_MS = 30_000;
 const MIN_REAUTH_INTERVAL_MS = 1_000;
 const SASL_AUTHENTICATE_VERSIONS = 2;
@@ -53,11 +56,11 @@ export class SaslAuthenticator implements Authenticator {
 interface Session {
   readonly mechanism: string;
   readonly principal: Principal;
-  /** By the monotonic clock; null: never. */
+  /** On the monotonic clock. Null means that the session never expires. */
   readonly expiresMs: number | null;
 }
 
-/** A log-in under way, after the handshake. */
+/** An authentication in progress, after the handshake. */
 interface Exchange {
   readonly mechanism: SaslMechanism;
   readonly server: SaslServer;
@@ -67,13 +70,13 @@ interface Exchange {
 
 export class SaslLogin implements Login {
   readonly #options: SaslOptions;
-  /** Whose log-in it is, for the log. */
+  /** Describes the client in log lines. */
   readonly #peer: string;
   #exchange: Exchange | null = null;
-  /** The last complete log-in. */
+  /** The result of the last successful authentication. */
   #session: Session | null = null;
   #lastReauthMs = Number.NEGATIVE_INFINITY;
-  /** Runs until the first log-in is complete. */
+  /** Runs until the first authentication completes. */
   readonly #timer: TimerHandle;
 
   constructor(options: SaslOptions, peer: string, giveUp: () => void) {
@@ -119,7 +122,8 @@ export class SaslLogin implements Login {
     const header = decodeRequestHeader(frame);
     const { apiKey, apiVersion, correlationId, bodyStart } = header;
     if (apiKey !== ApiKey.SaslHandshake && this.#session !== null) {
-      // For a client that cannot log in again this is the end of every session, of which Kafka does not speak either.
+      // This is how every session ends for a client that cannot re-authenticate, so it is not logged as a failure.
+      // Kafka does the same.
       this.#options.logger.debug(`Closing the connection of ${this.#peer}: its session has expired`);
       return { answer: null, hasFailed: true };
     }
@@ -162,7 +166,7 @@ export class SaslLogin implements Login {
     return step.identity === undefined ? { answer } : { answer, principal: step.identity.principal };
   }
 
-  /** What the client is told when it is refused, else null. */
+  /** Returns the error message for the client, or null if the step succeeded. */
   #refusalOf({ refusal, identity }: SaslStep, { name }: SaslMechanism): string | null {
     if (refusal !== undefined) {
       const during = this.#session === null ? 'authentication' : 're-authentication';
@@ -175,7 +179,7 @@ export class SaslLogin implements Login {
     return `Cannot change principals during re-authentication from ${before.type}.${before.name}: ${now.type}.${now.name}`;
   }
 
-  /** Returns how long the session lasts; 0: without a limit. */
+  /** Returns the session lifetime, or 0 if the session never expires. */
   #complete({ principal, expiresAtMs }: SaslIdentity, { name, maxReauthMs }: SaslMechanism): number {
     const { clock } = this.#options.runtime;
     const limits = [
@@ -193,7 +197,7 @@ export class SaslLogin implements Login {
   #fail(answer: Buffer | null, reason: string): Promise<LoginStep> {
     const { runtime, logger, failureDelayMs } = this.#options;
     const what = this.#session === null ? 'authentication' : 're-authentication';
-    // The reason may name a user as the client has written it, with line ends.
+    // The reason may contain a user name from the client, including line breaks.
     logger.info(`Failed ${what} with ${this.#peer} (${causeText(reason)})`);
     return new Promise((resolve) => {
       runtime.timers.after(failureDelayMs, () => resolve({ answer, hasFailed: true }), { unref: true });

@@ -1,10 +1,10 @@
 /**
- * One client's connection: frames in, requests started in order, answers out in order.
+ * One client connection: reads frames, starts requests in order, and writes responses in order.
  *
- * Invariants: answers leave in the order of the requests. A request starts when every request before it is answered;
- * only `pipelined` ones may start behind each other. Requests that are read but not answered are bounded in number and
- * bytes, per connection and over all; beyond a bound the socket is paused. A peer that does not read its answers is not
- * read either. Handlers that answer at once cost neither a promise nor a closure.
+ * Invariants: responses are sent in request order. A request starts only when all earlier requests have completed,
+ * except that `pipelined` requests may overlap each other. Pending requests are bounded in number and bytes, per
+ * connection and in total, and the socket is paused at a bound. A peer that does not read its responses is not read
+ * from either. A handler that responds synchronously costs neither a promise nor a closure.
  */
 
 import { causeText } from '../../base/logger.ts';
@@ -23,14 +23,14 @@ import type { RequestMemory } from './request-memory.ts';
 import { RequestQueue } from './request-queue.ts';
 import type { Outcome, ServerRequest } from './server-request.ts';
 
-/** Requests of one connection that are read and not answered. */
+/** Limits on one connection's requests that have been read and await their response. */
 const MAX_WAITING_REQUESTS = 256;
 const MAX_WAITING_BYTES = 16 * 1024 * 1024;
 const SMALL_REQUEST_BYTES = 16 * 1024;
-/** A larger frame of a log-in gets its memory only as its bytes arrive. */
+/** A larger authentication frame gets memory only as its bytes arrive. */
 const LARGE_LOGIN_BYTES = 4 * 1024;
 
-/** Each record of TLS is a read of its own anyway, and the end of a frame mostly that of a record. */
+/** Each TLS record is a separate read anyway, and a frame usually ends with a record. */
 const DIRECT_TLS_BYTES = 1024;
 
 export interface ServerConnectionOptions {
@@ -41,7 +41,7 @@ export interface ServerConnectionOptions {
   readonly connectionId: string;
   /** See ListenerOptions. */
   readonly answerWord?: ((word: string) => string | undefined) | undefined;
-  /** Absent: the connection belongs to User:ANONYMOUS. */
+  /** If absent, the connection's principal is User:ANONYMOUS. */
   readonly authenticator?: Authenticator | undefined;
 }
 
@@ -52,7 +52,7 @@ export class ServerConnection implements DispatchOrigin {
   principal: Principal = ANONYMOUS;
   clientSoftwareName = 'unknown';
   clientSoftwareVersion = 'unknown';
-  /** Kept by the server: when bytes last came, and the neighbours in its list by age. */
+  /** Maintained by the server: the time of the last activity, and the neighbours in its list ordered by that time. */
   lastActiveMs = 0;
   newer: ServerConnection | null = null;
   older: ServerConnection | null = null;
@@ -69,34 +69,34 @@ export class ServerConnection implements DispatchOrigin {
   #serialRunning = false;
   /** A frame that was read before its memory was granted. */
   #held: Buffer | null = null;
-  /** The frame that is arriving needs more memory than there is. */
+  /** Whether the arriving frame is waiting for memory. */
   #largeRefused = false;
-  /** What it has been granted beyond that of a small one. */
+  /** The memory granted to the arriving frame beyond that of a small frame. */
   #arrivingBytes = 0;
-  /** The account for that. Clients who have not logged in have one of their own. */
+  /** The account that `#arrivingBytes` is charged to. Unauthenticated clients have a separate one. */
   #arriving: RequestMemory;
   readonly #out: AnswerWriter;
   #paused = false;
-  /** How often the client is over a quota now. */
+  /** The number of throttles that currently mute the connection. */
   #mutes = 0;
   /**
-   * A client that was over a quota is read no further than the Produce that is being handled, as in Kafka: what else it
-   * has begun to send would hold memory that others need for as long as it is muted.
+   * As in Kafka, a client that has been throttled is not read beyond the Produce request being handled. Further
+   * requests would hold memory that others need for as long as the connection is muted.
    */
   #wasMuted = false;
   #slowReader = false;
   #proceeding = false;
-  /** `#proceedTogether` was asked for, and has not run yet. */
+  /** Whether `#proceedTogether` has scheduled a run that is still pending. */
   #isDue = false;
-  /** Until the first bytes have come. */
+  /** Cleared when the first bytes arrive. */
   #answerWord: ServerConnectionOptions['answerWord'];
-  /** Null where nobody has to log in. */
+  /** Null if the listener requires no SASL authentication. */
   #login: Login | null = null;
-  /** A frame of a log-in is being judged. */
+  /** Whether an authentication frame is being evaluated. */
   #loggingIn = false;
-  /** Nothing more is read or started. */
+  /** No more requests are read or started. */
   #closing = false;
-  /** Nothing more is answered either. */
+  /** No more responses are sent either. */
   #ending = false;
   #closed = false;
 
@@ -129,34 +129,37 @@ export class ServerConnection implements DispatchOrigin {
     try {
       if (options.authenticator !== undefined) this.#authenticate(options.authenticator);
     } catch (error) {
-      // A certificate may be trusted and yet hold what cannot be read.
+      // Even a trusted certificate may contain fields that cannot be parsed.
       this.#refuse(error);
     }
   }
 
-  /** Requests that have come whole and whose handlers have not begun. */
+  /** Complete requests whose handlers have not started. */
   get queuedRequests(): number {
     return this.#requests.unstarted;
   }
 
-  /** Answers that are there, and wait for those of earlier requests. */
+  /** Completed responses, queued until earlier ones are sent. */
   get queuedResponses(): number {
     return this.#requests.answered;
   }
 
-  /** A request is being handled or waits to be, and will be answered. Those of a muted client do not count: it may have gone. */
+  /**
+   * Whether a request is running or queued. A muted client's queued requests do not count, because the client may have
+   * disconnected.
+   */
   get isBusy(): boolean {
     if (this.#mutes > 0) return this.#running > 0;
     return !this.#ending && (this.#requests.head !== null || this.#held !== null);
   }
 
-  /** Who has to go on with the first log-in; null once it is complete, or where there is none. */
+  /** Which side must act next in the first authentication. Null if it is complete or not required. */
   get loginTurn(): 'client' | 'node' | null {
     if (this.#login === null || this.#login.isComplete) return null;
     return this.#loggingIn ? 'node' : 'client';
   }
 
-  /** It holds memory for a large frame, and it is the client's turn to send more of it. */
+  /** Whether the connection holds memory for a large frame and is waiting for the client to send more of it. */
   get isMidLargeFrame(): boolean {
     return this.#arrivingBytes > 0 && !this.#paused;
   }
@@ -175,7 +178,7 @@ export class ServerConnection implements DispatchOrigin {
     return () => this.#whenClosed.delete(run);
   }
 
-  /** Starts no request until the returned function is called, as behind a request that is not pipelined. */
+  /** Starts no request until the returned function is called, as if a serial request were running. */
   hold(): () => void {
     this.#serialRunning = true;
     return () => {
@@ -184,7 +187,10 @@ export class ServerConnection implements DispatchOrigin {
     };
   }
 
-  /** Reads and starts nothing until the returned function is called; what has started is answered. */
+  /**
+   * Stops reading and starting requests until the returned function is called. Started requests still get their
+   * responses.
+   */
   mute(): () => void {
     this.#mutes++;
     this.#wasMuted = true;
@@ -194,7 +200,7 @@ export class ServerConnection implements DispatchOrigin {
     };
   }
 
-  /** Reads and starts nothing any more; ends once what has started is answered. */
+  /** Stops reading and starting requests, and closes the connection once the started requests have their responses. */
   finish(): void {
     if (this.#closing) return;
     this.#closing = true;
@@ -219,7 +225,7 @@ export class ServerConnection implements DispatchOrigin {
     this.#reader.bound({ maxBytes: opened.maxReceiveBytes, largeBytes: LARGE_LOGIN_BYTES });
   }
 
-  /** Nothing behind the frame is read until it is judged. */
+  /** Nothing after the frame is read until the frame has been evaluated. */
   async #logIn(login: Login, frame: Buffer): Promise<void> {
     this.#loggingIn = true;
     try {
@@ -257,8 +263,7 @@ export class ServerConnection implements DispatchOrigin {
   }
 
   /**
-   * As a frame's size, letters would mean more than a gigabyte: a client that begins with them does not speak Kafka's
-   * protocol.
+   * Read as a frame size, four letters would mean more than a gigabyte, so such a client is not using Kafka's protocol.
    */
   #hasAnswered(bytes: Uint8Array): boolean {
     const answer = this.#answerWord?.(String.fromCharCode(...bytes.subarray(0, 4)));
@@ -270,7 +275,9 @@ export class ServerConnection implements DispatchOrigin {
     return true;
   }
 
-  /** Reads frames and starts requests as far as the bounds allow; the one place that resumes a paused socket. */
+  /**
+   * Reads frames and starts requests as far as the limits allow. This is the only place that resumes a paused socket.
+   */
   #proceed(): void {
     if (this.#proceeding || this.#closing || this.#closed) return;
     this.#proceeding = true;
@@ -290,8 +297,9 @@ export class ServerConnection implements DispatchOrigin {
   }
 
   /**
-   * Its client has an answer to read and has sent nothing behind its request, as consumers do. Most never do before they have read
-   * it: that is paused only when something comes, since it costs two calls of the system.
+   * Whether the client has a response to read and has sent nothing since its request, as is typical of consumers. Most
+   * clients send nothing until they have read it, so the socket is paused only if data arrives. Pausing costs two
+   * system calls.
    */
   get #isCalm(): boolean {
     return (
@@ -303,7 +311,7 @@ export class ServerConnection implements DispatchOrigin {
     );
   }
 
-  /** False when a bound stopped it. */
+  /** Returns false if a limit stopped the reading. */
   #readFrames(): boolean {
     for (;;) {
       this.#startRequests();
@@ -312,7 +320,7 @@ export class ServerConnection implements DispatchOrigin {
       try {
         isAllRead = this.#readFrame();
       } catch (error) {
-        // What cannot be served ends the connection once the requests before it are answered, as in Kafka.
+        // As in Kafka, an invalid request closes the connection only after the earlier requests have their responses.
         if (this.#requests.head === null) throw error;
         return false;
       }
@@ -320,7 +328,10 @@ export class ServerConnection implements DispatchOrigin {
     }
   }
 
-  /** Null when there may be more; false when a bound, or what is to come first, stopped it. */
+  /**
+   * Returns null if there may be more frames, true if all are read, and false if a limit or an earlier step stopped the
+   * reading.
+   */
   #readFrame(): boolean | null {
     const frame = this.#held ?? this.#nextFrame();
     if (frame === null) return !this.#largeRefused;
@@ -346,8 +357,8 @@ export class ServerConnection implements DispatchOrigin {
   }
 
   /**
-   * Where memory is short, a connection without requests in flight may have a small one all the same, and a Fetch of any
-   * length: a follower's completes the Produce that fills the memory, and can name thousands of partitions.
+   * When memory is short, a connection with no requests in flight may still send a small request, or a Fetch of any
+   * size. A follower's Fetch completes the Produce requests that fill the memory, and can list thousands of partitions.
    */
   #mayPass(frame: Buffer): boolean {
     if (this.#requests.head !== null) return false;
@@ -420,14 +431,14 @@ export class ServerConnection implements DispatchOrigin {
       return this.#dispatcher.start(request, this, this.#done);
     } catch (error) {
       if (request === this.#requests.head) throw error;
-      // The requests before it are answered first.
+      // The earlier requests get their responses first.
       this.#complain(error);
       this.finish();
       return 'close';
     }
   }
 
-  /** A handler's promise has settled: the caller is the loop, not a read. */
+  /** Called from the event loop, not from a read, when a handler's promise has settled. */
   #finishLater(request: ServerRequest, outcome: Outcome): void {
     if (this.#closed) {
       this.#giveBack(outcome);
@@ -443,7 +454,7 @@ export class ServerConnection implements DispatchOrigin {
     endTurn?.();
   }
 
-  /** Requests whose handlers settle together are answered together. */
+  /** Batches the responses of handlers that settle together. */
   #proceedTogether(): void {
     if (this.#isDue) return;
     this.#isDue = true;
@@ -462,14 +473,15 @@ export class ServerConnection implements DispatchOrigin {
       requests.takeStarted();
       head.times?.left(head, head === request);
       this.#emit(head.outcome);
-      // Its memory may be what the next request has waited for, which is then answered before this returns.
+      // Releasing the memory may unblock the next request, which then completes before this call returns.
       this.#forget(head);
     }
   }
 
   #forget(request: ServerRequest): void {
     this.#shared.memory.release(request.frame.length);
-    // Its handler is through and kept nothing (see ApiRow); where the client has gone first, it may still be at work.
+    // The handler has finished and kept no reference to the frame (see ApiRow). If the client disconnected first, the
+    // handler may still be running.
     if (request.outcome !== null && request.row.ordering === 'pipelined') this.#giveBack(request.frame);
   }
 
@@ -488,7 +500,7 @@ export class ServerConnection implements DispatchOrigin {
     if (this.#requests.head === null || this.#ending) this.#connection.end();
   }
 
-  /** Everything that is ready. */
+  /** Writes all queued responses. */
   #flush(): void {
     if (this.#out.flush()) this.#slowReader = true;
   }
@@ -516,7 +528,7 @@ export class ServerConnection implements DispatchOrigin {
     this.#connection.resume();
   }
 
-  /** Bytes that are not the protocol: one line, and the connection ends when earlier answers are out. */
+  /** Handles a protocol violation: logs one line, and closes the connection once earlier responses are sent. */
   #refuse(error: unknown): void {
     this.#complain(error);
     this.#closing = true;

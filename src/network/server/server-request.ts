@@ -1,6 +1,6 @@
 /**
- * One request from its frame to its answer. It is the context that its handler gets, and an element of its connection's
- * queue, so that a request that is answered at once costs one object.
+ * One request, from its frame to its response. It serves as both the handler's context and a node in the connection's
+ * queue, so a synchronous request costs a single object.
  */
 import type { DecodedRequestHeader } from '../../protocol/frames.ts';
 import type { Principal } from '../../security/principal.ts';
@@ -31,11 +31,11 @@ export class ServerRequest implements RequestContext {
   readonly frame: Buffer;
   readonly row: ApiRow;
   readonly #origin: RequestOrigin;
-  /** The decoded body, for an error answer. */
+  /** The decoded body, kept for building an error response. */
   body: unknown;
-  /** Null where no metrics are collected. */
+  /** Null if no metrics are collected. */
   times: RequestTimes | null = null;
-  /** Set once; the answer leaves when those of all earlier requests have left. */
+  /** Set once. The response is sent after those of all earlier requests. */
   outcome: Outcome | null = null;
   next: ServerRequest | null = null;
 

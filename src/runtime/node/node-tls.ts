@@ -1,6 +1,6 @@
 /**
- * TLS over the sockets of Node. Loaded by the first connection or listener that asks for it, since `node:tls` costs a
- * start several milliseconds.
+ * TLS over Node's sockets. It is loaded by the first connection or listener that needs it, because `node:tls` adds
+ * several milliseconds to start-up.
  */
 
 import type { Socket } from 'node:net';
@@ -22,8 +22,8 @@ import { cachedContexts } from './tls-context.ts';
 const clientContext = cachedContexts<ClientTls, SecureContext>((options) => createSecureContext(options));
 
 /**
- * Throws an error in OpenSSL's words where it refuses the settings, for instance a key that is not that of the certificate.
- * What is made for that serves the connections.
+ * Throws an error with OpenSSL's reason if it rejects the settings, for example a key that does not match the
+ * certificate. The context that is built here is reused for connections.
  */
 export const checkClientTls = (tls: ClientTls): void => refusedPlainly(() => clientContext(tls));
 export const checkServerTls = (tls: ServerTls): void => refusedPlainly(() => serverFor(tls));
@@ -47,7 +47,7 @@ export function clientOptions(host: string, tls: ClientTls | undefined): Connect
   };
 }
 
-/** Opens the connection and does the client's part of the handshake. The caller bounds the time. */
+/** Opens the connection and performs the client handshake. The caller enforces the timeout. */
 export function connectTls(
   { host, port }: ConnectOptions,
   tls: ClientTls,
@@ -72,7 +72,7 @@ export function connectTls(
   return { socket, secured };
 }
 
-/** Behind a broken record OpenSSL reads nothing more, and Node would keep in memory whatever the other end still sends. */
+/** OpenSSL stops reading after a corrupt record, and Node would buffer everything that the peer still sends. */
 function endWithBrokenRecord(secured: TLSSocket): void {
   secured.on('error', () => secured.destroy());
 }
@@ -104,12 +104,12 @@ function endWithAlert(plain: Connection, alert: number): void {
   plain.end();
 }
 
-/** Does the server's part of the handshake. */
+/** Performs the server handshake. */
 export async function startTls(accepted: Socket, plain: Connection, tls: ServerTls): Promise<Connection> {
   try {
     checkServerTls(tls);
   } catch (error) {
-    // Without an answer the client would wait, and both ends would keep the connection.
+    // Without an alert the client would keep waiting, and neither side would close the connection.
     endWithAlert(plain, ALERT.internalError);
     throw error;
   }
@@ -117,13 +117,14 @@ export async function startTls(accepted: Socket, plain: Connection, tls: ServerT
   return new NodeConnection(secured, readPathOf(secured), peerCertificate(secured), plain);
 }
 
-/** Connections that OpenSSL has, and whose handshake is not over. */
+/** The number of connections that have been handed to OpenSSL and are still in their handshake. */
 let handedOver = 0;
 
 /**
- * A connection costs no more than its socket until its client sends something, but for a few, which OpenSSL gets at once.
- * Those it reads in pieces of 64 KB for as long as they last. Where it is given the first bytes it makes room for no more
- * than them, and reads 1 and 16 KB in turn from then on, which is a tenth of the CPU of large requests.
+ * A few connections are handed to OpenSSL immediately. The rest cost only a socket until their client sends data.
+ * Immediate handover is faster: Node then reads in 64 KB chunks for the life of the connection. If it is given the
+ * first bytes instead, it sizes its buffer for them and alternates between reads of 1 and 16 KB, which costs a tenth of
+ * the CPU time of large requests.
  */
 async function secure(accepted: Socket, plain: Connection, tls: ServerTls): Promise<TLSSocket> {
   if (handedOver >= HANDSHAKES_PER_TURN) {
@@ -178,10 +179,10 @@ function rejectClient(plain: Connection, secured: TLSSocket, alert: number, traf
 }
 
 /**
- * Lets an accepted connection read into memory of its owner, as all others do (`onread`). Node has the option for clients
- * of TLS only, and buffers that it makes itself, one for every 16 KB, cost the broker half of its CPU in garbage
- * collections. The places of the option stand in every socket; should a later Node name them differently, the plain way is
- * still there.
+ * Lets an accepted TLS connection read into its owner's memory, as all other connections do (`onread`). Node offers
+ * that option only to TLS clients, and its own buffers, one per 16 KB, cost the broker half of its CPU time in garbage
+ * collection. The option's internal fields exist on every socket. If a later Node renames them, this falls back to
+ * ordinary reads.
  */
 function readPathOf(secured: TLSSocket): ReadPath | undefined {
   const places = new Map(Object.getOwnPropertySymbols(secured).map((symbol) => [symbol.description, symbol]));
@@ -200,12 +201,12 @@ function readPathOf(secured: TLSSocket): ReadPath | undefined {
 const hangUp = (): Error =>
   Object.assign(new Error('the client has left before the TLS handshake'), { code: 'ECONNRESET' });
 
-/** Each one costs up to a millisecond of CPU, for which everything else waits. */
+/** Each handshake blocks the event loop for up to a millisecond. */
 const HANDSHAKES_PER_TURN = 8;
 let startedInTurn = 0;
 const waitingForTurn: (() => void)[] = [];
 
-/** Spreads the handshakes of many clients that come at once over turns of the loop, between which requests are served. */
+/** Spreads a burst of handshakes over event loop turns, so that requests are served in between. */
 function turnForHandshake(): Promise<void> | undefined {
   if (startedInTurn === 0) nodeTimers.soon(nextTurn);
   if (startedInTurn < HANDSHAKES_PER_TURN) {
@@ -230,12 +231,14 @@ function firstBytes(accepted: Socket): Promise<Buffer | null> {
 }
 
 /**
- * Node tells of the end of a handshake through events of the server, which are of all its connections: each connection
- * gets a server of its own that differs from the real one only in who hears the events, and in the context. That of a
- * server does not take every option; should a later Node not look for it there, fewer clients are trusted, never more.
+ * Node reports the end of a handshake through server events, which all connections share. Each connection therefore
+ * gets a derived server that differs only in its event receiver and its context. The context is replaced because a
+ * server's own context does not accept every option. If a later Node ignores the replacement, fewer clients are
+ * trusted, never more.
  *
- * Node would close the connection of a client with an untrusted certificate without an alert. `keylog` is the only event that
- * provides the socket before that. It also provides the secret that encrypts the alert, which is used for nothing else.
+ * Node would close the connection of a client with an untrusted certificate without an alert. `keylog` is the only
+ * event that provides the socket before that. It also provides the secret that encrypts the alert, which is used for
+ * nothing else.
  */
 function handshake(accepted: Socket, plain: Connection, tls: ServerTls): Promise<TLSSocket> {
   const { server, context } = serverFor(tls);
@@ -267,14 +270,14 @@ function handshake(accepted: Socket, plain: Connection, tls: ServerTls): Promise
   });
 }
 
-/** OpenSSL's reasons for which it sends no alert, since what has come is nothing of TLS. */
+/** The errors for which OpenSSL sends no alert, because the input is not TLS at all. */
 const NOT_TLS: ReadonlySet<unknown> = new Set([
   'ERR_SSL_WRONG_VERSION_NUMBER',
   'ERR_SSL_HTTP_REQUEST',
   'ERR_SSL_HTTPS_PROXY_REQUEST',
 ]);
 
-/** Node closes the socket once this has returned. */
+/** Node closes the socket after this returns. */
 function refusalOf(error: NodeJS.ErrnoException, plain: Connection): Error {
   if (!NOT_TLS.has(error.code)) return plainFailure(error);
   endWithAlert(plain, ALERT.unexpectedMessage);
@@ -283,7 +286,7 @@ function refusalOf(error: NodeJS.ErrnoException, plain: Connection): Error {
 
 const NO_CERTIFICATE = 'the client presented no certificate, but one is required';
 
-/** OpenSSL's message has its source files in it; `reason` is the part for people. */
+/** OpenSSL's message includes its source file names. `reason` is the readable part. */
 function plainFailure(error: Error & { reason?: unknown; code?: unknown }): Error {
   if (error.code === 'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE') return new Error(NO_CERTIFICATE, { cause: error });
   if (typeof error.reason !== 'string') return error;

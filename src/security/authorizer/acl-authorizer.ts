@@ -1,7 +1,7 @@
 /**
- * Decides by ACLs, as Kafka's StandardAuthorizer does: super users may do everything, a prohibition wins over any
- * permission, and what no ACL is about is refused or, where the configuration says so, allowed. Decisions are logged in
- * Kafka's words, for the tools that read them.
+ * Authorizes by ACLs as Kafka's StandardAuthorizer does: super users may do everything, a deny rule overrides any allow
+ * rule, and a resource without ACLs is denied unless the configuration allows it. Decisions are logged in Kafka's
+ * format, for the tools that parse those logs.
  */
 import { hostAddress } from '../../base/ip-address.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -14,11 +14,11 @@ import { AclIndex, type Finding, NO_ACL, NO_MATCH, type Question } from './acl-i
 import type { Action, AuthorizableContext, Authorizer, Resource } from './authorization.ts';
 import { DecisionMemory } from './decision-memory.ts';
 
-/** The name of the logger, by which its level is set. */
+/** The logger's name, which is used to set its level. */
 export const AUTHORIZER_LOGGER = 'kafka.authorizer.logger';
 
 export interface AclAuthorizerOptions {
-  /** `User:NAME` each. */
+  /** Each has the form `User:NAME`. */
   readonly superUsers: ReadonlySet<string>;
   /** `allow.everyone.if.no.acl.found` */
   readonly allowIfNoAcl: boolean;
@@ -31,7 +31,7 @@ export class AclAuthorizer implements Authorizer {
   readonly #options: AclAuthorizerOptions;
   readonly #logger: Logger;
   readonly #acls = new AclIndex();
-  /** Decisions are made of the ACLs and the options; the options stay the same. */
+  /** Cached decisions. They depend only on the ACLs, because the options never change. */
   readonly #decided = new DecisionMemory<Rule>();
   #isLoaded = false;
   #hasWarned = false;
@@ -45,14 +45,14 @@ export class AclAuthorizer implements Authorizer {
     return this.#acls.size;
   }
 
-  /** The ACL with this id is now `acl`, or gone. */
+  /** Replaces the ACL with this id, or removes it if `acl` is null. */
   update(id: string, acl: Acl | null): void {
     this.#decided.clear();
     if (acl === null) this.#acls.delete(id);
     else this.#acls.set(id, acl);
   }
 
-  /** All ACLs of the metadata log are known. Until then only super users get an answer. */
+  /** Signals that all ACLs in the metadata log are loaded. Until then only super users are authorized. */
   completeInitialLoad(): void {
     this.#isLoaded = true;
   }
@@ -69,7 +69,7 @@ export class AclAuthorizer implements Authorizer {
   }
 
   authorizeByResourceType(context: AuthorizableContext, operation: number, resourceType: number): boolean {
-    // A name that no ACL is about shows whether the client is a super user, or may do it to all.
+    // A name that no ACL mentions reveals whether the client is a super user or is allowed on all resources.
     const resource = { type: resourceType, name: 'hardcode' };
     if (this.authorize(context, { operation, resource, refCount: 0, logIfDenied: false })) return true;
     return this.#acls.allowsSome(resourceType, questionOf(context, operation));
@@ -95,7 +95,7 @@ export class AclAuthorizer implements Authorizer {
     return this.#acls.find(resource.type, resource.name, question);
   }
 
-  /** Controllers that refuse each other never learn the ACLs. */
+  /** Controllers that deny each other can never load the ACLs. */
   #warnOfNode(principal: string): void {
     if (this.#hasWarned) return;
     this.#hasWarned = true;
@@ -110,7 +110,7 @@ export class AclAuthorizer implements Authorizer {
     return rule !== NO_MATCH && rule.permissionType === Permission.ALLOW;
   }
 
-  /** Permissions are given all the time: their lines are put together only where they are read. */
+  /** Allowed operations are very frequent, so their log lines are built only if the level enables them. */
   #logsAllowed(): boolean {
     const level = this.#logger.levels?.levelOf(AUTHORIZER_LOGGER);
     return level === 'DEBUG' || level === 'TRACE';
@@ -127,7 +127,7 @@ function auditText(context: AuthorizableContext, action: Action, result: string,
     `Principal = ${principalText(principal)} is ${result} operation = ${ACL_OPERATIONS[action.operation]} ` +
     `from host = ${hostAddress(clientAddress)} on resource = ${resourceText(action.resource)} ` +
     `for request = ${apiOf(apiKey)?.name} with resourceRefCount = ${action.refCount ?? 1} based on rule ${rule}`;
-  // Clients make up names, which may hold line feeds.
+  // Names come from clients and may contain line breaks.
   return text.replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029]/g, escaped);
 }
 

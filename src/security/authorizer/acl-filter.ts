@@ -1,7 +1,7 @@
-/** Filters of ACLs, by which they are listed and deleted. A field that is null or ANY matches everything. */
+/** The filters with which ACLs are listed and deleted. A field that is null or ANY matches everything. */
 import { type Acl, Operation, PatternType, Permission, ResourceType, WILDCARD } from './acl.ts';
 
-/** The fields of a filter in requests. */
+/** A filter's fields as they appear in requests. */
 export interface AclFilterFields {
   readonly resourceTypeFilter: number;
   readonly resourceNameFilter: string | null;
@@ -23,7 +23,7 @@ export function matchesAcl(filter: AclFilterFields, acl: Acl): boolean {
   );
 }
 
-/** MATCH finds every pattern that is about the name, where all others compare the patterns themselves. */
+/** MATCH selects every pattern that applies to the name. All other types compare the patterns themselves. */
 function matchesPattern({ patternTypeFilter: type, resourceNameFilter: name }: AclFilterFields, acl: Acl): boolean {
   if (type !== PatternType.MATCH) {
     return (type === PatternType.ANY || type === acl.patternType) && (name === null || name === acl.resourceName);

@@ -1,9 +1,9 @@
 /**
- * ACLs in memory, found by what they are about: type, then name. The ACLs of one resource pattern are found by principal, so
- * that a question costs the same with ten ACLs and with ten thousand.
+ * An in-memory index of ACLs by resource type and name. The ACLs of one resource pattern are indexed by principal, so a
+ * lookup costs the same with ten ACLs as with ten thousand.
  *
- * Where several ACLs decide, the one that is named is Kafka's: patterns from the longest name to the shortest, then the
- * order of compareEntries; the first that denies, else the last that allows.
+ * If several ACLs match, the one reported is the one that Kafka reports. Patterns are searched from the longest name to
+ * the shortest, and entries in the order of compareEntries. The first deny wins; otherwise the last allow.
  */
 
 import { type Acl, Operation, PatternType, Permission, WILDCARD, WILDCARD_PRINCIPAL } from './acl.ts';
@@ -11,26 +11,26 @@ import { type AddressRange, addressRange, isRange } from './address-range.ts';
 
 const { ALL, READ, WRITE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS } = Operation;
 
-/** Operations whose permission includes that of another. A prohibition never includes others. */
+/** Allowing one of these operations also allows Describe. A deny rule never implies other operations. */
 const IMPLIES_DESCRIBE: ReadonlySet<number> = new Set([READ, WRITE, DELETE, ALTER]);
 
 interface Entry {
   readonly id: string;
   readonly acl: Acl;
-  /** Null where the host is a single address or all of them. */
+  /** Null if the host is a single address or the wildcard. */
   readonly range: AddressRange | null;
 }
 
-/** Who wants to do what, whatever the resource. */
+/** The principal, host and operation to authorize, independent of the resource. */
 export interface Question {
-  /** With its type, as in ACLs: `User:bob`. */
+  /** Includes the type, as in ACLs: `User:bob`. */
   readonly principal: string;
-  /** In Java's form; see hostAddress. */
+  /** In Java's format; see hostAddress. */
   readonly host: string;
   readonly operation: number;
 }
 
-/** NO_ACL: no ACL is about the resource. NO_MATCH: there are some, and none is about the question. */
+/** NO_ACL means that the resource has no ACLs. NO_MATCH means that it has some, but none matches the query. */
 export const NO_ACL: unique symbol = Symbol('no acl');
 export const NO_MATCH: unique symbol = Symbol('no match');
 export type Finding = Acl | typeof NO_ACL | typeof NO_MATCH;
@@ -40,7 +40,7 @@ function rangeOf(host: string): AddressRange | null {
   try {
     return addressRange(host);
   } catch {
-    // Kafka before 4.4 stored any text as a host. What is no range contains nothing.
+    // Kafka before 4.4 accepted any string as a host. An invalid range contains no address.
     return null;
   }
 }
@@ -60,7 +60,7 @@ function compareText(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-/** Among entries of one resource pattern. */
+/** Orders the entries of one resource pattern. */
 function compareEntries({ acl: a }: Entry, { acl: b }: Entry): number {
   return (
     a.operation - b.operation ||
@@ -74,7 +74,7 @@ const NO_ENTRIES: readonly Entry[] = [];
 
 /** The ACLs of one resource pattern. */
 class PatternAcls {
-  /** The entries of a principal in the order of compareEntries. */
+  /** Each principal's entries, sorted by compareEntries. */
   readonly #byPrincipal = new Map<string, Entry[]>();
 
   get isEmpty(): boolean {
@@ -104,7 +104,7 @@ class PatternAcls {
     else this.#byPrincipal.set(principal, left);
   }
 
-  /** The ACL that decides the question here, or null. */
+  /** Returns this pattern's deciding ACL, or null if none matches. */
   decide(question: Question): Acl | null {
     const own = this.#decide(this.#entriesOf(question.principal), question);
     if (question.principal === WILDCARD_PRINCIPAL) return own?.acl ?? null;
@@ -116,7 +116,10 @@ class PatternAcls {
     return order < 0 === denies ? own.acl : everyone.acl;
   }
 
-  /** Whether an entry has this permission for the operation itself, or for all: here none implies another. */
+  /**
+   * Whether an entry has this permission type for the operation itself or for All. Implied operations do not count
+   * here.
+   */
   hasPermission(permissionType: number, { principal, host, operation }: Question): boolean {
     const fits = (entry: Entry): boolean => {
       const { acl } = entry;
@@ -141,19 +144,22 @@ class PatternAcls {
   }
 }
 
-/** How many names are remembered, and how long they may be: clients make them up. */
+/** Limits on the number and length of cached names, because clients choose the names. */
 const MAX_REMEMBERED = 10_000;
 const MAX_REMEMBERED_LENGTH = 249;
 
-/** The ACLs of one type of resource. */
+/** The ACLs of one resource type. */
 class TypeAcls {
   readonly literal = new Map<string, PatternAcls>();
   readonly prefixed = new Map<string, PatternAcls>();
-  /** How many prefixes have each length. */
+  /** The number of prefixes of each length. */
   readonly #lengthCounts = new Map<number, number>();
-  /** The lengths of the prefixes, longest first: a name is looked up under each. */
+  /** The prefix lengths, longest first. A name is looked up once per length. */
   #lengths: readonly number[] = [];
-  /** What was found for a name, until a pattern comes or goes: clients ask for the same names all the time. */
+  /**
+   * Caches the patterns for each name until a pattern is added or removed, because clients use the same names
+   * repeatedly.
+   */
   readonly #remembered = new Map<string, readonly PatternAcls[]>();
 
   add(entry: Entry): void {
@@ -181,8 +187,8 @@ class TypeAcls {
   }
 
   /**
-   * What is about the resource, in the order in which Kafka looks. As there, `*` does not stand for names that begin with
-   * an asterisk themselves.
+   * The patterns that apply to the resource, in Kafka's search order. As in Kafka, `*` does not match names that
+   * themselves start with an asterisk.
    */
   about(name: string): readonly PatternAcls[] {
     if (name.length > MAX_REMEMBERED_LENGTH) return this.#look(name);
@@ -225,7 +231,7 @@ export class AclIndex {
     return this.#byId.size;
   }
 
-  /** Takes the place of the ACL with this id, if there is one. */
+  /** Adds the ACL, replacing any ACL with the same id. */
   set(id: string, acl: Acl): void {
     this.delete(id);
     const entry = { id, acl, range: rangeOf(acl.host) };
@@ -245,7 +251,7 @@ export class AclIndex {
     this.#byType.get(entry.acl.resourceType)?.remove(entry);
   }
 
-  /** The ACL that decides, or why there is none. */
+  /** Returns the deciding ACL, or the reason why there is none. */
   find(resourceType: number, name: string, question: Question): Finding {
     const candidates = this.#byType.get(resourceType)?.about(name);
     if (candidates === undefined || candidates.length === 0) return NO_ACL;
@@ -259,7 +265,7 @@ export class AclIndex {
     return allows ?? NO_MATCH;
   }
 
-  /** Whether ACLs allow the operation on at least one name, existing or not, that no other ACL denies wholly. */
+  /** Whether the ACLs allow the operation on at least one name, existing or not, that no deny rule fully covers. */
   allowsSome(resourceType: number, question: Question): boolean {
     const acls = this.#byType.get(resourceType);
     if (acls === undefined) return false;

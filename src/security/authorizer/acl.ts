@@ -1,6 +1,6 @@
 /**
- * What an ACL consists of, with Kafka's names and numbers. The numbers stand in requests, in the metadata log and in
- * snapshots, and their order is the one in which Kafka sorts ACLs.
+ * The parts of an ACL, with Kafka's names and codes. The codes appear in requests, the metadata log and snapshots, and
+ * Kafka sorts ACLs by them.
  */
 export const RESOURCE_TYPES = [
   'UNKNOWN',
@@ -46,7 +46,7 @@ export const Operation = codesOf(ACL_OPERATIONS);
 
 /** The only resource of type CLUSTER. */
 export const CLUSTER_NAME = 'kafka-cluster';
-/** As a literal resource name and as a host it stands for all of them. */
+/** As a literal resource name or a host, it matches everything. */
 export const WILDCARD = '*';
 export const WILDCARD_PRINCIPAL = 'User:*';
 
@@ -63,7 +63,7 @@ export interface Acl {
 
 const { READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS } = Operation;
 
-/** The operations that Kafka knows for each type of resource, by the type's number. */
+/** The operations that Kafka supports on each resource type, indexed by the type's code. */
 export const SUPPORTED_OPERATIONS: readonly (readonly number[])[] = [
   [],
   [],

@@ -1,6 +1,6 @@
 /**
- * Ranges of addresses in ACLs, in CIDR form (KIP-1276): which texts Kafka takes, with its words for all others, and
- * which hosts they contain.
+ * CIDR address ranges in ACLs (KIP-1276): parses them as Kafka does, with Kafka's error messages, and tests whether
+ * they contain a host.
  */
 import { addressBytes } from '../../base/ip-address.ts';
 
@@ -13,7 +13,7 @@ export function isRange(host: string): boolean {
   return host.includes('/');
 }
 
-/** Throws a RangeError, whose message says what is wrong. */
+/** Throws a RangeError that describes the problem. */
 export function addressRange(text: string): AddressRange {
   const { bytes, prefixLength } = text.includes(':') ? ipv6Range(text) : ipv4Range(text);
   return {

@@ -1,4 +1,4 @@
-/** The question that most handlers begin with: on which of the topics that a request names the client may do this. */
+/** The check that most handlers start with: on which of a request's topics the client may perform an operation. */
 import { Operation, ResourceType } from './acl.ts';
 import type { ActionOptions, AuthorizableContext, Authorization, AuthorizedNames } from './authorization.ts';
 

@@ -1,6 +1,6 @@
 /**
- * What request handlers ask before they do anything (Kafka's AuthHelper). Every answer is a yes or a no at once, from
- * ACLs in memory. Where no authorizer is configured every answer is yes, and costs a call.
+ * The authorization checks that request handlers make before they act (Kafka's AuthHelper). Every check is synchronous
+ * and uses ACLs in memory. Without an authorizer everything is allowed, at the cost of one call.
  */
 import { apiOf } from '../../protocol/apis.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -8,7 +8,7 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import { type Principal, THIS_NODE } from '../principal.ts';
 import { ACL_OPERATIONS, CLUSTER_NAME, ResourceType, SUPPORTED_OPERATIONS } from './acl.ts';
 
-/** Who asks, and with which request. The context of every request has these. */
+/** The requester and the API. Every request context has these fields. */
 export interface AuthorizableContext {
   readonly apiKey: number;
   readonly principal: Principal;
@@ -21,13 +21,13 @@ export interface Resource {
   readonly name: string;
 }
 
-/** How an answer is logged. */
+/** Controls how a decision is logged. */
 export interface ActionOptions {
-  /** False where an allowed operation gives no access by itself. True by default. */
+  /** False if allowing the operation grants no access by itself. Defaults to true. */
   readonly logIfAllowed?: boolean;
-  /** False where nothing is refused to the client, which only sees less. True by default. */
+  /** False if a denial only filters the response and causes no error. Defaults to true. */
   readonly logIfDenied?: boolean;
-  /** How often the request names the resource. 1 by default. */
+  /** How often the request names the resource. Defaults to 1. */
   readonly refCount?: number;
 }
 
@@ -37,14 +37,14 @@ export interface Action extends ActionOptions {
   readonly resource: Resource;
 }
 
-/** Decides who may do what. */
+/** Decides whether a principal may perform an action. */
 export interface Authorizer {
   authorize(context: AuthorizableContext, action: Action): boolean;
-  /** Whether the client may do the operation on at least one resource of this type, whether or not it exists. */
+  /** Whether the client may perform the operation on at least one resource of this type, existing or not. */
   authorizeByResourceType(context: AuthorizableContext, operation: number, resourceType: number): boolean;
 }
 
-/** Names to which an operation is allowed. */
+/** The resource names on which an operation is allowed. */
 export interface AuthorizedNames {
   has(name: string): boolean;
 }
@@ -73,14 +73,14 @@ const SUPPORTED_BITS = SUPPORTED_OPERATIONS.map(bitsOf);
 const FOR_ITSELF: ActionOptions = { logIfAllowed: false, logIfDenied: false };
 
 export class Authorization {
-  /** Null where every client may do everything. */
+  /** Null if every client may do everything. */
   readonly #authorizer: Authorizer | null;
 
   constructor(authorizer: Authorizer | null) {
     this.#authorizer = authorizer;
   }
 
-  /** False where every client may do everything. Hot paths ask this first, and then prepare no question. */
+  /** False if every client may do everything. Hot paths check this first to avoid building an action. */
   get isEnforced(): boolean {
     return this.#authorizer !== null;
   }
@@ -95,7 +95,7 @@ export class Authorization {
     const authorizer = this.#judgeOf(context);
     if (authorizer === null) return true;
     const resource = { type: resourceType, name };
-    // Most questions have no options, and this one comes with every request.
+    // This runs for every request, usually without options, so avoid the spread.
     if (options === undefined) return authorizer.authorize(context, { operation, resource });
     return authorizer.authorize(context, { ...options, operation, resource });
   }
@@ -108,7 +108,10 @@ export class Authorization {
     throw new KafkaError(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message);
   }
 
-  /** The names among those of `items` to which the operation is allowed. Each name is asked for once, and null for none. */
+  /**
+   * Returns the names of `items` on which the operation is allowed. Each distinct name is checked once, and null names
+   * are skipped.
+   */
   filterByAuthorized<T>(
     context: AuthorizableContext,
     operation: number,
@@ -142,7 +145,7 @@ export class Authorization {
     return this.#judgeOf(context)?.authorizeByResourceType(context, operation, resourceType) ?? true;
   }
 
-  /** The operations that the client may do on the resource, as a bit field whose bits are codes of operations (KIP-430). */
+  /** The operations that the client may perform on the resource, as a bit field indexed by operation code (KIP-430). */
   authorizedOperations(context: AuthorizableContext, resource: Resource): number {
     const authorizer = this.#judgeOf(context);
     if (authorizer === null) return SUPPORTED_BITS[resource.type] ?? 0;
@@ -152,11 +155,11 @@ export class Authorization {
     );
   }
 
-  /** Null where everything is allowed. A node does not refuse itself. */
+  /** Returns null if everything is allowed. A node never denies its own requests. */
   #judgeOf({ principal }: AuthorizableContext): Authorizer | null {
     return principal === THIS_NODE ? null : this.#authorizer;
   }
 }
 
-/** Every client may do everything: a node without an authorizer. */
+/** The authorization of a node without an authorizer. */
 export const ALLOW_ALL: Authorization = new Authorization(null);

@@ -1,9 +1,12 @@
-/** The rights that configs need: those of topics and groups on the resource itself, all others on the cluster. */
+/**
+ * The permissions that configs require: on the resource itself for topics and groups, and on the cluster for all
+ * others.
+ */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { CLUSTER_NAME, Operation, ResourceType } from './acl.ts';
 import type { AuthorizableContext, Authorization } from './authorization.ts';
 
-/** Types of resources that have configs. Their numbers are not those of the resources in ACLs. */
+/** Config resource types. Their codes differ from those of ACL resource types. */
 const CONFIGS_OF_TOPIC = 2;
 const CONFIGS_OF_GROUP = 32;
 
@@ -12,7 +15,7 @@ interface ConfigResource {
   readonly resourceName: string;
 }
 
-/** NONE where the client may do it. */
+/** Returns the authorization error code, or NONE if the client is authorized. */
 export function resourceRefusal(
   authorization: Authorization,
   context: AuthorizableContext,

@@ -1,22 +1,22 @@
 /**
- * What an authorizer has decided about reading and writing topics, which clients ask with every request. A decision is found by
- * everything that it was made of beside the ACLs: user, address, operation and topic. Each is compared for itself, so that no
- * two questions are taken for one. The authorizer clears all of it with every change of an ACL.
+ * Caches an authorizer's decisions on reading and writing topics, which are checked for every request. The key is
+ * everything that a decision depends on besides the ACLs: user, address, operation and topic. The parts are compared
+ * separately, so two different keys can never collide. The authorizer clears the cache whenever an ACL changes.
  *
- * Clients make up names, so what is kept is bounded in number and in length. Other operations are asked for whole lists of
- * topics, which would only drive out what is asked all the time.
+ * Clients choose the names, so entries are limited in number and length. Other operations are checked for whole lists
+ * of topics and would only evict the frequent entries.
  */
 import type { Principal } from '../principal.ts';
 import { Operation, ResourceType } from './acl.ts';
 import type { Action } from './authorization.ts';
 
 export const MAX_DECISIONS = 10_000;
-/** The longest name of a topic. */
+/** The maximum length of a topic name. */
 const MAX_NAME_LENGTH = 249;
 const USER = 'User';
 const { READ, WRITE } = Operation;
 
-/** By the name of the user, the address, and the name of the topic. */
+/** By user name, then address, then topic name. */
 type Decisions<Rule> = Map<string, Map<string, Map<string, Rule>>>;
 
 export class DecisionMemory<Rule> {
@@ -33,7 +33,7 @@ export class DecisionMemory<Rule> {
     return this.#about(operation)?.get(name)?.get(address)?.get(resource.name);
   }
 
-  /** For what `find` has not found. */
+  /** Stores a decision that `find` did not have. */
   keep({ type, name }: Principal, address: string, { operation, resource }: Action, rule: Rule): void {
     if (type !== USER || resource.type !== ResourceType.TOPIC) return;
     if (name.length > MAX_NAME_LENGTH || resource.name.length > MAX_NAME_LENGTH) return;

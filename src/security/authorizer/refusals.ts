@@ -1,4 +1,4 @@
-/** What Kafka tells a client that lacks a right, where the answer has room for a message. */
+/** Kafka's messages for authorization errors, for responses that have a message field. */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 
 const MESSAGES: ReadonlyMap<number, string> = new Map([
@@ -8,7 +8,7 @@ const MESSAGES: ReadonlyMap<number, string> = new Map([
   [ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, 'Transactional Id authorization failed.'],
 ]);
 
-/** Null for other errors. */
+/** Returns null for other errors. */
 export function refusalMessage(errorCode: number): string | null {
   return MESSAGES.get(errorCode) ?? null;
 }

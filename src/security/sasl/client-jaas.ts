@@ -1,6 +1,6 @@
 /**
- * Where a client's credentials stand in Java's configuration: in `sasl.jaas.config`, else in the section KafkaClient of the
- * file that KAFKA_OPTS names in `-Djava.security.auth.login.config`.
+ * Finds a client's credentials as Java does: in `sasl.jaas.config`, or else in the KafkaClient section of the file that
+ * `-Djava.security.auth.login.config` names in KAFKA_OPTS.
  */
 import { ConfigError, ILLEGAL_ARGUMENT } from '../../config/config-error.ts';
 import { systemProperties } from '../../config/sources/java-options.ts';

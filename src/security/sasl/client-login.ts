@@ -1,21 +1,21 @@
-/** The client's half of a log-in, whatever the mechanism. */
+/** The client side of SASL authentication, for any mechanism. */
 import type { Random } from '../../runtime/runtime.ts';
 import { SCRAM_MECHANISMS, type ScramMechanism } from './scram.ts';
 import { ScramClient } from './scram-client.ts';
 
 export interface SaslLogin {
-  /** As brokers call it: PLAIN, SCRAM-SHA-256, OAUTHBEARER. */
+  /** The name that brokers use, such as PLAIN, SCRAM-SHA-256 or OAUTHBEARER. */
   readonly mechanism: string;
-  /** What to look at when the broker refuses. */
+  /** What the user should check if the broker rejects the credentials. */
   readonly hint: string;
   /**
-   * It is by a delegation token, so that its session always has an end. Brokers of Apache Kafka go on taking a token for up to
-   * an hour after its time, for sessions that are over at once: they name no end, and hang up at the next request.
+   * Whether the credentials are a delegation token, whose session always has a lifetime. Apache Kafka accepts a token
+   * for up to an hour after it has expired, but reports no lifetime and closes the connection at the next request.
    */
   readonly isToken?: boolean | undefined;
   /**
-   * Begins one log-in. It yields what is to be sent, gets what was answered, and ends when nothing more is to be sent.
-   * Throws a KafkaError when the broker does not prove who it is.
+   * Starts one authentication. The generator yields messages to send, receives the responses, and ends when nothing is
+   * left to send. Throws a KafkaError if the broker fails to prove its identity.
    */
   begin(): AsyncGenerator<Uint8Array, void, Uint8Array>;
 }
@@ -37,7 +37,7 @@ export class TokenError extends Error {
 export interface Credentials {
   readonly username: string;
   readonly password: string;
-  /** The name and HMAC of a delegation token. */
+  /** Whether the user name and password are the id and HMAC of a delegation token. */
   readonly isToken?: boolean;
 }
 

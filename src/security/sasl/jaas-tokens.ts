@@ -1,10 +1,10 @@
 /**
- * Words, quoted texts and signs of a JAAS text, as Java's StreamTokenizer cuts them: a slash outside of quotes begins a
- * comment, a quoted text ends with its line, and backslash escapes are those of Java. Other than in Java, a bare value
- * may begin with a digit.
+ * A token of JAAS text, split as Java's StreamTokenizer does: a slash outside quotes starts a comment, a quoted string
+ * ends at the end of its line, and backslash escapes are Java's. Unlike in Java, an unquoted value may start with a
+ * digit.
  */
 export interface JaasToken {
-  /** A word or a quoted text; else one character. */
+  /** `text` is a word or a quoted string. `sign` is any other single character. */
   readonly kind: 'text' | 'sign';
   readonly text: string;
 }

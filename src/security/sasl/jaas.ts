@@ -1,12 +1,12 @@
 /**
- * JAAS text: who logs in and how, as Java programs are told it in `sasl.jaas.config` and in the file of
- * `java.security.auth.login.config`. The text has passwords, so that errors name options and never values.
+ * Parses the JAAS configuration in `sasl.jaas.config` and in the `java.security.auth.login.config` file. The text
+ * contains passwords, so errors name options but never values.
  */
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { type JaasToken, jaasTokens } from './jaas-tokens.ts';
 
 export interface JaasModule {
-  /** The name of Java's class, such as `org.apache.kafka.common.security.plain.PlainLoginModule`. */
+  /** The Java class name, such as `org.apache.kafka.common.security.plain.PlainLoginModule`. */
   readonly loginModule: string;
   readonly flag: (typeof FLAGS)[number];
   readonly options: ReadonlyMap<string, string>;
@@ -14,7 +14,7 @@ export interface JaasModule {
 
 const FLAGS = ['required', 'requisite', 'sufficient', 'optional'] as const;
 
-/** The classes of the mechanisms that kts has. */
+/** The login module classes of the supported mechanisms. */
 export const LOGIN_MODULES = {
   PLAIN: 'org.apache.kafka.common.security.plain.PlainLoginModule',
   SCRAM: 'org.apache.kafka.common.security.scram.ScramLoginModule',
@@ -60,7 +60,7 @@ function readModule(reader: Reader): JaasModule {
       `Begin with the module's class, for instance ${LOGIN_MODULES.PLAIN} required …;`,
     );
   }
-  // Around the whole text quotation marks make one word of it, with its passwords.
+  // Quotes around the whole value turn it into one token, which includes the passwords and must not be printed.
   if (!/^[^\s="';]+$/.test(loginModule)) {
     return refuse(
       'Login module not specified in JAAS config, which is in quotation marks',
@@ -78,7 +78,7 @@ function readModule(reader: Reader): JaasModule {
   return { loginModule, flag, options: readOptions(reader, loginModule) };
 }
 
-/** The options up to the semicolon. */
+/** Reads the options up to the semicolon. */
 function readOptions(reader: Reader, loginModule: string): Map<string, string> {
   const options = new Map<string, string>();
   let before = loginModule;
@@ -92,7 +92,7 @@ function readOptions(reader: Reader, loginModule: string): Map<string, string> {
     }
     const key = reader.takeText();
     const value = key !== undefined && reader.takeSign('=') ? reader.takeText() : undefined;
-    // What stands here may be the rest of a password without quotes.
+    // The unexpected token may be the rest of an unquoted password, so it is not printed.
     if (key === undefined || value === undefined) {
       return refuse(
         `Value not specified for an option in JAAS config behind ${before}`,
@@ -105,7 +105,10 @@ function readOptions(reader: Reader, loginModule: string): Map<string, string> {
   return options;
 }
 
-/** The value of `sasl.jaas.config`: one module or several. Throws a KtsError for what Java would refuse. */
+/**
+ * Parses the value of `sasl.jaas.config`, which has one or more modules. Throws a KtsError for text that Java would
+ * reject.
+ */
 export function parseJaas(text: string): JaasModule[] {
   const reader = new Reader(text);
   const modules = [readModule(reader)];
@@ -114,8 +117,8 @@ export function parseJaas(text: string): JaasModule[] {
 }
 
 /**
- * A file with named sections: `KafkaServer { module required …; };`. Only in such a file Java puts its system properties in the place
- * of `${name}`, so that passwords can stand elsewhere.
+ * Parses a file with named sections: `KafkaServer { module required …; };`. Only in such a file does Java replace
+ * `${name}` with a system property, which lets passwords be kept elsewhere.
  */
 export function parseJaasFile(text: string, properties: ReadonlyMap<string, string>): Map<string, JaasModule[]> {
   const reader = new Reader(text);
@@ -138,12 +141,12 @@ export function parseJaasFile(text: string, properties: ReadonlyMap<string, stri
   return sections;
 }
 
-/** What the JVM sets by itself. No password has such a name, and paths of Kerberos often do. */
+/** Properties that the JVM sets itself. They are never passwords, but often appear in Kerberos paths. */
 const OF_JVM = /^(?:file|java|os|path|user)\./;
 
 function expanded({ loginModule, flag, options }: JaasModule, properties: ReadonlyMap<string, string>): JaasModule {
   const values = Array.from(options, ([name, value]): [string, string] => {
-    // A second brace keeps the text as it is.
+    // Double braces keep the text unchanged.
     const whole = value.replace(/\$\{\{.*?\}\}|\$\{([^{}][^}]*)\}/gs, (text, property: string | undefined) => {
       if (property === undefined || OF_JVM.test(property)) return text;
       return property === '/' ? '/' : (properties.get(property) ?? refuseProperty(name, property));
@@ -153,7 +156,7 @@ function expanded({ loginModule, flag, options }: JaasModule, properties: Readon
   return { loginModule, flag, options: new Map(values) };
 }
 
-/** Left as it is, the text would be a password that everybody can read in the file. */
+/** Left unexpanded, the placeholder would become a password that anyone who reads the file knows. */
 function refuseProperty(option: string, property: string): never {
   return refuse(
     `JAAS file: ${option} asks for the system property ${property}, which is not set`,

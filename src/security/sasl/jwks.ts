@@ -1,6 +1,6 @@
 /**
- * The keys with which tokens are checked, out of a file or from an identity provider. A file is read again when it has
- * changed. An address is asked again when its keys are old, or when a token names one that is missing, but not for every such token.
+ * The keys that verify tokens, from a file or an identity provider. A file is reloaded when it changes. A URL is
+ * fetched again when the keys are stale, or, at a limited rate, when a token names an unknown key.
  */
 import type { Clock, Files } from '../../runtime/runtime.ts';
 import { type Jwt, type VerificationKey, verificationKeys } from './jwt.ts';
@@ -9,7 +9,10 @@ export interface KeySource {
   keysFor(token: Jwt): Promise<readonly VerificationKey[]>;
 }
 
-/** Called when new keys cannot be had, and the former ones go on being used: tokens of the new ones are refused then. */
+/**
+ * Called when a refresh fails and the previous keys stay in use. Tokens signed with new keys are rejected until it
+ * succeeds.
+ */
 export type KeysKept = (failure: unknown) => void;
 
 export class FileKeys implements KeySource {
@@ -32,7 +35,7 @@ export class FileKeys implements KeySource {
       this.#read();
       this.#refusedVersion = '';
     } catch (error) {
-      // The file is being replaced: until it can be read, the keys are those that it had.
+      // The file is being replaced. Keep its previous keys until it is readable again.
       const version = this.#versionOfFile();
       if (version !== this.#refusedVersion) this.#kept(error);
       this.#refusedVersion = version;
@@ -45,7 +48,7 @@ export class FileKeys implements KeySource {
       const stat = this.#files.statSync(this.#path);
       return `${stat?.modifiedMs} ${stat?.size}`;
     } catch {
-      // Reading the file tells why.
+      // The read that follows reports the reason.
       return 'unreadable';
     }
   }
@@ -65,17 +68,17 @@ export interface DownloadedKeysOptions {
   readonly kept: KeysKept;
 }
 
-/** Between two requests for keys that tokens name and the provider did not have. */
+/** The minimum interval between fetches that are triggered by an unknown key id. */
 const MISSING_KEY_INTERVAL_MS = 10_000;
 
 export class DownloadedKeys implements KeySource {
   readonly #options: DownloadedKeysOptions;
   #keys: readonly VerificationKey[] = [];
   #askedMs = Number.NEGATIVE_INFINITY;
-  /** When the provider had answered last, or had not. */
+  /** When the last fetch succeeded or failed. */
   #settledMs = Number.NEGATIVE_INFINITY;
   #underway: Promise<void> | null = null;
-  /** Why there have been no keys yet. */
+  /** The reason why no keys have been fetched yet. */
   #failure: unknown = null;
 
   constructor(options: DownloadedKeysOptions) {
@@ -85,24 +88,26 @@ export class DownloadedKeys implements KeySource {
   async keysFor({ keyId }: Jwt): Promise<readonly VerificationKey[]> {
     const { clock, refreshMs } = this.#options;
     const isMissing = !this.#keys.some((key) => keyId === undefined || key.keyId === keyId);
-    // Any client can name a key that nobody has, and the provider may be away: others do not wait for that.
+    // Any client can name an unknown key, and the provider may be down. Tokens with known keys must not wait for that
+    // fetch.
     if (!isMissing && clock.monotonicMs() - this.#settledMs < refreshMs) return this.#keys;
     const ageMs = clock.monotonicMs() - this.#askedMs;
     if (ageMs >= refreshMs || (isMissing && ageMs >= MISSING_KEY_INTERVAL_MS)) {
       this.#underway ??= this.#refresh();
     }
     await this.#underway;
-    // To call a token invalid would be final to its client, who may be right.
+    // Reporting the token as invalid would make its client give up, although the token may be valid.
     if (this.#failure !== null) throw this.#failure;
     return this.#keys;
   }
 
-  /** Keys that were there go on being used where the provider does not answer. */
+  /** Keeps the previous keys if the fetch fails. */
   async #refresh(): Promise<void> {
     this.#askedMs = this.#options.clock.monotonicMs();
     try {
       const keys = verificationKeys(await this.#options.download());
-      // A provider that has just started may answer before it has its keys. One that gives up a key names another.
+      // A provider that has just started may respond before it has its keys. A provider that retires a key always lists
+      // another.
       if (keys.length === 0 && this.#keys.length > 0) throw new Error('the set of keys is empty');
       this.#keys = keys;
       this.#failure = null;

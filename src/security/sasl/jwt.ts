@@ -1,6 +1,6 @@
 /**
- * JSON Web Tokens (RFC 7519) of clients that log in with OAUTHBEARER. A key is used only for algorithms of its own type, so
- * that a token cannot choose how it is checked.
+ * JSON Web Tokens (RFC 7519) for OAUTHBEARER. A key is used only with algorithms of its own type, so a token cannot
+ * choose how it is verified.
  */
 import type { KeyObject } from 'node:crypto';
 import { cryptoModule } from '../../runtime/builtin-modules.ts';
@@ -18,7 +18,7 @@ export interface Jwt {
 
 export interface VerificationKey {
   readonly keyId: string | undefined;
-  /** The only algorithm that it is for; undefined: any of its type. */
+  /** The only algorithm that the key may be used with. If undefined, any algorithm of the key's type is allowed. */
   readonly algorithm: string | undefined;
   readonly key: KeyObject;
 }
@@ -40,7 +40,7 @@ function objectOf(part: string): Claims | undefined {
 
 const textOf = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
 
-/** Undefined for what is no token. */
+/** Returns undefined if the string is not a JWT. */
 export function readJwt(token: string): Jwt | undefined {
   const [head = '', body = '', signature, ...more] = token.split('.');
   const header = objectOf(head);
@@ -81,8 +81,9 @@ export async function signatureVerifier(): Promise<SignatureVerifier> {
 }
 
 /**
- * The keys of a JSON Web Key Set that can check signatures. A provider may add keys of new kinds, with which it signs tokens
- * for others: what cannot be read is left out, as in Kafka. Throws an Error for a text that is no set, or has nothing else.
+ * The keys of a JSON Web Key Set that can verify signatures. As in Kafka, unreadable keys are skipped, because a
+ * provider may add new key types for other consumers. Throws an Error if the text is not a key set or has only
+ * unreadable keys.
  */
 export function verificationKeys(text: string): VerificationKey[] {
   const { keys } = (JSON.parse(text) ?? {}) as { keys?: unknown };
@@ -106,7 +107,7 @@ function verificationKey(jwk: Claims): VerificationKey[] {
   return [{ keyId: textOf(jwk['kid']), algorithm: textOf(jwk['alg']), key }];
 }
 
-/** A scope is a list, or words with spaces between them. */
+/** A scope is an array or a space-separated string. */
 export function scopeOf(value: unknown): string[] {
   if (Array.isArray(value)) return value.filter((one): one is string => typeof one === 'string');
   return (textOf(value) ?? '').split(/\s+/).filter((word) => word !== '');

@@ -1,6 +1,6 @@
 /**
- * The credentials with which a node logs in to others. They stand where its listener has its users: in
- * `listener.name.NAME.MECHANISM.sasl.jaas.config`, else in the section KafkaServer of the JAAS file.
+ * The credentials with which a node authenticates to other nodes. They are configured next to the listener's users: in
+ * `listener.name.NAME.MECHANISM.sasl.jaas.config`, or else in the KafkaServer section of the JAAS file.
  */
 import { ConfigError } from '../../config/config-error.ts';
 import type { ListenerValues } from '../../config/listener-values.ts';
@@ -12,7 +12,7 @@ const JAAS = 'sasl.jaas.config';
 export interface NodeJaasOptions {
   readonly values: ListenerValues;
   readonly mechanism: string;
-  /** Those of KAFKA_OPTS. */
+  /** The system properties in KAFKA_OPTS. */
   readonly systemProperties?: ReadonlyMap<string, string> | undefined;
   readonly files: Pick<Files, 'readFileSync'>;
 }

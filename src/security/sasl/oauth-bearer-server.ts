@@ -1,4 +1,7 @@
-/** OAUTHBEARER (RFC 7628): the client's one message has its token. It answers a refusal with one byte, and is refused then. */
+/**
+ * The server side of OAUTHBEARER (RFC 7628). The client sends its token in one message. If the token is invalid, the
+ * client acknowledges the error with one byte and is then rejected.
+ */
 import { accepted, refused, type SaslServer, type SaslStep } from './sasl-server.ts';
 import type { InvalidToken, ValidateToken } from './token-validators.ts';
 

@@ -1,11 +1,13 @@
-/** PLAIN (RFC 4616): users and their passwords stand in the JAAS text of the listener, as `user_NAME="password"`. */
+/**
+ * The server side of PLAIN (RFC 4616). Users are listed in the listener's JAAS configuration as `user_NAME="password"`.
+ */
 import { cryptoModule } from '../../runtime/builtin-modules.ts';
 import type { JaasModule } from './jaas.ts';
 import { accepted, OTHER_IDENTITY, refused, type SaslServer, type SaslStep } from './sasl-server.ts';
 
 const USER_PREFIX = 'user_';
 
-/** The passwords of a module's users. */
+/** Returns a module's passwords by user name. */
 export function plainUsers({ options }: JaasModule): ReadonlyMap<string, string> {
   return new Map(
     [...options]
@@ -14,7 +16,7 @@ export function plainUsers({ options }: JaasModule): ReadonlyMap<string, string>
   );
 }
 
-/** Takes the same time for a wrong password of any length, and for a user that does not exist. */
+/** Takes the same time for a wrong password of any length and for an unknown user. */
 function isPasswordOf(expected: string | undefined, password: string): boolean {
   const { createHash, timingSafeEqual } = cryptoModule();
   const digest = (text: string): Buffer => createHash('sha256').update(text).digest();

@@ -1,6 +1,6 @@
 /**
- * The SASL mechanisms that a listener allows, made from Kafka's keys and the JAAS texts of the node. What kts cannot check
- * as the file asks for is refused here, before anything listens.
+ * Builds a listener's SASL mechanisms from Kafka's keys and the node's JAAS configuration. A configuration that kts
+ * cannot enforce is rejected here, before any listener opens.
  */
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { ListenerValues } from '../../config/listener-values.ts';
@@ -14,7 +14,7 @@ import { type ScramAccounts, ScramServer } from './scram-server.ts';
 import { isTokenValidator, OAUTHBEARER, type TokenSurroundings, tokenValidator } from './token-settings.ts';
 
 export interface SaslSurroundings {
-  /** The file of `java.security.auth.login.config`, by section; null without one. */
+  /** The sections of the `java.security.auth.login.config` file, or null if there is no such file. */
   readonly jaasFile: ReadonlyMap<string, readonly JaasModule[]> | null;
   readonly accounts: ScramAccounts;
   readonly random: Random;
@@ -88,7 +88,10 @@ function serversOf(name: string, values: ListenerValues, surroundings: SaslSurro
 const isPlain = ({ loginModule }: JaasModule): boolean => loginModule === LOGIN_MODULES.PLAIN;
 const usersOf = (module: JaasModule): [string, string][] => [...plainUsers(module)];
 
-/** The listener's own text counts before the file, and there the listener's section before that of all listeners. */
+/**
+ * The listener's `sasl.jaas.config` takes precedence over the file. In the file, the listener's section takes
+ * precedence over KafkaServer.
+ */
 function givenModules(
   mechanism: string,
   values: ListenerValues,

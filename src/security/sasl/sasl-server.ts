@@ -1,36 +1,43 @@
-/** The server's half of a log-in, whatever its mechanism. It knows no frames and no connection. */
+/** The server side of SASL authentication, for any mechanism. It knows nothing of frames or connections. */
 import type { Principal } from '../principal.ts';
 
 export interface SaslServer {
-  /** Answers the client's next message. After a refusal, and after the identity is known, it is not asked again. */
+  /**
+   * Evaluates the client's next message. It is not called again after a rejection or after the identity is established.
+   */
   evaluate(message: Buffer): SaslStep | Promise<SaslStep>;
 }
 
 export interface SaslStep {
   readonly response: Buffer;
-  /** Set when the log-in is complete. */
+  /** Set when authentication is complete. */
   readonly identity?: SaslIdentity;
-  /** Set when the client is refused, with what it is told. An empty text: the words for all invalid credentials. */
+  /**
+   * Set if the client is rejected: the error message that it receives. An empty string selects the generic message for
+   * invalid credentials.
+   */
   readonly refusal?: string;
 }
 
 export interface SaslIdentity {
   readonly principal: Principal;
-  /** The wall clock's time at which the credentials expire (tokens). */
+  /** The wall clock time at which the credentials expire. Only tokens have one. */
   readonly expiresAtMs?: number;
 }
 
-/** A mechanism as one listener allows it. */
+/** A mechanism as configured on one listener. */
 export interface SaslMechanism {
   readonly name: string;
-  /** Sessions end after this time, unless the client logs in again; 0: they last as long as their credentials. */
+  /**
+   * Sessions expire after this time unless the client re-authenticates. With 0 they last as long as their credentials.
+   */
   readonly maxReauthMs: number;
   newServer(): SaslServer;
 }
 
 const NO_BYTES = Buffer.alloc(0);
 
-/** Nothing in it may tell whether a user exists. */
+/** The message must not reveal whether a user exists. */
 export function refused(refusal = ''): SaslStep {
   return { response: NO_BYTES, refusal };
 }

@@ -1,4 +1,4 @@
-/** The client's half of a SCRAM log-in: its two messages, and the check that the server knows the password as well. */
+/** The client side of SCRAM: its two messages, and the check that the server also knows the password. */
 
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -32,11 +32,13 @@ export interface ScramClientOptions {
   readonly random: Random;
 }
 
-/** More than this no server of Kafka keeps, and a false one could make a client calculate for hours. */
+/**
+ * No Kafka broker stores more iterations, and a malicious server could otherwise keep the client computing for hours.
+ */
 const MAX_ASKED_ITERATIONS = 10_000_000;
 
 export class ScramClient {
-  /** The first message. */
+  /** The client-first message. */
   readonly first: string;
   readonly #options: ScramClientOptions;
   readonly #nonce: string;
@@ -51,7 +53,10 @@ export class ScramClient {
     this.#firstBare = bare;
   }
 
-  /** The last message, which answers the server's first one. Rejects with a KafkaError when that makes no sense. */
+  /**
+   * Builds the client-final message from the server-first message. Rejects with a KafkaError if that message is
+   * invalid.
+   */
   async final(serverFirstText: string): Promise<string> {
     const { mechanism, password } = this.#options;
     const server = readServerFirst(serverFirstText);
@@ -69,7 +74,7 @@ export class ScramClient {
     return clientFinal(withoutProof, clientProof(mechanism, salted, signed));
   }
 
-  /** Throws a KafkaError unless the server has shown that it knows the password. */
+  /** Throws a KafkaError unless the server has proved that it knows the password. */
   verify(serverFinalText: string): void {
     const { signature, error } = readServerFinal(serverFinalText) ?? {};
     if (error !== undefined) throw refusal(`the server answered ${error}`);

@@ -1,11 +1,14 @@
 /**
- * The four messages of a SCRAM log-in, written and read as Kafka does it. A text that is none of them is read as
- * undefined. Extensions are ignored, but for `tokenauth=true` of clients that log in with a delegation token.
+ * Formats and parses the four SCRAM messages as Kafka does. The parsers return undefined for an invalid message.
+ * Extensions are ignored, except for `tokenauth=true`, which marks a delegation token.
  */
 
 const VALUE = String.raw`[\x01-\x2b\x2d-\x7f]+`;
 const PRINTABLE = String.raw`[\x21-\x2b\x2d-\x7e]+`;
-/** Names may have any letter, as RFC 5802 has it. Kafka's broker refuses those beyond ASCII, though it lets them be created. */
+/**
+ * RFC 5802 allows any character in a name. Kafka's broker lets non-ASCII names be created, but rejects them at
+ * authentication.
+ */
 const SASL_NAME = String.raw`(?:[\x01-\x2b\x2d-\x3c\x3e-\uffff]|=2C|=3D)+`;
 const BASE64 = `(?:[a-zA-Z0-9/+]{4})*(?:[a-zA-Z0-9/+]{3}=|[a-zA-Z0-9/+]{2}==)?`;
 const EXTENSIONS = `(?:,[A-Za-z]+=${VALUE})*`;
@@ -19,11 +22,11 @@ const SERVER_FINAL = new RegExp(`^(?:e=(${VALUE})|v=(${BASE64}))${EXTENSIONS}$`)
 
 export interface ClientFirst {
   readonly username: string;
-  /** Empty: that of the user. */
+  /** If empty, the user name is the authorization id. */
   readonly authorizationId: string;
   readonly nonce: string;
   readonly isToken: boolean;
-  /** What the proof covers. */
+  /** The client-first-message-bare, which the proof covers. */
   readonly bare: string;
 }
 
@@ -39,7 +42,7 @@ export interface ClientFinal {
   readonly withoutProof: string;
 }
 
-/** Names have no comma and no equals sign in a message. */
+/** Escapes commas and equals signs, which delimit a message's fields. */
 function saslName(username: string): string {
   return username.replaceAll('=', '=3D').replaceAll(',', '=2C');
 }
@@ -48,7 +51,7 @@ function usernameOf(name: string): string {
   return name.replaceAll('=2C', ',').replaceAll('=3D', '=');
 }
 
-/** `n,,` says that there is no channel binding and no other authorization id. */
+/** `n,,` means no channel binding and no separate authorization id. */
 const GS2_HEADER = 'n,,';
 
 export function clientFirst(options: { username: string; nonce: string; isToken?: boolean }): {
@@ -91,7 +94,7 @@ export function readServerFirst(message: string): ServerFirst | undefined {
   return { nonce, salt: Buffer.from(salt, 'base64'), iterations: Number(iterations) };
 }
 
-/** The last message of a client without its proof, which covers it. */
+/** The client-final message without its proof. The proof covers this text. */
 export function clientFinalWithoutProof(nonce: string): string {
   return `c=${Buffer.from(GS2_HEADER).toString('base64')},r=${nonce}`;
 }
@@ -109,7 +112,7 @@ export function serverFinal(signature: Uint8Array): string {
   return `v=${Buffer.from(signature).toString('base64')}`;
 }
 
-/** The server's signature, or its error. */
+/** Returns the server's signature or its error. */
 export function readServerFinal(message: string): { readonly signature?: Buffer; readonly error?: string } | undefined {
   const match = SERVER_FINAL.exec(message);
   if (match === null) return undefined;
@@ -117,7 +120,7 @@ export function readServerFinal(message: string): { readonly signature?: Buffer;
   return error === undefined ? { signature: Buffer.from(signature, 'base64') } : { error };
 }
 
-/** What both ends sign. */
+/** The AuthMessage, which both sides sign. */
 export function authMessage(clientFirstBare: string, serverFirstText: string, clientFinalBare: string): string {
   return `${clientFirstBare},${serverFirstText},${clientFinalBare}`;
 }

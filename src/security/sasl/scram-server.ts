@@ -1,7 +1,7 @@
 /**
- * The server's half of SCRAM. A user that does not exist is asked for a proof like every other, and refused only then:
- * its salt is made up, always the same one, so that the answers do not tell which users there are. Other than in Kafka,
- * which refuses such a user at once.
+ * The server side of SCRAM. An unknown user is challenged like any other and rejected only at the proof. Its salt is
+ * fake but stable, so the responses do not reveal which users exist. Kafka, by contrast, rejects an unknown user at
+ * once.
  */
 import type { Random } from '../../runtime/runtime.ts';
 import { accepted, OTHER_IDENTITY, refused, type SaslIdentity, type SaslServer, type SaslStep } from './sasl-server.ts';
@@ -15,16 +15,16 @@ import {
   serverFirst,
 } from './scram-messages.ts';
 
-/** A credential, and whose it is. */
+/** A credential and its owner. */
 export interface ScramAccount extends SaslIdentity {
   readonly credential: ScramCredential;
 }
 
 export interface ScramAccounts {
   ofUser(mechanism: ScramMechanism, name: string): ScramAccount | undefined;
-  /** Delegation tokens log in with their id as name and their HMAC as password. */
+  /** A delegation token authenticates with its id as the user name and its HMAC as the password. */
   ofToken(mechanism: ScramMechanism, tokenId: string): ScramAccount | undefined;
-  /** The iterations that most users have, for those who do not exist. */
+  /** The iteration count that most users have, which is reported for unknown users. */
   usualIterations(mechanism: ScramMechanism): number;
 }
 
@@ -32,7 +32,7 @@ export interface ScramServerOptions {
   readonly mechanism: ScramMechanism;
   readonly accounts: ScramAccounts;
   readonly random: Random;
-  /** Unknown to those who have not logged in, and the same on all nodes: the id of the cluster is both. */
+  /** A value that unauthenticated clients do not know and that all nodes share. The cluster id is both. */
   readonly secret: string;
 }
 
@@ -76,7 +76,7 @@ export class ScramServer implements SaslServer {
   #finish(text: string, exchange: Exchange): SaslStep {
     const { mechanism } = this.#options;
     const final = readClientFinal(text);
-    // Not the same nonce: former versions of librdkafka put their own part in front once more.
+    // Compare only the end, because older versions of librdkafka repeat their own part of the nonce in front.
     if (final === undefined || !final.nonce.endsWith(exchange.nonce)) return refused();
     const signed = authMessage(exchange.clientFirst.bare, exchange.serverFirst, final.withoutProof);
     const { account } = exchange;
@@ -88,7 +88,7 @@ export class ScramServer implements SaslServer {
     return accepted(account, Buffer.from(serverFinal(hmac(mechanism, account.credential.serverKey, signed))));
   }
 
-  /** Made for every user, so that it takes no longer for one that does not exist. */
+  /** Computed for every user, so that timing does not reveal an unknown one. */
   #unknownAccount(username: string): Pick<ScramCredential, 'salt' | 'iterations'> {
     const { mechanism, accounts, secret } = this.#options;
     const digest = hmac(mechanism, Buffer.from(secret), username).subarray(0, SALT_BYTES);

@@ -1,6 +1,6 @@
 /**
- * SCRAM (RFC 5802) as Kafka has it: mechanisms, keys and proofs. A server keeps two keys that are derived from the
- * password, never the password, and salts none at a log-in; only clients spend the iterations.
+ * SCRAM (RFC 5802) as Kafka implements it: mechanisms, keys and proofs. A server stores two keys derived from the
+ * password, never the password itself. Only the client runs the iterations during authentication.
  */
 import { cryptoModule } from '../../runtime/builtin-modules.ts';
 import type { Random } from '../../runtime/runtime.ts';
@@ -9,7 +9,7 @@ export type ScramName = 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
 
 export interface ScramMechanism {
   readonly name: ScramName;
-  /** In requests and records. */
+  /** The mechanism's code in requests and records. */
   readonly type: number;
   readonly hash: string;
   readonly keyBytes: number;
@@ -27,7 +27,7 @@ export function scramMechanism(name: string): ScramMechanism | undefined {
   return SCRAM_MECHANISMS.find((mechanism) => mechanism.name === name);
 }
 
-/** What a server knows of a user's password. */
+/** What a server stores for a user's password. */
 export interface ScramCredential {
   readonly salt: Uint8Array;
   readonly storedKey: Uint8Array;
@@ -35,7 +35,7 @@ export interface ScramCredential {
   readonly iterations: number;
 }
 
-/** A number of 130 bits as text, like Kafka's salts and nonces. */
+/** A random 130-bit number in base 36, like Kafka's salts and nonces. */
 export function scramNonce(random: Random): string {
   const bytes = random.bytes(17);
   bytes[0] = (bytes[0] as number) & 3;
@@ -50,7 +50,7 @@ function hashed(mechanism: ScramMechanism, bytes: Uint8Array): Buffer {
   return cryptoModule().createHash(mechanism.hash).update(bytes).digest();
 }
 
-/** On the thread pool, since the iterations take milliseconds. */
+/** Runs on the thread pool, because the iterations take milliseconds. */
 export function saltPassword(
   mechanism: ScramMechanism,
   password: string,
@@ -64,7 +64,7 @@ export function saltPassword(
   });
 }
 
-/** The keys that a server keeps. */
+/** Derives the keys that a server stores. */
 export function scramKeys(
   mechanism: ScramMechanism,
   saltedPassword: Uint8Array,
@@ -79,13 +79,13 @@ function xor(a: Uint8Array, b: Uint8Array): Buffer {
   return Buffer.from(a.map((byte, index) => byte ^ (b[index] as number)));
 }
 
-/** What a client sends to show that it knows the password. `authMessage`: see scram-messages.ts. */
+/** The proof that the client knows the password. For `authMessage` see scram-messages.ts. */
 export function clientProof(mechanism: ScramMechanism, saltedPassword: Uint8Array, authMessage: string): Buffer {
   const clientKey = hmac(mechanism, saltedPassword, 'Client Key');
   return xor(clientKey, hmac(mechanism, hashed(mechanism, clientKey), authMessage));
 }
 
-/** Whether a proof was made with the password of this stored key. */
+/** Whether the proof was made with the password that belongs to the stored key. */
 export function isProofOf(
   mechanism: ScramMechanism,
   storedKey: Uint8Array,

@@ -1,4 +1,6 @@
-/** The signed text with which a client shows an identity provider who it is (RFC 7523), as Kafka's keys describe it. */
+/**
+ * The signed assertion with which a client authenticates to an identity provider (RFC 7523), built from Kafka's keys.
+ */
 import { ConfigError } from '../../config/config-error.ts';
 import { cryptoModule } from '../../runtime/builtin-modules.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
@@ -8,7 +10,7 @@ const CLAIMS = ['aud', 'iss', 'sub'] as const;
 
 type Values = (name: string) => string | null;
 
-/** One that was made elsewhere is taken from its file as it is. */
+/** An assertion in `sasl.oauthbearer.assertion.file` is used unchanged. */
 export function assertion(value: Values, { files, clock, random }: Runtime): string {
   const of = (name: string) => value(`${PREFIX}${name}`);
   const read = (path: string) => files.readFileSync(path).toString('utf8');

@@ -1,4 +1,4 @@
-/** OAUTHBEARER, the client's half: the mechanism, and where Java's keys say that its tokens come from. */
+/** The client side of OAUTHBEARER: the mechanism, and the choice of token source from Java's keys. */
 import { KtsError } from '../../base/kts-error.ts';
 import { causeText } from '../../base/logger.ts';
 import { ConfigError } from '../../config/config-error.ts';
@@ -9,14 +9,14 @@ import type { JaasModule } from './jaas.ts';
 
 export interface BearerToken {
   readonly value: string;
-  /** SASL extensions: names of letters, and their values. */
+  /** SASL extensions by name. Names consist of letters only. */
   readonly extensions?: Readonly<Record<string, string>>;
 }
 
-/** After a refusal the client has to say that it has understood, and only then the broker ends the log-in. */
+/** The client must acknowledge a token error before the broker fails the authentication. */
 const UNDERSTOOD = Buffer.of(1);
 
-/** `token` is asked for each log-in, so that none is used beyond its time. */
+/** `token` is called for each authentication, so that an expired token is never reused. */
 export function bearerLogin(token: () => Promise<BearerToken>): SaslLogin {
   return {
     mechanism: 'OAUTHBEARER',
@@ -48,7 +48,7 @@ export interface TokenLoginOptions {
   readonly systemProperties?: ReadonlyMap<string, string> | undefined;
 }
 
-/** Kafka's own class for the log-in with an identity provider, in the packages in which it was. */
+/** Kafka's callback handler for identity providers, in its current and its earlier package. */
 const PROVIDER = /^org\.apache\.kafka\.common\.security\.oauthbearer\.(?:secured\.)?OAuthBearerLoginCallbackHandler$/;
 const UNSECURED = /\.OAuthBearerUnsecuredLoginCallbackHandler$/;
 

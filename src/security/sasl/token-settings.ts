@@ -1,6 +1,6 @@
 /**
- * How a listener checks the tokens of OAUTHBEARER, from Kafka's keys. Signed tokens are asked for by Kafka's validating class
- * or by an address of keys; without either, tokens are unsigned, which is for development.
+ * Configures a listener's OAUTHBEARER token validation from Kafka's keys. Kafka's validator class or a JWKS URL selects
+ * signed tokens. Without either, tokens are unsigned, which is meant for development.
  */
 import { fileURLToPath } from 'node:url';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
@@ -16,9 +16,9 @@ export interface TokenSurroundings {
   readonly clock: Clock;
   readonly files: Pick<Files, 'readFileSync' | 'statSync'>;
   readonly download: (url: string, route: HttpRoute) => Promise<string>;
-  /** Those of KAFKA_OPTS, which allow addresses. */
+  /** The system properties in KAFKA_OPTS, which list the allowed URLs and may name a proxy or trust store. */
   readonly systemProperties: ReadonlyMap<string, string>;
-  /** For what is allowed and dangerous. */
+  /** Reports a configuration that is valid but unsafe. */
   readonly warn: (line: string) => void;
 }
 
@@ -29,7 +29,7 @@ const SIGNED = /^org\.apache\.kafka\.common\.security\.oauthbearer\.(?:secured\.
 const UNSIGNED =
   /^org\.apache\.kafka\.common\.security\.oauthbearer\.internals\.unsecured\.OAuthBearerUnsecuredValidatorCallbackHandler$/;
 
-/** Kafka's own classes that check tokens are built in. */
+/** Whether the class is one of Kafka's token validators, which are built in. */
 export function isTokenValidator(className: string): boolean {
   return SIGNED.test(className) || UNSIGNED.test(className);
 }
@@ -38,7 +38,7 @@ function refuse(message: string, hint: string): never {
   throw new KtsError(message, { hint, exitCode: EXIT.usage });
 }
 
-/** `options` are those of the listener's JAAS text. */
+/** `options` are those of the listener's JAAS login module. */
 export function tokenValidator(
   values: ListenerValues,
   options: ReadonlyMap<string, string>,

@@ -1,6 +1,6 @@
 /**
- * What makes a token valid: Kafka's rules for signed ones, and for the unsigned ones of development, which every client can
- * make for every name. A validator answers with the user, or with Kafka's status for the client.
+ * Kafka's validation rules for signed tokens, and for the unsigned development tokens that any client can create for
+ * any name. A validator returns the user, or Kafka's error status for the client.
  */
 import type { Clock } from '../../runtime/runtime.ts';
 import type { KeySource } from './jwks.ts';
@@ -27,9 +27,9 @@ export interface TokenRules {
 export interface SignedTokenRules extends TokenRules {
   readonly keys: KeySource;
   readonly scopeClaim: string;
-  /** Empty: any audience. */
+  /** If empty, any audience is accepted. */
   readonly audiences: readonly string[];
-  /** Null: any issuer. */
+  /** If null, any issuer is accepted. */
   readonly issuer: string | null;
 }
 
@@ -44,12 +44,12 @@ function nameOf(claims: Claims, claim: string): string {
   return typeof value === 'string' ? value.trim() : '';
 }
 
-/** A claim that is absent counts as `absent`. */
+/** Returns `absent` if the token has no such claim. */
 function isPast(claims: Claims, claim: string, { clock, skewMs }: TokenRules, absent: boolean): boolean {
   return claims[claim] === undefined ? absent : timeOf(claims[claim]) <= clock.nowMs() + skewMs;
 }
 
-/** As Kafka checks it, which asks for no scope: whatever is named in it has a name, and is there once. */
+/** Kafka's check: no scope is required, but the entries must be non-empty and unique. */
 function isScope(value: unknown): boolean {
   const scopes = typeof value === 'string' || Array.isArray(value) ? [value].flat() : [];
   const names = scopes.map((one) => (typeof one === 'string' ? one.trim() : ''));

@@ -1,6 +1,6 @@
 /**
- * Tokens without a signature, for development: Kafka's clients make them of the options of the login module, such as
- * `unsecuredLoginStringClaim_sub="alice"`. Brokers take them only where they are set up for such tokens.
+ * Unsigned tokens for development. Kafka's clients build them from login module options such as
+ * `unsecuredLoginStringClaim_sub="alice"`. Brokers accept them only if configured to.
  */
 import { ConfigError } from '../../config/config-error.ts';
 import type { Clock } from '../../runtime/runtime.ts';
@@ -34,7 +34,7 @@ function checked(claim: string): string {
   throw new ConfigError(`Cannot explicitly set the '${claim}' claim`);
 }
 
-/** A list begins with the character that parts its entries. */
+/** The first character of a list is its delimiter. */
 function claimValue(kind: string, text: string): unknown {
   if (kind === 'String') return text;
   if (kind === 'Number') return Number(text);

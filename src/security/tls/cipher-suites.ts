@@ -1,6 +1,9 @@
-/** Java's names of cipher suites, which `ssl.cipher.suites` has, in OpenSSL's. */
+/** Translates the Java cipher suite names in `ssl.cipher.suites` to OpenSSL's. */
 
-/** `TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256` is `ECDHE-RSA-AES128-GCM-SHA256`. Those of TLS 1.3 have the same name in both. */
+/**
+ * `TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256` becomes `ECDHE-RSA-AES128-GCM-SHA256`. TLS 1.3 suites have the same name in
+ * both.
+ */
 export function opensslCipher(name: string): string {
   const found = /^(?:TLS|SSL)_(\w+?)_WITH_(\w+)$/.exec(name);
   if (found === null) return name;

@@ -1,9 +1,9 @@
 /**
- * Reads ASN.1 in DER, and in BER as some programs write it (lengths that are not known at the start, strings in pieces).
- * A value that its bytes do not hold throws a RangeError.
+ * Parses ASN.1 in DER, and the BER that some programs write (indefinite lengths and constructed strings). Truncated
+ * input throws a RangeError.
  */
 export interface DerValue {
-  /** The tag's byte, with its class and the bit for constructed values. */
+  /** The tag byte, including its class and the constructed bit. */
   readonly tag: number;
   readonly content: Buffer;
 }
@@ -25,7 +25,7 @@ interface Read {
   readonly end: number;
 }
 
-/** The value that begins at `at`, and where the next one does. */
+/** Reads the value that starts at `at`, and returns where the next one starts. */
 function readAt(bytes: Buffer, at: number, depth: number): Read {
   if (depth > MAX_DEPTH) throw new RangeError('ASN.1 is nested too deeply');
   const tag = bytes.readUInt8(at);
@@ -40,7 +40,7 @@ function readAt(bytes: Buffer, at: number, depth: number): Read {
   return { value: { tag, content: bytes.subarray(start, end) }, end };
 }
 
-/** A value of unknown length ends with two zero bytes in the place of its next part. */
+/** A value of indefinite length ends with two zero bytes. */
 function readUntilEnd(bytes: Buffer, { tag, start }: { tag: number; start: number }, depth: number): Read {
   let at = start;
   while (bytes.readUInt16BE(at) !== 0) at = readAt(bytes, at, depth + 1).end;
@@ -61,25 +61,25 @@ export function derChildren({ content }: DerValue): DerValue[] {
   return found;
 }
 
-/** The child at `index`, which has to be there. */
+/** Returns the child at `index`, and throws if it is missing. */
 export function derChild(value: DerValue, index: number): DerValue {
   const child = derChildren(value)[index];
   if (child === undefined) throw new RangeError('a part of an ASN.1 value is missing');
   return child;
 }
 
-/** The bytes of an octet string, which BER may have in pieces. */
+/** The bytes of an octet string, which BER may split into chunks. */
 export function derOctets(value: DerValue): Buffer {
   if ((value.tag & CONSTRUCTED) === 0) return value.content;
   return Buffer.concat(derChildren(value).map(derOctets));
 }
 
-/** A small number: versions, iterations. */
+/** Reads a small integer, such as a version or an iteration count. */
 export function derNumber({ content }: DerValue): number {
   return content.readUIntBE(0, content.length);
 }
 
-/** `1.2.840.113549.1.12.10.1.1` */
+/** Returns dotted notation, such as `1.2.840.113549.1.12.10.1.1`. */
 export function derObjectIdentifier({ content }: DerValue): string {
   const arcs: number[] = [];
   let arc = 0;
@@ -93,7 +93,7 @@ export function derObjectIdentifier({ content }: DerValue): string {
   return arcs.join('.');
 }
 
-/** The value as bytes again. */
+/** Encodes the value in DER. */
 export function toDer({ tag, content }: DerValue): Buffer {
   const { length } = content;
   if (length < 0x80) return Buffer.concat([Buffer.from([tag, length]), content]);

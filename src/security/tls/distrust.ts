@@ -1,6 +1,6 @@
 /**
- * Whether a certificate is refused by those who trust certain authorities, found without a connection. Brokers have the
- * same trust as a rule: one that does not even trust itself is refused by all others.
+ * Predicts, without a connection, whether a trust store would reject a certificate. Brokers usually share one trust
+ * store, so a broker that does not trust its own certificate is rejected by all the others.
  */
 import type { X509Certificate } from 'node:crypto';
 import { cryptoModule } from '../../runtime/builtin-modules.ts';
@@ -8,11 +8,11 @@ import { pemCertificates } from './key-store.ts';
 import { isVersion1, subjectName } from './x509.ts';
 
 export interface Trust {
-  /** In PEM. */
+  /** The trusted certificates in PEM. */
   readonly authorities: readonly string[];
-  /** When the certificates have to be valid; at any time where it is left out. */
+  /** The time at which the certificates must be valid. If absent, validity periods are not checked. */
   readonly nowMs?: number;
-  /** Whether the certificate is shown by the end that connects as well. */
+  /** Whether the certificate is also presented as a client certificate. */
   readonly isAlsoOfClient?: boolean;
 }
 
@@ -20,7 +20,7 @@ const FOR_SERVERS = '1.3.6.1.5.5.7.3.1';
 const FOR_CLIENTS = '1.3.6.1.5.5.7.3.2';
 const FOR_ANYTHING = '2.5.29.37.0';
 
-/** A certificate without an extended key usage is good for all. */
+/** A certificate without an extended key usage is valid for all purposes. */
 export function purposeProblem({ keyUsage, raw }: X509Certificate, isAlsoOfClient: boolean): string | undefined {
   const lacks = (purpose: string) => keyUsage?.some((one) => one === purpose || one === FOR_ANYTHING) === false;
   if (lacks(FOR_SERVERS)) return `the extended key usage of ${subjectName(raw)} lacks serverAuth`;
@@ -30,14 +30,14 @@ export function purposeProblem({ keyUsage, raw }: X509Certificate, isAlsoOfClien
 
 const dayText = (date: Date): string => date.toISOString().slice(0, 10);
 
-/** Such as `CN=node has expired on 2026-12-01`; undefined while the certificate is valid. */
+/** Returns a reason such as `CN=node expired on 2026-12-01`, or undefined if the certificate is valid at that time. */
 export function timeProblem({ validFromDate, validToDate, raw }: X509Certificate, nowMs: number): string | undefined {
   if (validToDate.getTime() < nowMs) return `${subjectName(raw)} has expired on ${dayText(validToDate)}`;
   if (validFromDate.getTime() > nowMs) return `${subjectName(raw)} is not valid before ${dayText(validFromDate)}`;
   return undefined;
 }
 
-/** Without those that OpenSSL cannot read: in a trust store it passes over them, too. */
+/** Skips certificates that OpenSSL cannot parse, as OpenSSL does in a trust store. */
 function readable(pem: string): X509Certificate[] {
   const { X509Certificate: Certificate } = cryptoModule();
   return pemCertificates(pem).flatMap((der) => {
@@ -49,13 +49,16 @@ function readable(pem: string): X509Certificate[] {
   });
 }
 
-/** Returns the reason, such as `CN=node has expired on 2026-12-01`; `chain` is in PEM, the own certificate first. */
+/**
+ * Returns the reason for rejection, such as `CN=node expired on 2026-12-01`, or undefined. `chain` is in PEM, leaf
+ * first.
+ */
 export function distrust(chain: string, { authorities, nowMs, isAlsoOfClient = false }: Trust): string | undefined {
   const trusted = authorities.flatMap(readable);
   const [own, ...rest] = readable(chain) as [X509Certificate, ...X509Certificate[]];
   const isTrusted = (one: X509Certificate) =>
     trusted.some(({ fingerprint256 }) => fingerprint256 === one.fingerprint256);
-  // As in Java, who is trusted by name is not asked for anything else.
+  // As in Java, a certificate that is itself in the trust store needs no further checks.
   if (isTrusted(own)) return undefined;
   const unfit = purposeProblem(own, isAlsoOfClient);
   if (unfit !== undefined) return unfit;
@@ -64,7 +67,8 @@ export function distrust(chain: string, { authorities, nowMs, isAlsoOfClient = f
     if (isTrusted(current)) return undefined;
     const problem = nowMs === undefined ? undefined : timeProblem(current, nowMs);
     if (problem !== undefined) return problem;
-    // An authority of version 1 may be renewed with another serial number than its certificates name: Java passes over that.
+    // A version 1 CA certificate may have been renewed with a serial number other than the one its certificates name.
+    // Java ignores that.
     const isSignedBy = (one: X509Certificate) =>
       (current.checkIssued(one) || isVersion1(one.raw)) && current.verify(one.publicKey);
     if (trusted.some(isSignedBy)) return undefined;

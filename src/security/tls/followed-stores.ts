@@ -1,13 +1,13 @@
-/** Follows the stores of a node: tells when they were replaced, without reading them, and which were refused. */
+/** Detects from file metadata that a node's stores were replaced, and remembers which versions were rejected. */
 import type { Clock, Files } from '../../runtime/runtime.ts';
 import type { SslValue } from './tls-settings.ts';
 
 const STORES = ['ssl.keystore.location', 'ssl.truststore.location'] as const;
-/** How often the stores are looked at, at most. */
+/** The minimum interval between checks of the store files. */
 const LOOK_EVERY_MS = 1000;
 /**
- * Stores that were refused are read again when they change. Without that they are only now and then, for a right that was missing:
- * opening one can take a third of a second, for which all clients wait.
+ * Rejected stores are reloaded as soon as they change. Unchanged ones are retried only at this interval, in case a file
+ * permission was fixed, because loading a store can block all clients for a third of a second.
  */
 const REFUSED_AGAIN_MS = 60_000;
 
@@ -18,22 +18,25 @@ interface FollowedStoresOptions {
 
 export class FollowedStores {
   readonly #options: FollowedStoresOptions;
-  /** When the files were written that are in use; null while none are. */
+  /** The modification stamp of the files in use, or null if none are. */
   #taken: string | null;
   #refused = '';
-  /** What was told since. */
+  /** The last failure that was reported, to avoid repeating it. */
   #told = '';
   #refusedMs = Number.NEGATIVE_INFINITY;
   #lookedMs: number;
 
-  /** Made before the stores are read, which may be replaced meanwhile. Null: none is taken yet. */
+  /**
+   * Must be created before the stores are read, because they may be replaced in between. A null `value` means that no
+   * store is in use yet.
+   */
   constructor(value: SslValue | null, options: FollowedStoresOptions) {
     this.#options = options;
     this.#taken = value === null ? null : this.#stampOf(value);
     this.#lookedMs = options.clock.monotonicMs();
   }
 
-  /** Whether there are others to be read. */
+  /** Whether the stores should be reloaded. */
   haveChanged(value: SslValue): boolean {
     const nowMs = this.#options.clock.monotonicMs();
     if (nowMs - this.#lookedMs < LOOK_EVERY_MS) return false;
@@ -44,8 +47,8 @@ export class FollowedStores {
   }
 
   /**
-   * Takes over what `read` reads. When it throws, the former stores stay in use, and `kept` is called once for these new ones; again
-   * where they are refused for another reason, as with other configs.
+   * Loads the new stores with `read`. If it throws, the previous stores stay in use and `kept` is called, once for each
+   * version of the files and reason for failure.
    */
   take(value: SslValue, read: () => void, kept: (failure: unknown) => void): void {
     const stamp = this.#stampOf(value);
@@ -68,7 +71,10 @@ export class FollowedStores {
   }
 }
 
-/** A file that cannot be looked at has a stamp as well: who follows it goes on with what it had, and its connections too. */
+/**
+ * An inaccessible file also gets a stamp instead of an error, so that the current settings and connections are
+ * unaffected.
+ */
 function fileStamp(path: string | null, files: Pick<Files, 'statSync'>): string {
   if (path === null) return '';
   try {

@@ -1,6 +1,6 @@
 /**
- * The TLS settings of a node's links to others, which follow their files: a store that has been replaced is read again with
- * the next connection. What cannot be read is left, since it may be written just then.
+ * TLS settings for outgoing connections that track their files: a replaced store is reloaded at the next connection. An
+ * unreadable store is ignored, because it may be in the middle of being written.
  */
 import type { ClientTls, Clock, Files } from '../../runtime/runtime.ts';
 import { FollowedStores } from './followed-stores.ts';
@@ -9,11 +9,11 @@ import { clientTls, type SslValue } from './tls-settings.ts';
 interface FollowedTlsOptions {
   readonly files: Pick<Files, 'readFileSync' | 'statSync'>;
   readonly clock: Pick<Clock, 'monotonicMs'>;
-  /** Called once for new files that cannot be read, while the former settings go on being used. */
+  /** Called once when new files cannot be read and the previous settings stay in use. */
   readonly kept?: ((failure: unknown) => void) | undefined;
 }
 
-/** Throws a ConfigError where the settings are wrong from the beginning. */
+/** Throws a ConfigError if the initial settings are invalid. */
 export function followedTls(value: SslValue, { files, clock, kept }: FollowedTlsOptions): () => ClientTls {
   const stores = new FollowedStores(value, { files, clock });
   let settings = clientTls(value, files);

@@ -1,4 +1,4 @@
-/** Java's own key store format, which keytool wrote until Java 8. */
+/** JKS, Java's own key store format and keytool's default until Java 8. */
 import { cryptoModule } from '../../runtime/builtin-modules.ts';
 import { derChild, derOctets, readDer } from './der.ts';
 import type { StoreEntry, StoreFile } from './key-store.ts';
@@ -6,7 +6,7 @@ import { WrongPasswordError } from './wrong-password-error.ts';
 
 export const JKS_MAGIC = 0xfeedfeed;
 const DIGEST_BYTES = 20;
-/** What Java mixes into the digest of the whole store. */
+/** The constant that Java mixes into the store's digest. */
 const WHITENER = 'Mighty Aphrodite';
 const PRIVATE_KEY = 1;
 const TRUSTED_CERTIFICATE = 2;
@@ -38,7 +38,7 @@ class JksReader {
   }
 }
 
-/** Throws a WrongPasswordError, or a RangeError when the file is damaged. */
+/** Throws a WrongPasswordError, or a RangeError if the file is corrupt. */
 export function readJks({ bytes, password, keyPassword, withKeys }: StoreFile): StoreEntry[] {
   if (password !== null) checkDigest(bytes, password);
   const reader = new JksReader(bytes);
@@ -50,7 +50,7 @@ export function readJks({ bytes, password, keyPassword, withKeys }: StoreFile): 
   return Array.from({ length: reader.number() }, (): StoreEntry => {
     const kind = reader.number();
     const alias = reader.text();
-    // The time of its creation.
+    // Skip the creation time.
     reader.take(8);
     if (kind === TRUSTED_CERTIFICATE) return { alias, key: null, certificates: [certificate()] };
     if (kind !== PRIVATE_KEY) throw new RangeError(`unknown entry ${kind} in the key store`);
@@ -74,7 +74,10 @@ function checkDigest(bytes: Buffer, password: string): void {
   if (!digest.equals(bytes.subarray(end))) throw new WrongPasswordError();
 }
 
-/** Java hides a key under a stream of digests: salt, the hidden key, and a digest of the key to check it by. */
+/**
+ * Java XORs a key with a stream of digests. The entry holds the salt, the encrypted key, and a digest of the key as a
+ * checksum.
+ */
 function recoverKey(info: Buffer, password: string | null): Uint8Array {
   if (password === null) throw new WrongPasswordError();
   const hidden = derOctets(derChild(readDer(info), 1));

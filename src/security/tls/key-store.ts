@@ -1,6 +1,6 @@
 /**
- * What Java calls a key store: private keys with their certificates, and trusted certificates. The formats (PKCS12, JKS,
- * PEM) differ only in how they are read.
+ * Java's key store model: private keys with their certificate chains, and trusted certificates. The formats (PKCS12,
+ * JKS, PEM) differ only in how they are parsed.
  */
 import { ConfigError } from '../../config/config-error.ts';
 import { cryptoModule } from '../../runtime/builtin-modules.ts';
@@ -13,9 +13,9 @@ import { WrongPasswordError } from './wrong-password-error.ts';
 
 export interface StoreEntry {
   readonly alias: string;
-  /** In PKCS8; null for a trusted certificate, and where keys stay closed. */
+  /** In PKCS8. Null for a trusted certificate, and if keys were not decrypted. */
   readonly key: Uint8Array | null;
-  /** In DER: the own one, then those that lead to its authority. */
+  /** In DER: the leaf certificate, followed by its issuers. */
   readonly certificates: readonly Uint8Array[];
 }
 
@@ -24,25 +24,25 @@ export interface StoreFile {
   /** `JKS` or `PKCS12`. Java reads either under both names, and so does kts. */
   readonly type: string;
   readonly bytes: Buffer;
-  /** Null: a trust store is read without a check of its integrity. */
+  /** If null, a trust store is read without an integrity check. */
   readonly password: string | null;
-  /** Null: that of the store. */
+  /** If null, the store password is used. */
   readonly keyPassword: string | null;
-  /** False: the keys stay closed, and need no password. */
+  /** If false, keys are not decrypted and need no password. */
   readonly withKeys: boolean;
 }
 
 const SEQUENCE = 0x30;
-/** Of a JCEKS store, which is laid out as JKS and encrypts its keys otherwise. */
+/** JCEKS has the layout of JKS but encrypts its keys differently. */
 const JCEKS_MAGIC = 0xcececece;
 
-/** Whether the bytes begin as those of a key store do, also of a kind that is not read here. */
+/** Whether the bytes start like a key store, including an unsupported format. */
 export function isKeyStore(bytes: Buffer): boolean {
   if (bytes[0] === SEQUENCE) return true;
   return bytes.length >= 4 && [JKS_MAGIC, JCEKS_MAGIC].includes(bytes.readUInt32BE(0));
 }
 
-/** The entries of a key store of Java's. Throws a ConfigError that names the file and what is wrong with it. */
+/** Reads a JKS or PKCS12 store. Throws a ConfigError that names the file and the problem. */
 export function readKeyStore(file: StoreFile): StoreEntry[] {
   const failed = `Failed to load SSL keystore ${file.path} of type ${file.type}`;
   try {
@@ -73,7 +73,7 @@ function wrongPassword(failed: string, { what }: WrongPasswordError, { keyPasswo
   return new ConfigError(`${failed}: ssl.key.password does not open the private key`);
 }
 
-/** A key store in PEM: one key, and the certificates that belong to it. */
+/** Reads a PEM key store: one private key and its certificate chain. */
 export function pemKeyEntry(key: string, chain: string, keyPassword: string | null): StoreEntry {
   const keys = pemEntries(key, 'PRIVATE KEY');
   const [first] = keys;
@@ -98,7 +98,9 @@ function privateKey(entry: PemEntry, passphrase: string | null): Uint8Array {
   }
 }
 
-/** OpenSSL encrypted so by default until 1.1, and Java 17 reads nothing newer in PEM. Node's OpenSSL has it no more. */
+/**
+ * PBES1 was OpenSSL's default before 1.1, and Java 17 reads nothing newer in PEM. Node's OpenSSL no longer supports it.
+ */
 function hasPbes1({ label, der }: PemEntry): boolean {
   return label === 'ENCRYPTED PRIVATE KEY' && isPbes1(derChild(readDer(der), 0));
 }

@@ -1,4 +1,4 @@
-/** The `ssl.*` keys that count for one listener, and how far dynamic configs may change them. */
+/** The `ssl.*` keys that apply to one listener, and the limits on changing them dynamically. */
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { parseValue } from '../../config/config-key.ts';
 import { brokerKey, STORE_KEYS } from '../../config/config-layers.ts';
@@ -10,7 +10,7 @@ export const ENGINE = 'ssl.engine.factory.class';
 const CLIENT_AUTH = 'ssl.client.auth';
 const BY_STRICTNESS: readonly (string | null)[] = ['none', 'requested', 'required'];
 
-/** All that the settings of a listener are made of. */
+/** Every key that affects a listener's TLS settings. */
 export const SSL_KEYS: readonly string[] = [
   ...STORE_KEYS,
   ENGINE,
@@ -21,23 +21,24 @@ export const SSL_KEYS: readonly string[] = [
 ];
 
 /**
- * The keys of one listener. Asking for one throws a ConfigError where its text is no value of the key. With SASL clients log in
- * otherwise: `ssl.client.auth` counts only with the listener's prefix then, as in Kafka.
+ * The keys of one listener. Reading a key throws a ConfigError if its value is invalid. As in Kafka, a SASL listener
+ * honours `ssl.client.auth` only with the listener's prefix, because its clients authenticate with SASL.
  */
 export function listenerValue(config: BrokerConfig, listener: string, hasSasl = false): SslValue {
   const values = new ListenerValues(config.values.given, listener);
   return (name) => {
     const [own, row] = [values.ofListener(name), brokerKey(name)];
     if (own === undefined && hasSasl && name === CLIENT_AUTH) return 'none';
-    // Nobody has checked the keys with a prefix yet.
+    // Prefixed keys have not been validated yet.
     if (own !== undefined && row !== undefined) parseValue(row, own);
     return values.text(name);
   };
 }
 
 /**
- * The keys with dynamic configs. A running Kafka takes nothing but stores from them, so that its metadata may hold values that never
- * had an effect. These must not let in whom the node's file keeps out, nor cut off the quorum, without which nobody could undo them.
+ * Merges dynamic configs into the file's keys. A running Kafka applies only the stores from dynamic configs, so its
+ * metadata may hold other values that never took effect. Those must not admit clients that the file rejects, or cut off
+ * the quorum, which is needed to undo them.
  */
 export function alteredValue(ofFile: SslValue, altered: SslValue, isOfControllers: boolean): SslValue {
   return (name) => {

@@ -1,7 +1,7 @@
 /**
- * The TLS settings of one listener while the node runs. They follow the dynamic configs and the files themselves: a store
- * that has been replaced is read again with the next connection. What cannot be read, or is for another name, is refused,
- * and the listener keeps what it had.
+ * One listener's TLS settings on a running node. They track both dynamic configs and the files: a replaced store is
+ * reloaded at the next connection. A store that is unreadable or names a different subject is rejected, and the
+ * listener keeps its current settings.
  */
 import { causeText, type Logger } from '../../base/logger.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
@@ -36,17 +36,23 @@ export class ListenerTls {
   #value: SslValue;
   #settings: ServerTls;
   #stores: FollowedStores;
-  /** Dynamic configs that were refused: their files may come later, or become valid. */
+  /** Rejected dynamic configs. Their files may still appear or become valid. */
   #refused: { readonly value: SslValue; readonly stores: FollowedStores } | undefined;
   readonly #isOfControllers: boolean;
-  /** Who comes here with the trust of this node, and is shown its certificate by links. Undefined where only clients are known to. */
+  /**
+   * The kind of nodes that connect here with the same trust store, and to which outgoing connections present this
+   * certificate. Undefined if only clients are known to connect.
+   */
   readonly #peers: Peers | undefined;
-  /** The dynamic configs that were left for those of the file, as they were told last. */
+  /** The dynamic configs that were overridden by the file, as last logged. */
   #left = '';
-  /** Why other brokers would refuse the certificate of the start, until it is known whether dynamic configs replace it. */
+  /**
+   * Why other brokers would reject the start-up certificate. The error is held until it is known whether dynamic
+   * configs replace the certificate.
+   */
   #doubt: ConfigError | undefined;
 
-  /** Throws a ConfigError where the listener cannot be protected as its keys say. */
+  /** Throws a ConfigError if the listener cannot be secured as configured. */
   constructor(config: BrokerConfig, options: ListenerTlsOptions) {
     this.#options = options;
     this.#ofFile = this.#givenIn(config);
@@ -55,7 +61,7 @@ export class ListenerTls {
     this.#isOfControllers = config.controllerListenerNames.includes(options.listener);
     this.#settings = this.#readAtStart();
     this.#peers = peersOf(options.listener, config, this.#settings);
-    // Kafka starts a controller whatever its certificate is.
+    // Kafka starts a controller regardless of its certificate.
     if (this.#peers === 'brokers')
       this.#doubt = this.#distrusted(this.#settings, this.#settings, options.clock.nowMs());
     if (this.#doubt !== undefined) return;
@@ -64,7 +70,7 @@ export class ListenerTls {
     if (unfit !== undefined) options.logger.warn(unfit);
   }
 
-  /** For the next connection. */
+  /** The settings for the next connection. */
   get settings(): ServerTls {
     const refused = this.#refused;
     if (refused?.stores.haveChanged(refused.value)) this.#takeAltered(refused.value, 'its files have changed');
@@ -72,13 +78,14 @@ export class ListenerTls {
     return this.#settings;
   }
 
-  /** Throws a ConfigError when the listener could not go on with these configs. */
+  /** Throws a ConfigError if the listener could not run with these configs. */
   check(config: BrokerConfig): void {
     const value = this.#valueIn(config);
     if (this.#isSame(value)) return;
     try {
       const [before, next] = [this.settings, this.#read(value)];
-      // Other brokers have the former trust for a while, and the former certificates. What has expired is what is renewed.
+      // Other brokers keep the previous trust store and certificates for a while. The previous certificate's expiry is
+      // not checked, because that is a reason to renew it.
       this.#checkTrust(next, before, this.#options.clock.nowMs());
       this.#checkTrust(before, next);
       this.#checkSuccessor(next, value);
@@ -89,8 +96,9 @@ export class ListenerTls {
   }
 
   /**
-   * Configs that were accepted elsewhere may be wrong here: they are told, and not taken. The first call, with the dynamic configs
-   * that a node finds at its start, throws a ConfigError where other brokers would refuse the certificate all the same.
+   * Applies dynamic configs. Configs that another node accepted may be invalid here; they are logged and ignored. The
+   * first call, with the dynamic configs found at start-up, throws a ConfigError if other brokers would still reject
+   * the certificate.
    */
   update(config: BrokerConfig): void {
     const value = this.#valueIn(config);
@@ -101,7 +109,7 @@ export class ListenerTls {
     if (doubt !== undefined) throw doubt;
   }
 
-  /** A node has several listeners, and most mistakes tell no name. */
+  /** Adds the listener's name to errors, because a node has several listeners and most errors name none. */
   #readAtStart(): ServerTls {
     try {
       return this.#read(this.#value);
@@ -166,7 +174,7 @@ export class ListenerTls {
     const read = (): void => {
       const settings = this.#read(value);
       this.#checkTrust(settings, settings, this.#options.clock.nowMs());
-      // Nobody has taken the former one for this node while other brokers would refuse it.
+      // If other brokers reject the previous certificate, none relies on its identity.
       if (this.#doubt === undefined) this.#checkSuccessor(settings, value);
       this.#settings = settings;
       this.#value = value;
@@ -184,7 +192,7 @@ export class ListenerTls {
     if (refusal !== undefined) throw refusal;
   }
 
-  /** Kafka tries a connection of the listener with itself, and refuses what could not work between brokers. */
+  /** Kafka tests a handshake of the listener with itself, and rejects settings that could not work between brokers. */
   #distrusted(shown: ServerTls, trusting: ServerTls, nowMs?: number): ConfigError | undefined {
     const reason = this.#peers === undefined ? undefined : whyDistrusted(shown, trusting, nowMs);
     if (reason === undefined) return undefined;
@@ -197,8 +205,8 @@ export class ListenerTls {
   }
 
   /**
-   * Java passes over the usage of a certificate that is trusted by itself, and OpenSSL does not. A node starts with such a one, which
-   * does no harm while it has no peer of kts, but does not change to one.
+   * Java ignores the key usage of a certificate that is itself in the trust store, but OpenSSL does not. A node starts
+   * with such a certificate, which is harmless until it has a kts peer, but does not switch to one.
    */
   #unfit({ cert = [], clientAuth }: ServerTls): string | undefined {
     if (this.#peers === undefined) return undefined;
@@ -210,7 +218,10 @@ export class ListenerTls {
     return `Other ${this.#peers} of kts would refuse the certificate of listener ${this.#options.listener}: ${problems[0]}`;
   }
 
-  /** As in Kafka, a listener of clients takes such a certificate, and so does one of brokers that trust it by itself. */
+  /**
+   * As in Kafka, a certificate outside its validity period is accepted on a client listener, and on a broker listener
+   * if it is itself in the trust store.
+   */
   #warnOfTime({ cert = [] }: ServerTls, value: SslValue): void {
     const { listener, clock, logger } = this.#options;
     const { X509Certificate } = cryptoModule();
@@ -222,7 +233,7 @@ export class ListenerTls {
     }
   }
 
-  /** Clients know a node by its name: as in Kafka, new certificates keep it unless that is allowed to change. */
+  /** Clients identify a node by its names. As in Kafka, a new certificate must keep them unless changes are allowed. */
   #checkSuccessor(next: ServerTls, value: SslValue): void {
     const unfit = this.#unfit(next);
     if (unfit !== undefined && this.#unfit(this.#settings) === undefined) throw new ConfigError(unfit);
@@ -248,7 +259,7 @@ export class ListenerTls {
 
 function peersOf(listener: string, config: BrokerConfig, settings: ServerTls): Peers | undefined {
   if (config.isBroker && config.interBrokerListenerName === listener) return 'brokers';
-  // A controller need not trust itself. Where it does, a change must not end that.
+  // A controller need not trust its own certificate. If it does, a change must preserve that.
   const isOfQuorum = config.controllerListenerNames[0] === listener;
   return isOfQuorum && whyDistrusted(settings, settings) === undefined ? 'nodes' : undefined;
 }
@@ -258,7 +269,7 @@ function whyDistrusted({ cert = [] }: ServerTls, { ca, clientAuth }: ServerTls, 
   const authorities = [ca].flat() as string[];
   const trust = { authorities, isAlsoOfClient: clientAuth !== 'none', ...(nowMs === undefined ? {} : { nowMs }) };
   const reasons = ([cert].flat() as string[]).map((chain) => distrust(chain, trust));
-  // Of keys of several kinds only one is used between nodes.
+  // If there are keys of several types, nodes use only one of them.
   return reasons.includes(undefined) ? undefined : reasons[0];
 }
 

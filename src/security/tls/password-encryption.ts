@@ -1,10 +1,10 @@
-/** Encryption with a password, in the schemes of PKCS5 and PKCS12 that programs use in key stores. */
+/** The password-based encryption schemes of PKCS5 and PKCS12 that key stores use. */
 import { cryptoModule } from '../../runtime/builtin-modules.ts';
 import { DER, type DerValue, derChild, derChildren, derNumber, derObjectIdentifier, derOctets } from './der.ts';
 import { decryptRc2 } from './rc2.ts';
 import { sha1Chain } from './sha1-chain.ts';
 
-/** More iterations than any program uses; a damaged file must not hold up a start for minutes. */
+/** More iterations than any program uses. A corrupt file must not delay start-up for minutes. */
 const MAX_ITERATIONS = 10_000_000;
 
 const DIGESTS: Readonly<Record<string, string>> = {
@@ -28,7 +28,7 @@ const PBES2_CIPHERS: Readonly<Record<string, { readonly name: string; readonly k
   '1.2.840.113549.3.7': { name: 'des-ede3-cbc', keySize: 24 },
 };
 
-/** With SHA-1 and PKCS12's own way to a key. */
+/** Ciphers whose key comes from PKCS12's own derivation function with SHA-1. */
 const PKCS12_CIPHERS: Readonly<Record<string, { readonly name: string; readonly keySize: number }>> = {
   '1.2.840.113549.1.12.1.3': { name: 'des-ede3-cbc', keySize: 24 },
   '1.2.840.113549.1.12.1.4': { name: 'des-ede-cbc', keySize: 16 },
@@ -36,7 +36,7 @@ const PKCS12_CIPHERS: Readonly<Record<string, { readonly name: string; readonly 
   '1.2.840.113549.1.12.1.6': { name: 'rc2', keySize: 5 },
 };
 
-/** PBES1 (RFC 8018): DES, with a key that is the digest of the digest, and so on, of the password and the salt. */
+/** PBES1 (RFC 8018): DES with a key derived by repeatedly hashing the password and salt. */
 const PBES1_DIGESTS: Readonly<Record<string, string>> = {
   '1.2.840.113549.1.5.3': 'md5',
   '1.2.840.113549.1.5.10': 'sha1',
@@ -58,7 +58,7 @@ export function iterationCount(value: DerValue): number {
   return count;
 }
 
-/** Decrypts what `algorithm` (an AlgorithmIdentifier) says. Throws when the password is wrong. */
+/** Decrypts with `algorithm`, an AlgorithmIdentifier. Throws if the password is wrong. */
 export function decryptWithPassword(algorithm: DerValue, encrypted: Uint8Array, password: string): Buffer {
   const identifier = derObjectIdentifier(derChild(algorithm, 0));
   const parameters = derChild(algorithm, 1);
@@ -83,7 +83,7 @@ function decryptPbes1(
   const first = cryptoModule().createHash(digest).update(password).update(salt).digest();
   const derived = chain(digest, first, iterations - 1);
   const key = derived.subarray(0, 8);
-  // Triple DES with one key three times is DES, which Node's OpenSSL has no more.
+  // Node's OpenSSL no longer has DES. Triple DES with the same key three times is equivalent.
   return decipher('des-ede3-cbc', { key: Buffer.concat([key, key, key]), iv: derived.subarray(8, 16) }, encrypted);
 }
 
@@ -113,7 +113,7 @@ function decipher(name: string, { key, iv }: { key: Uint8Array; iv: Uint8Array }
 
 export interface Pkcs12KeyOptions {
   readonly digest: string;
-  /** 1 for a key, 2 for an initialization vector, 3 for the key of a MAC. */
+  /** 1 for an encryption key, 2 for an initialization vector, 3 for a MAC key. */
   readonly purpose: number;
   readonly salt: Uint8Array;
   readonly iterations: number;
@@ -144,12 +144,12 @@ function chain(digest: string, first: Buffer, times: number): Buffer {
   return last;
 }
 
-/** `bytes` again and again, up to whole blocks. */
+/** Repeats `bytes` to fill a whole number of blocks. */
 function filled(bytes: Uint8Array, block: number): Buffer {
   return bytes.length === 0 ? Buffer.alloc(0) : Buffer.alloc(Math.ceil(bytes.length / block) * block, bytes);
 }
 
-/** Adds `other` and one to a number of many bytes. */
+/** Adds `other` plus one to a big-endian number, in place. */
 function addTo(number: Buffer, other: Buffer): void {
   let carry = 1;
   for (let i = number.length - 1; i >= 0; i--) {

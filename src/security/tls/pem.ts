@@ -1,13 +1,15 @@
-/** PEM as people have it: text before and between the entries, header lines within them, missing line ends. */
+/** A PEM entry. Parsing tolerates text around entries, header lines within them, and missing line breaks. */
 
 export interface PemEntry {
   readonly label: string;
   readonly der: Buffer;
-  /** As it was given, where header lines say how it is encrypted; else with the line ends that OpenSSL wants. */
+  /**
+   * The original text if it has encryption headers; otherwise reformatted with the line breaks that OpenSSL requires.
+   */
   readonly pem: string;
 }
 
-/** Every entry whose label ends with `label`: `PRIVATE KEY` finds `ENCRYPTED PRIVATE KEY` too. */
+/** Returns every entry whose label ends with `label`, so `PRIVATE KEY` also finds `ENCRYPTED PRIVATE KEY`. */
 export function pemEntries(text: string, label: string): PemEntry[] {
   const entry = /-----BEGIN ([A-Z0-9 ]+)-----((?:(?!-----).)*)-----END \1-----/gs;
   return [...text.matchAll(entry)]

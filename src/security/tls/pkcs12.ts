@@ -27,7 +27,7 @@ const SHROUDED_KEY_BAG = '1.2.840.113549.1.12.10.1.2';
 const CERTIFICATE_BAG = '1.2.840.113549.1.12.10.1.3';
 const FRIENDLY_NAME = '1.2.840.113549.1.9.20';
 const LOCAL_KEY_ID = '1.2.840.113549.1.9.21';
-/** Java marks certificates that are trusted, and takes others for parts of a chain. */
+/** Java marks trusted certificates with this attribute, and treats all others as parts of a chain. */
 const TRUSTED_KEY_USAGE = '2.16.840.1.113894.746875.1.1';
 
 interface Bag {
@@ -38,7 +38,7 @@ interface Bag {
   readonly isTrusted: boolean;
 }
 
-/** Throws a WrongPasswordError, or another error when the file is not PKCS12. */
+/** Throws a WrongPasswordError, or another error if the file is not valid PKCS12. */
 export function readPkcs12({ bytes, password, keyPassword, withKeys }: StoreFile): StoreEntry[] {
   const [, safe, mac] = derChildren(readDer(bytes)) as [DerValue, DerValue, DerValue | undefined];
   const content = derOctets(derChild(derChild(safe, 1), 0));
@@ -139,12 +139,12 @@ function entriesOf(bags: readonly Bag[], readKey: (bag: Bag) => Uint8Array | nul
       ? []
       : [{ alias: bag.alias ?? '', key: readKey(bag), certificates: chainFrom(own.der, all) }];
   });
-  // A store that OpenSSL has made of certificates alone marks none, and was made to trust them.
+  // OpenSSL marks no certificate as trusted, but a store with only certificates is meant as a trust store.
   const trusted = keys.length === 0 ? certificates : certificates.filter(({ isTrusted }) => isTrusted);
   return [...entries, ...trusted.map(({ alias, der }) => ({ alias: alias ?? '', key: null, certificates: [der] }))];
 }
 
-/** The certificate, that of its issuer, and so on as far as the store has them. */
+/** Returns the certificate followed by its issuers, as far as the store has them. */
 function chainFrom(own: Buffer, all: readonly Buffer[]): Buffer[] {
   const chain = [own];
   for (let last = issuerAndSubject(own); !last.issuer.equals(last.subject); ) {

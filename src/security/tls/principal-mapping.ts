@@ -1,12 +1,13 @@
 /**
- * `ssl.principal.mapping.rules`: how the name in a client's certificate becomes the name of a user. Kafka's grammar:
- * `RULE:pattern/replacement/`, with `L` or `U` behind it for lower or upper case, and `DEFAULT` for the name as it is.
+ * `ssl.principal.mapping.rules` maps the subject of a client certificate to a user name. Kafka's grammar is
+ * `RULE:pattern/replacement/`, optionally followed by `L` or `U` for lower or upper case, or `DEFAULT` for the
+ * unchanged subject.
  */
 
 import { javaPattern } from '../../base/java/pattern.ts';
 import { ConfigError, ILLEGAL_ARGUMENT } from '../../config/config-error.ts';
 
-/** The user's name, or null when no rule applies: then the client is refused. */
+/** Returns the user name, or null if no rule applies, in which case the client is rejected. */
 export type PrincipalMapping = (distinguishedName: string) => string | null;
 
 const RULE = '(DEFAULT)|RULE:((?:\\\\.|[^\\\\/])*)/((?:\\\\.|[^\\\\/])*)/([LU]?).*?|(?:.*?)';
@@ -47,7 +48,7 @@ function compiled(pattern: string): RegExp {
   }
 }
 
-/** A rule applies to names that its pattern matches as a whole. */
+/** A rule applies only if its pattern matches the whole name. */
 function replacing(pattern: RegExp, replacement: string, letters: string): PrincipalMapping {
   const whole = new RegExp(`^(?:${pattern.source})$`, pattern.flags.replace('g', ''));
   return (name) => {
@@ -68,8 +69,9 @@ function replacing(pattern: RegExp, replacement: string, letters: string): Princ
 type NamedGroups = Readonly<Record<string, string | undefined>>;
 
 /**
- * Java's replacement: `$1` and `${name}` are groups, a backslash takes the next letter as it is. A number that no group has stays
- * text. A name that none has is an error, or all clients would be one user.
+ * Java's replacement syntax: `$1` and `${name}` are groups, and a backslash escapes the next character. An unknown
+ * group number stays as text. An unknown group name is an error, because all clients would otherwise map to the same
+ * user.
  */
 function withGroups(replacement: string, groups: readonly (string | undefined)[], named: NamedGroups): string {
   const reference = /\\(.)|\$\{(\w*)\}|\$(\d+)/g;

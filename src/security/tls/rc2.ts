@@ -1,9 +1,9 @@
 /**
- * RC2 (RFC 2268), only to read: OpenSSL 1 and older releases of Java encrypt the certificates of a PKCS12 file with it, and
- * Node's OpenSSL has it no more.
+ * RC2 decryption (RFC 2268). OpenSSL 1 and older Java releases encrypt the certificates in a PKCS12 file with it, and
+ * Node's OpenSSL no longer supports it.
  */
 
-/** The random permutation of the RFC. */
+/** PITABLE, the RFC's random permutation. */
 const PI = Buffer.from(
   'd978f9c419ddb5ed28e9fd794aa0d89dc67e37832b76538e624c6488448bfba2179a59f587b34f1361456d8d09817d32bd8f40eb86b77b0bf09521225c6b4e82' +
     '54d66593ce60b21c7356c014a78cf1dc1275ca1f3bbee4d1423dd430a33cb6266fbf0eda4669075727f21d9bbc944303f811c7f690ef3ee706c3d52fc8661ed7' +
@@ -15,7 +15,7 @@ const PI = Buffer.from(
 const BLOCK = 8;
 const ROTATIONS = [1, 2, 3, 5] as const;
 
-/** The 64 words of the key schedule; `key` has all of its bits in effect. */
+/** Expands the key to the 64-word schedule, with all key bits effective. */
 function expandKey(key: Uint8Array): Uint16Array {
   const bytes = new Uint8Array(128);
   const size = key.length;
@@ -27,7 +27,7 @@ function expandKey(key: Uint8Array): Uint16Array {
   return Uint16Array.from({ length: 64 }, (_, i) => at(2 * i) | (at(2 * i + 1) << 8));
 }
 
-/** Decrypts a block in place; typed arrays of 16 bits keep the arithmetic within a word. */
+/** Decrypts a block in place. The 16-bit typed arrays wrap the arithmetic to a word. */
 function decryptBlock(words: Uint16Array, key: Uint16Array): void {
   const word = (index: number): number => words[index & 3] as number;
   for (let round = 15; round >= 0; round--) {
@@ -41,7 +41,7 @@ function decryptBlock(words: Uint16Array, key: Uint16Array): void {
   }
 }
 
-/** CBC with the padding of PKCS7, which is taken off. */
+/** Decrypts in CBC mode and removes the PKCS7 padding. */
 export function decryptRc2(encrypted: Uint8Array, keyBytes: Uint8Array, iv: Uint8Array): Buffer {
   if (encrypted.length === 0 || encrypted.length % BLOCK !== 0) throw new RangeError('RC2 needs whole blocks');
   const key = expandKey(keyBytes);

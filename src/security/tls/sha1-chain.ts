@@ -1,17 +1,17 @@
 /**
- * SHA-1 of SHA-1 of SHA-1 …: the PKCS12 files of Java 9 to 15 want it some hundred thousand times, and a call of Node's
- * crypto for each takes most of a second.
+ * Iterated SHA-1. PKCS12 files from Java 9 to 15 need several hundred thousand iterations, which take most of a second
+ * with one call to Node's crypto each.
  */
 const START = Int32Array.of(0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476, 0xc3d2e1f0);
 const CONSTANTS = Int32Array.of(0x5a827999, 0x6ed9eba1, 0x8f1bbcdc, 0xca62c1d6);
 
-/** Hashes the digest, then its digest, and so on, `times` times. */
+/** Hashes the digest repeatedly, `times` times. */
 export function sha1Chain(digest: Buffer, times: number): Buffer {
   const state = Int32Array.from({ length: 5 }, (_, i) => digest.readInt32BE(4 * i));
   const words = new Int32Array(80);
   for (let i = 0; i < times; i++) {
     words.set(state);
-    // The padding of a message of 20 bytes: a one, zeros, and its length in bits.
+    // The padding of a 20-byte message: a one bit, zeros, and the length in bits.
     words[5] = 0x80000000;
     words.fill(0, 6, 15);
     words[15] = 160;

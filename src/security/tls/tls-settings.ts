@@ -1,5 +1,6 @@
 /**
- * Kafka's `ssl.*` keys as settings of TLS, for a listener or a client. What Kafka refuses is refused with its message.
+ * Converts Kafka's `ssl.*` keys to TLS settings for a listener or a client. Configurations that Kafka rejects are
+ * rejected with Kafka's message.
  */
 import { inSetOrder } from '../../base/java/order.ts';
 import { causeText } from '../../base/logger.ts';
@@ -12,7 +13,7 @@ import { opensslCipher } from './cipher-suites.ts';
 import { pemCertificates, pemKeyEntry, readKeyStore, type StoreEntry } from './key-store.ts';
 import { toPem } from './pem.ts';
 
-/** The text of an `ssl.*` key, with its default; null when it has none. */
+/** Returns an `ssl.*` key's value or its default, or null if it has neither. */
 export type SslValue = (name: string) => string | null;
 
 type StoreFiles = Pick<Files, 'readFileSync'>;
@@ -34,7 +35,7 @@ export function serverTls(value: SslValue, files: StoreFiles): ServerTls {
   return settings;
 }
 
-/** What OpenSSL calls the mistakes that people make most. */
+/** Clearer messages for the most common OpenSSL errors. */
 const REFUSALS: Readonly<Record<string, string>> = {
   'key values mismatch':
     'The private key does not belong to the certificate, which has to be the first one of its chain',
@@ -44,7 +45,7 @@ const REFUSALS: Readonly<Record<string, string>> = {
   'ca md too weak': `The certificate chain is signed with SHA-1 or MD5: reissue it with SHA-256, or set ${SECURITY_LEVEL}=0`,
 };
 
-/** Settings that OpenSSL refuses would otherwise be found by the first connection, and by each one again. */
+/** Checks the settings now, because otherwise every connection would fail with the same error. */
 function inWords(check: () => void): void {
   try {
     check();
@@ -80,8 +81,8 @@ const chainPem = ({ certificates }: StoreEntry): string =>
   certificates.map((der) => toPem('CERTIFICATE', der)).join('');
 
 /**
- * OpenSSL takes one certificate for each kind of key, and chooses what the other end understands. Of several Java takes the
- * first one of a HashMap by their aliases: the same store must not show another certificate here.
+ * OpenSSL takes one certificate per key type and picks one that the peer supports. Among several of one type, Java
+ * picks the first in HashMap order of their aliases. The same store must present the same certificate here.
  */
 function oneOfEachKind(entries: readonly StoreEntry[]): StoreEntry[] {
   const byKind = new Map<string | undefined, StoreEntry>();
@@ -110,7 +111,7 @@ const listed = (text: string | null): string[] =>
 
 const VERSIONS: readonly TlsVersion[] = ['TLSv1', 'TLSv1.1', 'TLSv1.2', 'TLSv1.3'];
 
-/** OpenSSL is told the first and the last version, so that none in between may be missing. */
+/** OpenSSL takes a minimum and a maximum version, so the list must have no gaps. */
 function versions(enabled: readonly string[]): Pick<TlsOptions, 'minVersion' | 'maxVersion'> {
   if (enabled.length === 0) return {};
   const places = enabled.map((name) => VERSIONS.indexOf(name as TlsVersion));
@@ -128,7 +129,7 @@ function versions(enabled: readonly string[]): Pick<TlsOptions, 'minVersion' | '
   return { minVersion: VERSIONS[first] as TlsVersion, maxVersion: VERSIONS[last] as TlsVersion };
 }
 
-/** The keys of this end with their certificates; none for clients that need not show one. */
+/** This side's keys with their certificates. A client that presents no certificate has none. */
 function ownEntries(value: SslValue, files: StoreFiles): readonly StoreEntry[] {
   const type = value('ssl.keystore.type') ?? 'JKS';
   const path = value('ssl.keystore.location');
@@ -160,7 +161,7 @@ function ownEntries(value: SslValue, files: StoreFiles): readonly StoreEntry[] {
   return entries;
 }
 
-/** Null: the authorities that the runtime trusts. */
+/** Returns null to use the runtime's default CAs. */
 function trustedCertificates(value: SslValue, files: StoreFiles): readonly Uint8Array[] | null {
   const type = value('ssl.truststore.type') ?? 'JKS';
   const path = value('ssl.truststore.location');
@@ -188,7 +189,7 @@ function trustedCertificates(value: SslValue, files: StoreFiles): readonly Uint8
   if (type === 'PEM') return pemCertificates(bytes.toString('utf8'));
   const entries = readKeyStore({ path, type, bytes, password, keyPassword: null, withKeys: false });
   refuse(entries.length === 0, `${path} has no trusted certificate`);
-  // As in Java, the own certificate of a key is trusted too.
+  // As in Java, the leaf certificate of a key entry is trusted too.
   return entries.flatMap(({ certificates }) => certificates.slice(0, 1));
 }
 
@@ -206,7 +207,7 @@ function storeBytes(path: string, files: StoreFiles): Buffer {
 
 function pathHint(path: string): string | undefined {
   if (/^(?:~|\$)/.test(path)) return 'no shell reads a properties file: write the whole path';
-  // Java's properties take a single backslash away, or make a tab of it.
+  // A properties file drops a single backslash, or turns `\t` into a tab.
   return /^[A-Za-z]:[^\\/]/.test(path) ? 'write a backslash twice in a properties file, or take /' : undefined;
 }
 

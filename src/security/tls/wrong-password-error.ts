@@ -1,4 +1,4 @@
-/** A key store, or a key within it, that the given password does not open. */
+/** The password does not decrypt a key store or a key in it. */
 export class WrongPasswordError extends Error {
   override readonly name = 'WrongPasswordError';
   readonly what: 'store' | 'key';

@@ -1,7 +1,7 @@
-/** The few parts of a certificate that Node does not tell, or not as Java does. */
+/** The few certificate fields that Node does not expose, or formats differently from Java. */
 import { DER, type DerValue, derChildren, derObjectIdentifier, readDer, toDer } from './der.ts';
 
-/** The attributes with a name in RFC 2253; Java writes all others as numbers. */
+/** The attributes that RFC 2253 names. Java writes all others as OIDs. */
 const NAMES: Readonly<Record<string, string>> = {
   '2.5.4.3': 'CN',
   '2.5.4.6': 'C',
@@ -16,11 +16,11 @@ const NAMES: Readonly<Record<string, string>> = {
 
 const BMP_STRING = 0x1e;
 const UNIVERSAL_STRING = 0x1c;
-/** Strings of one byte for each character: T61, IA5 and general. */
+/** String types with one byte per character: T61String, IA5String and GeneralString. */
 const BYTE_STRINGS: readonly number[] = [0x14, 0x16, 0x1b];
 const PRINTABLE_STRING = 0x13;
 
-/** The two names in DER; an authority's own certificate has the same twice. */
+/** Both names in DER. They are equal in a self-signed certificate. */
 export function issuerAndSubject(certificate: Uint8Array): { readonly issuer: Buffer; readonly subject: Buffer } {
   const { issuer, subject } = names(certificate);
   return { issuer: issuer.content, subject: subject.content };
@@ -28,7 +28,7 @@ export function issuerAndSubject(certificate: Uint8Array): { readonly issuer: Bu
 
 const fieldsOf = (certificate: Uint8Array): DerValue[] => derChildren(derChildren(readDer(certificate))[0] as DerValue);
 
-/** Those have no extensions. They leave out their version, and begin with the serial number. */
+/** A version 1 certificate has no extensions. It omits the version field and starts with the serial number. */
 export const isVersion1 = (certificate: Uint8Array): boolean => fieldsOf(certificate)[0]?.tag === DER.integer;
 
 function names(certificate: Uint8Array): { readonly issuer: DerValue; readonly subject: DerValue } {
@@ -37,7 +37,7 @@ function names(certificate: Uint8Array): { readonly issuer: DerValue; readonly s
   return { issuer: fields[first + 2] as DerValue, subject: fields[first + 4] as DerValue };
 }
 
-/** The subject as `X500Principal.getName()` has it, which is the principal of a client: `CN=alice,OU=Payments,C=DE`. */
+/** The subject as `X500Principal.getName()` formats it, which is a client's principal: `CN=alice,OU=Payments,C=DE`. */
 export function subjectName(certificate: Uint8Array): string {
   return nameText(names(certificate).subject);
 }

@@ -1,6 +1,7 @@
 /**
- * Delegation tokens (KIP-48): a record of the metadata with an id, and an HMAC of the id that only nodes with
- * `delegation.token.secret.key` can compute. Whoever has the HMAC can log in as the owner; it is never stored.
+ * Delegation tokens (KIP-48). A token is a metadata record with an id, plus an HMAC of the id that only nodes with
+ * `delegation.token.secret.key` can compute. Anyone who has the HMAC can authenticate as the owner, so it is never
+ * stored.
  */
 import { errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -15,8 +16,8 @@ export function tokenHmac(secretKey: string, tokenId: string): Buffer {
 const HMACS = new WeakMap<DelegationTokenRecord, { readonly secretKey: string; readonly hmac: Buffer }>();
 
 /**
- * The HMAC of a token in the metadata, computed once: every client may send one to the controller, which has to look for it
- * among those of all tokens.
+ * A token's HMAC, computed once. Any client may send an HMAC to the controller, which must compare it with those of all
+ * tokens.
  */
 export function hmacOf(secretKey: string, token: DelegationTokenRecord): Buffer {
   const known = HMACS.get(token);
@@ -30,26 +31,28 @@ export function isExpired({ maxTimestamp, expirationTimestamp }: DelegationToken
   return maxTimestamp < nowMs || expirationTimestamp < nowMs;
 }
 
-/** Who may renew and expire the token. */
+/** Whether the principal may renew and expire the token. */
 export function isOwnerOrRenewer({ owner, renewers }: DelegationTokenRecord, principal: Principal): boolean {
   const text = principalText(principal);
   return owner === text || renewers.includes(text);
 }
 
-/** Who sees the token without any right: the client that asked for it for another user does, too. */
+/**
+ * Whether the principal may see the token without an ACL. That includes a client that requested it for another user.
+ */
 export function isParty(token: DelegationTokenRecord, principal: Principal): boolean {
   return token.requester === principalText(principal) || isOwnerOrRenewer(token, principal);
 }
 
 /**
- * Only a client with credentials of its own may ask for tokens: neither one that nobody knows, nor one that has logged in
+ * Only a client with its own credentials may request tokens: neither an anonymous client nor one that authenticated
  * with a token.
  */
 export function mayAskForTokens(principal: Principal): boolean {
   return principal.tokenAuthenticated !== true && !isSamePrincipal(principal, ANONYMOUS);
 }
 
-/** The answers about tokens have room for a code alone. */
+/** Token responses have an error code but no message. */
 export function refuseTokenRequest(code: number): never {
   throw new KafkaError(code, errorName(code));
 }

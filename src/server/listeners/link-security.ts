@@ -1,6 +1,6 @@
 /**
- * What this node passes to get to other nodes: the protocol of the listener over which brokers talk, and that of the
- * controllers, with this node's own certificate and credentials. Plain links load nothing.
+ * Secures this node's connections to other nodes, using the protocols of the inter-broker and controller listeners and
+ * the node's own certificate and credentials. Plaintext connections load no security code.
  */
 import { KtsError } from '../../base/kts-error.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
@@ -11,7 +11,7 @@ import { type ChannelSecurity, PLAINTEXT } from '../../network/client/channel-se
 import type { ClientTls, Runtime, ServerTls } from '../../runtime/runtime.ts';
 
 export interface LinkSecurity {
-  /** Of links to other brokers. */
+  /** For connections to other brokers. */
   readonly brokers: ChannelSecurity;
   readonly controllers: ChannelSecurity;
 }
@@ -20,11 +20,11 @@ export const PLAIN_LINKS: LinkSecurity = { brokers: PLAINTEXT, controllers: PLAI
 
 export interface LinkSecurityOptions {
   readonly config: BrokerConfig;
-  /** What the node's own listener of that name shows and trusts now, where it has one. */
+  /** Returns the current TLS settings of the node's own listener with that name, if it has one. */
   readonly listenerTls: (listener: string) => ServerTls | undefined;
   readonly runtime: Runtime;
   readonly logger: Logger;
-  /** Those of KAFKA_OPTS. */
+  /** The system properties in KAFKA_OPTS. */
   readonly systemProperties?: ReadonlyMap<string, string> | undefined;
 }
 
@@ -34,7 +34,7 @@ interface Way {
   readonly mechanism: string;
 }
 
-/** Rejects with a KtsError where a link cannot be protected as the configuration asks for. */
+/** Rejects with a KtsError if a connection cannot be secured as configured. */
 export async function linkSecurity(options: LinkSecurityOptions): Promise<LinkSecurity> {
   const { config } = options;
   const name = config.interBrokerListenerName;
@@ -53,8 +53,9 @@ export async function linkSecurity(options: LinkSecurityOptions): Promise<LinkSe
 }
 
 /**
- * A link shows and trusts what its listener does, which takes new files and dynamic configs only after it has checked them. Without
- * such a listener, as from a broker alone to its controllers, the link follows the files that the node's own file names.
+ * Outgoing connections use the listener's certificates and trust store, because the listener validates new files and
+ * dynamic configs before it applies them. Without such a listener, as on a broker-only node that connects to
+ * controllers, they track the stores named in the node's properties file.
  */
 function asListener(ofFiles: () => ClientTls, ofListener: () => ServerTls | undefined): () => ClientTls {
   const { verifyHostName = true } = ofFiles();

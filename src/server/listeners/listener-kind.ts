@@ -1,6 +1,6 @@
 /**
- * Special kinds of listeners that Kafka does not have: they answer words of four letters, and some requests to the
- * controller differently. A listener without a kind behaves like Kafka's.
+ * Special kinds of listeners that Kafka does not have. They serve four-letter commands, and handle some controller
+ * requests differently. A listener without a kind behaves like Kafka's.
  */
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import type { ControllerDeps } from '../../controller/handlers/deps.ts';
@@ -8,22 +8,25 @@ import type { ApiRow } from '../../network/server/handler.ts';
 import type { NetworkMetrics } from '../../network/server/network-metrics.ts';
 import type { QuorumNode } from '../quorum/quorum-node.ts';
 
-/** The state of the node that a listener's answers are made from. */
+/** The node state from which a listener builds its replies. */
 export interface ListenerNode {
   readonly config: BrokerConfig;
   /** The port as configured. */
   readonly port: number;
   /** The counters of all controller listeners together. */
   readonly metrics: NetworkMetrics;
-  /** Null at the beginning of the node's start. */
+  /** Null early in start-up. */
   readonly quorum: Pick<QuorumNode, 'raft' | 'loader'> | null;
 }
 
-/** What the rows of a listener may be made of. */
+/** The dependencies available to a listener's handler rows. */
 export type ListenerDeps = Pick<ControllerDeps, 'controller' | 'raft' | 'authorization'>;
 
 export interface ListenerKind {
-  /** Answers a connection that begins with a word instead of a frame. Undefined for an unknown word. */
+  /**
+   * Returns the reply to a connection that starts with a four-letter command instead of a frame, or undefined for an
+   * unknown command.
+   */
   answerWord(word: string, node: () => ListenerNode): string | undefined;
   /** The rows of a controller listener of this kind, derived from those of the other controller listeners. */
   controllerRows(rows: readonly ApiRow[], deps: ListenerDeps): readonly ApiRow[];

@@ -1,4 +1,7 @@
-/** What protects the listeners of a node: TLS, and the names of clients with certificates. Loaded where a listener asks for it. */
+/**
+ * TLS for a node's listeners, and the principals of clients with certificates. It is loaded only if a listener uses
+ * TLS.
+ */
 import type { Logger } from '../../base/logger.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import type { Endpoint } from '../../config/listeners.ts';
@@ -27,7 +30,7 @@ export class ListenerSecurity {
     this.#options = options;
   }
 
-  /** Throws a ConfigError where the listener cannot be protected as its keys say. */
+  /** Throws a ConfigError if the listener cannot be secured as configured. */
   optionsOf({ listener, securityProtocol }: Endpoint): Pick<ListenerOptions, 'tls' | 'authenticator'> {
     const { config, runtime, logger, systemProperties } = this.#options;
     const hasSasl = securityProtocol === 'SASL_SSL';
@@ -43,7 +46,7 @@ export class ListenerSecurity {
     return this.#secured.get(listener)?.settings;
   }
 
-  /** Throws a ConfigError when a listener could not go on with these configs. */
+  /** Throws a ConfigError if a listener could not run with these configs. */
   check(config: BrokerConfig): void {
     for (const secured of this.#secured.values()) secured.check(config);
   }
@@ -53,7 +56,7 @@ export class ListenerSecurity {
   }
 }
 
-/** A client is who its certificate says, and User:ANONYMOUS without one. */
+/** The principal comes from the client's certificate, and is User:ANONYMOUS without one. */
 function byCertificate(mapping: PrincipalMapping, logger: Logger): Authenticator {
   return {
     open: (connection, { connectionId }) => {

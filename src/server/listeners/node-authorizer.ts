@@ -1,7 +1,4 @@
-/**
- * The authorizer of a node that has one, with the ACLs of the metadata log. It is shared by the broker and the
- * controller of the node.
- */
+/** A node's authorizer, which holds the ACLs of the metadata log. The node's broker and controller share it. */
 
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -16,7 +13,7 @@ import type { BrokerPolicy } from '../../security/authorizer/broker-policy.ts';
 import { type Principal, principalText } from '../../security/principal.ts';
 import type { QuorumNode } from '../quorum/quorum-node.ts';
 
-/** `User:alice;User:CN=bob,O=kts`. The names of certificates contain commas. */
+/** Parses `User:alice;User:CN=bob,O=kts`. The separator is a semicolon because certificate subjects contain commas. */
 export function superUsersOf(text: string): Set<string> {
   const users = new Set<string>();
   for (const user of text.split(';').map((part) => part.trim())) {
@@ -58,7 +55,7 @@ export function openAuthorization({ config, quorum, logger }: NodeAuthorizerOpti
   return new Authorization(authorizer);
 }
 
-/** Keeps the authorizer at the committed ACLs. */
+/** Keeps the authorizer in sync with the committed ACLs. */
 export class AclPublisher implements MetadataPublisher {
   readonly #authorizer: AclAuthorizer;
   readonly #isCaughtUp: (image: MetadataImage) => boolean;
@@ -72,7 +69,7 @@ export class AclPublisher implements MetadataPublisher {
   readonly onMetadataUpdate: MetadataPublisher['onMetadataUpdate'] = (delta, image) => {
     for (const [id, acl] of changedAcls(delta)) this.#authorizer.update(id, acl);
     if (this.#isLoaded) return;
-    // A node that starts reads older metadata first, in which a prohibition may be missing.
+    // A starting node replays older metadata first, which may lack a deny rule.
     if (!this.#isCaughtUp(image)) return;
     this.#isLoaded = true;
     this.#authorizer.completeInitialLoad();

@@ -1,6 +1,6 @@
 /**
- * The listeners of a node. As in Kafka, those of the broker and those of the controller belong to separate servers: a
- * controller continues to answer the quorum after the broker of its process has closed.
+ * A node's listeners. As in Kafka, the broker's and the controller's listeners belong to separate servers, so the
+ * controller keeps serving the quorum after the broker in its process has shut down.
  */
 
 import type { AssertionFailure } from '../../base/assert.ts';
@@ -29,9 +29,8 @@ import type { ListenerSecurity } from './listener-security.ts';
 import { openListenersWarning } from './open-listeners.ts';
 
 /**
- * The backlog where `socket.listen.backlog.size` has its default: as many connections as the system allows may wait to
- * be accepted. After a restart all clients come at once, and a connection that finds no room waits a second before it
- * tries again.
+ * The backlog if `socket.listen.backlog.size` is not set: as many pending connections as the system allows. After a
+ * restart all clients connect at once, and a connection that overflows the backlog waits a second before it retries.
  */
 const BACKLOG = 65_535;
 
@@ -51,22 +50,22 @@ export interface NodeListenersOptions {
   readonly config: BrokerConfig;
   readonly runtime: Runtime;
   readonly logger: Logger;
-  /** The machine's full name, which is advertised for listeners without a host. */
+  /** The machine's fully qualified name, which is advertised for listeners without a host. */
   readonly hostname: string;
   readonly features: () => FeatureVersions;
   /** See FeatureVersions. Used for the broker's listeners. */
   readonly versionsOfController: (apiKey: number) => VersionRange | undefined | null;
   readonly clusterId: () => string;
   readonly onBug: (failure: AssertionFailure) => void;
-  /** Absent: clients have no quotas. */
+  /** If absent, clients have no quotas. */
   readonly quotas?: ClientQuotas;
-  /** Null at the beginning of the node's start. */
+  /** Null early in start-up. */
   readonly quorum: () => QuorumNode | null;
   /** Whether the broker's clients are served yet. */
   readonly isServing: () => boolean | Promise<boolean>;
-  /** A request asks the controller for an API whose code is not loaded yet. */
+  /** Called when a request needs a controller API whose code is not loaded yet. */
   readonly loadController: () => void;
-  /** Those with which Kafka's JVM would be started. */
+  /** The system properties in KAFKA_OPTS. */
   readonly systemProperties?: ReadonlyMap<string, string> | undefined;
 }
 
@@ -75,7 +74,7 @@ interface Side {
   readonly server: RequestServer;
 }
 
-/** A listener of the controller that answers some requests in its own way. */
+/** A controller listener that handles some requests differently. */
 interface SpecialListener {
   readonly table: ApiTable;
   readonly kind: ListenerKind;
@@ -92,9 +91,9 @@ export class NodeListeners {
   readonly requestMetrics: RequestMetrics | null;
   readonly #connectionRates: ConnectionRates | undefined;
   #hostname: string;
-  /** The configuration whose limits hold, or will once its names are looked up. */
+  /** The configuration whose limits apply, or will apply once its host names are resolved. */
   #limitedBy: BrokerConfig | null = null;
-  /** Those of the hosts with limits of their own. */
+  /** The last resolved addresses of the hosts that have their own limits. */
   readonly #addresses = new Map<string, readonly string[]>();
 
   constructor(options: NodeListenersOptions) {
@@ -125,7 +124,7 @@ export class NodeListeners {
     return this.#bound;
   }
 
-  /** Rejects with a KtsError that names the address which is taken. */
+  /** Rejects with a KtsError that names the address if it is in use. */
   async bind(): Promise<void> {
     const { config, logger } = this.#options;
     const acceptor = logger.named('kafka.network.DataPlaneAcceptor');
@@ -137,7 +136,7 @@ export class NodeListeners {
     for (const endpoint of config.listeners) {
       prepared.push([endpoint, await this.#optionsOf(endpoint, authenticators.get(endpoint.listener))]);
     }
-    // All at once: what takes its time lies behind, and no client waits at one listener for the next.
+    // Bind all listeners together, after the slow preparation, so that no client of one listener waits for the next.
     for (const [endpoint, options] of prepared) {
       const { server } = this.#sideOf(options.name);
       try {
@@ -169,7 +168,7 @@ export class NodeListeners {
     return this.#ofKind(ensembleListener, options, isController);
   }
 
-  /** By listener. Their code is loaded only where clients log in. */
+  /** The SASL authenticators by listener name. Their code is loaded only if a listener uses SASL. */
   async #authenticators(): Promise<ReadonlyMap<string, Authenticator>> {
     const { config, quorum, isServing } = this.#options;
     const secured = config.listeners.filter(({ securityProtocol }) => securityProtocol.startsWith('SASL_'));
@@ -185,7 +184,7 @@ export class NodeListeners {
     );
   }
 
-  /** Nothing where the listener speaks no TLS: then no code for it is loaded. */
+  /** Returns no options, and loads no TLS code, for a listener without TLS. */
   async #securityOf(endpoint: Endpoint): Promise<Pick<ListenerOptions, 'tls' | 'authenticator'>> {
     if (!endpoint.securityProtocol.endsWith('SSL')) return {};
     await this.#sideOf(endpoint.listener).server.prepareTls();
@@ -195,7 +194,7 @@ export class NodeListeners {
     return this.#security.optionsOf(endpoint);
   }
 
-  /** Throws a ConfigError when a listener could not go on with these configs. */
+  /** Throws a ConfigError if a listener could not run with these configs. */
   checkReconfiguration(config: BrokerConfig): void {
     this.#security?.check(config);
   }
@@ -210,14 +209,14 @@ export class NodeListeners {
     this.#security?.update(config);
   }
 
-  /** What a listener shows and trusts now; undefined where this node has none of that name with TLS. */
+  /** A listener's current TLS settings, or undefined if this node has no TLS listener with that name. */
   tlsOf(listener: string): ServerTls | undefined {
     return this.#security?.tlsOf(listener);
   }
 
   /**
-   * Applies `max.connections` and related keys. Rejects with a KtsError when max.connections.per.ip.overrides contains
-   * a name that cannot be resolved; the other limits apply all the same.
+   * Applies `max.connections` and related keys. Rejects with a KtsError if a name in max.connections.per.ip.overrides
+   * cannot be resolved. The other limits still apply.
    */
   async limitConnections(config: BrokerConfig): Promise<void> {
     this.#limitedBy = config;
@@ -225,13 +224,13 @@ export class NodeListeners {
     const unknown: string[] = [];
     for (const [host, count] of config.maxConnectionsPerIpOverrides) {
       const found = await addressesOf(host);
-      // Where names cannot be looked up just now, the host is where it was.
+      // If the name cannot be resolved right now, keep its previous addresses.
       const addresses = found.length > 0 ? found : (this.#addresses.get(host) ?? []);
       this.#addresses.set(host, addresses);
       if (addresses.length === 0) unknown.push(host);
       for (const address of addresses) perIpOverrides.set(address, count);
     }
-    // Names may take seconds, and newer limits may hold by then.
+    // Resolving names can take seconds, and newer limits may have been applied meanwhile.
     if (this.#limitedBy !== config) return;
     const limits: ConnectionLimitOptions = {
       maxConnections: config['max.connections'],
@@ -273,7 +272,7 @@ export class NodeListeners {
     });
   }
 
-  /** The APIs of all listeners of the controller; some have rows of their own for them. */
+  /** The API tables of all controller listeners. Special listeners have their own. */
   get controllerTables(): readonly ApiTable[] {
     return [this.#controller.table, ...this.#special.map(({ table }) => table)];
   }
@@ -297,7 +296,7 @@ export class NodeListeners {
     return [this.#broker.server, this.#controller.server];
   }
 
-  /** The bytes of large answers that the broker's clients have not received yet. */
+  /** Bytes of large responses that the broker's clients have not read yet. */
   get answerBytes(): number {
     return this.#broker.server.answerBytes;
   }

@@ -1,4 +1,4 @@
-/** The quotas of a node's clients, as its properties measure them and the metadata sets them. */
+/** Sets up a node's client quotas: the windows come from its properties, and the limits from the metadata. */
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { clientQuotaChanges } from '../../metadata/client-quotas.ts';
 import type { MetadataPublisher } from '../../metadata/loader.ts';
@@ -20,7 +20,7 @@ export function nodeQuotas(config: BrokerConfig, clock: Clock): ClientQuotas {
 }
 
 export function quotaPublisher(quotas: ClientQuotas): MetadataPublisher {
-  /** Looking names up takes time, and the changes of one address must keep their order. */
+  /** Resolving names is asynchronous, and the changes for one address must be applied in order. */
   let limited = Promise.resolve();
   const limits = new AddressLimits(quotas);
   return {
@@ -37,7 +37,10 @@ export function quotaPublisher(quotas: ClientQuotas): MetadataPublisher {
   };
 }
 
-/** Limits of hosts. A name may lead elsewhere, or nowhere, when its limit is changed or taken back. */
+/**
+ * Connection rate limits per host. A name may resolve differently, or not at all, by the time its limit is changed or
+ * removed.
+ */
 export class AddressLimits {
   readonly #quotas: ClientQuotas;
   /** The addresses that each host had when its limit was set. */
@@ -47,7 +50,7 @@ export class AddressLimits {
     this.#quotas = quotas;
   }
 
-  /** Null stands for all hosts without a limit of their own, and for no limit. */
+  /** A null host sets the default for all hosts. A null limit removes the limit. */
   async set(host: string | null, limit: number | null): Promise<void> {
     const { connection } = this.#quotas;
     if (host === null) {

@@ -1,13 +1,13 @@
-/** Tells of listeners that serve other machines without any protection, since people may not know that theirs do. */
+/** Warns about unprotected listeners that other machines can reach, because the operator may not be aware of them. */
 import { addressText } from '../../base/address-text.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import type { Listener } from '../../network/server/request-server.ts';
 
 const isLoopback = (host: string) => /^(?:localhost$|127\.|::1$|::ffff:127\.)/i.test(host);
 
-/** One sentence for the log; undefined where every listener is protected or for this machine alone. */
+/** Returns the log line, or undefined if every listener is protected or bound to loopback. */
 export function openListenersWarning(config: BrokerConfig, bound: readonly Listener[]): string | undefined {
-  // With an authorizer a client that nobody knows may do what ACLs give to User:ANONYMOUS.
+  // With an authorizer, an anonymous client can do only what the ACLs allow User:ANONYMOUS.
   if (config['authorizer.class.name'] !== '') return undefined;
   const plaintext = new Set(
     config.listeners.filter(({ securityProtocol }) => securityProtocol === 'PLAINTEXT').map(({ listener }) => listener),

@@ -1,14 +1,14 @@
 /**
- * Holds requests of clients until the broker is unfenced. The listeners are bound early, so that a taken port is
- * noticed before anything is written, and a port chosen by the system is known when the broker registers. A client that
- * connects in the meantime must not be told of a cluster without brokers. Since a broker may wait for its controllers
- * for long, clients are disconnected after a while: another broker may serve them.
+ * Holds client requests until the broker is unfenced. Listeners are bound early, so that a port conflict is noticed
+ * before anything is written and an ephemeral port is known when the broker registers. A client that connects in the
+ * meantime must not be shown a cluster without brokers. A broker may wait a long time for its controllers, so clients
+ * are disconnected after a while and can try another broker.
  */
 import type { ApiTable } from '../../network/server/api-table.ts';
 import { type ApiRow, CLOSE_CONNECTION, handlerTable, LaterAnswer } from '../../network/server/handler.ts';
 import type { Timers } from '../../runtime/runtime.ts';
 
-/** The longest wait. A normal start takes a fraction of it. */
+/** The maximum wait. A normal start takes a fraction of it. */
 const MAX_WAIT_MS = 3_000;
 
 export class RequestGate {
@@ -25,12 +25,12 @@ export class RequestGate {
     for (const go of [...this.#waiting]) go();
   }
 
-  /** For a log-in, which needs the users of the cluster. False after the longest wait. */
+  /** For SASL authentication, which needs the cluster's users. Resolves to false after the maximum wait. */
   passed(): boolean | Promise<boolean> {
     return this.#isOpen || this.#opened().then(() => this.#isOpen);
   }
 
-  /** Returns the same rows, which wait for the gate. */
+  /** Wraps the rows so that their handlers wait for the gate. */
   guard(rows: readonly ApiRow[]): ApiTable {
     return handlerTable(rows.map((row) => this.#guardRow(row)));
   }
@@ -48,7 +48,7 @@ export class RequestGate {
     };
   }
 
-  /** Resolves when the gate is open, or after the longest wait. */
+  /** Resolves when the gate opens or the maximum wait has passed. */
   #opened(): Promise<void> {
     return new Promise((resolve) => {
       const go = (): void => {

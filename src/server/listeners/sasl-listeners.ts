@@ -1,4 +1,4 @@
-/** What the SASL listeners of a node check log-ins with. */
+/** Builds the authenticators for a node's SASL listeners. */
 import { KtsError } from '../../base/kts-error.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
@@ -20,7 +20,7 @@ export interface SaslListenersOptions {
   readonly config: BrokerConfig;
   readonly runtime: Runtime;
   readonly logger: Logger;
-  /** Those of KAFKA_OPTS. */
+  /** The system properties in KAFKA_OPTS. */
   readonly systemProperties?: ReadonlyMap<string, string> | undefined;
   readonly clusterId: () => string;
   /** The committed metadata; undefined before there is any. */
@@ -40,8 +40,8 @@ export class SaslListeners {
   }
 
   /**
-   * `isReady` tells whether the node knows its users yet. Throws a KtsError where log-ins cannot be checked as the
-   * configuration asks for.
+   * `isReady` tells whether the node has loaded its users. Throws a KtsError if authentication cannot be enforced as
+   * configured.
    */
   authenticator(listener: string, isReady: () => boolean | Promise<boolean>): Authenticator {
     const { config, runtime, logger, clusterId, image } = this.#options;

@@ -1,4 +1,4 @@
-/** SCRAM credentials out of the committed metadata: a change holds for the next log-in. */
+/** Looks up SCRAM credentials in the committed metadata, so a change applies from the next authentication. */
 import { EMPTY_IMAGE, type MetadataImage } from '../../metadata/image.ts';
 import { scramCredential, scramCredentials } from '../../metadata/scram-credentials.ts';
 import { MIN_ITERATIONS } from '../../security/sasl/scram.ts';
@@ -13,7 +13,7 @@ export function scramAccounts(image: () => MetadataImage | undefined, tokens: To
       return credential === undefined ? undefined : { credential, principal: { type: 'User', name } };
     },
     ofToken: (mechanism, tokenId) => tokens.find(mechanism, tokenId),
-    // Those of any user, since the credentials of a cluster are mostly made in the same way.
+    // Any user's count will do, because a cluster's credentials are usually all created the same way.
     usualIterations: ({ type }) => {
       for (const { mechanism, iterations } of scramCredentials(records())) if (mechanism === type) return iterations;
       return MIN_ITERATIONS;

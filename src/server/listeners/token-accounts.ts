@@ -1,6 +1,6 @@
 /**
- * Log-ins with delegation tokens: SCRAM with the token's id as name and its HMAC, in base64, as password. The keys are
- * derived when a token first logs in here, since most tokens of a cluster never come to this node.
+ * Authentication with delegation tokens: SCRAM with the token id as the user name and its base64 HMAC as the password.
+ * The keys are derived on a token's first use here, because most of a cluster's tokens never reach this node.
  */
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { MetadataRecord } from '../../metadata/records.ts';
@@ -14,7 +14,7 @@ import { hmacOf, isExpired } from '../../security/tokens/delegation-token.ts';
 const SALT_BYTES = 16;
 
 export interface TokenAccountsOptions {
-  /** delegation.token.secret.key; null where the cluster has no tokens. */
+  /** delegation.token.secret.key, or null if delegation tokens are disabled. */
   readonly secretKey: string | null;
   readonly image: () => MetadataImage | undefined;
   readonly clock: Clock;
@@ -29,7 +29,7 @@ export class TokenAccounts {
     this.#options = options;
   }
 
-  /** Undefined for tokens that have expired, too: they are removed only now and then. */
+  /** Also returns undefined for an expired token, because expired tokens are removed only periodically. */
   find(mechanism: ScramMechanism, tokenId: string): ScramAccount | undefined {
     const { secretKey, image, clock } = this.#options;
     const record = image()?.delegationTokens.get(tokenId);
