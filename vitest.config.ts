@@ -10,7 +10,7 @@ const LONG_TESTS = [
   'test/client/examples.test.ts',
   'test/e2e/cluster/share-group.test.ts',
   'test/commands/fleet.test.ts',
-  'test/commands/three-node-transcripts.test.ts',
+  'test/commands/transcripts/three-nodes.test.ts',
   'test/coordinator/transaction/storm.test.ts',
   'test/e2e/image/image.test.ts',
   'test/e2e/image/testcontainers.test.ts',
@@ -28,7 +28,7 @@ const LONG_TESTS = [
 ];
 
 const LONGEST = [
-  ...['test/commands/transcripts.test.ts', 'test/simulation/simulation.test.ts'],
+  ...['test/commands/transcripts/single-node.test.ts', 'test/simulation/simulation.test.ts'],
   ...[
     'test/simulation/more-canaries.test.ts',
     'test/simulation/determinism.test.ts',

@@ -3,9 +3,9 @@
  * then, some hundredths of a second, they are there: a file is the better place for them.
  */
 import { nodeProcesses } from '../runtime/processes.ts';
-import { shownWords } from './configs/secrets.ts';
+import { redactArguments } from './redact-secrets.ts';
 
 export function redactArgv(argv: readonly string[]): void {
-  const shown = shownWords(argv);
+  const shown = redactArguments(argv);
   if (shown.some((word, at) => word !== argv[at])) nodeProcesses.showAs(shown);
 }

@@ -6,7 +6,6 @@ import { EXIT } from '../base/kts-error.ts';
 import type { HostAndPort } from '../config/quorum-voters.ts';
 import type { CommandContext } from '../console/command.ts';
 import { CommandError, usageError } from '../console/command-error.ts';
-import { shownWords } from '../console/configs/secrets.ts';
 import type { ToolTable } from '../console/options/table.ts';
 import {
   hasOptionRow,
@@ -15,6 +14,7 @@ import {
   translateOptions,
   ZOOKEEPER_OPTION,
 } from '../console/parser/legacy-options.ts';
+import { redactArguments } from '../console/redact-secrets.ts';
 import { joinAddresses, parseZookeeperConnect } from './addresses.ts';
 import { allowsAnonymousAdmin, type EnsembleView, ensembleView } from './ensemble-view.ts';
 import type { TopicConfigs } from './topic-configs.ts';
@@ -46,7 +46,7 @@ function guessBrokers(zookeeper: string): string {
 export function withoutZookeeper(command: string, argv: readonly string[]): string {
   const { args, zookeeper } = extractZookeeper(argv);
   const line = hasOption(args, 'bootstrap-server') ? args : [...args, '--bootstrap-server', guessBrokers(zookeeper)];
-  return `${command} ${shownWords(line).map(quoted).join(' ')}`;
+  return `${command} ${redactArguments(line).map(quoted).join(' ')}`;
 }
 
 /**

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
 import process from 'node:process';
 import { expect, it, vi } from 'vitest';
-import { shownWords } from '../../src/console/configs/secrets.ts';
+import { redactArguments } from '../../src/console/redact-secrets.ts';
 import { ownProcesses } from '../../src/runtime/node/node-children.ts';
 
 it.each([
@@ -15,7 +15,7 @@ it.each([
   ['--hmac=c2VzYW1l --renew', '--hmac=[hidden] --renew'],
   ['--producer-property acks=1', '--producer-property acks=1'],
 ])('of "%s" is "%s"', (typed, shown) => {
-  expect(shownWords(typed.split(' ')).join(' ')).toBe(shown);
+  expect(redactArguments(typed.split(' ')).join(' ')).toBe(shown);
 });
 
 it.skipIf(process.platform === 'win32')('has no secret, and the command is found all the same', async () => {

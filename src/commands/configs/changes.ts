@@ -7,9 +7,9 @@ import type { ConfigChanges } from '../../admin/config-changes.ts';
 import { HIDDEN } from '../../config/keys/secret-keys.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
-import { COMMA, NOT_IN_BRACKETS, shownPairs } from '../../console/configs/secrets.ts';
 import { readPropertiesFile } from '../../console/files/properties-file.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { COMMA, NOT_IN_BRACKETS, redactPairs } from '../../console/redact-secrets.ts';
 
 const EQUALS = new RegExp(`\\s*=\\s*${NOT_IN_BRACKETS}`);
 
@@ -44,7 +44,7 @@ function parsePairs(text: string, whole = text): Map<string, string> {
   const wrong = pairs.find((pair) => pair.length !== 2);
   if (wrong !== undefined) {
     throw usageError(
-      `--add-config takes key=value, not '${shownPairs(whole) === whole ? wrong.join('=') : HIDDEN}'`,
+      `--add-config takes key=value, not '${redactPairs(whole) === whole ? wrong.join('=') : HIDDEN}'`,
       'for example --add-config retention.ms=60000,cleanup.policy=[compact,delete]',
       'Invalid entity config: all configs to be added must be in the format "key=val" or  "key=[val1,val2]" to group values which contain commas.',
     );

@@ -8,10 +8,10 @@ import { UnreachableError } from '../../client/unreachable-error.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, withException } from '../../console/command-error.ts';
-import { shownValue, shownWords } from '../../console/configs/secrets.ts';
 import { openAdmin } from '../../console/connection/connect-either.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
+import { redactArguments, redactValue } from '../../console/redact-secrets.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -80,7 +80,7 @@ export default class Configs extends Command<ConfigsResult> {
 
   static strictFailure(error: CommandError, argv: readonly string[]): StrictFailure {
     const trace = traceOf(error);
-    const head = `Error while executing config command with args '${shownWords(argv).join(' ')}'`;
+    const head = `Error while executing config command with args '${redactArguments(argv).join(' ')}'`;
     return { err: trace === undefined ? `${error.strictText}\n` : `${head}\n${trace}\n`, exitCode: 1 };
   }
 
@@ -169,7 +169,7 @@ export default class Configs extends Command<ConfigsResult> {
       this.print(`Completed updating ${done}.`);
       return;
     }
-    for (const [key, value] of changes.set) this.print(`Would set ${key}=${shownValue(key, value)} for ${whose}.`);
+    for (const [key, value] of changes.set) this.print(`Would set ${key}=${redactValue(key, value)} for ${whose}.`);
     for (const key of changes.removed) this.print(`Would remove ${key} from ${whose}.`);
   }
 
@@ -181,7 +181,7 @@ export default class Configs extends Command<ConfigsResult> {
     if (changed === undefined) return { data: null, sheets: [] };
     const { task, changes, dryRun } = changed;
     const entities = task.types.map((type, at) => ({ type: singular(type), name: task.names[at] || null }));
-    const set = Object.fromEntries([...changes.set].map(([key, value]) => [key, shownValue(key, value)]));
+    const set = Object.fromEntries([...changes.set].map(([key, value]) => [key, redactValue(key, value)]));
     return { data: { entities, set, removed: changes.removed, dryRun }, sheets: [] };
   }
 }

@@ -3,7 +3,7 @@ import { Command } from '../../console/command.ts';
 import { classOfTool } from '../../console/java-classes.ts';
 import { type KtsProcess, ktsProcesses } from '../../console/nodes/kts-processes.ts';
 import { jpsTable } from '../../console/options/shims.ts';
-import { SHIM_MARK } from '../../console/shims/shim-files.ts';
+import { SHIM_MARK } from '../../console/shim-files.ts';
 import { findProgram, ownProcesses, runProgram } from '../../runtime/node/node-children.ts';
 
 export default class Jps extends Command<readonly string[]> {

@@ -3,7 +3,6 @@ import { resolve } from 'node:path';
 import { nearestWord } from '../../base/nearest.ts';
 import { Command } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
-import { shownValue } from '../../console/configs/secrets.ts';
 import {
   type Profile,
   type ProfilesFile,
@@ -11,6 +10,7 @@ import {
   profilesPath,
   readProfiles,
 } from '../../console/connection/profiles.ts';
+import { redactValue } from '../../console/redact-secrets.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { writePrivateFile } from '../../runtime/private-files.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
@@ -34,7 +34,7 @@ function clientConfigText(profile: Profile): string | null {
 /** The properties that stand in a profile, without their secrets. */
 function shownConfig({ clientConfig }: Profile): Pick<Profile, 'clientConfig'> {
   if (clientConfig === undefined || typeof clientConfig === 'string') return { clientConfig };
-  const shown = Object.entries(clientConfig).map(([key, value]) => [key, shownValue(key, String(value))]);
+  const shown = Object.entries(clientConfig).map(([key, value]) => [key, redactValue(key, String(value))]);
   return { clientConfig: Object.fromEntries(shown) };
 }
 

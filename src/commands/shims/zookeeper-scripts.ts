@@ -6,7 +6,7 @@ import {
   type OtherScripts,
   type ShimPaths,
   scriptHead,
-} from '../../console/shims/shim-files.ts';
+} from '../../console/shim-files.ts';
 import { ENSEMBLE_CLASS } from '../../zookeeper/ensemble-processes.ts';
 
 const SERVER_START = 'zookeeper-server-start';

@@ -4,8 +4,8 @@ import type { ActivityWatch, ClusterActivity } from '../../admin/cluster-activit
 import { isCopyGroup } from '../../admin/copy-progress.ts';
 import { asError } from '../../base/as-error.ts';
 import { printable } from '../../base/printable.ts';
+import { Cancellation } from '../../console/cancellation.ts';
 import type { CommandContext, StopReason, Terminal } from '../../console/command.ts';
-import { EarlyEnd } from '../../console/early-end.ts';
 import { draw } from '../../console/output.ts';
 import { paints } from '../../console/show/paint.ts';
 import { picture, type Section, type View } from './frame.ts';
@@ -38,7 +38,7 @@ export class LiveTop {
   #order: Order = 'messages';
   #isPaused = false;
   #stoppedBy: StopReason | undefined;
-  readonly #over = new EarlyEnd();
+  readonly #over = new Cancellation();
   #trouble: string | undefined;
   #activity: ClusterActivity | undefined;
   #draw: () => void = () => undefined;
@@ -66,11 +66,11 @@ export class LiveTop {
     ];
     try {
       this.#draw();
-      for (let ms = FIRST_MS; !this.#over.hasCome; ms = this.#options.everyMs) {
+      for (let ms = FIRST_MS; !this.#over.isCancelled; ms = this.#options.everyMs) {
         await this.#wait(ms);
-        if (this.#over.hasCome || this.#isPaused) continue;
+        if (this.#over.isCancelled || this.#isPaused) continue;
         // Brokers that do not answer must not hold the keys.
-        await this.#over.orEnd(this.#look(false));
+        await this.#over.race(this.#look(false));
         this.#draw();
       }
     } finally {
@@ -99,17 +99,17 @@ export class LiveTop {
     else if (Object.hasOwn(SECTION_KEYS, key)) this.#section = SECTION_KEYS[key];
     else if (key === 's') this.#order = ORDERS[(ORDERS.indexOf(this.#order) + 1) % ORDERS.length] as Order;
     else if (key === 'p' || key === ' ') this.#isPaused = !this.#isPaused;
-    if (!this.#over.hasCome) this.#draw();
+    if (!this.#over.isCancelled) this.#draw();
   }
 
   #end(): void {
-    this.#over.come();
+    this.#over.cancel();
     this.#wake();
   }
 
   #print({ columns, rows }: Terminal, paint: Parameters<typeof picture>[3]): void {
     const { output, runtime } = this.#options.context;
-    if (this.#activity === undefined || this.#over.hasCome) return;
+    if (this.#activity === undefined || this.#over.isCancelled) return;
     const view: View = {
       section: this.#section,
       order: this.#order,
@@ -130,7 +130,7 @@ export class LiveTop {
         timer.cancel();
         resolve();
       };
-      if (this.#over.hasCome) this.#wake();
+      if (this.#over.isCancelled) this.#wake();
     });
   }
 }

@@ -90,7 +90,11 @@ export default class Topics extends Command<TopicsResult> {
   ): Promise<readonly string[]> {
     if (action === 'create') return this.#create(cluster, topic);
     const ifExists = this.options.has('if-exists');
-    const names = await selectTopics(cluster, topic, { ifExists, excludeInternal: false, heedsNames: !this.strict });
+    const names = await selectTopics(cluster, topic, {
+      ifExists,
+      excludeInternal: false,
+      prefersExactNames: !this.strict,
+    });
     if (names.length === 0) return names;
     if (!this.#dryRun && !this.options.has('force')) await confirmMatches(this.context, action, topic, names);
     if (action === 'alter') await alter(this.context, cluster, names, this.options);

@@ -5,7 +5,6 @@
 import { EXIT } from '../../base/kts-error.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
-import { jsonHint } from './json-hint.ts';
 import { MAX_JSON_DEPTH, positionOf, scanJson, TOO_DEEP } from './json-scanner.ts';
 
 /**
@@ -41,6 +40,21 @@ export function parseJson(context: CommandContext, text: string, path: string, s
     throw fileError(message, strictText ?? jackson, 'check that this is the right file');
   }
   throw fileError(`${sourceName(path)} is not JSON: ${where}`, strictText ?? jackson, jsonHint(text, at));
+}
+
+const BOTH_PLANS = 'Proposed partition reassignment configuration';
+
+/** The way out of a fault at `at`; undefined where the place says enough. */
+export function jsonHint(text: string, at: number): string | undefined {
+  if (text.includes(BOTH_PLANS)) return `the plan is only what stands below '${BOTH_PLANS}'`;
+  const found = text.charAt(at);
+  if (/[“”„‟«»]/.test(found)) return `${found} comes from a word processor; JSON has plain quotation marks: "`;
+  if (found === "'") return 'JSON has double quotation marks: "';
+  if (/[}\]]/.test(found) && text.slice(0, at).trimEnd().endsWith(','))
+    return `there is a comma too many before the ${found}`;
+  if (/[/#]/.test(found)) return 'JSON has no comments';
+  if (found === '`') return 'lines of ``` do not belong to it';
+  return text.trim() !== '' && text.slice(at).trim() === '' ? 'its end is missing' : undefined;
 }
 
 const sourceName = (path: string) => (path === '-' ? 'standard input' : path);

@@ -4,7 +4,7 @@
  * kafka-producer-perf-test.sh, have no subcommands.
  */
 import type { OptionRow, OptionType, Subcommand, ToolTable } from '../options/table.ts';
-import { OptionError, refuseNo } from './option-error.ts';
+import { OptionError, rejectFalseFlag } from './option-error.ts';
 import { ParsedOptions, plainName } from './parsed-options.ts';
 
 const JAVA_TYPES: Readonly<Partial<Record<OptionType, string>>> = {
@@ -116,7 +116,7 @@ class ArgparseParse {
     for (const group of this.#command.exclusive) this.#checkExclusive(group.options, row);
     this.#given.set(name, values);
     if (row.arg === 'none') {
-      if (!this.#isStrict) refuseNo(name, attached);
+      if (!this.#isStrict) rejectFalseFlag(name, attached);
       return;
     }
     const value = attached ?? this.#argv[this.#next];

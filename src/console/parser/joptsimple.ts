@@ -4,7 +4,7 @@
  * error.
  */
 import type { OptionRow } from '../options/table.ts';
-import { OptionError, refuseNo } from './option-error.ts';
+import { OptionError, rejectFalseFlag } from './option-error.ts';
 import { ParsedOptions, plainName } from './parsed-options.ts';
 
 function isOption(token: string): boolean {
@@ -81,7 +81,7 @@ class JoptsimpleParse {
     this.#given.set(name, values);
     this.#sequence.push(name);
     if (row.arg === 'none') {
-      if (!this.#isStrict) refuseNo(typed, attached);
+      if (!this.#isStrict) rejectFalseFlag(typed, attached);
       return;
     }
     if (attached !== undefined) {

@@ -22,7 +22,7 @@ export class OptionError extends Error {
 }
 
 /** Kafka's parsers set a flag whatever stands behind it: with `--execute=false` they would execute. */
-export function refuseNo(option: string, attached: string | undefined): void {
+export function rejectFalseFlag(option: string, attached: string | undefined): void {
   if (attached === undefined || !/^(?:false|no|off|0)$/i.test(attached)) return;
   throw new OptionError('usage', option, `--${option}=${attached} would set --${option}: leave it out`);
 }

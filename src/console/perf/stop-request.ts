@@ -1,13 +1,13 @@
 /** A command that runs until it is asked to stop, with pauses that end at once then. */
 import type { Timers } from '../../runtime/runtime.ts';
+import { Cancellation } from '../cancellation.ts';
 import type { CommandContext, StopReason } from '../command.ts';
-import { EarlyEnd } from '../early-end.ts';
 
 export class StopRequest {
   readonly #timers: Timers;
   readonly #release: () => void;
   readonly #asked = Promise.withResolvers<void>();
-  readonly #end = new EarlyEnd();
+  readonly #end = new Cancellation();
   #reason: StopReason | undefined;
 
   constructor(context: CommandContext) {
@@ -15,7 +15,7 @@ export class StopRequest {
     this.#release = context.onStop((reason) => {
       this.#reason = reason;
       this.#asked.resolve();
-      this.#end.come();
+      this.#end.cancel();
     });
   }
 
@@ -35,7 +35,7 @@ export class StopRequest {
 
   /** Resolves with the work, or as soon as the command is asked to stop. */
   async until(work: Promise<unknown>): Promise<void> {
-    await this.#end.orEnd(work);
+    await this.#end.race(work);
   }
 
   /** Resolves after the time, or when the command is asked to stop. */

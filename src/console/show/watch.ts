@@ -5,9 +5,9 @@
  */
 import { stripVTControlCharacters } from 'node:util';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { Cancellation } from '../cancellation.ts';
 import type { CommandClass, CommandContext, StopReason } from '../command.ts';
 import { usageError } from '../command-error.ts';
-import { EarlyEnd } from '../early-end.ts';
 import { draw, type Output } from '../output.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { escapeForTerminal } from '../terminal-output.ts';
@@ -96,7 +96,7 @@ class Watch {
   readonly #context: CommandContext;
   readonly #format: Format;
   readonly #seconds: number;
-  readonly #end = new EarlyEnd();
+  readonly #end = new Cancellation();
   #wake: () => void = () => undefined;
   #stoppedBy: StopReason | undefined;
   #picture = '';
@@ -115,7 +115,7 @@ class Watch {
   async run(): Promise<number> {
     const release = this.#context.onStop((why) => {
       this.#stoppedBy = why;
-      this.#end.come();
+      this.#end.cancel();
       this.#wake();
     });
     const unsubscribe = this.#context.terminal?.onResize(() => {
@@ -127,7 +127,7 @@ class Watch {
     try {
       for (let first = true; this.#stoppedBy === undefined; first = false) {
         // A broker that does not answer must not hold Ctrl-C.
-        const picture = await this.#end.orEnd(this.#look(first));
+        const picture = await this.#end.race(this.#look(first));
         if (picture === undefined || this.#stoppedBy !== undefined) break;
         this.#picture = picture;
         this.#draw();

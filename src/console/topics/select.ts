@@ -51,7 +51,7 @@ interface SelectOptions {
   readonly ifExists: boolean;
   readonly excludeInternal: boolean;
   /** A topic that exists is meant by its own name alone, which Kafka's tools do not heed. */
-  readonly heedsNames?: boolean;
+  readonly prefersExactNames?: boolean;
 }
 
 /** The matching names. No match is an error, unless --if-exists is given. */
@@ -61,7 +61,7 @@ export async function selectTopics(
   options: SelectOptions,
 ): Promise<string[]> {
   const all = await listTopics(cluster);
-  const meant = options.heedsNames && pattern !== undefined ? withNamesAsTheyAre(pattern, all) : pattern;
+  const meant = options.prefersExactNames && pattern !== undefined ? withNamesAsTheyAre(pattern, all) : pattern;
   const found = matching(all, meant, options.excludeInternal);
   if (found.length === 0 && pattern !== undefined && pattern !== '' && !options.ifExists) {
     throw noSuchTopic(

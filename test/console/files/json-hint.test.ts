@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { jsonHint } from '../../../src/console/files/json-hint.ts';
+import { jsonHint } from '../../../src/console/files/json-file.ts';
 import { scanJson } from '../../../src/console/files/json-scanner.ts';
 
 const GENERATED = `Current partition replica assignment

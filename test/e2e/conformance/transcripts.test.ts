@@ -6,16 +6,16 @@ import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { replay } from '../../commands/replay.ts';
-import { DIFFERENT, EITHER } from '../../commands/transcript-exceptions.ts';
-import { reasonIn, SCENES } from '../../commands/transcript-scenes.ts';
+import { DIFFERENT, EITHER } from '../../commands/transcripts/known-differences.ts';
+import { replay } from '../../commands/transcripts/replay.ts';
+import { reasonIn, SCENES } from '../../commands/transcripts/scenes.ts';
 import {
   AUTHORIZER,
   freshAddresses,
   scratchDirectory,
   type World,
   worldValues,
-} from '../../commands/transcript-world.ts';
+} from '../../commands/transcripts/world.ts';
 import type { TranscriptCase } from '../../support/transcripts.ts';
 import { makeHome, startNode } from './support/node.ts';
 import { javaArguments, KAFKA_JARS } from './support/tools.ts';

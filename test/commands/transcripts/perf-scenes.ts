@@ -1,8 +1,8 @@
 /** The scenes of the tools that measure brokers, and of those that verify them. */
-import type { TranscriptCase } from '../support/transcripts.ts';
+import type { TranscriptCase } from '../../support/transcripts.ts';
+import type { Scene } from './scenes.ts';
 import { beginAt, prepareShareGroups } from './tool-scenes.ts';
-import type { Scene } from './transcript-scenes.ts';
-import { own, type World } from './transcript-world.ts';
+import { own, type World } from './world.ts';
 
 /** By the names of their scripts. */
 export const PERF_TOOLS = [

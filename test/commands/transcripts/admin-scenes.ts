@@ -1,9 +1,9 @@
 /** The scenes of the tools that change a cluster's settings: configs and ACLs. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { runTool } from '../support/run-tool.ts';
-import type { TranscriptCase } from '../support/transcripts.ts';
-import type { Scene } from './transcript-scenes.ts';
-import { own, type World } from './transcript-world.ts';
+import { runTool } from '../../support/run-tool.ts';
+import type { TranscriptCase } from '../../support/transcripts.ts';
+import type { Scene } from './scenes.ts';
+import { own, type World } from './world.ts';
 
 const MOST_TRIES = 100;
 const BETWEEN_TRIES_MS = 500;

@@ -1,8 +1,8 @@
 /** The scenes of the tools that look at brokers and partitions without changing them. */
-import { connect } from '../../src/entry/client.ts';
-import type { TranscriptCase } from '../support/transcripts.ts';
-import type { Scene } from './transcript-scenes.ts';
-import { own, type World } from './transcript-world.ts';
+import { connect } from '../../../src/entry/client.ts';
+import type { TranscriptCase } from '../../support/transcripts.ts';
+import type { Scene } from './scenes.ts';
+import { own, type World } from './world.ts';
 
 const NEWEST = 2;
 /** `cluster` is played in cluster-transcripts.test.ts. */

@@ -2,13 +2,13 @@
  * `npm run transcripts`: all recorded runs of Kafka's tools that kts has, played in both modes; how many agree in the strict one,
  * each difference with its reason, and what default mode makes of those that fail.
  */
-import type { StopReason } from '../../src/console/command.ts';
-import type { ToolRun } from '../support/run-tool.ts';
-import type { TranscriptCase } from '../support/transcripts.ts';
+import type { StopReason } from '../../../src/console/command.ts';
+import type { ToolRun } from '../../support/run-tool.ts';
+import type { TranscriptCase } from '../../support/transcripts.ts';
+import { DIFFERENT, DIFFERENT_BY_BROKER, EITHER, ELSEWHERE } from './known-differences.ts';
 import { difference, play } from './replay.ts';
-import { DIFFERENT, DIFFERENT_BY_BROKER, EITHER, ELSEWHERE } from './transcript-exceptions.ts';
-import { isPlayed, reasonIn, recordedIn, SCENES, type Scene } from './transcript-scenes.ts';
-import { embeddedWorld, type World } from './transcript-world.ts';
+import { isPlayed, reasonIn, recordedIn, SCENES, type Scene } from './scenes.ts';
+import { embeddedWorld, type World } from './world.ts';
 
 /** What runs longer than this in default mode would run until somebody stops it. */
 const OWN_LIMIT_MS = 3_000;

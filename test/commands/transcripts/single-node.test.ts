@@ -1,10 +1,10 @@
 /** The recorded runs of Kafka's tools, played in strict mode against the embedded broker. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { TranscriptCase } from '../support/transcripts.ts';
+import type { TranscriptCase } from '../../support/transcripts.ts';
+import { DIFFERENT, DIFFERENT_BY_BROKER, EITHER } from './known-differences.ts';
 import { replay } from './replay.ts';
-import { DIFFERENT, DIFFERENT_BY_BROKER, EITHER } from './transcript-exceptions.ts';
-import { isPlayed, reasonIn, SCENES } from './transcript-scenes.ts';
-import { embeddedWorld, type World } from './transcript-world.ts';
+import { isPlayed, reasonIn, SCENES } from './scenes.ts';
+import { embeddedWorld, type World } from './world.ts';
 
 let world: World;
 

@@ -1,10 +1,10 @@
 /** The scene of the tool that reads a node's files: those of the recorded runs, made from what the runs printed of them. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { substitute, type TranscriptCase } from '../support/transcripts.ts';
-import { printedLog } from './printed-log.ts';
-import type { Scene } from './transcript-scenes.ts';
-import type { World } from './transcript-world.ts';
+import { substitute, type TranscriptCase } from '../../support/transcripts.ts';
+import { printedLog } from './rebuild-log.ts';
+import type { Scene } from './scenes.ts';
+import type { World } from './world.ts';
 
 /** Numbers and names of the sizes that the recorded ones had. */
 const RECORDED = {

@@ -2,16 +2,16 @@
  * Logs made anew from what Kafka's dump-log printed of them: each record is encoded from its JSON by the schema that it
  * names. The sizes and positions in the same lines tell whether that gave the same bytes.
  */
-import { buildBatch, type RecordInput } from '../../src/protocol/batch/batch-builder.ts';
-import { encodeMessage } from '../../src/protocol/codec.ts';
+import { buildBatch, type RecordInput } from '../../../src/protocol/batch/batch-builder.ts';
+import { encodeMessage } from '../../../src/protocol/codec.ts';
 import {
   consumerProtocolAssignment,
   consumerProtocolSubscription,
-} from '../../src/protocol/messages/consumer-protocol.ts';
-import * as control from '../../src/protocol/records/control.ts';
-import * as group from '../../src/protocol/records/group.ts';
-import * as metadata from '../../src/protocol/records/metadata.ts';
-import type { FieldSpec, Message, StructSpec } from '../../src/protocol/schema.ts';
+} from '../../../src/protocol/messages/consumer-protocol.ts';
+import * as control from '../../../src/protocol/records/control.ts';
+import * as group from '../../../src/protocol/records/group.ts';
+import * as metadata from '../../../src/protocol/records/metadata.ts';
+import type { FieldSpec, Message, StructSpec } from '../../../src/protocol/schema.ts';
 
 type Json = Readonly<Record<string, unknown>>;
 

@@ -1,8 +1,8 @@
 /** The scenes of Kafka's shorter tools: records, directories, groups of every kind, transactions, subscriptions, tokens. */
-import type { TranscriptCase } from '../support/transcripts.ts';
+import type { TranscriptCase } from '../../support/transcripts.ts';
 import { prepareOffsets } from './cluster-scenes.ts';
-import type { Scene } from './transcript-scenes.ts';
-import { own, type World } from './transcript-world.ts';
+import type { Scene } from './scenes.ts';
+import { own, type World } from './world.ts';
 
 /** By the names of their scripts. */
 export const SHORT_TOOLS = [

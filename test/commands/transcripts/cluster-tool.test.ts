@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type Broker, startBroker } from '../../src/entry/broker.ts';
-import { freePort } from '../support/free-port.ts';
-import { readTranscript, type Substitutions } from '../support/transcripts.ts';
+import { type Broker, startBroker } from '../../../src/entry/broker.ts';
+import { freePort } from '../../support/free-port.ts';
+import { readTranscript, type Substitutions } from '../../support/transcripts.ts';
 import { replay } from './replay.ts';
 
 /** Differs on purpose. */

@@ -1,5 +1,5 @@
 /** Hides secrets in the arguments of a command, so that they do not appear on a screen or in the log of a script. */
-import { HIDDEN, isSecretKey } from '../../config/keys/secret-keys.ts';
+import { HIDDEN, isSecretKey } from '../config/keys/secret-keys.ts';
 
 /** In Kafka's tool, brackets hold a value with commas. */
 export const NOT_IN_BRACKETS = '(?=[^\\]]*(?:\\[|$))';
@@ -16,12 +16,12 @@ function isSecret(key: string, value: string): boolean {
   return isSecretKey(key.trim()) || SECRET.test(key) || SECRET_VALUE.test(value);
 }
 
-export function shownValue(key: string, value: string): string {
+export function redactValue(key: string, value: string): string {
   return isSecret(key, value) ? HIDDEN : value;
 }
 
 /** The arguments of a command line, with secrets removed wherever they were placed by mistake. */
-export function shownWords(argv: readonly string[]): string[] {
+export function redactArguments(argv: readonly string[]): string[] {
   let before = '';
   return argv.map((word) => {
     const [, option = '', pairs = ''] = /^(--?[\w-]+=)?(.*)$/s.exec(word) ?? [];
@@ -29,12 +29,12 @@ export function shownWords(argv: readonly string[]): string[] {
     const isPairs = option !== '' || !word.startsWith('-') || /^--?add-config$/.test(before);
     before = word;
     if (isSecret) return `${option}${HIDDEN}`;
-    return isPairs ? `${option}${shownPairs(pairs)}` : word;
+    return isPairs ? `${option}${redactPairs(pairs)}` : word;
   });
 }
 
 /** The text after a secret may belong to it, because a comma ends a value without brackets. */
-export function shownPairs(text: string): string {
+export function redactPairs(text: string): string {
   const pairs = text.split(COMMA);
   const secret = pairs.findIndex((pair) => {
     const at = pair.indexOf('=');

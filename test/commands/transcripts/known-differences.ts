@@ -2,7 +2,7 @@
 
 /** By run, or by file and run. */
 export const ELSEWHERE: Readonly<Record<string, string>> = {
-  'daemon-flag': "the script around Kafka's class takes it, and so do we: test/console/shims.test.ts",
+  'daemon-flag': "the script around Kafka's class takes it, and so do we: test/commands/shims/command.test.ts",
   'topics-closed-pipe': 'ends quietly with 141, as the shell has it: test/bin/closed-pipes.test.ts',
   'acls-remove-tty': 'the question, and what an answer does: test/commands/acls/acls.test.ts',
   'acls-remove-tty-yes': 'the question, and what an answer does: test/commands/acls/acls.test.ts',

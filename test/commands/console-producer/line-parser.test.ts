@@ -1,6 +1,6 @@
 /** Lines become keys, values and headers as Kafka's line reader has it. */
 import { describe, expect, it } from 'vitest';
-import { LineParser, lineParserSettings } from '../../src/commands/console-producer/line-parser.ts';
+import { LineParser, lineParserSettings } from '../../../src/commands/console-producer/line-parser.ts';
 
 function parse(line: string, properties: Record<string, string>, how: { readonly asJava?: boolean } = {}) {
   const settings = lineParserSettings(new Map(Object.entries(properties)), how);

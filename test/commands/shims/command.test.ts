@@ -5,8 +5,8 @@ import os from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { KTS_SOURCE } from '../support/kts-source.ts';
-import { KTS } from '../support/own-user.ts';
+import { KTS_SOURCE } from '../../support/kts-source.ts';
+import { KTS } from '../../support/own-user.ts';
 
 let root: string;
 

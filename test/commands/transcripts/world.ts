@@ -2,14 +2,14 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createLogger } from '../../src/base/logger.ts';
-import { connect } from '../../src/entry/client.ts';
-import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
-import { type EmbeddedNode, startEmbeddedNode } from '../../src/server/embedded-node.ts';
-import { freePort } from '../support/free-port.ts';
-import '../support/whole-node.ts';
-import { runTool } from '../support/run-tool.ts';
-import type { Substitutions } from '../support/transcripts.ts';
+import { createLogger } from '../../../src/base/logger.ts';
+import { connect } from '../../../src/entry/client.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
+import { type EmbeddedNode, startEmbeddedNode } from '../../../src/server/embedded-node.ts';
+import { freePort } from '../../support/free-port.ts';
+import '../../support/whole-node.ts';
+import { runTool } from '../../support/run-tool.ts';
+import type { Substitutions } from '../../support/transcripts.ts';
 
 export interface World extends AsyncDisposable {
   readonly bootstrap: string;

@@ -2,7 +2,7 @@
  * Scripts with the names of Kafka's, which run kts in strict mode. They use only shell built-ins and absolute
  * paths, because programs call them over ssh with an empty PATH.
  */
-import { NODE_CLASS, PREFERRED_ELECTION_CLASS } from '../java-classes.ts';
+import { NODE_CLASS, PREFERRED_ELECTION_CLASS } from './java-classes.ts';
 
 /** Marks the scripts that kts has written, so that other scripts are not overwritten. */
 export const SHIM_MARK = 'written by `kts shims`';

@@ -1,12 +1,12 @@
 /** The scene of the metadata shell: a log with what its recorded runs show. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { METADATA_VERSIONS } from '../../src/metadata/features.ts';
-import { encodeRecord, type MetadataRecord, metadataRecord } from '../../src/metadata/records.ts';
-import { buildBatch } from '../../src/protocol/batch/batch-builder.ts';
-import { substitute, type TranscriptCase } from '../support/transcripts.ts';
-import type { Scene } from './transcript-scenes.ts';
-import type { World } from './transcript-world.ts';
+import { METADATA_VERSIONS } from '../../../src/metadata/features.ts';
+import { encodeRecord, type MetadataRecord, metadataRecord } from '../../../src/metadata/records.ts';
+import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
+import { substitute, type TranscriptCase } from '../../support/transcripts.ts';
+import type { Scene } from './scenes.ts';
+import type { World } from './world.ts';
 
 const ID = 'AAAAAAAAAAEAAAAAAAAAAg';
 const PORT = 9092;

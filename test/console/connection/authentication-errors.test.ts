@@ -2,9 +2,9 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { Home } from '../server/node-harness.ts';
-import { certificatePath, PASSWORD } from '../support/certificates/certificates.ts';
-import { runTool } from '../support/run-tool.ts';
+import { Home } from '../../server/node-harness.ts';
+import { certificatePath, PASSWORD } from '../../support/certificates/certificates.ts';
+import { runTool } from '../../support/run-tool.ts';
 
 const PLAIN = 'org.apache.kafka.common.security.plain.PlainLoginModule required';
 const TRUST = { 'ssl.truststore.location': certificatePath('trust.jks'), 'ssl.truststore.password': PASSWORD };

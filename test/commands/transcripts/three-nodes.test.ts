@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { TestCluster } from '../e2e/cluster/support/nodes.ts';
-import { KTS_SOURCE } from '../support/kts-source.ts';
-import { runTool } from '../support/run-tool.ts';
-import { readTranscript, type Substitutions, type TranscriptCase } from '../support/transcripts.ts';
+import { TestCluster } from '../../e2e/cluster/support/nodes.ts';
+import { KTS_SOURCE } from '../../support/kts-source.ts';
+import { runTool } from '../../support/run-tool.ts';
+import { readTranscript, type Substitutions, type TranscriptCase } from '../../support/transcripts.ts';
 import { replay } from './replay.ts';
 
 const TOOLS = new Set(['topics', 'leader-election', 'reassign-partitions']);

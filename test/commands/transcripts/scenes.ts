@@ -4,18 +4,18 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect } from '../../src/entry/client.ts';
-import { runTool } from '../support/run-tool.ts';
-import { readTranscript, substitute, type TranscriptCase } from '../support/transcripts.ts';
+import { connect } from '../../../src/entry/client.ts';
+import { runTool } from '../../support/run-tool.ts';
+import { readTranscript, substitute, type TranscriptCase } from '../../support/transcripts.ts';
 import { adminScenes } from './admin-scenes.ts';
 import { clusterScenes } from './cluster-scenes.ts';
 import { dumpLogScene } from './file-scenes.ts';
+import { ELSEWHERE } from './known-differences.ts';
 import { PERF_TOOLS, perfScenes } from './perf-scenes.ts';
 import { SILENCE_MS } from './replay.ts';
 import { shellScenes } from './shell-scenes.ts';
 import { SHORT_TOOLS, toolScenes } from './tool-scenes.ts';
-import { ELSEWHERE } from './transcript-exceptions.ts';
-import { own, type World } from './transcript-world.ts';
+import { own, type World } from './world.ts';
 
 export interface Scene {
   readonly title: string;

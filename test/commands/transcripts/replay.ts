@@ -1,8 +1,8 @@
 /** Replays a recorded run of Kafka's tool against a broker, in strict mode, and says where they differ. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { StopReason } from '../../src/console/command.ts';
-import { runTool, type ToolOptions, type ToolRun } from '../support/run-tool.ts';
+import type { StopReason } from '../../../src/console/command.ts';
+import { runTool, type ToolOptions, type ToolRun } from '../../support/run-tool.ts';
 import {
   compareLines,
   type Difference,
@@ -11,7 +11,7 @@ import {
   type Substitutions,
   substitute,
   type TranscriptCase,
-} from '../support/transcripts.ts';
+} from '../../support/transcripts.ts';
 
 /** After so much silence consumers end that wait for seconds in the recorded runs: a moment of it tells no less. */
 export const SILENCE_MS = 700;
