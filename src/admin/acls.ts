@@ -32,12 +32,12 @@ const OPERATIONS: Readonly<Partial<Record<AclResourceType, readonly AclOperation
   USER: ['CREATE_TOKENS', 'DESCRIBE_TOKENS'],
 };
 
-/** The operations that are valid for this type of resource, followed by `ALL`. */
+/** Returns the operations that are valid for this resource type, followed by `ALL`. */
 export function supportedOperations(type: AclResourceType): AclOperation[] {
   return [...(OPERATIONS[type] ?? []), 'ALL'];
 }
 
-/** The first entry whose operation is not valid for its resource. */
+/** Returns the first entry whose operation is not valid for its resource. */
 export function unsupportedAcl(
   acls: readonly ResourceAcls[],
 ): { readonly type: AclResourceType; readonly operation: AclOperation } | undefined {
@@ -51,7 +51,7 @@ export function unsupportedAcl(
 export interface ClientRoles {
   readonly producer: boolean;
   readonly consumer: boolean;
-  /** Whether the producer is idempotent, which needs an operation on the cluster. */
+  /** Whether the producer is idempotent, which requires a permission on the cluster resource. */
   readonly idempotent: boolean;
 }
 
@@ -72,7 +72,9 @@ function isSameEntry(a: AclEntry, b: AclEntry): boolean {
   return isSame('principal') && isSame('host') && isSame('operation') && isSame('permission');
 }
 
-/** Groups the entries by resource, without duplicates and in a fixed order, because brokers return them in none. */
+/**
+ * Groups the entries by resource, removes duplicates, and sorts them, because brokers return ACLs in no fixed order.
+ */
 export function aclsByResource(acls: readonly Acl[]): ResourceAcls[] {
   const found = new Map<string, { readonly resource: AclResource; readonly entries: Map<string, AclEntry> }>();
   for (const { resource, entry } of acls) {
@@ -88,37 +90,43 @@ function byKey<T>(map: ReadonlyMap<string, T>): T[] {
   return [...map].sort(([a], [b]) => compareNames(a, b)).map(([, value]) => value);
 }
 
-/** The filters that remove the entries: one for each, or one for the whole resource when no entry is given. */
+/** Returns the filters that remove the entries: one per entry, or one for the whole resource if no entry is given. */
 export function filtersOf({ resource, entries }: ResourceAcls): AclFilter[] {
   return entries.length === 0 ? [{ resource }] : entries.map((entry) => ({ resource, entry }));
 }
 
-/** The ACLs that match any of the filters; without filters all ACLs. */
+/** Returns the ACLs that match any of the filters, or all ACLs if no filter is given. */
 export async function findAcls({ cluster }: AdminClient, filters: readonly AclFilter[] = [{}]): Promise<Acl[]> {
   const found: Acl[] = [];
   for (const filter of filters) found.push(...(await describeAcls(cluster, filter)));
   return found;
 }
 
-/** `entries` are the new ones. */
+/** The result for one resource. `entries` holds the entries that were added. */
 export interface AddedAcls extends ResourceAcls {
-  /** The entries that existed before. */
+  /** The entries that already existed. */
   readonly existing: readonly AclEntry[];
 }
 
-/** A resource whose entries were created only in part, because brokers create or refuse each entry separately. */
+/** A resource for which only some entries were created. Brokers accept or reject each entry separately. */
 export interface BegunAcls extends AddedAcls {
   readonly created: readonly AclEntry[];
 }
 
+/** The result of `addAcls`. */
 export interface AclAdditions {
+  /** The resources that were completed. */
   readonly steps: readonly AddedAcls[];
-  /** The resource at which the work has failed, if any of its entries was created. */
+  /** The resource at which the call failed, with the entries that were created for it. */
   readonly begun?: BegunAcls;
+  /** The error that stopped the call, if any. */
   readonly failure?: unknown;
 }
 
-/** Adds the entries resource by resource, up to the first failure. With `validateOnly` nothing is created. */
+/**
+ * Adds ACLs one resource at a time, skips entries that already exist, and stops at the first failure. With
+ * `validateOnly`, nothing is created.
+ */
 export async function addAcls(
   client: AdminClient,
   acls: readonly ResourceAcls[],
@@ -146,12 +154,14 @@ export async function addAcls(
   return { steps };
 }
 
+/** The result of `removeAcls`. */
 export interface AclRemovals {
   readonly removed: readonly Acl[];
-  /** The error of the first refused filter. The other filters may have removed ACLs. */
+  /** The error of the first rejected filter. The other filters may still have removed ACLs. */
   readonly error: KafkaError | null;
 }
 
+/** Removes the ACLs that match any of the filters, and returns them. */
 export async function removeAcls({ cluster }: AdminClient, filters: readonly AclFilter[]): Promise<AclRemovals> {
   const outcomes = await deleteAcls(cluster, filters);
   return {

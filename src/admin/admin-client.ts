@@ -1,6 +1,6 @@
 /**
- * The connection of an administrator: to brokers, or to the active controller of a quorum. Controllers answer only
- * requests about configs and ACLs; like Kafka's client, this one refuses all others itself.
+ * An admin connection, either to brokers or to the active controller. Controllers only serve config and ACL requests;
+ * like Kafka's client, this client rejects the others without sending them.
  */
 import { type ClusterDescription, describeCluster } from '../client/admin/cluster.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
@@ -10,18 +10,18 @@ import { ErrorCode } from '../protocol/error-codes.ts';
 const NOT_OF_CONTROLLERS =
   'This Admin API is not yet supported when communicating directly with the controller quorum.';
 
-/** The client's `Admin` fits, and connects to brokers. */
+/** The connection that the admin functions use. Pass `client.admin`, which is connected to brokers. */
 export interface AdminClient {
   readonly cluster: ClusterClient;
   readonly ofControllers?: boolean;
 }
 
-/** The brokers, or the nodes of the quorum when the client is connected to controllers. */
+/** Returns the brokers, or the controllers if the client is connected to controllers. */
 export function clusterNodes({ cluster, ofControllers = false }: AdminClient): Promise<ClusterDescription> {
   return describeCluster(cluster, { ofControllers });
 }
 
-/** Throws with the message of Kafka's client when a request for brokers would go to controllers. */
+/** Throws the error of Kafka's client if a broker-only request would be sent to controllers. */
 export function needsBrokers({ ofControllers }: AdminClient): void {
   if (ofControllers) throw toKafkaError(ErrorCode.UNSUPPORTED_ENDPOINT_TYPE, NOT_OF_CONTROLLERS);
 }

@@ -1,5 +1,6 @@
 /**
- * Administrative calls that few programs need. Their code is loaded with the first of them, so that all others start sooner.
+ * Admin calls that are exported as functions instead of `Admin` methods. Few programs need them, so their code is
+ * loaded on first use.
  */
 
 import { ofGroup } from '../client/admin/error-context.ts';
@@ -27,6 +28,7 @@ const transactions = () => import('../client/admin/transactions.ts');
 
 // ---- transactions ----
 
+/** Lists the transactions that the coordinators know, optionally filtered. */
 export async function listTransactions(
   { cluster }: AdminClient,
   filter: TransactionFilter = {},
@@ -34,6 +36,7 @@ export async function listTransactions(
   return (await transactions()).listTransactions(cluster, filter);
 }
 
+/** Returns the state, producer and partitions of a transactional id. */
 export async function describeTransaction(
   { cluster }: AdminClient,
   transactionalId: string,
@@ -42,7 +45,10 @@ export async function describeTransaction(
   return describeTransaction(cluster, new Coordinators(cluster, 'transaction'), transactionalId);
 }
 
-/** Returns by `topic-partition` the producers that its leader remembers, or the replica on `broker`. */
+/**
+ * Returns the active producers of each partition, keyed by `topic-partition`. Asks the leader, or the replica on
+ * `broker` if that is given.
+ */
 export async function describeProducers(
   { cluster }: AdminClient,
   partitions: readonly TopicPartition[],
@@ -51,18 +57,19 @@ export async function describeProducers(
   return (await transactions()).describeProducers(cluster, partitions, options.broker);
 }
 
-/** Ends a transaction in one partition, whatever its coordinator knows of it: for those that hang. */
+/** Aborts a hanging transaction in one partition, regardless of the state that its coordinator has. */
 export async function abortTransaction({ cluster }: AdminClient, transaction: TransactionToAbort): Promise<void> {
   return (await transactions()).abortTransaction(cluster, transaction);
 }
 
-/** Takes the transactional id away from its producer, which ends what is open. */
+/** Fences the producer with this transactional id, which aborts its open transaction. */
 export async function fenceProducer({ cluster }: AdminClient, transactionalId: string): Promise<void> {
   return (await transactions()).fenceProducer(cluster, new Coordinators(cluster, 'transaction'), transactionalId);
 }
 
 // ---- delegation tokens ----
 
+/** Creates a delegation token. Clients authenticate with its id and HMAC over SCRAM. */
 export async function createDelegationToken(
   { cluster }: AdminClient,
   options: NewToken = {},
@@ -70,7 +77,7 @@ export async function createDelegationToken(
   return (await tokens()).createToken(cluster, options);
 }
 
-/** Returns the tokens of these owners; without owners all that the asking user may see. */
+/** Returns the delegation tokens of the given owners. Without owners, returns all tokens that the user may see. */
 export async function describeDelegationTokens(
   { cluster }: AdminClient,
   owners: readonly Principal[] = [],
@@ -78,7 +85,10 @@ export async function describeDelegationTokens(
   return (await tokens()).describeTokens(cluster, owners);
 }
 
-/** Returns the new end of the token, in ms since 1970: in `periodMs`, or by default as late as the brokers allow. */
+/**
+ * Extends a token by `periodMs`, by default as far as the brokers allow. Returns the new expiry time in epoch
+ * milliseconds.
+ */
 export async function renewDelegationToken(
   { cluster }: AdminClient,
   { hmac }: Pick<DelegationToken, 'hmac'>,
@@ -87,7 +97,7 @@ export async function renewDelegationToken(
   return (await tokens()).renewToken(cluster, hmac, periodMs);
 }
 
-/** Returns the new end of the token, in ms since 1970: in `periodMs`, or by default at once. */
+/** Makes a token expire after `periodMs`, by default immediately. Returns the new expiry time in epoch milliseconds. */
 export async function expireDelegationToken(
   { cluster }: AdminClient,
   { hmac }: Pick<DelegationToken, 'hmac'>,
@@ -96,20 +106,21 @@ export async function expireDelegationToken(
   return (await tokens()).expireToken(cluster, hmac, periodMs);
 }
 
-// ---- share groups and groups of Kafka Streams ----
+// ---- share groups and streams groups ----
 
+/** Returns the state and members of a share group. */
 export async function describeShareGroup({ cluster }: AdminClient, group: string): Promise<ShareGroupDescription> {
   const { describeShareGroup } = await shareGroups();
   return ofGroup(group, describeShareGroup(cluster, new Coordinators(cluster), group));
 }
 
-/** Where a share group begins to read each of its partitions. */
+/** Returns the start offset and lag of each partition of a share group. */
 export async function shareGroupOffsets({ cluster }: AdminClient, group: string): Promise<ShareGroupOffset[]> {
   const { shareGroupOffsets } = await shareGroups();
   return ofGroup(group, shareGroupOffsets(new Coordinators(cluster), group));
 }
 
-/** Changes where a share group goes on. The group must not have members. */
+/** Sets the start offsets of a share group. The group must be empty. */
 export async function alterShareGroupOffsets(
   { cluster }: AdminClient,
   group: string,
@@ -119,6 +130,7 @@ export async function alterShareGroupOffsets(
   return ofGroup(group, alterShareGroupOffsets(new Coordinators(cluster), group, offsets));
 }
 
+/** Deletes a share group's offsets for the given topics. The group must be empty. */
 export async function deleteShareGroupOffsets(
   { cluster }: AdminClient,
   group: string,
@@ -128,6 +140,7 @@ export async function deleteShareGroupOffsets(
   return ofGroup(group, deleteShareGroupOffsets(new Coordinators(cluster), group, topics));
 }
 
+/** Returns the state, members and tasks of a streams group. `withTopology` adds the topology description. */
 export async function describeStreamsGroup(
   { cluster }: AdminClient,
   group: string,
@@ -139,17 +152,17 @@ export async function describeStreamsGroup(
 
 // ---- nodes ----
 
-/** Forgets a broker that will not come back. */
+/** Removes the registration of a broker that has been shut down permanently. */
 export async function unregisterBroker({ cluster }: AdminClient, brokerId: number): Promise<void> {
   return (await nodes()).unregisterBroker(cluster, brokerId);
 }
 
-/** Forgets a controller that will not come back. */
+/** Removes the registration of a controller that has been shut down permanently. */
 export async function unregisterController({ cluster }: AdminClient, controllerId: number): Promise<void> {
   return (await nodes()).unregisterController(cluster, controllerId);
 }
 
-/** Gives a controller that follows the quorum a vote. */
+/** Adds a controller that is currently an observer to the voters of the metadata quorum. */
 export async function addRaftVoter(
   { cluster }: AdminClient,
   voter: Voter,
@@ -158,6 +171,7 @@ export async function addRaftVoter(
   return (await nodes()).addVoter(cluster, voter, endpoints);
 }
 
+/** Removes a controller from the voters of the metadata quorum. */
 export async function removeRaftVoter({ cluster }: AdminClient, voter: Voter): Promise<void> {
   return (await nodes()).removeVoter(cluster, voter);
 }

@@ -1,7 +1,4 @@
-/**
- * Lists groups of every kind: classic groups, consumer groups, groups of Kafka Connect, share groups and streams
- * groups.
- */
+/** Lists groups of every type: classic, consumer, Kafka Connect, share and streams groups. */
 import { type ListedGroup, listGroups } from '../client/admin/groups.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 
@@ -14,7 +11,7 @@ export interface AnyGroupFilter {
   /** The protocol type of the members, such as `consumer` or `connect`. */
   readonly protocol?: string | undefined;
   /**
-   * Only groups of consumers. They can be of two types, and a classic one that only has offsets has no protocol type.
+   * Selects only consumer groups, with either protocol. A classic group that only stores offsets has no protocol type.
    */
   readonly ofConsumers?: boolean;
 }

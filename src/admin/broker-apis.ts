@@ -15,18 +15,18 @@ export interface BrokerApi {
   readonly key: number;
   /** Undefined for an API that this client does not know. */
   readonly name: string | undefined;
-  /** Undefined when the broker lacks the API. */
+  /** Undefined if the broker does not support the API. */
   readonly range: VersionRange | undefined;
   readonly usable: number | 'too old' | 'too new' | undefined;
 }
 
 export interface BrokerApis {
   readonly broker: BrokerView;
-  /** The APIs sorted by key, or the reason why the broker has not answered. */
+  /** The APIs sorted by key, or the error if the broker did not respond. */
   readonly apis: readonly BrokerApi[] | Error;
 }
 
-/** All APIs that brokers answer. */
+/** All APIs that are served on broker listeners. */
 const OF_BROKERS = APIS.filter(({ listeners }) => listeners.includes('broker')).map(({ key }) => key);
 
 export function brokerApi(key: number, range: VersionRange | undefined): BrokerApi {
@@ -49,7 +49,7 @@ export async function brokerApis(cluster: ClusterClient): Promise<BrokerApis[]> 
   );
 }
 
-/** The APIs of the node with this id, or of any connected node. A controller needs a client of its own. */
+/** Returns the APIs of the given node, or of any connected node. A controller needs a separate client. */
 export async function apisOf(cluster: ClusterClient, node?: number): Promise<BrokerApi[]> {
   const software = { clientSoftwareName: 'kts', clientSoftwareVersion: KTS_VERSION };
   const response = await cluster.call(API_VERSIONS, software, {

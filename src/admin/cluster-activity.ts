@@ -1,6 +1,6 @@
 /**
- * What a cluster does at the moment: messages and bytes a second by topic and broker, and how far groups are behind. Rates
- * come from two looks: of the ends of the logs, and of their sizes on the leaders.
+ * Measures current cluster activity: messages and bytes per second by topic and broker, and group lag. Rates are
+ * computed from two samples of the log end offsets and of the log sizes on the leaders.
  */
 
 import type { AllBrokersOptions } from '../client/admin/all-brokers.ts';
@@ -14,24 +14,24 @@ import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import { type GroupDelay, GroupDelays } from './group-delays.ts';
 
-/** Without a leader of the quorum the brokers answer late. */
+/** The timeout for finding the controller. Brokers respond slowly while the quorum has no leader. */
 const CONTROLLER_MS = 500;
 
 type LeaveOut = NonNullable<AllBrokersOptions['leaveOut']>;
 
 export interface Rates {
-  /** Undefined at the first look. */
+  /** Undefined in the first sample. */
   readonly messagesPerSecond: number | undefined;
-  /** Undefined also while old segments are deleted, or where the brokers do not tell the sizes. */
+  /** Undefined in the first sample, while old segments are being deleted, and if brokers do not report sizes. */
   readonly bytesPerSecond: number | undefined;
-  /** On the leaders; undefined where the brokers do not tell it. */
+  /** The size on the leaders. Undefined if the brokers do not report it. */
   readonly sizeBytes: number | undefined;
 }
 
 export interface TopicActivity extends Rates {
   readonly topic: string;
   readonly partitions: number;
-  /** Partitions with fewer replicas in sync than they have, or without a leader. */
+  /** The number of under-replicated or leaderless partitions. */
   readonly inTrouble: number;
 }
 
@@ -41,7 +41,7 @@ export interface BrokerActivity extends Rates {
   readonly isController: boolean;
   /** The number of partitions that the broker leads. */
   readonly leads: number;
-  /** The broker did not answer, so that its groups are missing, and what is known of its partitions. */
+  /** The broker did not respond, so its groups and the figures of its partitions are missing. */
   readonly isSilent: boolean;
 }
 
@@ -70,7 +70,7 @@ export class ActivityWatch {
   #last: Look | undefined;
   #controllerId = -1;
   #isAsking = false;
-  /** The broker to ask next for the controller. */
+  /** Rotates through the brokers that are asked for the controller. */
   #turn = 0;
 
   constructor(cluster: ClusterClient) {
@@ -111,7 +111,7 @@ export class ActivityWatch {
     return { brokers, topics, groups };
   }
 
-  /** The metadata names the controller only before KRaft, and any broker since. */
+  /** Uses DescribeQuorum, because with KRaft the Metadata response names an arbitrary broker as the controller. */
   async #findController(): Promise<void> {
     this.#isAsking = true;
     const { metadata } = this.#cluster;
@@ -149,7 +149,7 @@ async function lookAt(cluster: ClusterClient, leaveOut: LeaveOut): Promise<Look>
   return { atMs: cluster.runtime.clock.monotonicMs(), partitions: new Map(partitions) };
 }
 
-/** By partition and broker. Without the right to see them there are none. */
+/** Returns log sizes keyed by partition and broker. The map is empty if the user lacks the permission to see them. */
 async function sizesOnLeaders(cluster: ClusterClient, leaveOut: LeaveOut): Promise<ReadonlyMap<string, number>> {
   try {
     const directories = await describeLogDirs(cluster, { leaveOut });

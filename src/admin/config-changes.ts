@@ -1,6 +1,6 @@
 /**
- * Changes configs, quotas and credentials. Changes that brokers would ignore or misunderstand are found before any
- * request. When a broker refuses a change, the call rejects with its `KafkaError`.
+ * Changes configs, quotas and credentials. Changes that brokers would ignore or misinterpret are detected before any
+ * request is sent. If a broker rejects a change, the call rejects with its `KafkaError`.
  */
 import { alterConfigs, type ConfigChange } from '../client/admin/configs.ts';
 import { alterClientQuotas, describeClientQuotas, type QuotaEntityPart } from '../client/admin/quotas.ts';
@@ -29,6 +29,7 @@ const DELETE = 1;
 export const MIN_ITERATIONS = 4096;
 const MAX_INT = 2147483647;
 
+/** The keys to set and to remove, for `alterEntityConfigs`. */
 export interface ConfigChanges {
   readonly set: ReadonlyMap<string, string>;
   readonly removed: readonly string[];
@@ -40,6 +41,7 @@ export type CredentialProblem =
   | 'too many iterations'
   | 'too few iterations';
 
+/** The reason why `alterEntityConfigs` changed nothing. `fault` identifies the case. */
 export type ConfigFault =
   | { readonly fault: 'unknown broker'; readonly id: string; readonly known: readonly string[] }
   | { readonly fault: 'unknown loggers'; readonly broker: string; readonly keys: readonly string[] }
@@ -49,7 +51,7 @@ export type ConfigFault =
       readonly operation: 'set' | 'remove';
       readonly keys: readonly string[];
     }
-  /** A credential belongs to a single user. */
+  /** A credential must belong to a named user. */
   | { readonly fault: 'credential of all users' }
   | { readonly fault: 'quotas beside credentials' }
   | { readonly fault: 'quota is no number'; readonly key: string; readonly value: string }
@@ -75,8 +77,8 @@ const isQuota = (key: string) => QUOTAS.includes(key);
 // ---- configs ----
 
 /**
- * Finds out whether a broker exists before its configs are requested from it, since a missing one would only lead to a
- * timeout. Controllers answer for all brokers.
+ * Checks that a broker exists before its configs are requested, because a request for an unknown broker would only time
+ * out. Controllers respond on behalf of all brokers.
  */
 async function unknownBroker(client: AdminClient, id: string): Promise<ConfigFault | null> {
   if (client.ofControllers) return null;
@@ -119,7 +121,7 @@ async function alterResource(
 function userFault({ types, names }: Entities, { set, removed }: ConfigChanges): ConfigFault | null {
   const type = types.includes('clients') ? 'clients' : 'users';
   const isKnown = (key: string) => isQuota(key) || (type === 'users' && isScram(key));
-  // Like Kafka's tool, this names unknown keys first, and then credentials.
+  // Like Kafka's tool, list unknown keys first and credentials after them.
   const unexpected = (keys: readonly string[]) => [
     ...keys.filter((key) => !isKnown(key) && !isScram(key)),
     ...keys.filter((key) => !isKnown(key) && isScram(key)),
@@ -139,7 +141,7 @@ function ipFault({ set, removed }: ConfigChanges): ConfigFault | null {
   return keys.length === 0 ? null : { fault: 'unexpected keys', type: 'ips', operation: 'set', keys };
 }
 
-/** Parses a number like Java's double; undefined for anything else. */
+/** Parses a number as Java's `Double.parseDouble` does. Returns undefined for invalid input. */
 function javaDouble(text: string): number | undefined {
   const digits = text.trim();
   if (!/^[+-]?(?:NaN|Infinity|(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?)[fFdD]?$/.test(digits)) return undefined;
@@ -169,7 +171,7 @@ async function alterQuotas(
   return null;
 }
 
-/** Parses `iterations=8192,password=…`, where the iterations may be left out. */
+/** Parses `iterations=8192,password=…`. The iterations are optional. */
 function upsertion(mechanism: ScramMechanism, text: string): ScramUpsertion | ConfigFault {
   const match = /^(?:iterations=(-?[0-9]*),)?password=(.*)$/.exec(text);
   const given = match?.[1];
@@ -197,14 +199,17 @@ async function alterCredentials(
     if (wanted !== undefined) upsertions.push(wanted);
   }
   needsBrokers(client);
-  // The request has no option that only validates it.
+  // AlterUserScramCredentials has no validate-only mode.
   if (!validateOnly) {
     await alterScramCredentials(client.cluster, user, { upsertions, deletions: removed.filter(isScram) });
   }
   return null;
 }
 
-/** Changes the configs of one entity. Returns the error in the changes, or null when they were made. */
+/**
+ * Changes the configs, quotas or SCRAM credentials of one entity. Returns null on success, or the problem that
+ * prevented any change.
+ */
 export async function alterEntityConfigs(
   client: AdminClient,
   entities: Entities,

@@ -1,6 +1,6 @@
 /**
- * The entities that have configs, by the names in Kafka's tools: topics, brokers, groups, and the users, clients and
- * addresses with quotas.
+ * The entities that have configs, named as in Kafka's tools: topics, brokers, groups, and the users, clients and IP
+ * addresses that have quotas.
  */
 import { ResourceType } from '../client/admin/configs.ts';
 import type { QuotaEntityType, QuotaFilterPart } from '../client/admin/quotas.ts';
@@ -23,8 +23,8 @@ export type QuotaType = 'users' | 'clients' | 'ips';
 export type ResourceEntityType = Exclude<EntityType, QuotaType>;
 
 /**
- * An empty name is the default of the type, which applies to all entities without a value of their own. Types without
- * names mean all entities of the type.
+ * Selects entities by type and name. An empty name selects the type's default, which applies to every entity without
+ * its own value. A type without a name selects all entities of that type.
  */
 export interface Entities {
   readonly types: readonly EntityType[];
@@ -46,7 +46,7 @@ export function isQuotaType(type: EntityType): type is QuotaType {
 }
 
 /**
- * The filter for users and clients together, for one of them, or for addresses. Without a name all of the type match.
+ * Builds the quota filter for users, clients, both, or IP addresses. A type without a name matches all its entities.
  */
 export function quotaFilter({ types, names }: Entities): QuotaFilterPart[] {
   return types.filter(isQuotaType).map((type, at) => {

@@ -23,15 +23,16 @@ import {
 } from './config-entities.ts';
 import { compareNames } from './partition-list.ts';
 
+/** The configs of one entity, as returned by `describeEntityConfigs`. */
 export interface EntityConfigs {
   readonly type: ResourceEntityType;
-  /** An empty name is the default of the type. */
+  /** An empty name is the default entity of the type. */
   readonly name: string;
   /** The entries sorted by name. */
   readonly entries: readonly ConfigEntry[];
 }
 
-/** The names of all entities of the type. */
+/** Returns the names of all entities of the type. */
 export async function entityNames(client: AdminClient, type: ResourceEntityType): Promise<string[]> {
   const { cluster } = client;
   switch (type) {
@@ -53,7 +54,9 @@ export async function entityNames(client: AdminClient, type: ResourceEntityType)
   }
 }
 
-/** The source of values that were set for the entity itself. Undefined for loggers, whose levels are all dynamic. */
+/**
+ * Returns the config source of values set on the entity itself. Undefined for loggers, whose levels are all dynamic.
+ */
 function dynamicSource(type: ResourceEntityType, name: string): number | undefined {
   if (type === 'topics') return ConfigSource.topic;
   if (type === 'brokers') return name === '' ? ConfigSource.dynamicDefaultBroker : ConfigSource.dynamicBroker;
@@ -61,7 +64,10 @@ function dynamicSource(type: ResourceEntityType, name: string): number | undefin
   return type === 'groups' ? ConfigSource.group : undefined;
 }
 
-/** `all` includes values that are not set for the entity itself, such as defaults. */
+/**
+ * Returns the configs that are set on the named entities, each with its source. `all` includes inherited values and
+ * defaults.
+ */
 export async function describeEntityConfigs(
   { cluster, ofControllers = false }: AdminClient,
   type: ResourceEntityType,
@@ -83,11 +89,11 @@ export interface EntityQuotas {
   readonly quotas: readonly ClientQuotas[];
   /** The mechanisms and iterations of users' credentials; passwords are never returned. */
   readonly credentials: readonly UserScramCredentials[];
-  /** The reason why the credentials are missing although the quotas were read. */
+  /** The error that prevented reading the credentials after the quotas were read. */
   readonly failure?: unknown;
 }
 
-/** Only a single user, without any other entity, has credentials. */
+/** Returns quotas, and also SCRAM credentials if the entities are users that are not combined with clients. */
 export async function describeEntityQuotas({ cluster }: AdminClient, entities: Entities): Promise<EntityQuotas> {
   const { types, names } = entities;
   const quotas = await describeClientQuotas(cluster, quotaFilter(entities));

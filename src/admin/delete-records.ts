@@ -1,4 +1,4 @@
-/** Deletes records up to an offset, or shows with `validateOnly` what would be deleted. */
+/** Deletes records up to an offset, or with `validateOnly` reports what would be deleted. */
 import { deleteRecords, type RecordsToDelete } from '../client/admin/partitions.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { toKafkaError } from '../client/error-text.ts';
@@ -12,12 +12,12 @@ export interface DeletedRecords extends TopicPartition {
   readonly error: KafkaError | null;
 }
 
-/** Deletes all records. */
+/** The offset that deletes all records. */
 const HIGH_WATERMARK = -1;
 
 /**
- * Returns the results in the order of the request, with each partition once. With `validateOnly` nothing is deleted,
- * and the results are those that are expected.
+ * Returns one result per partition, in request order. With `validateOnly`, nothing is deleted and the expected results
+ * are returned.
  */
 export async function deleteRecordsBefore(
   cluster: ClusterClient,

@@ -1,7 +1,4 @@
-/**
- * Elects leaders. The result lists the partitions with a new leader, those that needed none, and those without a
- * possible leader.
- */
+/** Leader elections. */
 
 import { electLeaders } from '../client/admin/partitions.ts';
 import { describeTopics, listTopics, type PartitionDescription } from '../client/admin/topics.ts';
@@ -15,17 +12,19 @@ import type { AdminClient } from './admin-client.ts';
 import { isPartition, requireOption } from './option-checks.ts';
 import { inOrder } from './partition-list.ts';
 
-/** `unclean` allows a replica that is not in sync to lead, which loses the records that it lacks. */
+/** An `unclean` election may choose an out-of-sync replica, which loses the records that the replica lacks. */
 export type ElectionKind = 'preferred' | 'unclean';
 
+/** The options of `electLeaders`. */
 export interface ElectionOptions {
   readonly kind: ElectionKind;
-  /** All partitions of the cluster when none are named. */
+  /** Defaults to all partitions of the cluster. */
   readonly partitions?: readonly TopicPartition[] | null;
-  /** No leader is elected. The result is derived from the replicas in sync and the live brokers. */
+  /** Predicts the result from the ISR and the live brokers, without electing a leader. */
   readonly validateOnly?: boolean;
 }
 
+/** The partitions that got a new leader, those that needed no election, and those whose election failed. */
 export interface Elections {
   readonly elected: readonly TopicPartition[];
   readonly notNeeded: readonly TopicPartition[];
@@ -46,13 +45,13 @@ function sorted(outcomes: readonly Outcome[]): Elections {
   return { elected, notNeeded, failed };
 }
 
-/** Parses `topic-partition` as brokers print it. The topic may contain dashes too. */
+/** Parses a `topic-partition` key. The topic name may contain dashes too. */
 function parsedKey(key: string): TopicPartition {
   const dash = key.lastIndexOf('-');
   return { topic: key.slice(0, dash), partition: Number(key.slice(dash + 1)) };
 }
 
-/** The controller's probable answer, as far as a client can determine it. */
+/** Predicts the controller's response, as far as a client can. */
 function foreseen(kind: ElectionKind, partition: PartitionDescription, live: ReadonlySet<number>): KafkaError | null {
   const [preferred = -1] = partition.replicas;
   const isFine = kind === 'preferred' ? partition.leader === preferred : partition.leader >= 0;
@@ -88,7 +87,10 @@ async function foresee(
   return all.map(outcomeOf).filter(({ error }) => error?.code !== ErrorCode.ELECTION_NOT_NEEDED);
 }
 
-/** When all partitions are elected, those that need no election are left out of the result. */
+/**
+ * Runs a preferred or unclean leader election. If no partitions are named, those that need no election are omitted from
+ * the result.
+ */
 export async function holdElections(client: AdminClient, options: ElectionOptions): Promise<Elections> {
   checkElectionOptions(options);
   const { kind, partitions = null, validateOnly = false } = options;

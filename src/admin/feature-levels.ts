@@ -1,4 +1,4 @@
-/** The features of a cluster: the levels that its nodes support and that are in use, and changes of them. */
+/** Reads and changes the feature levels of a cluster. */
 import { KTS_VERSION } from '../base/versions.ts';
 import { type FeatureUpdate, updateFeatures } from '../client/admin/cluster.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
@@ -18,13 +18,13 @@ export interface FeatureLevel {
 }
 
 export interface FeatureLevels {
-  /** The offset of the metadata from which the node has the levels. */
+  /** The metadata offset at which the node read the levels. */
   readonly epoch: number;
   /** The features sorted by name. */
   readonly features: readonly FeatureLevel[];
 }
 
-/** The levels as `node` reports them, or any node. */
+/** Returns the levels as reported by `node`, or by any node. */
 export async function featureLevels(cluster: ClusterClient, node?: number): Promise<FeatureLevels> {
   const software = { clientSoftwareName: 'kts', clientSoftwareVersion: KTS_VERSION };
   const options = { doing: 'describeFeatures', ...(node === undefined ? {} : { node }) };
@@ -40,7 +40,7 @@ export async function featureLevels(cluster: ClusterClient, node?: number): Prom
   };
 }
 
-/** Changes all of the levels or none. Returns the error of the cluster, or null. */
+/** Changes all levels atomically. Returns the cluster's error, or null on success. */
 export async function changeFeatures(
   cluster: ClusterClient,
   updates: readonly FeatureUpdate[],

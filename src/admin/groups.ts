@@ -1,4 +1,4 @@
-/** Consumer groups: lists them, shows how far each has read, and deletes groups or their offsets. */
+/** Lists consumer groups, computes their lag, and deletes groups or their offsets. */
 import { inSlices } from '../base/in-slices.ts';
 import {
   deleteGroup,
@@ -19,14 +19,14 @@ import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import { inOrder } from './partition-list.ts';
 
-/** The client for requests about groups. The client's `Admin` fits. */
+/** The connection that the group functions use. Pass `client.admin`. */
 export interface GroupsClient {
   readonly cluster: ClusterClient;
   readonly coordinators: Coordinators;
 }
 
 /**
- * The groups of consumers, of the classic and of the newer protocol. Groups of Connect and share groups are left out.
+ * Lists consumer groups with the classic or the consumer protocol. Kafka Connect groups and share groups are excluded.
  */
 export async function listConsumerGroups(
   { cluster }: Pick<GroupsClient, 'cluster'>,
@@ -42,18 +42,20 @@ export async function listConsumerGroups(
   });
 }
 
+/** A consumer group's position in one partition. */
 export interface PartitionLag extends TopicPartition {
-  /** The committed offset; undefined without one. */
+  /** The committed offset. Undefined if the group has not committed one. */
   readonly currentOffset: number | undefined;
-  /** Undefined when no leader has answered. */
+  /** Undefined if the leader did not respond. */
   readonly logEndOffset: number | undefined;
-  /** The number of unread records; undefined when one of the two offsets is. */
+  /** The number of unread records. Undefined if either offset is unknown. */
   readonly lag: number | undefined;
   readonly leaderEpoch: number | undefined;
-  /** The member that reads the partition. */
+  /** The member that the partition is assigned to. */
   readonly member: GroupMember | undefined;
 }
 
+/** The result of `groupLag`. */
 export interface GroupLag {
   readonly group: GroupDescription;
   /** The sum over all partitions. */
@@ -98,8 +100,8 @@ async function partitionLags(client: GroupsClient, group: GroupDescription): Pro
 }
 
 /**
- * The committed offsets of a group, the ends of the logs, and the member that reads each partition. Rejects when the
- * group does not exist.
+ * Returns a consumer group's lag, with the committed offset, log end offset and assigned member of each partition.
+ * Rejects if the group does not exist.
  */
 export async function groupLag(client: GroupsClient, group: string): Promise<GroupLag> {
   const described = await describeGroup(client.cluster, client.coordinators, group);
@@ -112,7 +114,7 @@ export interface DeletedGroups {
   readonly failed: readonly { readonly group: string; readonly error: KafkaError }[];
 }
 
-/** The reason why a group cannot be deleted, found without trying. */
+/** Predicts the error that deleting the group would return. */
 async function obstacle(client: GroupsClient, group: string): Promise<KafkaError | null> {
   try {
     const { state } = await describeGroup(client.cluster, client.coordinators, group);
@@ -123,7 +125,7 @@ async function obstacle(client: GroupsClient, group: string): Promise<KafkaError
   }
 }
 
-/** With `validateOnly` nothing is deleted, and the results are those that are expected. */
+/** Deletes groups. With `validateOnly`, nothing is deleted and the expected results are returned. */
 export async function deleteConsumerGroups(
   client: GroupsClient,
   groups: readonly string[],
@@ -146,7 +148,7 @@ export interface TopicSelection {
 
 export interface DeletedOffsets {
   readonly group: string;
-  /** The error that concerns the whole group. */
+  /** An error that applies to the whole group. */
   readonly error: KafkaError | null;
   /** `partition` is undefined when the topic does not exist. */
   readonly partitions: readonly {
@@ -156,7 +158,7 @@ export interface DeletedOffsets {
   }[];
 }
 
-/** With `validateOnly` nothing is deleted, and the result names the partitions that would be affected. */
+/** Deletes committed offsets. With `validateOnly`, nothing is deleted and the result lists the affected partitions. */
 export async function deleteConsumerGroupOffsets(
   client: GroupsClient,
   group: string,

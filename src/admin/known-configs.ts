@@ -1,6 +1,4 @@
-/**
- * The known names of configs by entity type, with which mistyped names are recognised: brokers accept unknown names.
- */
+/** The known config names of each entity type. They are used to detect typos, because brokers accept unknown names. */
 import { nearestWord } from '../base/nearest.ts';
 import type { EntityType } from './config-entities.ts';
 
@@ -20,7 +18,7 @@ const THROTTLES: readonly string[] = [
 const OF_LISTENER = 'listener.name.';
 const SCRAM: readonly string[] = ['SCRAM-SHA-256', 'SCRAM-SHA-512'];
 
-/** Undefined for types with free names. The tables of keys are loaded only here. */
+/** Returns the known keys, or undefined for types that accept any name. The key tables are loaded on demand. */
 export async function knownKeys(type: EntityType): Promise<readonly string[] | undefined> {
   switch (type) {
     case 'topics': {
@@ -47,14 +45,14 @@ export async function knownKeys(type: EntityType): Promise<readonly string[] | u
   }
 }
 
-/** Those of the given names that a node reads only at its start, from its file. */
+/** Returns the given keys that are static: a node reads them only at startup, from its config file. */
 export async function startKeys(names: Iterable<string>): Promise<string[]> {
   const { BROKER_KEYS } = await import('../config/keys/broker-keys.ts');
   const { AUTHORIZER_KEYS } = await import('../config/config-report.ts');
   return [...names].filter((name) => BROKER_KEYS.get(name)?.update === 'read-only' || AUTHORIZER_KEYS.has(name));
 }
 
-/** The first unknown name, and the known one that was probably meant. */
+/** Returns the first unknown key, with the closest known key. */
 export async function unknownKey(
   type: EntityType,
   names: Iterable<string>,

@@ -3,7 +3,7 @@ import { describeCluster, describeLogDirs, type LogDirectory } from '../client/a
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 
 export interface LogDirectoryFilter {
-  /** All brokers when none are named. */
+  /** An empty list selects all brokers. */
   readonly brokers: readonly number[];
   readonly topics: readonly string[];
 }
@@ -13,7 +13,7 @@ export interface LogDirectories {
   readonly directories: readonly LogDirectory[];
 }
 
-/** Some of the named brokers do not exist, so that no request was sent. */
+/** Some of the named brokers do not exist, so no request was sent. */
 export interface MissingBrokers {
   readonly missing: readonly number[];
   readonly existing: readonly number[];
@@ -30,7 +30,7 @@ export async function logDirectories(
     ...(brokers.length > 0 ? { brokers } : {}),
     ...(topics.length > 0 ? { topics } : {}),
   });
-  // One of them may have left the cluster meanwhile.
+  // A broker may have left the cluster in the meantime.
   const asked = brokers.length > 0 ? brokers : existing.filter((id) => cluster.metadata.broker(id) !== undefined);
   return { asked, directories };
 }

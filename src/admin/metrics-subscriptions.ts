@@ -1,4 +1,4 @@
-/** Subscriptions to the metrics of clients (KIP-714): which clients send what to the brokers, and how often. */
+/** Client metrics subscriptions (KIP-714): which clients push which metrics to the brokers, and how often. */
 import type { AdminClient } from './admin-client.ts';
 import { alterEntityConfigs } from './config-changes.ts';
 import { describeEntityConfigs, entityNames } from './configs.ts';
@@ -7,7 +7,7 @@ const TYPE = 'client-metrics';
 
 export interface MetricsSubscription {
   readonly name: string;
-  /** The settings by their names, defaults among them. */
+  /** The settings by name, including defaults. */
   readonly settings: ReadonlyMap<string, string>;
 }
 
@@ -15,7 +15,7 @@ export function subscriptionNames(client: AdminClient): Promise<string[]> {
   return entityNames(client, TYPE);
 }
 
-/** Leaves out names that have no subscription. */
+/** Describes the named subscriptions, skipping those that do not exist. */
 export async function describeSubscriptions(
   client: AdminClient,
   names: readonly string[],
@@ -29,7 +29,7 @@ export async function describeSubscriptions(
   });
 }
 
-/** An empty value takes a setting back to its default. */
+/** Changes a subscription. An empty value resets a setting to its default. */
 export async function alterSubscription(
   client: AdminClient,
   { name, settings }: MetricsSubscription,
@@ -41,7 +41,7 @@ export async function alterSubscription(
   await alterEntityConfigs(client, { types: [TYPE], names: [name] }, { set, removed }, options);
 }
 
-/** A subscription is gone once it has no setting of its own. */
+/** Deletes a subscription by resetting all of its settings. */
 export async function deleteSubscription(
   client: AdminClient,
   name: string,

@@ -1,6 +1,6 @@
 /**
- * Plans the reset of a group's offsets: the new offset of each partition, within the range of its log. A plan changes
- * nothing. `alterGroupOffsets` commits its offsets, which brokers refuse while the group has members.
+ * Plans an offset reset: the new offset of each partition, clamped to the range of its log. Planning changes nothing.
+ * `alterGroupOffsets` commits the planned offsets, which brokers reject while the group has members.
  */
 
 import { describeGroup, fetchOffsets } from '../client/admin/groups.ts';
@@ -18,7 +18,10 @@ export interface PartitionOffset extends TopicPartition {
   readonly offset: number;
 }
 
-/** The target of the reset. A time, or a duration before now, means the first record that is not older. */
+/**
+ * The target of an offset reset. `timestamp` and `durationMs` (before now) select the first record at or after that
+ * time.
+ */
 export type ResetTarget =
   | 'earliest'
   | 'latest'
@@ -28,7 +31,7 @@ export type ResetTarget =
   | { readonly timestamp: number }
   | { readonly durationMs: number };
 
-/** One target for all partitions of some topics, or an offset for each named partition. */
+/** Either one target for all selected partitions, or an explicit offset for each partition. */
 export type ResetOptions =
   | {
       readonly to: ResetTarget;
@@ -37,14 +40,16 @@ export type ResetOptions =
     }
   | { readonly offsets: readonly PartitionOffset[] };
 
+/** The offset to commit for one partition. */
 export interface PlannedOffset extends PartitionOffset {
   /**
-   * The requested offset, which may lie outside of the log. Null when no record is as recent as the requested time, so
-   * that the end is used.
+   * The requested offset, which may be outside the log. Null if no record is as recent as the requested time; the log
+   * end offset is then used.
    */
   readonly requested: number | null;
 }
 
+/** The result of `planOffsetReset`. `outcome` is `planned`, or the reason why the reset is not possible. */
 export type ResetPlan =
   | { readonly outcome: 'planned'; readonly group: string; readonly offsets: readonly PlannedOffset[] }
   | { readonly outcome: 'group is active'; readonly group: string; readonly state: string }
@@ -55,7 +60,7 @@ export type ResetPlan =
 
 type Refusal = Exclude<ResetPlan, { readonly outcome: 'planned' }>;
 
-/** Ends the planning at any depth; `planOffsetReset` turns it into the outcome that it holds. */
+/** Aborts the planning from any depth. `planOffsetReset` returns the outcome that it carries. */
 class Refused extends Error {
   readonly refusal: Refusal;
 
@@ -65,9 +70,9 @@ class Refused extends Error {
   }
 }
 
-/** The kinds of groups keep their offsets in different places. */
+/** Reads the state and offsets of one group type. Each type stores its offsets differently. */
 export interface OffsetKeeper {
-  /** Rejects with GROUP_ID_NOT_FOUND where there is no such group. */
+  /** Rejects with GROUP_ID_NOT_FOUND if the group does not exist. */
   readonly stateOf: (client: GroupsClient, group: string) => Promise<string>;
   readonly offsetsOf: (
     client: GroupsClient,
@@ -140,7 +145,7 @@ async function offsetsAt(
   return new Map([...answers].map(([key, { offset }]) => [key, offset]));
 }
 
-/** Undefined for `shiftBy`, which starts from the committed offsets. */
+/** Returns the committed offsets, shifted by `shiftBy` if it is given. */
 async function fromCurrent(
   client: ResetClient,
   group: string,
@@ -169,7 +174,10 @@ async function targetOffsets(
   return offsetsAt(client, partitions, Math.max(0, timestamp));
 }
 
-/** `requested` is -1 when no record is as recent as the time, and undefined for the end. */
+/**
+ * Clamps the offsets to each log. `requested` is -1 if no record is as recent as the time, and undefined for the log
+ * end.
+ */
 async function withinLogs(
   client: GroupsClient,
   wanted: readonly (TopicPartition & { readonly requested: number | undefined })[],
@@ -202,6 +210,10 @@ async function plannedOffsets(client: ResetClient, group: string, options: Reset
   return withinLogs(client, wanted, typeof to === 'object' && ('timestamp' in to || 'durationMs' in to));
 }
 
+/**
+ * Computes new offsets for an inactive group, without changing anything. Commit the plan's `offsets` with
+ * `admin.alterGroupOffsets`.
+ */
 export async function planOffsetReset(
   client: GroupsClient,
   group: string,
@@ -241,7 +253,7 @@ const RESET: OptionTable<{ readonly to: unknown; readonly topics: unknown; reado
   offsets: listOf('a list of { topic, partition, offset }', isOffset),
 };
 
-/** The two forms exclude each other: with an offset for each partition there is no `to`. */
+/** `to` and `offsets` are mutually exclusive. */
 function checkResetOptions(options: ResetOptions): void {
   const given = checkFields('planOffsetReset()', RESET, options);
   if ('to' in given === 'offsets' in given) throw new ConfigError('planOffsetReset() needs either to or offsets');

@@ -1,4 +1,4 @@
-/** Names and sorts partitions for administrative tools. */
+/** Formats and sorts partitions for the admin tools. */
 import type { TopicPartition } from '../client/offsets.ts';
 
 export function partitionText({ topic, partition }: TopicPartition): string {
@@ -14,7 +14,7 @@ export function inOrder<T extends TopicPartition>(list: readonly T[]): T[] {
   return list.toSorted((a, b) => compareNames(a.topic, b.topic) || a.partition - b.partition);
 }
 
-/** Removes duplicates; the last entry of each partition counts. */
+/** Removes duplicates, keeping the last entry of each partition. */
 export function eachOnce<T extends TopicPartition>(list: readonly T[]): T[] {
   return [...new Map(list.map((one) => [partitionText(one), one])).values()];
 }

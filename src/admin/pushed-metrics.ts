@@ -1,4 +1,4 @@
-/** The metrics that clients have pushed to the brokers (KIP-714). Only brokers of kts keep them. */
+/** Reads the metrics that clients have pushed to the brokers (KIP-714). Only kts brokers store them. */
 import { askAllBrokers } from '../client/admin/all-brokers.ts';
 import type { CallOptions } from '../client/cluster/cluster-client.ts';
 import { toKafkaError } from '../client/error-text.ts';
@@ -22,8 +22,8 @@ export interface PushingClient extends Omit<DescribedClient, 'compressionType' |
 }
 
 /**
- * The clients with their latest metrics, by name. `clients` are ids of clients or of client instances; none means all. Null
- * when no broker receives metrics.
+ * Returns the clients with their latest metrics, sorted by client id. `clients` holds client ids or client instance
+ * ids; an empty list selects all. Returns null if no broker collects metrics.
  */
 export async function pushedMetrics(
   { cluster }: AdminClient,
@@ -49,7 +49,7 @@ export async function pushedMetrics(
   }
 }
 
-/** A client that has changed its broker is known to both. */
+/** Keeps the newest entry per client, because a client that switched brokers is known to both. */
 function latest(found: readonly DescribedClient[]): PushingClient[] {
   const clients = new Map<string, DescribedClient>();
   for (const client of found) {

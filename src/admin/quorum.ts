@@ -1,4 +1,4 @@
-/** The quorum of controllers: its leader, its members, and how far each of them is behind. */
+/** The status of the metadata quorum: its leader, its members, and the lag of each member. */
 import { describeCluster, describeQuorum } from '../client/admin/cluster.ts';
 import type { ControllerEndpoint } from '../client/admin/nodes.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
@@ -9,7 +9,7 @@ export interface QuorumReplica {
   /** Empty when the endpoints are not reported. */
   readonly endpoints: readonly ControllerEndpoint[];
   readonly logEndOffset: number;
-  /** The number of records that the replica lacks. */
+  /** The number of records by which the replica is behind the leader. */
   readonly lag: number;
   /** -1 when it is unknown. */
   readonly lastFetchTimestamp: number;

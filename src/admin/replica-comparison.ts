@@ -26,7 +26,7 @@ export interface Mismatch {
 }
 
 export interface Comparison {
-  /** All replicas agree on what is before it. */
+  /** All replicas agree on the records before this offset. */
   readonly nextOffset: number;
   readonly mismatches: readonly Mismatch[];
 }
@@ -44,7 +44,7 @@ function marksOf({ records, highWatermark }: ReplicaRecords): BatchMark[] {
   return marks;
 }
 
-/** Compares replicas by the ids of their brokers, and stops at batches with different offsets. */
+/** Compares the replicas, which are keyed by broker id, and stops at the first batches whose offsets differ. */
 export function compareReplicas(replicas: ReadonlyMap<number, ReplicaRecords>, offset: number): Comparison {
   const lists = [...replicas].map(([brokerId, held]) => marksOf(held).map((mark) => ({ brokerId, ...mark })));
   const mismatches: Mismatch[] = [];

@@ -1,4 +1,4 @@
-/** Goes through partitions from an offset on, and compares what all their replicas hold. */
+/** Reads partitions from a given offset, and compares the batches of all their replicas. */
 
 import { fetchReplicas, type ReplicaFetchOptions, type ReplicaRecords } from '../client/admin/replica-fetch.ts';
 import { listTopics } from '../client/admin/topics.ts';
@@ -8,7 +8,7 @@ import { type Comparison, compareReplicas, type Mismatch } from './replica-compa
 
 interface Verified extends TopicPartition {
   readonly replicas: readonly number[];
-  /** All replicas agree on what is before it. */
+  /** All replicas agree on the records before this offset. */
   offset: number;
   readonly end: number;
 }
@@ -35,7 +35,7 @@ export class ReplicaVerification {
     this.#partitions = partitions;
   }
 
-  /** `timestamp` is a time, or one of OffsetSpec. Undefined where no topic is meant. */
+  /** `timestamp` is a time or an `OffsetSpec` value. Returns undefined if no topic matches. */
   static async start(
     cluster: ClusterClient,
     isMeant: (topic: string) => boolean,
@@ -69,7 +69,7 @@ export class ReplicaVerification {
     return this.#partitions.length;
   }
 
-  /** All that was there at the start has been compared. */
+  /** Whether all records that existed at the start have been compared. */
   get isThrough(): boolean {
     return this.#partitions.every(({ offset, end }) => offset >= end);
   }
@@ -88,7 +88,7 @@ export class ReplicaVerification {
     return { behind, mismatches: rounds.flatMap(({ mismatches }) => mismatches) };
   }
 
-  /** Replicas refuse to read what retention has deleted since the last round. */
+  /** Skips records that retention has deleted since the last round, because fetching them fails. */
   async #passDeleted(partitions: readonly Verified[]): Promise<void> {
     if (partitions.length === 0) return;
     const asked = partitions.map(({ topic, partition }) => ({ topic, partition, timestamp: OffsetSpec.earliest }));
@@ -106,7 +106,7 @@ export class ReplicaVerification {
       const records = fetched.get(id)?.get(partitionKey(topic, partition));
       if (records !== undefined) held.set(id, records);
     }
-    // A replica that did not answer is waited for.
+    // Do not advance until every replica has responded.
     const isWhole = held.size === one.replicas.length;
     const found: Comparison = isWhole ? compareReplicas(held, one.offset) : { nextOffset: one.offset, mismatches: [] };
     one.offset = found.nextOffset;

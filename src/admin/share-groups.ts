@@ -1,4 +1,4 @@
-/** Share groups: what each has read, and what it takes to reset or delete them. */
+/** Describes, resets and deletes share groups. */
 import { deleteGroup, type ListedGroup } from '../client/admin/groups.ts';
 import {
   alterShareGroupOffsets,
@@ -16,7 +16,7 @@ import type { OffsetKeeper, PartitionOffset } from './offset-reset.ts';
 import { inOrder } from './partition-list.ts';
 
 export interface ShareGroup extends ShareGroupDescription {
-  /** Undefined where only members or the state were asked for. */
+  /** Undefined if only the members or the state were requested. */
   readonly offsets: readonly ShareGroupOffset[] | undefined;
 }
 
@@ -25,7 +25,7 @@ export async function shareGroup(client: GroupsClient, id: string, withOffsets: 
   return { ...described, offsets: withOffsets ? inOrder(await shareGroupOffsets(client.coordinators, id)) : undefined };
 }
 
-/** A group of another kind that has the name is left alone. */
+/** Does not delete a group of another type that has the same name. */
 async function deleteShareGroup(
   { coordinators }: GroupsClient,
   id: string,
@@ -38,7 +38,7 @@ async function deleteShareGroup(
   return new KafkaError(ErrorCode.NON_EMPTY_GROUP, `Share group '${id}' is not EMPTY.`);
 }
 
-/** All share groups when `ids` is undefined. */
+/** Deletes the given share groups, or all of them if `ids` is undefined. */
 export async function deleteShareGroups(
   client: GroupsClient,
   ids: readonly string[] | undefined,
@@ -54,7 +54,7 @@ export async function deleteShareGroups(
   return { deleted, failed };
 }
 
-/** For resets: a share group has the offset at which each of its partitions begins. */
+/** For offset resets. The offsets of a share group are the start offsets of its partitions. */
 export const SHARE_GROUPS: OffsetKeeper = {
   stateOf: async ({ cluster, coordinators }, group) => (await describeShareGroup(cluster, coordinators, group)).state,
   offsetsOf: async ({ coordinators }, group) => {

@@ -1,4 +1,4 @@
-/** Resets of the groups of Kafka Streams, whose input topics are those that they have committed offsets of. */
+/** Offset resets for streams groups. A group's input topics are the topics for which it has committed offsets. */
 import { fetchOffsets } from '../client/admin/groups.ts';
 import { partitionKey } from '../client/offsets.ts';
 import type { GroupsClient, TopicSelection } from './groups.ts';
@@ -14,7 +14,10 @@ export async function inputTopics({ cluster, coordinators }: GroupsClient, group
     .map(([topic, list]) => ({ topic, partitions: list.map(({ partition }) => partition) }));
 }
 
-/** `foreign topics`: the group has committed no offset of some partition, and will read none. */
+/**
+ * Returns `foreign topics` if a selected partition has no committed offset, which means that the group does not read
+ * it.
+ */
 export async function planStreamsGroupReset(
   client: GroupsClient,
   group: string,

@@ -1,4 +1,4 @@
-/** Groups of Kafka Streams: how far they have read, and what it takes to reset or delete them with all that they keep. */
+/** Streams groups: their lag, offset resets, and deletion together with their internal topics. */
 import { deleteGroup, fetchOffsets } from '../client/admin/groups.ts';
 import { describeStreamsGroup, type StreamsGroupDescription } from '../client/admin/streams-groups.ts';
 import { deleteTopics } from '../client/admin/topics.ts';
@@ -11,11 +11,11 @@ import type { OffsetKeeper } from './offset-reset.ts';
 import { isInternalTopic } from './streams-reset.ts';
 
 export interface StreamsLag extends TopicPartition {
-  /** Undefined where the group has committed nothing. */
+  /** Undefined if the group has not committed an offset. */
   readonly currentOffset: number | undefined;
   readonly leaderEpoch: number | undefined;
   readonly logEndOffset: number;
-  /** The number of records; all of them count where nothing is committed. */
+  /** The number of unread records. Without a committed offset, all records of the partition count. */
   readonly lag: number;
 }
 
@@ -24,7 +24,7 @@ type Subtopology = NonNullable<NonNullable<StreamsGroupDescription['topology']>[
 const subtopologiesOf = ({ topology }: StreamsGroupDescription): readonly Subtopology[] =>
   topology?.subtopologies ?? [];
 
-/** The partitions that members read now. */
+/** Returns the partitions that are currently assigned to members. */
 function assignedPartitions(group: StreamsGroupDescription): TopicPartition[] {
   const tasks = group.members.flatMap(({ assignment }) => assignment.activeTasks);
   const found = tasks.flatMap(({ subtopologyId, partitions }) => {
@@ -69,7 +69,7 @@ export interface KeptTopic {
   readonly error: KafkaError;
 }
 
-/** Returns the topics that stay. */
+/** Deletes the topics, and returns those that could not be deleted. */
 export async function deleteInternalTopics(
   { cluster }: GroupsClient,
   topics: readonly string[],
@@ -80,13 +80,13 @@ export async function deleteInternalTopics(
 }
 
 export interface DeletedStreamsGroups extends DeletedGroups {
-  /** The internal topics of these groups are deleted as well. */
+  /** The groups whose internal topics were deleted as well. */
   readonly cleaned: readonly string[];
   /** Internal topics of deleted groups that could not be deleted. */
   readonly kept: readonly (KeptTopic & { readonly group: string })[];
 }
 
-/** Deletes all groups of Kafka Streams when `ids` is undefined. */
+/** Deletes the given streams groups, or all of them if `ids` is undefined. */
 export async function deleteStreamsGroups(
   client: GroupsClient,
   ids: readonly string[] | undefined,
@@ -99,7 +99,7 @@ export async function deleteStreamsGroups(
   const failed: { group: string; error: KafkaError }[] = [];
   for (const group of new Set(ids ?? listed.keys())) {
     const obstacle = obstacleOf(group, listed.get(group));
-    // The group knows its topics only while it is there.
+    // Read the topics first, because the group's topology is deleted with the group.
     const topics = withTopics && obstacle === null ? await internalTopics(client, group) : [];
     const error = obstacle ?? (await deleteGroup(client.coordinators, group));
     if (error !== null) failed.push({ group, error });
@@ -121,7 +121,7 @@ function obstacleOf(group: string, state: string | undefined): KafkaError | null
   return new KafkaError(ErrorCode.NON_EMPTY_GROUP, `Streams group '${group}' is not EMPTY.`);
 }
 
-/** Groups of Kafka Streams commit offsets as consumer groups do. */
+/** Streams groups commit offsets in the same way as consumer groups. */
 export const STREAMS_GROUPS: OffsetKeeper = {
   stateOf: async ({ cluster, coordinators }, group) =>
     (await describeStreamsGroup(cluster, coordinators, group)).groupState,

@@ -1,4 +1,4 @@
-/** What it takes to let an application of Kafka Streams begin anew: offsets of its group, and its internal topics. */
+/** Resets a Kafka Streams application: its group's offsets and its internal topics. */
 import { fetchOffsets } from '../client/admin/groups.ts';
 import { OffsetSpec, partitionKey, requireOffsets, type TopicPartition } from '../client/offsets.ts';
 import type { GroupsClient } from './groups.ts';
@@ -7,12 +7,15 @@ import { type PartitionOffset, planOffsetReset, type ResetPlan, type ResetTarget
 const INTERNAL =
   /(?:-changelog|-repartition|-subscription-registration-topic|-subscription-response-topic|.-KTABLE-FK-JOIN-SUBSCRIPTION-(?:REGISTRATION|RESPONSE)-\d+-topic)$/;
 
-/** Returns whether the name is one that Kafka Streams gives to a topic of its own. */
+/** Returns whether the name follows the pattern of the application's internal topics. */
 export function isInternalTopic(applicationId: string, topic: string): boolean {
   return topic.startsWith(`${applicationId}-`) && INTERNAL.test(topic);
 }
 
-/** Returns whether the topic belongs to another application, as `orders-v2-store-changelog` does beside `orders`. */
+/**
+ * Returns whether the topic belongs to another application. For example, `orders-v2-store-changelog` belongs to
+ * `orders-v2`, not to `orders`.
+ */
 export function isTopicOfOther(applicationId: string, topic: string, groups: readonly string[]): boolean {
   return groups.some((other) => {
     const isLonger = other.startsWith(`${applicationId}-`) && topic.startsWith(`${other}-`);
@@ -20,7 +23,9 @@ export function isTopicOfOther(applicationId: string, topic: string, groups: rea
   });
 }
 
-/** Shifts begin at the end where the application has committed nothing, as its consumers would. */
+/**
+ * Without a committed offset, the shift starts from the log end offset, where the application's consumers would start.
+ */
 async function shifted(
   { cluster, coordinators }: GroupsClient,
   group: string,

@@ -1,24 +1,24 @@
 /**
- * Topics as people name them on a command line: a name, a name with gaps (`orders-*`), or a regular expression for whole
- * names. A topic that exists is meant by its own name, whatever its characters mean in an expression.
+ * Resolves topic arguments of commands: a name, a wildcard pattern (`orders-*`), or a regex that matches whole names.
+ * An argument that equals an existing topic's name selects only that topic, even if it contains regex characters.
  */
 import type { ListedTopic } from '../client/admin/topics.ts';
 import { matchingTopics, topicPattern } from './topic-pattern.ts';
 
-/** Throws a SyntaxError for an invalid expression. */
+/** Throws a SyntaxError for an invalid regex. */
 export function wordPattern(word: string): RegExp {
-  // In an expression a star stands behind a dot, a bracket or an escaped character; elsewhere it is a gap.
+  // A star after a dot, a closing bracket or a backslash is regex syntax. Any other star is a wildcard.
   return topicPattern(word.replace(/(^|[^.)\]\\])\*/g, '$1.*'));
 }
 
 export interface NamedTopics {
-  /** Sorted by name, each once. */
+  /** Sorted by name, without duplicates. */
   readonly topics: readonly ListedTopic[];
-  /** The words that name no topic. */
+  /** The arguments that match no topic. */
   readonly missing: readonly string[];
 }
 
-/** Internal topics are meant only by their names, or by a pattern that begins as theirs do. */
+/** Internal topics are selected only by their exact name, or by a pattern that starts with an underscore. */
 export function topicsOfWords(all: readonly ListedTopic[], words: readonly string[]): NamedTopics {
   const found = new Map<string, ListedTopic>();
   const missing: string[] = [];

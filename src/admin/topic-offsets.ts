@@ -1,4 +1,4 @@
-/** The offsets of selected partitions: their start, their end, or the offset at a time. */
+/** Looks up the earliest offset, latest offset, or offset at a timestamp for selected partitions. */
 import { listTopics } from '../client/admin/topics.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { listOffsets, type OffsetAnswer, partitionKey, type TopicPartition } from '../client/offsets.ts';

@@ -24,8 +24,8 @@ export function topicPattern(raw: string): RegExp {
 }
 
 /**
- * The pattern in which the words between commas that name a topic mean that topic alone: `orders.v1` as an expression also
- * matches `orders-v1`. A dot is the only character of names that means something else.
+ * Escapes the comma-separated parts that name an existing topic, because as a regex `orders.v1` would also match
+ * `orders-v1`. The dot is the only regex character that topic names can contain.
  */
 export function withNamesAsTheyAre(pattern: string, topics: readonly ListedTopic[]): string {
   const names = new Set(topics.map(({ name }) => name));
@@ -35,7 +35,7 @@ export function withNamesAsTheyAre(pattern: string, topics: readonly ListedTopic
     .join(',');
 }
 
-/** The matching topics, sorted by name; without a pattern all topics. */
+/** Returns the matching topics sorted by name, or all topics if there is no pattern. */
 export function matchingTopics(
   topics: readonly ListedTopic[],
   pattern: RegExp | undefined,

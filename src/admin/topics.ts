@@ -1,4 +1,4 @@
-/** Topics with their configs, finds partitions with problems, and adds partitions. */
+/** Describes topics with their configs, finds unhealthy partitions, and adds partitions. */
 
 import { type ConfigEntry, ConfigSource, describeConfigs, ResourceType } from '../client/admin/configs.ts';
 import { listReassignments, type OngoingReassignment } from '../client/admin/partitions.ts';
@@ -20,17 +20,20 @@ import { requireOption } from './option-checks.ts';
 import { partitionText } from './partition-list.ts';
 
 /**
- * `under-replicated`: a replica is not in sync, except for those that a reassignment adds. `unavailable`: no live broker
- * leads. `under-min-isr` and `at-min-isr`: the number of replicas in sync is below `min.insync.replicas`, or equal to it;
- * without a leader it is always below.
+ * A problem that a partition can have.
+ *
+ * `under-replicated`: a replica is out of sync, not counting replicas that a reassignment is adding. `unavailable`: the
+ * partition has no live leader. `under-min-isr` and `at-min-isr`: the ISR is smaller than, or equal to,
+ * `min.insync.replicas`. A partition without a leader is always `under-min-isr`.
  */
 export type PartitionTrouble = 'under-replicated' | 'unavailable' | 'under-min-isr' | 'at-min-isr';
 
 export interface PartitionStatus extends PartitionDescription {
-  /** The reassignment that is under way. */
+  /** The ongoing reassignment, if there is one. */
   readonly reassignment?: OngoingReassignment;
 }
 
+/** A topic's description with its configs and ongoing reassignments. */
 export interface TopicStatus extends TopicDescription {
   readonly partitions: readonly PartitionStatus[];
   /** All configs with their sources. */
@@ -45,7 +48,7 @@ export function hasOverrides({ configs }: TopicStatus): boolean {
 /** The number of replicas without those that a reassignment adds. */
 export function replicationFactor({ replicas, reassignment }: PartitionStatus): number {
   const { adding = [], removing = [] } = reassignment ?? {};
-  // The reassignment may have ended since its state was asked for.
+  // The reassignment may have finished since its state was requested.
   const isUnderWay = replicas.some((id) => adding.includes(id) || removing.includes(id));
   return isUnderWay ? (reassignment?.replicas.length ?? 0) - adding.length : replicas.length;
 }
@@ -68,10 +71,10 @@ function hasTrouble(
   }
 }
 
-/** Brokers describe topics without the controller. */
+/** The timeout for listing reassignments. It is short, because topics can be described without the controller. */
 const CONTROLLER_MS = 3_000;
 
-/** None where the client may not see them, where brokers are too old, and while there is no controller. */
+/** Returns an empty map if the user lacks permission, the brokers are too old, or there is no active controller. */
 async function reassignments(cluster: ClusterClient): Promise<ReadonlyMap<string, OngoingReassignment>> {
   const options = { node: 'any', deadline: cluster.deadline(CONTROLLER_MS) } as const;
   const found = await listReassignments(cluster, null, options).catch((error: unknown) => {
@@ -81,7 +84,7 @@ async function reassignments(cluster: ClusterClient): Promise<ReadonlyMap<string
   return new Map(found.map((one) => [partitionText(one), one]));
 }
 
-/** The topics with their configs, and with what is under way. */
+/** Adds their configs and ongoing reassignments to the topics. */
 export async function withConfigs(
   { cluster }: AdminClient,
   topics: readonly TopicDescription[],
@@ -102,7 +105,7 @@ export async function withConfigs(
   });
 }
 
-/** The topics, each with only those partitions that have one of the problems. */
+/** Returns the topics, each with only the partitions that have one of the problems. */
 export async function inTrouble(
   { cluster }: AdminClient,
   topics: readonly TopicStatus[],
@@ -117,7 +120,10 @@ export async function inTrouble(
   });
 }
 
-/** The partitions with problems, of the whole cluster or of some topics. Topics without one are left out. */
+/**
+ * Returns the topics that have unhealthy partitions, each with only those partitions. Checks all topics unless `names`
+ * is given.
+ */
 export async function topicsInTrouble(
   client: AdminClient,
   troubles: readonly PartitionTrouble[] = ['under-replicated', 'unavailable', 'under-min-isr'],
@@ -135,11 +141,12 @@ export async function topicsInTrouble(
 export interface PartitionCount {
   /** The new total number of partitions of each topic. */
   readonly count: number;
-  /** Broker ids by partition, from partition 0 on. Those of existing partitions are ignored. */
+  /** The replicas of each partition, starting at partition 0. Entries for existing partitions are ignored. */
   readonly assignment?: readonly (readonly number[])[] | undefined;
   readonly validateOnly?: boolean;
 }
 
+/** Increases the partition count of topics. Returns, for each topic, null on success or its error. */
 export async function addPartitions(
   { cluster }: AdminClient,
   names: readonly string[],

@@ -1,7 +1,6 @@
 /**
- * Finds and aborts hanging transactions. Such a transaction is open in a partition although its coordinator does not
- * know it, so that nothing will end it. Consumers with `read_committed` wait behind it until an administrator aborts
- * it.
+ * Finds and aborts hanging transactions. A hanging transaction is open in a partition but unknown to its coordinator,
+ * so nothing will complete it. It blocks `read_committed` consumers until an administrator aborts it.
  */
 import { listTopics } from '../client/admin/topics.ts';
 import {
@@ -18,12 +17,12 @@ import { partitionKey, type TopicPartition } from '../client/offsets.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 
-/** The most partitions that one request names. */
+/** The maximum number of partitions per request. */
 const BATCH = 500;
 
 export interface TransactionsClient {
   readonly cluster: ClusterClient;
-  /** The coordinators of transactions. */
+  /** The transaction coordinators. */
   readonly coordinators: Coordinators;
 }
 
@@ -50,7 +49,7 @@ export async function findHangingTransactions(
   for (const { producerId, transactionalId } of listed) {
     known.set(producerId, await partitionsOf(client, transactionalId));
   }
-  // The coordinator will still end a transaction in the partitions that it knows of.
+  // The coordinator will still complete the transaction in the partitions that it knows about.
   return candidates.filter((one) => !known.get(one.producerId)?.has(partitionKey(one.topic, one.partition)));
 }
 
@@ -102,9 +101,7 @@ async function oldTransactions(cluster: ClusterClient, filter: HangingFilter): P
   return found;
 }
 
-/**
- * Returns the data with which the transaction that begins at the offset can be aborted; undefined when there is none.
- */
+/** Returns the data needed to abort the transaction that starts at the offset, or undefined if there is none. */
 export async function transactionAt(
   cluster: ClusterClient,
   { topic, partition }: TopicPartition,
@@ -115,6 +112,6 @@ export async function transactionAt(
   const producer = producers?.find(({ transactionStartOffset }) => transactionStartOffset === startOffset);
   if (producer === undefined) return undefined;
   const { producerId, producerEpoch, coordinatorEpoch } = producer;
-  // A producer that has not ended any transaction has no coordinator epoch yet, so that the lowest one, 0, is used.
+  // A producer that has never completed a transaction has no coordinator epoch, so use the lowest one, 0.
   return { topic, partition, producerId, producerEpoch, coordinatorEpoch: Math.max(0, coordinatorEpoch) };
 }

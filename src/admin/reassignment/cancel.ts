@@ -1,4 +1,4 @@
-/** Cancels a plan: partitions return to their former replicas, and replicas stay in their directories. */
+/** Cancels a reassignment: partitions return to their previous replicas, and replicas stay in their log directories. */
 
 import { alterReassignments, type ReplicaMove } from '../../client/admin/partitions.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
@@ -14,13 +14,14 @@ import type { RefusedPartition } from './reassign.ts';
 import { STEP_OPTIONS } from './steps.ts';
 
 export interface CancelOptions extends MoveOptions {
-  /** Nothing is cancelled. */
+  /** Checks the request without cancelling anything. */
   readonly validateOnly?: boolean;
 }
 
+/** The result of `cancelReassignment`. `outcome` is `cancelled`, `possible` with `validateOnly`, or the failure. */
 export type Cancelled =
   | { readonly outcome: 'cancelled' }
-  /** The partitions went back; a move between directories could not be ended. */
+  /** The partition reassignments were cancelled, but a log directory move could not be. */
   | Exclude<MovesOutcome, { readonly outcome: 'started' }>
   | { readonly outcome: 'possible' }
   | {
@@ -43,7 +44,7 @@ async function refusals(client: AdminClient, partitions: readonly TopicPartition
   });
 }
 
-/** The moves that are under way. A move to the current directory ends them. */
+/** Returns a move to the current directory for each move in progress, which is how such a move is cancelled. */
 async function activeMoves(
   client: AdminClient,
   wanted: readonly ReplicaMove[],
@@ -56,7 +57,7 @@ async function activeMoves(
   );
 }
 
-/** Parts of the plan that are not under way are skipped. The throttles stay until `clearThrottles`. */
+/** Cancels the parts of a plan that are in progress. Throttles remain until `clearThrottles` is called. */
 export async function cancelReassignment(
   client: AdminClient,
   plan: ReassignmentPlan,

@@ -1,5 +1,5 @@
 /**
- * The state of a cluster as far as reassignments need it: running reassignments, live brokers, and the directories of
+ * The cluster state that reassignments depend on: ongoing reassignments, live brokers, and the log directories of
  * replicas.
  */
 import { inSetOrder } from '../../base/java/order.ts';
@@ -13,7 +13,7 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import { type AdminClient, clusterNodes, needsBrokers } from '../admin-client.ts';
 import { type Replica, replicaText } from './plan.ts';
 
-/** For all partitions when none are named. */
+/** Lists the ongoing reassignments of the given partitions, by default of all. */
 export function ongoingReassignments(
   client: AdminClient,
   partitions: readonly TopicPartition[] | null = null,
@@ -26,7 +26,7 @@ export interface LiveBroker {
   readonly rack: string | null;
 }
 
-/** The live brokers, sorted by id; with a connection to controllers, the live controllers. */
+/** Returns the live brokers sorted by id, or the live controllers if the client is connected to controllers. */
 export async function liveBrokers(client: AdminClient): Promise<LiveBroker[]> {
   const { nodes } = await clusterNodes(client);
   return nodes.map(({ id, rack }) => ({ id, rack })).sort((a, b) => a.id - b.id);
@@ -38,7 +38,8 @@ export interface FoundTopics {
 }
 
 /**
- * Finds each topic once, in the order of Kafka's tool. Rejects with any error other than that a topic does not exist.
+ * Describes each topic once, in the order that Kafka's tool uses. Unknown topics are listed in `missing`; other errors
+ * reject.
  */
 export async function findTopics({ cluster }: AdminClient, names: readonly string[]): Promise<FoundTopics> {
   const unique = inSetOrder([...new Set(names)], (name) => name);
@@ -66,7 +67,7 @@ function awayError(id: number, live: readonly LiveBroker[]): UnreachableError {
   return new UnreachableError(`broker ${id} is not there`, hint, 'describeReplicaLogDirs', undefined);
 }
 
-/** The directories by replica. Replicas in failed directories are missing. */
+/** Returns the log directories of each replica. Replicas in failed directories are omitted. */
 export async function placesOf(
   client: AdminClient,
   replicas: readonly Replica[],

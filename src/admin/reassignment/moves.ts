@@ -14,15 +14,15 @@ const TIMEOUT_MS = 10_000;
 export type MovesOutcome =
   | { readonly outcome: 'started' }
   | { readonly outcome: 'move refused'; readonly move: ReplicaMove; readonly error: KafkaError }
-  /** These replicas have not arrived at their brokers, which has to happen before they can move between directories. */
+  /** These replicas have not been created on their brokers yet, so they cannot move between directories. */
   | { readonly outcome: 'moves timed out'; readonly moves: readonly ReplicaMove[] };
 
 export interface MoveOptions extends StepOptions {
-  /** How long to wait for replicas that have to arrive at their broker first. By default 10 s. */
+  /** How long to wait for a replica to be created on its broker before it is moved to a directory. Default: 10 s. */
   readonly timeoutMs?: number | undefined;
 }
 
-/** Reports each move when it has begun. */
+/** Starts the moves, and reports each one through `onStep` once it has started. */
 export async function startMoves(
   { cluster }: AdminClient,
   moves: readonly ReplicaMove[],
@@ -50,8 +50,8 @@ export async function startMoves(
 }
 
 /**
- * `cancelled`: the replica is in another directory and not moving. `elsewhere`: it is moving to a third one. `missing`:
- * it is in no working directory. `away`: its broker does not answer.
+ * `cancelled`: the replica is in another directory and is not moving. `elsewhere`: it is moving to a third directory.
+ * `missing`: it is in no online directory. `away`: its broker is unreachable.
  */
 export type MoveState = 'complete' | 'in progress' | 'elsewhere' | 'cancelled' | 'missing' | 'away';
 

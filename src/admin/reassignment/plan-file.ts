@@ -1,4 +1,4 @@
-/** Converts plans to and from the JSON of Kafka's own tool. */
+/** Converts plans to the JSON format of `kafka-reassign-partitions.sh`. */
 import { inOrder } from '../partition-list.ts';
 import { type PlacedPartition, type ReassignmentPlan, replicaText } from './plan.ts';
 

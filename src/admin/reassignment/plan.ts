@@ -1,4 +1,4 @@
-/** Plans of reassignments: the new replicas of partitions, and their log directories. */
+/** Reassignment plans: the new replicas of partitions, and their log directories. */
 import type { ReplicaMove } from '../../client/admin/partitions.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import { compareNames, partitionText } from '../partition-list.ts';
@@ -8,9 +8,10 @@ export interface PlacedPartition extends TopicPartition {
   readonly replicas: readonly number[];
 }
 
+/** The target replicas of partitions, and optionally their log directories. */
 export interface ReassignmentPlan {
   readonly partitions: readonly PlacedPartition[];
-  /** The replicas with a named directory. For the others the brokers choose one. */
+  /** The replicas that must be placed in a specific log directory. Brokers choose the directory of the others. */
   readonly moves: readonly ReplicaMove[];
 }
 
@@ -28,7 +29,7 @@ export function replicasInOrder<T extends Replica>(list: readonly T[]): T[] {
   );
 }
 
-/** The entries that occur more than once. */
+/** Returns the entries that occur more than once. */
 export function repeated<T>(list: readonly T[], keyOf: (item: T) => unknown = (item) => item): T[] {
   const seen = new Set<unknown>();
   const found = new Map<unknown, T>();
@@ -44,7 +45,7 @@ export type PlanFault =
   | { readonly fault: 'no partitions' }
   | { readonly fault: 'no replicas'; readonly partition: TopicPartition }
   | { readonly fault: 'repeated partitions'; readonly partitions: readonly TopicPartition[] }
-  /** `replicas` are the brokers that are named twice for the partition. */
+  /** `replicas` holds the brokers that are listed twice for the partition. */
   | { readonly fault: 'repeated replicas'; readonly partitions: readonly PlacedPartition[] };
 
 export function planFault({ partitions }: Pick<ReassignmentPlan, 'partitions'>): PlanFault | null {

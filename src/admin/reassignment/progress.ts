@@ -1,4 +1,4 @@
-/** The progress of a plan: its partitions, and the replicas that change their directory. */
+/** Reports the progress of a plan's partition reassignments and log directory moves. */
 import { describeTopics } from '../../client/admin/topics.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -13,25 +13,26 @@ import type { StepOptions } from './steps.ts';
 import { checkStepOptions } from './steps.ts';
 
 /**
- * Brokers learn later than the controller that a reassignment has ended. Since the replicas are reported by brokers and
- * running reassignments by the controller, the two are compared again after this time.
+ * Brokers learn that a reassignment has finished later than the controller. Replicas come from brokers and ongoing
+ * reassignments from the controller, so a mismatch is checked again after this delay.
  */
 const LAG_MS = 200;
 
 export interface PartitionProgress extends TopicPartition {
-  /** `differs`: nothing is under way, and the replicas are not those of the plan. */
+  /** `differs` means that no reassignment is in progress and the replicas do not match the plan. */
   readonly state: 'complete' | 'in progress' | 'differs';
   /** Empty when the partition does not exist. */
   readonly replicas: readonly number[];
   readonly target: readonly number[];
-  /** The number of partitions of the topic, if it was read. */
+  /** The topic's partition count, if the topic was described. */
   readonly partitionCount: number | undefined;
 }
 
+/** The result of `reassignmentProgress`. */
 export interface ReassignmentProgress {
   readonly partitions: readonly PartitionProgress[];
   readonly moves: readonly MoveProgress[];
-  /** Whether a reassignment or a move is under way, of this plan or another one. */
+  /** Whether any reassignment in the cluster, or a log directory move of this plan, is in progress. */
   readonly anyUnderWay: boolean;
 }
 
@@ -72,7 +73,7 @@ async function settledProgress(client: AdminClient, targets: readonly PlacedPart
   return partitionProgress(client, targets);
 }
 
-/** This changes nothing: the throttles stay. */
+/** Returns the state of each partition and log directory move of a plan. It changes nothing, so throttles remain. */
 export async function reassignmentProgress(
   client: AdminClient,
   plan: ReassignmentPlan,

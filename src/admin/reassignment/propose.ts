@@ -9,11 +9,12 @@ import { inOrder } from '../partition-list.ts';
 import { findTopics, type LiveBroker, liveBrokers, placesOf } from './cluster-state.ts';
 import { type PlacedPartition, type ReassignmentPlan, replicaText } from './plan.ts';
 
+/** The options of `proposeReassignment`. */
 export interface ProposalOptions {
   readonly topics: readonly string[];
-  /** All live brokers when none are named. */
+  /** The brokers to place replicas on. Defaults to all live brokers. */
   readonly brokers?: readonly number[] | undefined;
-  /** Whether the replicas of a partition are spread over racks, if brokers have one. By default true. */
+  /** Whether to spread each partition's replicas over racks, if brokers have racks. Default: true. */
   readonly heedsRacks?: boolean;
 }
 
@@ -23,10 +24,11 @@ interface Looked {
   readonly unknownBrokers: readonly number[];
 }
 
+/** The result of `proposeReassignment`. `outcome` is `proposed`, or the reason why no plan is possible. */
 export type Proposal =
   | ({
       readonly outcome: 'proposed';
-      /** The current placement with the directories of the replicas, as a plan that restores it. */
+      /** The current placement, including log directories, as a plan that can be used to roll back. */
       readonly current: ReassignmentPlan;
       readonly proposed: ReassignmentPlan;
     } & Looked)
@@ -40,7 +42,7 @@ export type Proposal =
       readonly brokers: readonly UsableBroker[];
     } & Looked);
 
-/** The plan that restores the current placement. The directories on brokers that are away are unknown. */
+/** Returns the plan that restores the current placement. Log directories on unreachable brokers are omitted. */
 export async function presentPlan(
   client: AdminClient,
   partitions: readonly PlacedPartition[],
@@ -58,6 +60,7 @@ export async function presentPlan(
   return { partitions: inOrder(partitions), moves };
 }
 
+/** Generates a plan that spreads the partitions of the topics over brokers. Nothing is moved. */
 export async function proposeReassignment(client: AdminClient, options: ProposalOptions): Promise<Proposal> {
   checkProposalOptions(options);
   const { topics: names, brokers: wanted, heedsRacks = true } = options;

@@ -15,16 +15,20 @@ import { type PlacedPartition, type PlanFault, planFault, type ReassignmentPlan 
 import { presentPlan } from './propose.ts';
 import { movements, throttleBrokers, throttleDirectories } from './throttles.ts';
 
+/** The options of `reassignPartitions`. */
 export interface ReassignOptions extends MoveOptions {
-  /** Allows other reassignments to be under way. */
+  /** Allows the plan to start while other reassignments are in progress. */
   readonly additional?: boolean;
-  /** Refuses plans that would change the number of replicas of a partition. */
+  /** Rejects plans that would change the replication factor of a partition. */
   readonly keepReplicationFactor?: boolean;
-  /** Bytes per second between brokers, for all moving partitions. The throttle stays until `clearThrottles`. */
+  /**
+   * The inter-broker throttle in bytes per second, for all moving partitions. It remains until `clearThrottles` is
+   * called.
+   */
   readonly throttle?: number | undefined;
-  /** Bytes per second between the log directories of a broker. */
+  /** The throttle for moves between a broker's log directories, in bytes per second. */
   readonly directoryThrottle?: number | undefined;
-  /** Nothing is started. */
+  /** Checks the plan without starting it. */
   readonly validateOnly?: boolean;
 }
 
@@ -37,6 +41,7 @@ type Refusal =
   | { readonly outcome: 'unknown topics'; readonly topics: readonly string[] }
   | { readonly outcome: 'unknown partitions'; readonly partitions: readonly TopicPartition[] };
 
+/** The result of `reassignPartitions`. `outcome` is `started`, `possible` with `validateOnly`, or the failure. */
 export type Reassigned =
   | Refusal
   | { readonly outcome: 'possible' }
@@ -50,7 +55,7 @@ interface Looked {
   readonly live: readonly LiveBroker[];
 }
 
-/** The state of the cluster in which the plan is executed, or the reason why it cannot be. */
+/** Checks the plan against the cluster. Returns the cluster's state, or the reason why the plan cannot be executed. */
 async function look(client: AdminClient, plan: ReassignmentPlan, additional: boolean): Promise<Looked | Refusal> {
   const fault = planFault(plan);
   if (fault !== null) return { outcome: 'invalid plan', fault };
@@ -95,7 +100,10 @@ async function throttle(
   await throttleDirectories(client, ids, { rate: directoryThrottle, onStep });
 }
 
-/** The refused partitions in order. An error of the whole request counts for each of them. */
+/**
+ * Starts the reassignments and returns the rejected partitions, sorted. A request-level error applies to every
+ * partition.
+ */
 async function refusals(
   { cluster }: AdminClient,
   partitions: readonly PlacedPartition[],
@@ -115,8 +123,8 @@ async function refusals(
 }
 
 /**
- * The first reported step contains the plan that restores the current placement, because it is needed most when a later
- * step fails.
+ * Starts a reassignment plan. The first step reported to `onStep` contains the rollback plan, so that it is available
+ * even if a later step fails.
  */
 export async function reassignPartitions(
   client: AdminClient,

@@ -1,4 +1,4 @@
-/** The common options of reassignment calls, and the steps that they report once each is done. */
+/** The options that all reassignment calls share, and the steps that they report. */
 
 import type { ReplicaMove } from '../../client/admin/partitions.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
@@ -7,6 +7,7 @@ import { callable, flag, type OptionTable } from '../../client/options/option.ts
 import type { ReassignmentPlan } from './plan.ts';
 import type { PartitionProgress } from './progress.ts';
 
+/** A progress event that the reassignment functions pass to `onStep`. */
 export type ReassignmentStep =
   /** The plan can be executed. `rollback` restores the current placement. */
   | { readonly step: 'checked'; readonly rollback: ReassignmentPlan }
@@ -16,7 +17,7 @@ export type ReassignmentStep =
   | { readonly step: 'directories throttled'; readonly rate: number }
   | { readonly step: 'partitions started' }
   | { readonly step: 'moves started'; readonly moves: readonly ReplicaMove[] }
-  /** The number of replicas that have to arrive at their brokers before they can change their directory. */
+  /** The number of replicas that must be created on their brokers before they can change directories. */
   | { readonly step: 'waiting for replicas'; readonly left: number }
   | { readonly step: 'partitions looked at'; readonly partitions: readonly PartitionProgress[] }
   | { readonly step: 'partitions cancelled'; readonly partitions: readonly TopicPartition[] }
@@ -25,10 +26,11 @@ export type ReassignmentStep =
   | { readonly step: 'clearing topics'; readonly topics: readonly string[] };
 
 export interface StepOptions {
+  /** Called with each step as it happens. */
   readonly onStep?: ((step: ReassignmentStep) => void) | undefined;
   /**
-   * Behaves like Kafka's own tool: it waits for brokers that are away, fails on deleted topics, and does not check
-   * again when brokers have not learned yet that a reassignment has ended.
+   * Behaves like Kafka's tool: waits for unreachable brokers, fails on deleted topics, and does not check again when
+   * brokers have not yet learned that a reassignment has finished.
    */
   readonly isStrict?: boolean | undefined;
 }

@@ -1,6 +1,6 @@
 /**
- * The throttles of a reassignment: for each topic the replicas that send and receive under them, and for each broker
- * the bytes per second. They are set before the moves, and have to be removed afterwards.
+ * Reassignment throttles: the throttled leader and follower replicas of each topic, and the rate of each broker. They
+ * are set before the reassignment starts and must be removed afterwards.
  */
 import { inSetOrder, numbersInSetOrder } from '../../base/java/order.ts';
 import { alterConfigs, alterEach, type ConfigChange, type Resource, ResourceType } from '../../client/admin/configs.ts';
@@ -21,7 +21,7 @@ const LEADERS = 'leader.replication.throttled.replicas';
 const FOLLOWERS = 'follower.replication.throttled.replicas';
 const SET = 0;
 const DELETE = 1;
-/** How long to wait for a broker that does not answer. */
+/** The timeout for changing the config of one broker. */
 const PATIENCE_MS = 5_000;
 
 /** The replicas from which and to which a partition is copied. */
@@ -32,7 +32,7 @@ export interface Movement {
   readonly destinations: readonly number[];
 }
 
-/** The running movements and the planned ones; `present` has the current replicas of the latter. */
+/** Combines ongoing and planned movements. `present` holds the current replicas of the planned partitions. */
 export function movements(
   under: readonly OngoingReassignment[],
   planned: readonly PlacedPartition[],
@@ -66,7 +66,7 @@ function changesOf(resource: Resource, values: Values): ConfigChange[] {
   return values.map(([name, value]) => ({ resource, name, operation: value === null ? DELETE : SET, value }));
 }
 
-/** Changes each broker separately, so that one that does not answer holds up no other. Null removes a value. */
+/** Changes each broker separately, so that an unresponsive broker does not block the others. Null removes a value. */
 async function changeBrokers(
   { cluster, ofControllers = false }: AdminClient,
   ids: readonly number[],
@@ -81,7 +81,10 @@ async function changeBrokers(
   return results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []));
 }
 
-/** Topics share requests: a controller needs some hundredths of a second for each, and a plan may have thousands. */
+/**
+ * Batches topics into few requests: each request costs the controller tens of milliseconds, and a plan may have
+ * thousands of topics.
+ */
 function changeTopics(
   { cluster, ofControllers = false }: AdminClient,
   names: readonly string[],
@@ -95,7 +98,7 @@ function throwFirst(failures: readonly unknown[]): void {
   if (failures.length > 0) throw failures[0];
 }
 
-/** The brokers that can be reached, and those that are away. */
+/** Splits the brokers into reachable and unreachable ones. */
 function byPresence(
   { ofControllers }: AdminClient,
   ids: readonly number[],
@@ -135,14 +138,14 @@ export async function throttleDirectories(
   onStep?.({ step: 'directories throttled', rate });
 }
 
-/** The throttles of a deleted topic are gone with it. */
+/** A deleted topic has no throttles left to remove. */
 function isDeletedTopic(error: unknown): boolean {
   return error instanceof KafkaError && error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 }
 
 /**
- * Removes the throttles of all brokers, since earlier plans may have throttled any of them. Resolves with the brokers
- * that are away and keep theirs.
+ * Removes the throttles of the plan's topics and of all brokers, since earlier plans may have throttled any broker.
+ * Returns the ids of unreachable brokers, which keep their throttle.
  */
 export async function clearThrottles(
   client: AdminClient,

@@ -1,4 +1,4 @@
-/** Describes, creates and deletes ACLs. Types have Kafka's names; on the wire they are numbers. */
+/** Describes, creates and deletes ACLs. Types use Kafka's names here, and numbers on the wire. */
 import { api } from '../../network/api.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
 import { createAclsRequest, createAclsResponse } from '../../protocol/messages/create-acls.ts';
@@ -17,12 +17,14 @@ export type AclPatternType = (typeof PATTERN_TYPES)[number];
 export type AclPermission = (typeof PERMISSIONS)[number];
 export type AclOperation = (typeof ACL_OPERATIONS)[number];
 
+/** The resource pattern that an ACL applies to. */
 export interface AclResource {
   readonly type: AclResourceType;
   readonly name: string;
   readonly pattern: AclPatternType;
 }
 
+/** Allows or denies an operation to a principal that connects from a host. */
 export interface AclEntry {
   readonly principal: string;
   readonly host: string;
@@ -30,12 +32,13 @@ export interface AclEntry {
   readonly permission: AclPermission;
 }
 
+/** An access control entry, bound to a resource pattern. */
 export interface Acl {
   readonly resource: AclResource;
   readonly entry: AclEntry;
 }
 
-/** A field that is left out matches any value. */
+/** Selects ACLs. An omitted field matches any value. */
 export interface AclFilter {
   readonly resource?: AclResource;
   readonly entry?: AclEntry;
@@ -77,7 +80,7 @@ function resourceOf(type: number, name: string, pattern: number): AclResource {
   return { type: named(RESOURCE_TYPES, type), name, pattern: named(PATTERN_TYPES, pattern) };
 }
 
-/** An ACL of the metadata log. */
+/** Converts an ACL record from the metadata log. */
 export function storedAcl(
   acl: WireAcl & { readonly resourceType: number; readonly resourceName: string; readonly patternType: number },
 ): Acl {
@@ -93,7 +96,7 @@ export async function describeAcls(cluster: ClusterClient, filter: AclFilter = {
   });
 }
 
-/** Returns for each ACL null, or the error that refused it. */
+/** Returns, for each ACL, null on success or its error. */
 export async function createAcls(cluster: ClusterClient, acls: readonly Acl[]): Promise<(KafkaError | null)[]> {
   const response = await cluster.call(
     CREATE_ACLS,
@@ -115,7 +118,7 @@ export async function createAcls(cluster: ClusterClient, acls: readonly Acl[]): 
   );
 }
 
-/** Returns for each filter the deleted ACLs, or the error. */
+/** Returns, for each filter, the deleted ACLs or the error. */
 export async function deleteAcls(
   cluster: ClusterClient,
   filters: readonly AclFilter[],

@@ -1,6 +1,6 @@
 /**
- * All administrative calls, over one view of the cluster. Methods for several things at once return a result for each
- * where some may fail and others not; methods for one thing reject.
+ * The admin client. Methods that act on several items return a result per item, because some may fail while others
+ * succeed. Methods that act on one item reject on failure.
  */
 import { about, type KafkaError } from '../../protocol/kafka-error.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
@@ -84,6 +84,7 @@ import {
   type TopicDescriptions,
 } from './topics.ts';
 
+/** The admin client. Get one from `client.admin` or `createAdmin`. */
 export class Admin implements AsyncDisposable {
   readonly cluster: ClusterClient;
   /** Finds the broker that coordinates a group. */
@@ -98,6 +99,7 @@ export class Admin implements AsyncDisposable {
 
   // ---- topics ----
 
+  /** Creates topics. Returns, for each topic, null on success or its error. */
   async createTopics(
     topics: readonly NewTopic[],
     options: { readonly validateOnly?: boolean } = {},
@@ -107,31 +109,36 @@ export class Admin implements AsyncDisposable {
     return ofTopics(createTopics(this.cluster, topics, options));
   }
 
+  /** Deletes topics. Returns, for each topic, null on success or its error. */
   async deleteTopics(names: readonly string[]): Promise<Outcomes> {
     checkList('deleteTopics', names);
     return ofTopics(deleteTopics(this.cluster, names));
   }
 
+  /** Increases the partition count of topics. Returns, for each topic, null on success or its error. */
   createPartitions(changes: readonly PartitionsChange[]): Promise<Outcomes> {
     return ofTopics(createPartitions(this.cluster, changes));
   }
 
+  /** Lists all topics, including internal ones. */
   listTopics(): Promise<ListedTopic[]> {
     return listTopics(this.cluster);
   }
 
+  /** Returns the description or the error of each topic. */
   async describeTopics(names: readonly string[]): Promise<TopicDescriptions> {
     checkList('describeTopics', names);
     return ofTopics(describeTopics(this.cluster, names));
   }
 
+  /** Returns the description of the topic with this id, or the error. */
   describeTopicById(topicId: string): Promise<TopicDescription | KafkaError> {
     return describeTopicById(this.cluster, topicId);
   }
 
   // ---- partitions ----
 
-  /** Returns offsets by `topic-partition`. */
+  /** Returns the offset at a timestamp or `OffsetSpec` position for each partition, keyed by `topic-partition`. */
   async listOffsets(
     queries: readonly OffsetQuery[],
     options: { readonly readCommitted?: boolean } = {},
@@ -140,10 +147,14 @@ export class Admin implements AsyncDisposable {
     return listOffsets(this.cluster, queries, options);
   }
 
+  /**
+   * Deletes the records before an offset. Returns the new log start offset or the error, keyed by `topic-partition`.
+   */
   deleteRecords(records: readonly RecordsToDelete[]): Promise<Map<string, number | KafkaError>> {
     return ofPartitions(deleteRecords(this.cluster, records));
   }
 
+  /** Elects leaders for the given partitions, or for all partitions with null. */
   electLeaders(
     kind: 'preferred' | 'unclean',
     partitions: readonly TopicPartition[] | null,
@@ -151,6 +162,7 @@ export class Admin implements AsyncDisposable {
     return ofPartitions(electLeaders(this.cluster, kind, partitions));
   }
 
+  /** Starts or cancels partition reassignments. */
   alterPartitionReassignments(
     reassignments: readonly Reassignment[],
     options: { readonly keepReplicationFactor?: boolean } = {},
@@ -158,17 +170,19 @@ export class Admin implements AsyncDisposable {
     return ofPartitions(alterReassignments(this.cluster, reassignments, options));
   }
 
+  /** Lists the ongoing reassignments of the given partitions, by default of all. */
   listPartitionReassignments(partitions: readonly TopicPartition[] | null = null): Promise<OngoingReassignment[]> {
     return listReassignments(this.cluster, partitions);
   }
 
-  /** Returns null or the error for each move, in their order. */
+  /** Moves replicas between log directories. Returns, for each move in order, null on success or its error. */
   alterReplicaLogDirs(moves: readonly ReplicaMove[]): Promise<(KafkaError | null)[]> {
     return alterReplicaLogDirs(this.cluster, moves);
   }
 
   // ---- configs ----
 
+  /** Returns all configs of the resources, each with its source. */
   describeConfigs(
     resources: readonly Resource[],
     options: { readonly synonyms?: boolean } = {},
@@ -176,10 +190,12 @@ export class Admin implements AsyncDisposable {
     return describeConfigs(this.cluster, resources, options);
   }
 
+  /** Changes individual configs and leaves the others as they are. Rejects with the first error. */
   alterConfigs(changes: readonly ConfigChange[], options: { readonly validateOnly?: boolean } = {}): Promise<void> {
     return alterConfigs(this.cluster, changes, options);
   }
 
+  /** Lists the resources that have configs, by default of all types. */
   listConfigResources(types: readonly ResourceType[] = []): Promise<Resource[]> {
     return listConfigResources(this.cluster, types);
   }
@@ -191,7 +207,7 @@ export class Admin implements AsyncDisposable {
     return describeClientQuotas(this.cluster, filter);
   }
 
-  /** `null` removes a quota. */
+  /** Sets the quotas of an entity. A null value removes a quota. */
   alterClientQuotas(
     entity: readonly QuotaEntityPart[],
     changes: ReadonlyMap<string, number | null>,
@@ -200,42 +216,46 @@ export class Admin implements AsyncDisposable {
     return alterClientQuotas(this.cluster, entity, changes, options);
   }
 
-  /** Describes the credentials of the given users, by default of all. */
+  /** Describes the SCRAM credentials of the given users, by default of all users. */
   describeScramCredentials(users: readonly string[] = []): Promise<UserScramCredentials[]> {
     return describeScramCredentials(this.cluster, users);
   }
 
+  /** Sets or deletes a user's SCRAM credentials. The password is salted in the client and never sent. */
   alterScramCredentials(user: string, changes: ScramChanges): Promise<void> {
     return alterScramCredentials(this.cluster, user, changes);
   }
 
+  /** Returns the ACLs that match the filter, by default all. */
   describeAcls(filter: AclFilter = {}): Promise<Acl[]> {
     return describeAcls(this.cluster, filter);
   }
 
-  /** Returns for each ACL null, or the error that refused it. */
+  /** Creates ACLs. Returns, for each ACL, null on success or its error. */
   createAcls(acls: readonly Acl[]): Promise<(KafkaError | null)[]> {
     return createAcls(this.cluster, acls);
   }
 
-  /** Returns for each filter the deleted ACLs, or the error. */
+  /** Deletes ACLs. Returns, for each filter, the deleted ACLs or the error. */
   deleteAcls(filters: readonly AclFilter[]): Promise<(readonly Acl[] | KafkaError)[]> {
     return deleteAcls(this.cluster, filters);
   }
 
   // ---- groups ----
 
+  /** Lists groups of all types, optionally filtered by state and type. */
   listGroups(
     filter: { readonly states?: readonly string[]; readonly types?: readonly string[] } = {},
   ): Promise<ListedGroup[]> {
     return listGroups(this.cluster, filter);
   }
 
+  /** Returns the state and members of a classic or consumer group. Rejects if the group does not exist. */
   describeGroup(group: string): Promise<GroupDescription> {
     return ofGroup(group, describeGroup(this.cluster, this.coordinators, group));
   }
 
-  /** The committed offsets of a group, by `topic-partition`. */
+  /** Returns a group's committed offsets, keyed by `topic-partition`. */
   groupOffsets(
     group: string,
     options: { readonly partitions?: readonly TopicPartition[]; readonly requireStable?: boolean } = {},
@@ -243,7 +263,7 @@ export class Admin implements AsyncDisposable {
     return ofGroup(group, fetchOffsets(this.cluster, this.coordinators, group, options));
   }
 
-  /** Changes committed offsets. The group must not have members. */
+  /** Sets a group's committed offsets. The group must be empty. */
   alterGroupOffsets(
     group: string,
     offsets: readonly (TopicPartition & { readonly offset: number; readonly metadata?: string })[],
@@ -251,10 +271,12 @@ export class Admin implements AsyncDisposable {
     return ofGroup(group, commitOffsets(this.coordinators, group, offsets));
   }
 
+  /** Deletes a group's committed offsets for the given partitions. */
   deleteGroupOffsets(group: string, partitions: readonly TopicPartition[]): Promise<PartitionOutcomes> {
     return ofGroup(group, deleteOffsets(this.coordinators, group, partitions));
   }
 
+  /** Deletes empty groups. Returns, for each group, null on success or its error. */
   async deleteGroups(groups: readonly string[]): Promise<Map<string, KafkaError | null>> {
     const deleted = groups.map(
       async (group) => [group, about(await deleteGroup(this.coordinators, group), { group })] as const,
@@ -262,6 +284,7 @@ export class Admin implements AsyncDisposable {
     return new Map(await Promise.all(deleted));
   }
 
+  /** Removes static members from a group by instance id, or by default all members. */
   removeMembers(
     group: string,
     options: { readonly instanceIds?: readonly string[]; readonly reason?: string } = {},
@@ -271,28 +294,34 @@ export class Admin implements AsyncDisposable {
 
   // ---- the cluster ----
 
+  /** Returns the cluster id, the controller id and the brokers. */
   describeCluster(options: { readonly includeFenced?: boolean } = {}): Promise<ClusterDescription> {
     return describeCluster(this.cluster, options);
   }
 
+  /** Returns the leader, voters and observers of the metadata quorum. */
   describeQuorum(): Promise<QuorumDescription> {
     return describeQuorum(this.cluster);
   }
 
+  /** Returns the supported and finalized level of each feature. */
   describeFeatures(): Promise<Feature[]> {
     return describeFeatures(this.cluster);
   }
 
+  /** Changes feature levels. */
   updateFeatures(updates: readonly FeatureUpdate[], options: { readonly validateOnly?: boolean } = {}): Promise<void> {
     return updateFeatures(this.cluster, updates, options);
   }
 
+  /** Returns the log directories and their replicas, by default for all brokers and topics. */
   describeLogDirs(
     options: { readonly brokers?: readonly number[]; readonly topics?: readonly string[] } = {},
   ): Promise<LogDirectory[]> {
     return describeLogDirs(this.cluster, options);
   }
 
+  /** Closes the connections of an admin client from `createAdmin`. Has no effect on `client.admin`. */
   async close(): Promise<void> {
     this.#onClose();
   }

@@ -1,6 +1,7 @@
 /**
- * Combines an answer of every broker. When a broker dies or is not ready all of them are asked again, since another one
- * may have taken over its partitions, until the metadata no longer names the broker or the time is over.
+ * Sends a request to every broker and combines the responses. If a broker fails or is not ready, all brokers are asked
+ * again, because another one may have taken over its partitions. This repeats until the broker disappears from the
+ * metadata or the deadline passes.
  */
 import type { Deadline } from '../../runtime/deadline.ts';
 import type { CallOptions, ClusterClient } from '../cluster/cluster-client.ts';
@@ -9,9 +10,11 @@ import { isUnreachable, mayPass } from '../unreachable-error.ts';
 export interface AllBrokersOptions {
   readonly deadline: Deadline;
   readonly doing: string;
-  /** Called for each broker without an answer, which is then left out. By default it is asked again. */
+  /**
+   * Called for each broker that does not respond, which is then skipped. Without this callback, the request is retried.
+   */
   readonly leaveOut?: ((node: number, error: unknown) => void) | undefined;
-  /** Until then brokers that fail are asked again before they are left out. */
+  /** Until this deadline, failed brokers are retried before they are skipped. */
   readonly patience?: Deadline | undefined;
 }
 
@@ -40,7 +43,7 @@ export async function askAllBrokers<T>(
         }
       }),
     );
-    // The last attempt may have no time left, so that the others do not answer either.
+    // Keep the best round: the last attempt may have too little time left even for healthy brokers.
     if (best === undefined || failures.length <= best.failures.length) {
       best = { answers: answers.flat() as T[], failures };
     }

@@ -1,4 +1,4 @@
-/** Administration of the cluster itself: nodes, quorum, features, log directories. */
+/** Cluster administration: nodes, the metadata quorum, features and log directories. */
 import { KTS_VERSION } from '../../base/versions.ts';
 import { api } from '../../network/api.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../../protocol/messages/api-versions.ts';
@@ -25,6 +25,7 @@ const CONTROLLERS = 2;
 /** The name of the call in Kafka's client. */
 const LIST_NODES = 'listNodes';
 
+/** A broker or controller. */
 export interface ClusterNode {
   readonly id: number;
   readonly host: string;
@@ -33,16 +34,17 @@ export interface ClusterNode {
   readonly isFenced: boolean;
 }
 
+/** The result of `admin.describeCluster`. */
 export interface ClusterDescription {
   readonly clusterId: string;
-  /** -1 when the broker that answered knows no controller. */
+  /** -1 if the responding broker knows no controller. */
   readonly controllerId: number;
   readonly nodes: readonly ClusterNode[];
 }
 
 export interface DescribeClusterOptions {
   readonly includeFenced?: boolean;
-  /** Asks for the nodes of the quorum, which only controllers know. */
+  /** Requests the controllers instead of the brokers. Only controllers serve this request. */
   readonly ofControllers?: boolean;
 }
 
@@ -51,7 +53,7 @@ export async function describeCluster(
   options: DescribeClusterOptions = {},
 ): Promise<ClusterDescription> {
   const { includeFenced = false, ofControllers = false } = options;
-  // Brokers before 2.8 return the same in their metadata.
+  // Brokers before 2.8 lack DescribeCluster, but Metadata has the same information.
   if (!includeFenced && !ofControllers && !(await cluster.supports(DESCRIBE_CLUSTER, cluster.deadline(), LIST_NODES))) {
     return describeThroughMetadata(cluster);
   }
@@ -88,17 +90,18 @@ async function askForCluster(cluster: ClusterClient, options: DescribeClusterOpt
 
 type ReplicaState = DescribeQuorumResponse['topics'][number]['partitions'][number]['currentVoters'][number];
 
+/** The state of the metadata quorum. */
 export interface QuorumDescription {
   readonly leaderId: number;
   readonly leaderEpoch: number;
   readonly highWatermark: number;
   readonly voters: readonly ReplicaState[];
   readonly observers: readonly ReplicaState[];
-  /** The endpoints of the voters; empty where the cluster does not report them. */
+  /** The endpoints of the voters. Empty if the cluster does not report them. */
   readonly nodes: DescribeQuorumResponse['nodes'];
 }
 
-/** Without an active controller the answer takes long, and a broker answers nothing else on that connection before. */
+/** Without an active controller the response is slow, and it blocks later requests on the same connection. */
 export async function describeQuorum(
   cluster: ClusterClient,
   where: Pick<CallOptions, 'node' | 'purpose'> = {},
@@ -115,6 +118,7 @@ export async function describeQuorum(
   return { leaderId, leaderEpoch, highWatermark, voters, observers, nodes: response.nodes };
 }
 
+/** A cluster feature, such as `metadata.version`, with its finalized and supported levels. */
 export interface Feature {
   readonly name: string;
   /** 0 or undefined when the feature is not in use. */
@@ -133,6 +137,7 @@ export async function describeFeatures(cluster: ClusterClient): Promise<Feature[
   });
 }
 
+/** A new level for a feature. */
 export interface FeatureUpdate {
   readonly name: string;
   /** 0 disables the feature. */
@@ -166,16 +171,18 @@ export async function updateFeatures(
   }
 }
 
+/** A replica in a log directory. */
 export interface LogDirectoryReplica {
   readonly topic: string;
   readonly partition: number;
   readonly sizeBytes: number;
-  /** The number of records that the replica lacks. */
+  /** The number of records by which the replica is behind. */
   readonly offsetLag: number;
   /** The replica is being copied, and will replace the one in another directory. */
   readonly isFuture: boolean;
 }
 
+/** A broker's log directory, with its capacity and replicas. */
 export interface LogDirectory {
   readonly brokerId: number;
   readonly path: string;
@@ -183,12 +190,12 @@ export interface LogDirectory {
   /** -1 when the broker does not report it. */
   readonly totalBytes: number;
   readonly usableBytes: number;
-  /** New replicas go to other directories. */
+  /** Whether the directory is cordoned, so that new replicas are placed elsewhere. */
   readonly isCordoned: boolean;
   readonly replicas: readonly LogDirectoryReplica[];
 }
 
-/** Describes the log directories of the given brokers, by default of all, with all topics unless some are named. */
+/** Describes the log directories of the given brokers and topics, by default all of them. */
 export async function describeLogDirs(
   cluster: ClusterClient,
   options: {

@@ -18,15 +18,16 @@ import { toKafkaError } from '../error-text.ts';
 const DESCRIBE_CONFIGS = api(describeConfigsRequest, describeConfigsResponse);
 const INCREMENTAL_ALTER_CONFIGS = api(incrementalAlterConfigsRequest, incrementalAlterConfigsResponse);
 
-/** A controller makes at most 10,000 records of a request, one of each change. */
+/** A controller writes one record per change, and at most 10,000 records per request. */
 const CHANGES_PER_REQUEST = 5_000;
 
 const LIST_CONFIG_RESOURCES = api(listConfigResourcesRequest, listConfigResourcesResponse);
 
+/** The types of resources that have configs. */
 export const ResourceType = { topic: 2, broker: 4, brokerLogger: 8, clientMetrics: 16, group: 32 } as const;
 export type ResourceType = (typeof ResourceType)[keyof typeof ResourceType];
 
-/** The source of a config's value. */
+/** The possible sources of a config value, for comparison with `ConfigEntry.source`. */
 export const ConfigSource = {
   unknown: 0,
   topic: 1,
@@ -39,11 +40,13 @@ export const ConfigSource = {
   group: 8,
 } as const;
 
+/** A topic, broker, group or other resource that has configs. */
 export interface Resource {
   readonly type: ResourceType;
   readonly name: string;
 }
 
+/** A config with its value and source. The value of a sensitive config is null. */
 export interface ConfigEntry {
   readonly name: string;
   readonly value: string | null;
@@ -53,13 +56,16 @@ export interface ConfigEntry {
   readonly synonyms: readonly { readonly name: string; readonly value: string | null; readonly source: number }[];
 }
 
+/** The configs of one resource. */
 export interface ResourceConfigs {
   readonly resource: Resource;
   readonly entries: readonly ConfigEntry[];
 }
 
 interface Asking {
-  /** Set for controllers: the one that is connected may answer for nodes that are no controllers. */
+  /**
+   * Set when connected to controllers: the connected controller responds on behalf of nodes that are not controllers.
+   */
   readonly anyNode?: boolean;
 }
 
@@ -117,10 +123,11 @@ async function describeAt(
   });
 }
 
+/** A change to one config of a resource. */
 export interface ConfigChange {
   readonly resource: Resource;
   readonly name: string;
-  /** The operation's number: 0 set, 1 delete, 2 append, 3 subtract. */
+  /** 0 sets the value, 1 deletes it, 2 appends to a list, and 3 subtracts from a list. */
   readonly operation: 0 | 1 | 2 | 3;
   readonly value: string | null;
 }
@@ -137,13 +144,13 @@ interface AlterRequest {
   size: number;
 }
 
-/** As few requests as possible, none of which has only a part of a resource's changes. */
+/** Packs the changes into as few requests as possible, without splitting the changes of one resource. */
 function alterRequests(cluster: ClusterClient, changes: readonly ConfigChange[], options: Asking): AlterRequest[] {
   const requests: AlterRequest[] = [];
   const latest = new Map<number | 'any', AlterRequest>();
   for (const list of Map.groupBy(changes, ({ resource }) => `${resource.type} ${resource.name}`).values()) {
     const { resource } = list[0] as ConfigChange;
-    // The active controller alters the configs of all nodes, but for their log levels.
+    // The active controller alters the configs of all nodes, except their log levels.
     const isOfActive = options.anyNode && resource.type !== ResourceType.brokerLogger;
     const node = isOfActive ? 'any' : nodeOf(cluster, resource, options);
     let request = latest.get(node);
@@ -164,7 +171,7 @@ function alteredResource(list: readonly ConfigChange[]) {
   return { resourceType: type, resourceName: name, configs };
 }
 
-/** Resolves with the errors of the resources that were refused. The others are changed all the same. */
+/** Returns the errors of the rejected resources. The other resources are still changed. */
 export async function alterEach(
   cluster: ClusterClient,
   changes: readonly ConfigChange[],

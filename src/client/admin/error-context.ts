@@ -1,4 +1,4 @@
-/** Adds to the errors in an administrative result which topic, partition or group they concern. */
+/** Adds the topic, partition or group to the errors in an admin result. */
 import { about, type Concerns } from '../../protocol/kafka-error.ts';
 
 function mapped<V>(answer: Map<string, V>, concernsOf: (key: string) => Concerns): Map<string, V> {
@@ -6,12 +6,12 @@ function mapped<V>(answer: Map<string, V>, concernsOf: (key: string) => Concerns
   return answer;
 }
 
-/** For results by topic. */
+/** For results keyed by topic. */
 export async function ofTopics<V>(answer: Promise<Map<string, V>>): Promise<Map<string, V>> {
   return mapped(await answer, (topic) => ({ topic }));
 }
 
-/** For results by `topic-partition`. */
+/** For results keyed by `topic-partition`. */
 export async function ofPartitions<V>(answer: Promise<Map<string, V>>): Promise<Map<string, V>> {
   return mapped(await answer, (key) => {
     const at = key.lastIndexOf('-');
@@ -19,7 +19,7 @@ export async function ofPartitions<V>(answer: Promise<Map<string, V>>): Promise<
   });
 }
 
-/** For calls that throw errors of a group. */
+/** For calls that throw a group-level error. */
 export async function ofGroup<T>(group: string, answer: Promise<T>): Promise<T> {
   try {
     return await answer;

@@ -1,6 +1,4 @@
-/**
- * Administration of consumer groups: they are listed and described, and their offsets are read, changed and deleted.
- */
+/** Consumer group administration: lists and describes groups, and reads, changes and deletes their offsets. */
 
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { api } from '../../network/api.ts';
@@ -36,13 +34,14 @@ const LEAVE_GROUP = api(leaveGroupRequest, leaveGroupResponse);
 const DELETE_GROUPS = api(deleteGroupsRequest, deleteGroupsResponse);
 
 const { UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION: MISSING_TOPIC } = ErrorCode;
-/** From version 10 on topics are named by id, but tools need their names. */
+/** Version 10 and later identify topics by id, but tools need the names. */
 const LAST_VERSION_WITH_NAMES = 9;
 
+/** An entry in the result of `admin.listGroups`. */
 export interface ListedGroup {
   readonly id: string;
   readonly protocolType: string;
-  /** Empty on brokers before 2.6, unless groups of certain states are requested. */
+  /** Empty on brokers before 2.6, unless the groups were filtered by state. */
   readonly state: string;
   readonly type: string;
 }
@@ -65,7 +64,7 @@ export async function listGroups(
   return answers.flat();
 }
 
-/** The groups that one broker coordinates. */
+/** Lists the groups that one broker coordinates. */
 export async function listGroupsOf(
   cluster: ClusterClient,
   filter: GroupFilter,
@@ -86,11 +85,11 @@ export async function listGroupsOf(
     const known = new Map(response.groups.map(({ groupId, groupState }) => [groupId, groupState]));
     groups = groups.map((group) => ({ ...group, state: known.get(group.id) ?? '' }));
   }
-  // Older brokers return all groups, which are filtered here.
+  // Older brokers ignore the filters, so apply them here.
   return groups.filter((group) => isAmong(states, group.state) && isAmong(types, group.type));
 }
 
-/** Brokers write the type in lower case, Kafka's tools with a capital. */
+/** Brokers report the type in lower case, while Kafka's tools capitalize it. */
 function typeName(type: string): string {
   return (type[0] as string).toUpperCase() + type.slice(1);
 }
@@ -99,18 +98,20 @@ function isAmong(words: readonly string[], word: string): boolean {
   return words.length === 0 || words.some((one) => one.toLowerCase() === word.toLowerCase());
 }
 
+/** A member of a classic or consumer group. */
 export interface GroupMember {
   readonly memberId: string;
   readonly instanceId: string | null;
   readonly clientId: string;
   readonly host: string;
-  /** Empty unless the group is one of consumers. */
+  /** Empty unless the group is a consumer group. */
   readonly assignment: readonly TopicPartition[];
-  /** Set for groups of the consumer protocol only. */
+  /** Set only for groups that use the consumer protocol (KIP-848). */
   readonly epoch: number | undefined;
   readonly targetAssignment: readonly TopicPartition[] | undefined;
 }
 
+/** The state and members of a classic or consumer group. */
 export interface GroupDescription {
   readonly id: string;
   readonly type: 'Classic' | 'Consumer';
@@ -123,7 +124,7 @@ export interface GroupDescription {
   readonly members: readonly GroupMember[];
 }
 
-/** A group without members may have no protocol yet. The workers of Connect, for example, have one of their own. */
+/** A group without members may have no protocol type. Other clients, such as Connect workers, have their own type. */
 export function isOfConsumers({ protocolType }: { readonly protocolType: string }): boolean {
   return protocolType === 'consumer' || protocolType === '';
 }
@@ -138,7 +139,7 @@ function flatten(assignment: Topics): TopicPartition[] {
   );
 }
 
-/** Describes a group of the consumer protocol; undefined for any other group. */
+/** Describes a group that uses the consumer protocol. Returns undefined for any other group. */
 async function describeConsumerGroup(
   cluster: ClusterClient,
   coordinators: Coordinators,
@@ -202,10 +203,10 @@ export async function describeGroup(
   );
   const group = response.groups[0];
   const code = group?.errorCode ?? ErrorCode.GROUP_ID_NOT_FOUND;
-  // Brokers before version 6 describe a missing group as dead.
+  // Before DescribeGroups version 6, brokers describe an unknown group as dead.
   if (group === undefined || code !== 0 || group.groupState === 'Dead') {
     const missing = code === 0 || code === ErrorCode.GROUP_ID_NOT_FOUND;
-    // A share group is neither of the two kinds of groups that were asked for.
+    // A share group is neither of the two group types that were requested.
     const text = group?.errorMessage?.replace('is not a classic group', 'is not a consumer group');
     if (missing) throw toKafkaError(ErrorCode.GROUP_ID_NOT_FOUND, text ?? `Group ${id} not found.`);
     throw toKafkaError(code, group?.errorMessage);
@@ -231,6 +232,7 @@ export async function describeGroup(
   };
 }
 
+/** A group's committed offset for a partition: the offset of the next record to read. */
 export interface CommittedOffset extends TopicPartition {
   readonly offset: number;
   readonly leaderEpoch: number;
@@ -243,7 +245,10 @@ export interface MemberIdentity {
   readonly instanceId: string | null;
 }
 
-/** The committed offsets of a group, for the given partitions or for all. Partitions without an offset are left out. */
+/**
+ * Returns a group's committed offsets for the given partitions, by default all. Partitions without an offset are
+ * omitted.
+ */
 export async function fetchOffsets(
   cluster: ClusterClient,
   coordinators: Coordinators,
@@ -309,10 +314,10 @@ export function groupByTopic<T extends TopicPartition>(list: readonly T[]): [str
   return [...grouped];
 }
 
-/** Null for each partition that succeeded, else the error. */
+/** The result for each partition, keyed by `topic-partition`. `error` is null on success. */
 export type PartitionOutcomes = Map<string, { readonly partition: TopicPartition; readonly error: KafkaError | null }>;
 
-/** Commits offsets for a member, or from outside while the group has no members. */
+/** Commits offsets as a member, or without membership while the group is empty. */
 export async function commitOffsets(
   coordinators: Coordinators,
   group: string,
@@ -325,7 +330,10 @@ export async function commitOffsets(
     readonly member?: MemberIdentity;
     readonly deadline?: Deadline;
     readonly once?: boolean;
-    /** By partition, the topic whose records were read. With all ids no offset is stored for a new topic of the same name. */
+    /**
+     * The id of the topic that was read, by partition. If all ids are known, no offset is stored for a recreated topic
+     * of the same name.
+     */
     readonly topicIds?: ReadonlyMap<string, Uuid>;
   } = {},
 ): Promise<PartitionOutcomes> {
@@ -382,7 +390,7 @@ function outcomes(
   return found;
 }
 
-/** Throws when the error concerns the whole group. */
+/** Throws if the error applies to the whole group. */
 export async function deleteOffsets(
   coordinators: Coordinators,
   group: string,
@@ -429,7 +437,7 @@ export async function deleteGroup(
   return code === 0 ? null : toKafkaError(code);
 }
 
-/** Removes the given members from their group, static ones by their instance id; by default all members. */
+/** Removes static members from a group by instance id, or by default all members. */
 export async function removeMembers(
   cluster: ClusterClient,
   coordinators: Coordinators,

@@ -1,4 +1,4 @@
-/** Reads the metadata log of a quorum from its leader, as a tool that is no replica. */
+/** Reads the metadata log from the quorum's leader, without acting as a replica. */
 import { METADATA_TOPIC_ID } from '../../base/uuid.ts';
 import { api } from '../../network/api.ts';
 import { fetchRequest, fetchResponse } from '../../protocol/messages/fetch.ts';
@@ -18,13 +18,13 @@ interface OffsetAndEpoch {
 }
 
 export interface MetadataPiece {
-  /** Whole batches; the last one may be cut off. */
+  /** Record batches. The last one may be truncated. */
   readonly records: Uint8Array;
-  /** Names the snapshot to read first, when the log begins behind the offset that was asked for. */
+  /** The snapshot to read first, if the log starts after the requested offset. */
   readonly snapshotId: OffsetAndEpoch | null;
 }
 
-/** `at` is where the reader's log ends, with the epoch of its last batch. */
+/** `at` is the end offset of the reader's log, with the epoch of its last batch. */
 export async function fetchMetadataLog(
   cluster: ClusterClient,
   leaderEpoch: number,

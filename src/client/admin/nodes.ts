@@ -1,4 +1,4 @@
-/** The members of the quorum, and registered nodes that no longer exist, which the cluster would otherwise continue to count. */
+/** Adds and removes quorum voters, and unregisters nodes that no longer exist. */
 import { api } from '../../network/api.ts';
 import { addRaftVoterRequest, addRaftVoterResponse } from '../../protocol/messages/add-raft-voter.ts';
 import { removeRaftVoterRequest, removeRaftVoterResponse } from '../../protocol/messages/remove-raft-voter.ts';
@@ -26,12 +26,14 @@ export async function unregisterController(cluster: ClusterClient, controllerId:
   if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
 }
 
+/** A controller listener: its name and address. */
 export interface ControllerEndpoint {
   readonly name: string;
   readonly host: string;
   readonly port: number;
 }
 
+/** A voter of the metadata quorum, identified by its node id and the id of its metadata directory. */
 export interface Voter {
   readonly id: number;
   readonly directoryId: string;

@@ -1,4 +1,4 @@
-/** Administration of partitions: records are deleted, leaders elected, replicas moved. */
+/** Partition administration: deletes records, elects leaders and moves replicas. */
 
 import { type Api, api } from '../../network/api.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -31,12 +31,13 @@ const ALTER_REASSIGNMENTS = api(alterPartitionReassignmentsRequest, alterPartiti
 const ALTER_REPLICA_LOG_DIRS = api(alterReplicaLogDirsRequest, alterReplicaLogDirsResponse);
 const LIST_REASSIGNMENTS = api(listPartitionReassignmentsRequest, listPartitionReassignmentsResponse);
 
+/** A partition, and the offset before which its records are deleted. */
 export interface RecordsToDelete extends TopicPartition {
   /** Records before this offset are deleted; -1 deletes all. */
   readonly beforeOffset: number;
 }
 
-/** By `topic-partition`: the new first offset, or why not. */
+/** Returns the new log start offset or the error, keyed by `topic-partition`. */
 export function deleteRecords(
   cluster: ClusterClient,
   wanted: readonly RecordsToDelete[],
@@ -56,7 +57,7 @@ export function deleteRecords(
   });
 }
 
-/** Null for each `topic-partition` that succeeded, else the error. */
+/** The result for each `topic-partition`: null on success, otherwise the error. */
 export type PlacementOutcomes = Map<string, KafkaError | null>;
 
 function outcome(code: number, message: string | null): KafkaError | null {
@@ -64,8 +65,8 @@ function outcome(code: number, message: string | null): KafkaError | null {
 }
 
 /**
- * Elects leaders for the given partitions, by default for all. Partitions that need no election are left out of the
- * result then.
+ * Elects leaders for the given partitions. With null, elects them for all partitions and omits those that need no
+ * election from the result.
  */
 export async function electLeaders(
   cluster: ClusterClient,
@@ -102,22 +103,20 @@ export async function electLeaders(
   return found;
 }
 
+/** The target replicas of a partition. */
 export interface Reassignment extends TopicPartition {
   /** Broker ids, the preferred leader first; null cancels a reassignment. */
   readonly replicas: readonly number[] | null;
 }
 
-/**
- * Reassignments are requested from the controller's broker, or from any node when the client is connected to a
- * controller.
- */
+/** Reassignment requests go to the controller's broker, or to any node if the client is connected to controllers. */
 export interface ReassignmentOptions {
   readonly node?: 'controller' | 'any';
-  /** For `any`. */
+  /** Used only with `node: 'any'`. */
   readonly deadline?: Deadline;
 }
 
-/** Controllers do not answer Metadata, so that a client which is connected to them has found the active one before. */
+/** Controllers do not serve Metadata, so a client that is connected to controllers has already found the active one. */
 function askAboutMoves<In, Out extends { readonly errorCode: number }>(
   cluster: ClusterClient,
   which: Api<In, Out>,
@@ -128,7 +127,7 @@ function askAboutMoves<In, Out extends { readonly errorCode: number }>(
   return callController(cluster, which, value, { first: node, doing, codesOf: (r) => [r.errorCode] });
 }
 
-/** `keepReplicationFactor` refuses assignments that would change the number of replicas. */
+/** `keepReplicationFactor` rejects assignments that would change the number of replicas. */
 export async function alterReassignments(
   cluster: ClusterClient,
   reassignments: readonly Reassignment[],
@@ -160,6 +159,7 @@ export async function alterReassignments(
   return found;
 }
 
+/** A reassignment in progress, with the replicas that are being added and removed. */
 export interface OngoingReassignment extends TopicPartition {
   readonly replicas: readonly number[];
   readonly adding: readonly number[];
@@ -194,8 +194,8 @@ export interface ReplicaMove extends TopicPartition {
 }
 
 /**
- * Starts moves between the log directories of brokers. Returns null or the error for each move, in their order. A
- * replica that does not exist yet is created in that directory later, but is answered with REPLICA_NOT_AVAILABLE.
+ * Starts moves between log directories. Returns, for each move in order, null on success or its error. A replica that
+ * does not exist yet gets REPLICA_NOT_AVAILABLE, but is later created in the requested directory.
  */
 export async function alterReplicaLogDirs(
   cluster: ClusterClient,

@@ -1,4 +1,4 @@
-/** Describes and changes the quotas of users, client ids and addresses. */
+/** Describes and changes the quotas of users, client ids and IP addresses. */
 import { api } from '../../network/api.ts';
 import { alterClientQuotasRequest, alterClientQuotasResponse } from '../../protocol/messages/alter-client-quotas.ts';
 import {
@@ -13,18 +13,19 @@ const ALTER_CLIENT_QUOTAS = api(alterClientQuotasRequest, alterClientQuotasRespo
 
 export type QuotaEntityType = 'user' | 'client-id' | 'ip';
 
-/** A null `name` stands for the default, which applies to all entities without a quota of their own. */
+/** One part of a quota entity. A null `name` is the default, which applies to every entity without its own quota. */
 export interface QuotaEntityPart {
   readonly type: QuotaEntityType;
   readonly name: string | null;
 }
 
-/** Without `name` any entity matches, including the default. */
+/** One part of a quota filter. Without `name`, every entity of the type matches, including the default. */
 export interface QuotaFilterPart {
   readonly type: QuotaEntityType;
   readonly name?: string | null;
 }
 
+/** The quotas of one entity, keyed by name, such as `producer_byte_rate`. */
 export interface ClientQuotas {
   readonly entity: readonly QuotaEntityPart[];
   readonly values: ReadonlyMap<string, number>;

@@ -1,4 +1,4 @@
-/** Reads what one replica of a partition holds, whether or not it leads: for comparisons between replicas. */
+/** Fetches from a specific replica, leader or follower, so that replicas can be compared. */
 import { api } from '../../network/api.ts';
 import { inTodaysFormat } from '../../protocol/batch/fetched-formats.ts';
 import { fetchRequest, fetchResponse } from '../../protocol/messages/fetch.ts';
@@ -7,14 +7,14 @@ import { partitionKey, type TopicPartition } from '../offsets.ts';
 import { groupByTopic } from './groups.ts';
 
 const FETCH = api(fetchRequest, fetchResponse);
-/** Kafka's id for a reader that may ask any replica without being one. */
+/** Kafka's replica id for a debugging consumer, which may fetch from any replica. */
 const DEBUGGING_CONSUMER = -2;
-/** Later versions have another place for the id. */
+/** Later Fetch versions carry the replica id in another field. */
 const LAST_VERSION = 14;
 
 export interface ReplicaRecords {
   readonly highWatermark: number;
-  /** The records as batches, of which the last one may be cut off. */
+  /** Record batches. The last one may be truncated. */
   readonly records: Uint8Array;
 }
 
@@ -24,7 +24,7 @@ export interface ReplicaFetchOptions {
   readonly maxWaitMs: number;
 }
 
-/** Returns by `topic-partition` what the broker sent; partitions with an error are left out. */
+/** Returns the fetched records keyed by `topic-partition`. Partitions with an error are omitted. */
 export async function fetchReplicas(
   cluster: ClusterClient,
   wanted: readonly (TopicPartition & { readonly offset: number })[],

@@ -29,18 +29,20 @@ const ALTER = api(alterUserScramCredentialsRequest, alterUserScramCredentialsRes
 export type ScramMechanism = ScramName;
 export const SCRAM_MECHANISMS: readonly ScramMechanism[] = MECHANISMS.map(({ name }) => name);
 
+/** The mechanism and iteration count of a SCRAM credential. */
 export interface ScramCredential {
   /** `UNKNOWN` for a mechanism that this client does not know yet. */
   readonly mechanism: ScramMechanism | 'UNKNOWN';
   readonly iterations: number;
 }
 
+/** A user's SCRAM credentials, or the error that prevented reading them. */
 export interface UserScramCredentials {
   readonly user: string;
   readonly credentials: readonly ScramCredential[] | KafkaError;
 }
 
-/** Describes the credentials of the given users, by default of all. Users without credentials are left out. */
+/** Describes the credentials of the given users, by default of all users. Users without credentials are omitted. */
 export async function describeScramCredentials(
   cluster: ClusterClient,
   users: readonly string[],
@@ -63,12 +65,14 @@ function nameOf(code: number): ScramCredential['mechanism'] {
   return MECHANISMS.find(({ type }) => type === code)?.name ?? 'UNKNOWN';
 }
 
+/** A SCRAM credential to create or replace. */
 export interface ScramUpsertion {
   readonly mechanism: ScramMechanism;
   readonly iterations: number;
   readonly password: string;
 }
 
+/** The SCRAM credentials to set and to delete for one user. */
 export interface ScramChanges {
   readonly upsertions: readonly ScramUpsertion[];
   readonly deletions: readonly ScramMechanism[];
@@ -83,7 +87,7 @@ async function salted(cluster: ClusterClient, name: string, { mechanism, iterati
   return { name, mechanism: one.type, iterations, salt, saltedPassword };
 }
 
-/** Checks first what the controllers would refuse, because salting a password can take long. */
+/** Validates the iteration count first, as the controller would, because salting a password can be slow. */
 export async function alterScramCredentials(
   cluster: ClusterClient,
   user: string,

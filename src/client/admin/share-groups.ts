@@ -1,4 +1,4 @@
-/** Share groups (KIP-932) as an administrator sees them: members, and the offsets at which their partitions begin. */
+/** Share group administration (KIP-932): members and start offsets. */
 import { api } from '../../network/api.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
 import {
@@ -25,6 +25,7 @@ const DESCRIBE_OFFSETS = api(describeShareGroupOffsetsRequest, describeShareGrou
 const ALTER_OFFSETS = api(alterShareGroupOffsetsRequest, alterShareGroupOffsetsResponse);
 const DELETE_OFFSETS = api(deleteShareGroupOffsetsRequest, deleteShareGroupOffsetsResponse);
 
+/** A member of a share group. */
 export interface ShareGroupMember {
   readonly memberId: string;
   readonly clientId: string;
@@ -33,6 +34,7 @@ export interface ShareGroupMember {
   readonly assignment: readonly TopicPartition[];
 }
 
+/** The state and members of a share group. */
 export interface ShareGroupDescription {
   readonly id: string;
   readonly state: string;
@@ -69,11 +71,12 @@ export async function describeShareGroup(
   };
 }
 
+/** A share group's position in one partition. */
 export interface ShareGroupOffset extends TopicPartition {
-  /** Undefined while the group has not read the partition. */
+  /** The start offset. Undefined if the group has not read the partition yet. */
   readonly offset: number | undefined;
   readonly leaderEpoch: number | undefined;
-  /** The number of records; undefined where the broker does not know it. */
+  /** The number of records left to deliver. Undefined if the broker does not know it. */
   readonly lag: number | undefined;
 }
 
@@ -97,7 +100,7 @@ export async function shareGroupOffsets(coordinators: Coordinators, id: string):
   );
 }
 
-/** Rejects with the first refusal; brokers refuse groups that have members. */
+/** Rejects with the first error. Brokers reject the request if the group has members. */
 export async function alterShareGroupOffsets(
   coordinators: Coordinators,
   id: string,
@@ -118,8 +121,9 @@ export async function alterShareGroupOffsets(
   }
 }
 
+/** The result of `deleteShareGroupOffsets`. */
 export interface DeletedShareOffsets {
-  /** The error of the group as a whole. */
+  /** An error that applies to the whole group. */
   readonly error: KafkaError | null;
   readonly topics: readonly { readonly topic: string; readonly error: KafkaError | null }[];
 }

@@ -1,4 +1,4 @@
-/** Groups of Kafka Streams (KIP-1071) as an administrator sees them: topology, members and their tasks. */
+/** Describes streams groups (KIP-1071): their topology, members and tasks. */
 import { api } from '../../network/api.ts';
 import {
   type StreamsGroupDescribeResponse,
@@ -16,6 +16,7 @@ export type StreamsMember = Described['members'][number];
 export type StreamsTasks = StreamsMember['assignment'];
 export type StreamsTopology = NonNullable<Described['topologyDescription']>;
 
+/** The state, topology and members of a streams group. */
 export interface StreamsGroupDescription extends Described {
   readonly coordinator: number;
 }

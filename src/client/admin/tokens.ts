@@ -1,4 +1,4 @@
-/** Delegation tokens (KIP-48), with which programs sign in that have no credentials of their own. */
+/** Delegation tokens (KIP-48), which let programs authenticate without credentials of their own. */
 import { api } from '../../network/api.ts';
 import {
   createDelegationTokenRequest,
@@ -24,12 +24,13 @@ const DESCRIBE = api(describeDelegationTokenRequest, describeDelegationTokenResp
 const EXPIRE = api(expireDelegationTokenRequest, expireDelegationTokenResponse);
 const RENEW = api(renewDelegationTokenRequest, renewDelegationTokenResponse);
 
-/** Whose token it is, as `User:alice` in two parts. */
+/** A principal such as `User:alice`, split into type and name. */
 export interface Principal {
   readonly principalType: string;
   readonly principalName: string;
 }
 
+/** A delegation token. Its timestamps are in epoch milliseconds. */
 export interface DelegationToken {
   readonly tokenId: string;
   readonly hmac: Uint8Array;
@@ -41,12 +42,13 @@ export interface DelegationToken {
   readonly maxTimestamp: number;
 }
 
+/** The options of `createDelegationToken`. */
 export interface NewToken {
-  /** -1, the default, means as long as the brokers allow. */
+  /** The default, -1, means the maximum that the brokers allow. */
   readonly maxLifetimeMs?: number;
-  /** Who may renew it beside its owner. */
+  /** The principals that may renew the token, in addition to its owner. */
   readonly renewers?: readonly Principal[];
-  /** By default the owner is who asks. */
+  /** Defaults to the requesting user. */
   readonly owner?: Principal | undefined;
 }
 
@@ -73,7 +75,7 @@ export async function createToken(
   };
 }
 
-/** Lists the tokens of these owners; without owners all that the asking user may see. */
+/** Lists the tokens of the given owners. Without owners, lists all tokens that the user may see. */
 export async function describeTokens(
   cluster: ClusterClient,
   owners: readonly Principal[] = [],
@@ -91,14 +93,14 @@ export async function describeTokens(
   }));
 }
 
-/** Returns the new end of the token, in ms since 1970. */
+/** Returns the token's new expiry time in epoch milliseconds. */
 export async function renewToken(cluster: ClusterClient, hmac: Uint8Array, renewPeriodMs: number): Promise<number> {
   const response = await cluster.call(RENEW, { hmac, renewPeriodMs }, { doing: 'renewDelegationToken' });
   if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
   return response.expiryTimestampMs;
 }
 
-/** Returns the new end of the token, in ms since 1970; with -1 it ends at once. */
+/** Returns the token's new expiry time in epoch milliseconds. A period of -1 expires it immediately. */
 export async function expireToken(
   cluster: ClusterClient,
   hmac: Uint8Array,

@@ -1,7 +1,4 @@
-/**
- * Administration of topics: they are created, listed, described, given more partitions, and deleted. Every result is
- * per topic.
- */
+/** Topic administration: creates, lists, describes and deletes topics, and adds partitions. Results are per topic. */
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { api } from '../../network/api.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -24,27 +21,33 @@ const CREATE_PARTITIONS = api(createPartitionsRequest, createPartitionsResponse)
 const DESCRIBE_TOPIC_PARTITIONS = api(describeTopicPartitionsRequest, describeTopicPartitionsResponse);
 const METADATA = api(metadataRequest, metadataResponse);
 
+/** A topic to create. */
 export interface NewTopic {
+  /** The topic name. */
   readonly name: string;
-  /** By default the broker's num.partitions. */
+  /** Defaults to the broker's `num.partitions`. */
   readonly partitions?: number | undefined;
+  /** Defaults to the broker's `default.replication.factor`. */
   readonly replicationFactor?: number | undefined;
-  /** The broker ids of each partition, instead of the two numbers. */
+  /** The replicas of each partition. Replaces `partitions` and `replicationFactor`. */
   readonly assignment?: readonly (readonly number[])[] | undefined;
+  /** Topic configs, such as `{ 'retention.ms': '60000' }`. */
   readonly configs?: Readonly<Record<string, string>> | undefined;
 }
 
+/** The leader and replicas of a partition. `leader` is -1 if the partition has none. */
 export interface PartitionDescription {
   readonly partition: number;
   readonly leader: number;
   readonly leaderEpoch: number;
   readonly replicas: readonly number[];
   readonly isr: readonly number[];
-  /** Null when the broker does not report them. */
+  /** The eligible leader replicas. Null if the broker does not report them. */
   readonly elr: readonly number[] | null;
   readonly lastKnownElr: readonly number[] | null;
 }
 
+/** A topic with its partitions. */
 export interface TopicDescription {
   readonly name: string;
   readonly id: string;
@@ -52,7 +55,7 @@ export interface TopicDescription {
   readonly partitions: readonly PartitionDescription[];
 }
 
-/** Null for each topic that succeeded, else the error. */
+/** The result for each topic: null on success, otherwise the error. */
 export type Outcomes = Map<string, KafkaError | null>;
 
 function outcome(code: number, message: string | null): KafkaError | null {
@@ -94,11 +97,12 @@ export async function deleteTopics(cluster: ClusterClient, names: readonly strin
   return new Map(response.responses.map((t) => [t.name ?? '', outcome(t.errorCode, t.errorMessage)]));
 }
 
+/** A new partition count for a topic. */
 export interface PartitionsChange {
   readonly name: string;
   /** The new total number of partitions. */
   readonly count: number;
-  /** The broker ids of each new partition. */
+  /** The replicas of each new partition. */
   readonly assignment?: readonly (readonly number[])[];
 }
 
@@ -124,6 +128,7 @@ export async function createPartitions(
   return new Map(response.results.map((t) => [t.name, outcome(t.errorCode, t.errorMessage)]));
 }
 
+/** An entry in the result of `listTopics`. */
 export interface ListedTopic {
   readonly name: string;
   readonly id: string;
@@ -167,8 +172,8 @@ async function describeThroughMetadata(cluster: ClusterClient, names: readonly s
 }
 
 /**
- * Describes topics in the order of their names. Only DescribeTopicPartitions returns eligible leader replicas; older
- * brokers are asked for metadata.
+ * Describes topics in the given order. Only DescribeTopicPartitions returns eligible leader replicas; older brokers get
+ * a Metadata request.
  */
 export async function describeTopics(
   cluster: ClusterClient,
@@ -248,8 +253,8 @@ function askPage(
 }
 
 /**
- * Finds the answer that contains the topic. Brokers before Kafka 3.1 return ids but do not accept them, and those
- * before 2.8 have none.
+ * Requests metadata by topic id. Brokers before Kafka 3.1 return ids but do not accept them, and brokers before 2.8
+ * have none.
  */
 async function askById(cluster: ClusterClient, topicId: string): Promise<MetadataResponse> {
   const doing = 'describeTopics';
