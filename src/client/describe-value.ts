@@ -1,4 +1,4 @@
-/** Values of a program, as messages show them. */
+/** Formats a caller's values for error messages. */
 const LONGEST = 40;
 
 /** Describes a value for a message: `1 (a number)`, `an object`. */

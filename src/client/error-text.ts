@@ -1,4 +1,4 @@
-/** The messages of Kafka's clients for error codes that come without one. */
+/** The default messages of Kafka's clients, for error codes that arrive without a message. */
 import { errorName } from '../protocol/error-codes.ts';
 import { type Concerns, KafkaError } from '../protocol/kafka-error.ts';
 
@@ -83,7 +83,7 @@ export function errorText(code: number): string {
   return TEXT[code] ?? errorName(code);
 }
 
-/** The error for a code, with the broker's own message if there is one. */
+/** Builds the error for a code, using the broker's message if there is one. */
 export function toKafkaError(code: number, message?: string | null, concerns?: Concerns): KafkaError {
   return new KafkaError(code, message ? message : errorText(code), concerns);
 }

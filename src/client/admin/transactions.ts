@@ -1,4 +1,4 @@
-/** Transactions and their producers, as an administrator sees them: the requests of KIP-664. */
+/** Transaction administration (KIP-664): lists, describes and aborts transactions, and describes producers. */
 import { api } from '../../network/api.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
@@ -27,17 +27,19 @@ const DESCRIBE_TRANSACTIONS = api(describeTransactionsRequest, describeTransacti
 const INIT_PRODUCER_ID = api(initProducerIdRequest, initProducerIdResponse);
 const LIST_TRANSACTIONS = api(listTransactionsRequest, listTransactionsResponse);
 const WRITE_TXN_MARKERS = api(writeTxnMarkersRequest, writeTxnMarkersResponse);
-/** The first versions that filter by duration and by id. */
+/** The first ListTransactions versions that can filter by duration and by id pattern. */
 const SINCE = { duration: 1, pattern: 2 } as const;
 
+/** The filters of `listTransactions`. */
 export interface TransactionFilter {
-  /** Leaves out transactions that have lasted no longer than this. */
+  /** Lists only transactions that have been running for longer than this. */
   readonly durationMs?: number | undefined;
-  /** A regular expression for whole ids, in the syntax of RE2. */
+  /** An RE2 regex that must match the whole transactional id. */
   readonly pattern?: string | undefined;
   readonly producerIds?: readonly number[];
 }
 
+/** An entry in the result of `listTransactions`. */
 export interface ListedTransaction {
   readonly transactionalId: string;
   readonly coordinator: number;
@@ -67,16 +69,17 @@ export async function listTransactions(
   }).then((lists) => lists.flat());
 }
 
+/** The result of `describeTransaction`. */
 export interface TransactionDescription extends ListedTransaction {
   readonly producerEpoch: number;
   readonly timeoutMs: number;
-  /** The value is -1 while no transaction is open. */
+  /** -1 if no transaction is open. */
   readonly startTimeMs: number;
-  /** These partitions still wait for the end of the transaction. */
+  /** The partitions in which the transaction has not been completed yet. */
   readonly partitions: readonly TopicPartition[];
 }
 
-/** `coordinators` are those of transactions. */
+/** `coordinators` must look up transaction coordinators. */
 export async function describeTransaction(
   cluster: ClusterClient,
   coordinators: Coordinators,
@@ -104,18 +107,19 @@ export async function describeTransaction(
   };
 }
 
+/** A producer's state in one partition. */
 export interface ProducerState {
   readonly producerId: number;
   readonly producerEpoch: number;
   readonly lastSequence: number;
   readonly lastTimestamp: number;
-  /** The value is -1 for a producer that has ended no transaction here. */
+  /** -1 if the producer has not completed a transaction in this partition. */
   readonly coordinatorEpoch: number;
-  /** The value is -1 for a producer without an open transaction here. */
+  /** -1 if the producer has no open transaction in this partition. */
   readonly transactionStartOffset: number;
 }
 
-/** Returns by `topic-partition` the producers that the leader remembers, or the replica on `brokerId`. */
+/** Returns the active producers keyed by `topic-partition`, from the leader or from the replica on `brokerId`. */
 export function describeProducers(
   cluster: ClusterClient,
   partitions: readonly TopicPartition[],
@@ -137,13 +141,14 @@ export function describeProducers(
   });
 }
 
+/** Identifies a hanging transaction for `abortTransaction`. The values come from `describeProducers`. */
 export interface TransactionToAbort extends TopicPartition {
   readonly producerId: number;
   readonly producerEpoch: number;
   readonly coordinatorEpoch: number;
 }
 
-/** Ends a transaction in one partition, whatever its coordinator knows of it. */
+/** Aborts a transaction in one partition, regardless of the state that its coordinator has. */
 export async function abortTransaction(cluster: ClusterClient, transaction: TransactionToAbort): Promise<void> {
   const { topic, partition, producerId, producerEpoch, coordinatorEpoch } = transaction;
   const doing = 'abortTransaction';
@@ -157,7 +162,7 @@ export async function abortTransaction(cluster: ClusterClient, transaction: Tran
   for (const error of found.values()) if (error !== null) throw error;
 }
 
-/** Takes the transactional id away from its producer, which ends what is open. */
+/** Fences the producer with this transactional id, which aborts its open transaction. */
 export async function fenceProducer(
   cluster: ClusterClient,
   coordinators: Coordinators,
@@ -173,7 +178,7 @@ export async function fenceProducer(
     };
     const { errorCode } = await coordinators.call(transactionalId, INIT_PRODUCER_ID, request, options);
     if (errorCode === 0) return;
-    // The open transaction is being ended meanwhile.
+    // The coordinator is still aborting the open transaction.
     if (errorCode !== ErrorCode.CONCURRENT_TRANSACTIONS || deadline.passed) throw toKafkaError(errorCode);
     await cluster.pause(attempt, deadline);
   }

@@ -1,6 +1,6 @@
 /**
- * Waits for an answer of a broker as long as the cluster counts it in. A hung process keeps its connections and answers
- * nothing; the other brokers know that it is gone long before the request times out, and who has taken over.
+ * Waits for a broker's response only while the broker is a member of the cluster. A hung process keeps its connections
+ * open without responding, and the other brokers detect that, and take over, long before the request times out.
  */
 import { LinkError } from '../../network/client/link.ts';
 import type { ClusterClient } from './cluster-client.ts';
@@ -15,7 +15,7 @@ export async function whileInCluster<T>(
   const { timers } = cluster.runtime;
   const gone = Promise.withResolvers<never>();
   const check = async () => {
-    // Without an answer nothing is known.
+    // If the metadata request fails, assume that the broker is still alive.
     const answered = await cluster.refresh([], { deadline: cluster.deadline(memberCheckMs) }).catch(() => undefined);
     if (timer === undefined) return;
     const isGone = answered !== undefined && cluster.metadata.broker(node) === undefined;

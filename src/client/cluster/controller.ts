@@ -1,7 +1,7 @@
 /**
- * Calls that only the controller can answer. Brokers of the time of ZooKeeper refuse them unless they are the
- * controller, which the metadata names; KRaft brokers forward them. When the controller has moved it is looked up
- * again, until the deadline.
+ * Sends requests that only the controller can serve. KRaft brokers forward them; ZooKeeper-mode brokers reject them
+ * unless they are the controller, which the metadata names. If the controller has moved, it is looked up again until
+ * the deadline.
  */
 import type { Api } from '../../network/api.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -9,11 +9,11 @@ import type { CallOptions, ClusterClient } from './cluster-client.ts';
 
 export interface ControllerCall<Out> {
   readonly doing: string;
-  /** Returns the error codes of an answer, among which NOT_CONTROLLER may be. */
+  /** Returns the error codes of a response, which are checked for NOT_CONTROLLER. */
   readonly codesOf: (response: Out) => readonly number[];
   /**
-   * The first node to ask. The default, `any`, saves a request in KRaft clusters. `controller` is for answers that do
-   * not always contain NOT_CONTROLLER.
+   * The first node to try. The default, `any`, saves a request in KRaft clusters. Use `controller` for APIs that do not
+   * always return NOT_CONTROLLER.
    */
   readonly first?: CallOptions['node'];
 }

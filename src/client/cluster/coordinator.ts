@@ -1,4 +1,7 @@
-/** Finds the broker that coordinates a group, and remembers it until it reports otherwise. */
+/**
+ * Finds the coordinator of a group or transactional id, and caches it until that broker reports that it is no longer
+ * the coordinator.
+ */
 
 import { type Api, api } from '../../network/api.ts';
 import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
@@ -38,7 +41,7 @@ export class Coordinators {
       const code = found?.errorCode ?? ErrorCode.COORDINATOR_NOT_AVAILABLE;
       if (found !== undefined && code === 0) {
         const known = this.#cluster.metadata.broker(found.nodeId);
-        // A broker that was restarted may have another address.
+        // A restarted broker may have a new address.
         const isThere = known?.host === found.host && known.port === found.port;
         if (!isThere) await this.#cluster.refresh([], { deadline });
         this.#nodes.set(group, found.nodeId);
@@ -50,8 +53,8 @@ export class Coordinators {
   }
 
   /**
-   * Sends a request to the coordinator. Looks it up again when it has moved, is loading, or is gone, until the
-   * deadline.
+   * Sends a request to the coordinator. Until the deadline, retries with a new lookup if the coordinator has moved, is
+   * loading or is unreachable.
    */
   async call<In, Out>(
     group: string,
@@ -64,7 +67,7 @@ export class Coordinators {
       readonly timeoutMs?: number;
       readonly purpose?: string;
       readonly doing: string;
-      /** Makes only one attempt, whose error the caller gets. */
+      /** Makes a single attempt and passes its error to the caller. */
       readonly once?: boolean;
     },
   ): Promise<Out> {
@@ -83,7 +86,8 @@ export class Coordinators {
         // Another broker may coordinate the group now.
         this.forget(group);
         if (options.once || this.#cluster.isClosed) throw error;
-        // The pause ends at the deadline, behind which the search for a coordinator would fail for want of time.
+        // Check the deadline after the backoff; otherwise the next coordinator lookup would time out with a misleading
+        // error.
         await this.#cluster.pause(attempt, deadline);
         if (deadline.passed) throw this.#cluster.unreachable({ node, doing: options.doing }, error);
       }

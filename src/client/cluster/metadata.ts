@@ -1,5 +1,6 @@
 /**
- * The known brokers, topics and leaders of the cluster. A leader is never replaced by an older one of the same topic.
+ * The cached brokers, topics and partition leaders. A leader is never replaced by one with an older epoch of the same
+ * topic.
  */
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { type Address, addressText } from '../../network/address.ts';
@@ -26,7 +27,7 @@ export interface TopicView {
   readonly id: string;
   readonly isInternal: boolean;
   readonly errorCode: number;
-  /** The partitions by their number. */
+  /** Indexed by partition number. */
   readonly partitions: readonly PartitionView[];
 }
 
@@ -36,7 +37,7 @@ export class Metadata {
   clusterId: string | null = null;
   controllerId = -1;
   brokers: readonly BrokerView[] = [];
-  /** Incremented with every processed answer. */
+  /** Incremented with every update. */
   version = 0;
   #brokers: ReadonlyMap<number, BrokerView> = new Map();
   #topics = new Map<string, TopicView>();
@@ -65,7 +66,7 @@ export class Metadata {
     return this.#topics.get(topic)?.partitions[partition];
   }
 
-  /** The client begins with its bootstrap addresses again. Topics stay until an answer tells of them. */
+  /** Forgets the brokers before a rebootstrap. Topics are kept until a response updates them. */
   forgetBrokers(): void {
     this.version++;
     this.clusterId = null;
@@ -75,19 +76,20 @@ export class Metadata {
   }
 
   /**
-   * Controllers, which are asked by their ids alone: they are not among `brokers`, any of which may be asked for everything, as only
-   * the active controller may.
+   * Makes controllers addressable by id. They are not added to `brokers`, because any entry there may receive any
+   * request, and only the active controller can serve those.
    */
   learnControllers(nodes: readonly BrokerView[]): void {
     this.#brokers = new Map(nodes.map((node) => [node.id, node]));
   }
 
-  /** `everything` means that the answer names all topics, so that missing ones are deleted. */
+  /** Applies a Metadata response. `everything` means that it lists all topics, so missing topics are removed. */
   learn(response: MetadataResponse, everything: boolean): void {
     this.version++;
     this.clusterId = response.clusterId;
     this.controllerId = response.controllerId;
-    // A broker that is fenced may name none, not even itself. Without an address the client could ask nobody again.
+    // A fenced broker may list no brokers, not even itself. Keep the old list, or the client would have no address
+    // left.
     if (response.brokers.length > 0) {
       this.brokers = response.brokers.map((b) => ({ id: b.nodeId, host: b.host, port: b.port, rack: b.rack }));
       this.#brokers = new Map(this.brokers.map((broker) => [broker.id, broker]));
@@ -107,8 +109,7 @@ export class Metadata {
   }
 
   /**
-   * Takes over a leader that the answer to another request has named. Returns false when it is not newer than the known
-   * one.
+   * Applies a leader hint from another API's response. Returns false unless the hint is newer than the cached leader.
    */
   learnLeader(topic: string, partition: number, leader: number, leaderEpoch: number): boolean {
     const view = this.#topics.get(topic);

@@ -1,4 +1,7 @@
-/** Requests about partitions, each sent to the broker that leads it. Leaders that move are looked up again until the time is over. */
+/**
+ * Sends partition-level requests to the partitions' leaders. Leaders that have moved are looked up again until the
+ * deadline.
+ */
 import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
 import { toKafkaError } from '../error-text.ts';
@@ -22,7 +25,10 @@ interface Round<Result> {
   readonly again: Set<string>;
 }
 
-/** Returns the leader's answer or the error by `topic-partition`. With `node` that broker is asked about its replicas instead. */
+/**
+ * Returns each leader's result or error, keyed by `topic-partition`. With `node`, that broker is asked about its
+ * replicas instead.
+ */
 export async function askLeaders<Wanted extends TopicPartition, Result>(
   cluster: ClusterClient,
   wanted: readonly Wanted[],

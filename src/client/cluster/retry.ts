@@ -1,4 +1,4 @@
-/** The pauses before a client repeats a call. */
+/** The backoff between retries of a call. */
 import { backoffMs, jittered } from '../../base/backoff.ts';
 import { type Deadline, pause } from '../../runtime/deadline.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
@@ -9,7 +9,7 @@ interface Repeating {
   readonly settings: ClientSettings;
 }
 
-/** The pause before repetition `attempt`, where 0 is the first one. */
+/** The backoff before retry number `attempt`, counted from 0. */
 export function retryBackoffMs({ runtime, settings }: Repeating, attempt: number): number {
   const { retryBackoffMs: firstMs, retryBackoffMaxMs } = settings;
   return jittered(backoffMs({ firstMs, maxMs: Math.max(firstMs, retryBackoffMaxMs) }, attempt), runtime.random);

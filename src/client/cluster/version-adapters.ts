@@ -1,7 +1,7 @@
 /**
- * Translates requests for older brokers, and their answers to the form of the newest version, so that callers know only
- * that. Only fields that have moved within a message are handled here. The encoder refuses what an old version cannot
- * express.
+ * Converts requests to the layout of older API versions, and their responses to the newest layout, so that callers only
+ * deal with the newest one. Only fields that moved within a message are handled here; the encoder rejects values that
+ * an old version cannot express.
  */
 import type { deleteTopicsRequest } from '../../protocol/messages/delete-topics.ts';
 import type { FindCoordinatorResponse, findCoordinatorRequest } from '../../protocol/messages/find-coordinator.ts';
@@ -13,7 +13,7 @@ import type { updateFeaturesRequest } from '../../protocol/messages/update-featu
 import type { Encodable } from '../../protocol/schema.ts';
 
 interface Shape<In, Out> {
-  /** The first version in the current form. */
+  /** The first version with the current layout. */
   readonly since: number;
   readonly ask: (value: In, version: number) => In;
   readonly hear?: (answer: Out, value: In) => Out;
@@ -26,10 +26,10 @@ function shape<In, Out = unknown>(row: Shape<In, Out>): Shape<unknown, unknown> 
   return row as Shape<unknown, unknown>;
 }
 
-/** The translations by API key. */
+/** The adapters by API key. */
 const SHAPES: Readonly<Record<number, Shape<unknown, unknown>>> = {
-  // Old versions of OffsetFetch have one group. Before version 7 the answer does not wait for open transactions, which
-  // Java's client accepts too.
+  // Old OffsetFetch versions take a single group. Before version 7 the broker does not wait for open transactions,
+  // which Java's client also accepts.
   9: shape<Encodable<typeof offsetFetchRequest>, OffsetFetchResponse>({
     since: 8,
     ask: (value, version) => {
@@ -46,7 +46,7 @@ const SHAPES: Readonly<Record<number, Shape<unknown, unknown>>> = {
       groups: [{ groupId: value.groups?.[0]?.groupId ?? '', topics: topics as never, errorCode }],
     }),
   }),
-  // Old versions of FindCoordinator have one key.
+  // Old FindCoordinator versions take a single key.
   10: shape<Encodable<typeof findCoordinatorRequest>, FindCoordinatorResponse>({
     since: 4,
     ask: ({ coordinatorKeys = [], keyType = 0 }) => {
@@ -60,7 +60,7 @@ const SHAPES: Readonly<Record<number, Shape<unknown, unknown>>> = {
       return { ...answer, coordinators: [{ key, errorCode, errorMessage, nodeId, host, port }] };
     },
   }),
-  // Old versions of LeaveGroup concern only the member itself.
+  // Old LeaveGroup versions only remove the sending member.
   13: shape<Encodable<typeof leaveGroupRequest>>({
     since: 3,
     ask: (value) => {
@@ -74,7 +74,7 @@ const SHAPES: Readonly<Record<number, Shape<unknown, unknown>>> = {
     since: 5,
     ask: ({ statesFilter = [] }, version) => (version === 4 ? { statesFilter } : {}),
   }),
-  // Old versions of DeleteTopics have only names.
+  // Old DeleteTopics versions only take names.
   20: shape<Encodable<typeof deleteTopicsRequest>>({
     since: 6,
     ask: (value) => {
@@ -83,7 +83,7 @@ const SHAPES: Readonly<Record<number, Shape<unknown, unknown>>> = {
       return { topicNames: names, timeoutMs: value.timeoutMs };
     },
   }),
-  // Old versions of UpdateFeatures have one kind of downgrade.
+  // Old UpdateFeatures versions have only one kind of downgrade.
   57: shape<Encodable<typeof updateFeaturesRequest>>({
     since: 1,
     ask: (value) => ({
@@ -100,13 +100,13 @@ const SHAPES: Readonly<Record<number, Shape<unknown, unknown>>> = {
   }),
 };
 
-/** The request's value in the form of `version`. */
+/** Converts a request to the layout of `version`. */
 export function asked<In>(apiKey: number, version: number, value: In): In {
   const shape = SHAPES[apiKey];
   return shape === undefined || version >= shape.since ? value : (shape.ask(value, version) as In);
 }
 
-/** The answer to `value` in the form of the newest version. */
+/** Converts the response to the request `value` to the newest layout. */
 export function heard<Out>(apiKey: number, version: number, answer: Out, value: unknown): Out {
   const shape = SHAPES[apiKey];
   if (shape?.hear === undefined || version >= shape.since) return answer;

@@ -1,6 +1,6 @@
 /**
- * Waits until brokers know new topics. They hear of them a little later than the controller that has created them, and
- * until then they deny them: a pattern would pass over such a topic for minutes.
+ * Waits until brokers know newly created topics. Brokers learn of a topic slightly later than the controller and report
+ * it as unknown until then, so a pattern subscription would miss the topic for minutes.
  */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { MetadataResponse } from '../../protocol/messages/metadata.ts';
@@ -9,13 +9,16 @@ import { pauseBeforeRetry } from './retry.ts';
 
 const PATIENCE_MS = 5_000;
 
-/** Other errors, such as a missing right to describe the topic, do not pass with time. */
+/** Other errors, such as a missing Describe permission, do not resolve with time. */
 function isComing({ errorCode, partitions }: MetadataResponse['topics'][number]): boolean {
   const codes = [errorCode, ...partitions.map((partition) => partition.errorCode)];
   return codes.includes(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) || codes.includes(ErrorCode.LEADER_NOT_AVAILABLE);
 }
 
-/** Resolves when a broker names the leaders of these topics, and in any case after some seconds: the topics exist. */
+/**
+ * Resolves when a broker reports the leaders of these topics, or after a few seconds in any case, since the topics do
+ * exist.
+ */
 export async function untilKnown(cluster: ClusterClient, names: readonly string[]): Promise<void> {
   const deadline = cluster.deadline(PATIENCE_MS);
   try {
@@ -25,6 +28,6 @@ export async function untilKnown(cluster: ClusterClient, names: readonly string[
       await pauseBeforeRetry(cluster, attempt, deadline);
     }
   } catch {
-    // The brokers went away behind the creation, which has succeeded nevertheless.
+    // The brokers became unreachable, but the topics were created.
   }
 }

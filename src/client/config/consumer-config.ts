@@ -1,7 +1,4 @@
-/**
- * Translates Java's consumer configuration to the settings of a Consumer, and refuses the same conflicts as Java's
- * consumer.
- */
+/** Converts Java's consumer configuration to Consumer settings, and rejects the same conflicts as Java's consumer. */
 import { isoDurationMs } from '../../base/iso-duration.ts';
 import { CONFIG_EXCEPTION, ConfigError, ILLEGAL_ARGUMENT } from '../../config/config-error.ts';
 import { ASSIGNORS } from '../consumer/group/assignors.ts';
@@ -68,7 +65,7 @@ export function consumerSettings(values: ClientValues): Partial<ConsumerSettings
   return settings;
 }
 
-/** What the other protocol alone knows, in the order in which Kafka names it. */
+/** The keys that each group protocol rejects, in the order in which Kafka lists them. */
 const NOT_WITH = {
   consumer: ['partition.assignment.strategy', 'heartbeat.interval.ms', 'session.timeout.ms'],
   classic: ['group.remote.assignor'],
@@ -102,7 +99,7 @@ function assignorNamed(className: string): string {
   });
 }
 
-/** Parses the three words, and `by_duration:P…`, whose form was checked before. */
+/** Parses an already validated `auto.offset.reset`: `earliest`, `latest`, `none` or `by_duration:P…`. */
 export function offsetReset(text: string): OffsetReset {
   const word = text.toLowerCase();
   if (word === 'earliest' || word === 'latest' || word === 'none') return word;

@@ -1,7 +1,4 @@
-/**
- * Translates Java's producer configuration to the settings of a Producer, and refuses the same conflicts as Java's
- * producer.
- */
+/** Converts Java's producer configuration to Producer settings, and rejects the same conflicts as Java's producer. */
 import { ConfigError } from '../../config/config-error.ts';
 import { codecOf } from '../../protocol/compression/compression.ts';
 import { type Partitioner, roundRobin } from '../producer/partitioner.ts';
@@ -23,7 +20,7 @@ const NUMBERS = [
   ['partitioner.availability.timeout.ms', 'availabilityTimeoutMs'],
 ] as const;
 
-/** The key of each codec's level. lz4 is missing, because it has only one speed here. */
+/** The key of each codec's compression level. lz4 is omitted, because kts has only one lz4 level. */
 const LEVELS: ReadonlyMap<string, 'compression.gzip.level' | 'compression.zstd.level'> = new Map([
   ['gzip', 'compression.gzip.level'],
   ['zstd', 'compression.zstd.level'],
@@ -48,7 +45,7 @@ export function producerSettings(values: ClientValues): Partial<ProducerSettings
   return settings;
 }
 
-/** How many batches of a producer a broker remembers. */
+/** The number of batches per producer that a broker remembers for deduplication. */
 const MOST_IN_ORDER = 5;
 
 function takePartitioning(values: ClientValues, settings: Writable<ProducerSettings>): void {
@@ -67,8 +64,9 @@ function takePartitioning(values: ClientValues, settings: Writable<ProducerSetti
 }
 
 /**
- * Explicit idempotence refuses settings that contradict it; idempotence by default is turned off by them. Not by many requests in
- * flight, which Java's producer refuses then: of each partition the sender has no more under way than a broker remembers.
+ * Explicit idempotence rejects conflicting settings, while default idempotence is turned off by them. A high in-flight
+ * limit does not turn it off, although Java's producer rejects that combination: the sender never has more batches per
+ * partition in flight than a broker remembers.
  */
 function takeAcks(values: ClientValues, settings: Writable<ProducerSettings>): void {
   const acks = values.text('acks');

@@ -1,4 +1,6 @@
-/** Translates Java's consumer configuration to the settings of a ShareConsumer, and refuses what share groups do not have. */
+/**
+ * Converts Java's consumer configuration to ShareConsumer settings, and rejects keys that share groups do not support.
+ */
 import { CONFIG_EXCEPTION, ConfigError } from '../../config/config-error.ts';
 import { deserializerNamed } from '../serdes.ts';
 import type { ShareConsumerSettings } from '../share-consumer/settings.ts';
@@ -12,7 +14,7 @@ const NUMBERS = [
   ['fetch.max.wait.ms', 'fetchMaxWaitMs'],
 ] as const;
 
-/** These belong to the group, and are kept by the brokers, or there is no such thing. */
+/** These keys either are group configs on the brokers or do not apply to share groups. */
 const NOT_SHARED = [
   'auto.offset.reset',
   'enable.auto.commit',

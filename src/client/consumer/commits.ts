@@ -1,6 +1,7 @@
 /**
- * The commits of a consumer. It commits only consumed records, and never less than before unless it has sought back.
- * Automatic commits run between polls; when one fails because the coordinator is away, the next one covers it.
+ * Commits a consumer's offsets. Only consumed records are committed, and the committed offset never decreases unless
+ * the consumer seeks back. Automatic commits run between polls; if one fails because the coordinator is unavailable,
+ * the next one covers its offsets.
  */
 import { KtsError } from '../../base/kts-error.ts';
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
@@ -25,30 +26,31 @@ import type { ConsumerSettings } from './settings.ts';
 import type { TopicPartitionState } from './topic-partition-state.ts';
 
 /**
- * The identity of a commit: a member of the group, no member (partitions assigned by hand), or a reason why no commit
- * is possible now.
+ * The identity to commit with: a group member, no member (manual assignment), or the reason why committing is not
+ * possible now.
  */
 export type CommitRight =
   | { readonly member?: MemberIdentity; readonly isRebalancing?: boolean }
   | { readonly denied: Error };
 
 /**
- * Brokers forget an offset that was not committed for `offsets.retention.minutes`, also while its partition is only quiet.
+ * Unchanged offsets are committed again at this interval, because brokers expire an offset after
+ * `offsets.retention.minutes` even if its partition is merely idle.
  */
 const RENEW_MS = 60_000;
 
-/** How long a topic may be missing that the coordinator has not heard of yet. */
+/** How long to retry when the coordinator does not know a topic yet. */
 const MISSING_PATIENCE_MS = 1_000;
 
 interface CommitOptions {
   readonly deadline: Deadline | undefined;
   readonly once: boolean;
   readonly topicIds: ReadonlyMap<string, Uuid>;
-  /** The partitions that the consumer had when the commit was begun. */
+  /** The consumer's partitions when the commit was requested. */
   readonly before: ReadonlyMap<string, TopicPartitionState>;
 }
 
-/** A commit of what is consumed that has not begun yet. */
+/** A queued commit of the consumed offsets, which later commits can be merged into. */
 interface Waiting {
   readonly wanted: Map<string, OffsetToCommit>;
   readonly topicIds: Map<string, Uuid>;
@@ -71,7 +73,7 @@ export class Commits {
   readonly #options: CommitsOptions;
   #nextAutoMs: number;
   #renewAtMs: number;
-  /** The last commit, while later ones can still join it. */
+  /** The last queued commit, as long as later commits can still be merged into it. */
   #waiting: Waiting | undefined;
   #running: Promise<void> = Promise.resolve();
   #isRunning = false;
@@ -86,7 +88,7 @@ export class Commits {
     return this.#options.cluster.runtime.clock.monotonicMs();
   }
 
-  /** Resolves when the commits that were begun so far have ended. */
+  /** Resolves when all commits requested so far have completed. */
   get settled(): Promise<void> {
     return this.#running;
   }
@@ -98,7 +100,7 @@ export class Commits {
     return groupId;
   }
 
-  /** The offsets of records that are consumed and not committed yet; all offsets when they are due to be renewed. */
+  /** Returns the consumed offsets that are not committed yet, or all consumed offsets if they are due for renewal. */
   #takePending(): OffsetToCommit[] {
     const isRenewal = this.#now() >= this.#renewAtMs;
     if (isRenewal) this.#renewAtMs = this.#now() + RENEW_MS;
@@ -110,7 +112,7 @@ export class Commits {
     return pending;
   }
 
-  /** One commit after the other, so that an older one cannot overtake a newer one. Rejects with the first refusal. */
+  /** Commits run in sequence, so that an older commit cannot overwrite a newer one. Rejects with the first error. */
   commit(offsets: readonly OffsetToCommit[] | undefined, deadline: Deadline | undefined, once = false): Promise<void> {
     const { groupId } = this.#options.settings;
     if (groupId === undefined) return Promise.reject(new KtsError('without a group there is nothing to commit to'));
@@ -122,7 +124,7 @@ export class Commits {
     const since = this.#generation;
     const before = this.#options.states();
     const waiting = this.#waiting;
-    // A program may commit with every record, which can be faster than the coordinator answers.
+    // Merge commits, because a program may commit after every record, faster than the coordinator responds.
     if (isJoinable && waiting?.once === once) {
       for (const [key, entry] of wanted) waiting.wanted.set(key, entry);
       for (const [key, id] of topicIds) waiting.topicIds.set(key, id);
@@ -144,7 +146,8 @@ export class Commits {
   }
 
   /**
-   * By partition, of the topics whose records were read. By now others may have their names, and may have been read in some partitions.
+   * Returns, by partition, the id of the topic that was read. The topic may have been recreated since, and some
+   * partitions may already be reading the new one.
    */
   #topicIdsOf(offsets: Iterable<OffsetToCommit>): Map<string, Uuid> {
     const found = new Map<string, Uuid>();
@@ -166,15 +169,16 @@ export class Commits {
     return found;
   }
 
-  /** Undefined while there is no member, and for partitions that are assigned by hand. */
+  /** Undefined while the consumer is not a member, and with manual assignment. */
   get #generation(): number | undefined {
     const right = this.#options.right();
     return 'denied' in right ? undefined : right.member?.generation;
   }
 
   /**
-   * While a commit waits for the one before it, the group may give its partitions to other members. The coordinator would take the
-   * old offsets from a member of the new generation, and the group would go back to them.
+   * Sends only the offsets of partitions that are still assigned. While a commit is queued, the group may reassign its
+   * partitions; the coordinator would accept the stale offsets under the new generation, and the group would rewind to
+   * them.
    */
   async #sendOurs(
     offsets: readonly OffsetToCommit[],
@@ -188,7 +192,7 @@ export class Commits {
     if (ours.length < offsets.length) throw notAMember(true);
   }
 
-  /** A commit that a rebalance has interrupted is sent again, unless only one attempt is wanted. */
+  /** Retries a commit that a rebalance interrupted, unless `once` is set. */
   async #send(
     offsets: readonly OffsetToCommit[],
     { deadline: given, once, topicIds, before }: CommitOptions,
@@ -213,13 +217,13 @@ export class Commits {
           throw about(this.#explain(error), { group: this.#groupId });
       } else if (isOver || !wanted.every((entry) => this.#isOurs(entry))) throw notAMember(true);
       await cluster.pause(attempt, deadline);
-      // Under a new generation the coordinator would take the old offsets of partitions that others have by now.
+      // Under a new generation the coordinator would accept stale offsets for partitions that other members now own.
       const isOther = this.#generation !== member?.generation;
       if (isOther && !wanted.every((entry) => this.#isStillOurs(entry, before))) throw notAMember(true);
     }
   }
 
-  /** Records the committed offsets. Returns those that were refused, with the first reason. */
+  /** Records the committed offsets. Returns the rejected offsets with the first error. */
   #settle(
     offsets: readonly OffsetToCommit[],
     outcomes: PartitionOutcomes,
@@ -246,7 +250,9 @@ export class Commits {
     return error === undefined ? undefined : { offsets: refused, error };
   }
 
-  /** The group and this member have moved on to another generation, but the member has not been told yet. */
+  /**
+   * Whether the error only means that a rebalance is in progress, or has just moved this member to a new generation.
+   */
   #isBetweenRounds(code: number, sent: MemberIdentity | undefined): boolean {
     if (code === ErrorCode.REBALANCE_IN_PROGRESS || code === ErrorCode.STALE_MEMBER_EPOCH) return true;
     if (code !== ErrorCode.ILLEGAL_GENERATION && code !== ErrorCode.UNKNOWN_MEMBER_ID) return false;
@@ -260,8 +266,9 @@ export class Commits {
   }
 
   /**
-   * Under a new generation. A partition that stayed may have been sought back. One that came back may have been with another member in
-   * between, which has gone on from there: how far is known once it has its position.
+   * Whether an offset may still be committed under a new generation. A partition that was kept may have been rewound by
+   * a seek. A partition that was revoked and reassigned may have been advanced by another member in between, which is
+   * known only once it has a position.
    */
   #isStillOurs({ topic, partition, offset }: OffsetToCommit, before: CommitOptions['before']): boolean {
     const key = partitionKey(topic, partition);
@@ -283,7 +290,7 @@ export class Commits {
   #explain(error: KafkaError): KafkaError {
     const isMemberGone = error.code === ErrorCode.UNKNOWN_MEMBER_ID;
     if (!isMemberGone && error.code !== ErrorCode.ILLEGAL_GENERATION) return error;
-    // The loss may be known already, and another membership have begun.
+    // The loss may already have been handled, and a new membership may have begun.
     if (!('denied' in this.#options.right())) this.#options.onLost(isMemberGone);
     return toKafkaError(error.code, NOT_A_MEMBER);
   }
@@ -302,8 +309,8 @@ export class Commits {
   }
 
   /**
-   * The commit before partitions are given up, and at the end. It waits for a limited time. After a failure the next
-   * owner repeats some records.
+   * Commits before partitions are revoked and on close, with a deadline. If it fails, the next owner reprocesses some
+   * records.
    */
   async last(deadline = this.#options.cluster.deadline()): Promise<void> {
     const { settings, onFailure } = this.#options;
@@ -316,8 +323,8 @@ export class Commits {
   }
 
   /**
-   * Where reading begins. Partitions that the program gives up and takes again by hand may have a commit under way, without which
-   * their records would come twice.
+   * Returns the offsets at which reading starts. With manual assignment it first waits for commits in flight; otherwise
+   * a partition that was unassigned and assigned again would repeat records.
    */
   async places(partitions: readonly TopicPartition[]): Promise<Map<string, CommittedOffset>> {
     const right = this.#options.right();
@@ -347,7 +354,10 @@ export function notAMember(isRebalancing: boolean): KafkaError {
     : toKafkaError(ErrorCode.UNKNOWN_MEMBER_ID, NOT_A_MEMBER);
 }
 
-/** The group is rebalancing, or the coordinator is away: the next owner begins at the last successful commit. */
+/**
+ * Whether the error means that the group is rebalancing or the coordinator is unavailable. The next owner then starts
+ * at the last successful commit.
+ */
 function isHarmless(error: unknown): boolean {
   if (isUnreachable(error)) return true;
   if (!(error instanceof KafkaError)) return false;

@@ -1,7 +1,7 @@
 /**
- * The consumer: its partitions are assigned by hand or by a group, and read as records (`poll`, `for await`) or in
- * pieces (`nextPiece`, without an object per record). Records count as consumed with the next poll, so that a commit
- * never runs ahead of the application. Each step of a `for await` loop is a poll.
+ * The consumer. Its partitions are assigned manually or by a group, and are read as records (`poll`, `for await`) or as
+ * undecoded batches (`nextBatches`). Records count as consumed with the next poll, so a commit never gets ahead of the
+ * application. Each iteration of a `for await` loop is a poll.
  */
 
 import { KtsError } from '../../base/kts-error.ts';
@@ -38,15 +38,15 @@ import { Signal } from './signal.ts';
 import type { TopicPartitionState } from './topic-partition-state.ts';
 import { ConsumerInTransaction } from './transactional-offsets.ts';
 
-/** How often a waiting poll checks for due work. */
+/** How often a waiting poll checks for pending work, such as commits and rebalances. */
 const LOOK_MS = 1_000;
-/** Steps of a loop within this time share one check for due work. */
+/** Loop iterations within this interval share one check for pending work. */
 const STEP_MS = 10;
-/** How long `close` waits for commits that the application has begun. */
+/** How long `close` waits for commits that the application has started. */
 const COMMITS_MS = 2_000;
 const LEAVE_REASON = 'the consumer is being closed';
 
-/** `wakeup` was called while a poll was under way, or before it. */
+/** Thrown by the running or next poll after `wakeup` was called. */
 export class WakeupError extends KtsError {
   constructor() {
     super('the consumer was woken up');
@@ -57,8 +57,13 @@ function checkOffset(offset: number): void {
   if (!Number.isSafeInteger(offset) || offset < NO_RECORD) throw new RangeError(`${offset} is no offset`);
 }
 
+/**
+ * Reads records from subscribed topics or manually assigned partitions. Get one from `client.consumer()` or
+ * `createConsumer`.
+ */
 export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   readonly cluster: ClusterClient;
+  /** The effective settings, including defaults. */
   readonly settings: ConsumerSettings;
   readonly #fetcher: Fetcher;
   readonly #commits: Commits;
@@ -69,13 +74,13 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   readonly #pollTimes: PollTimes;
   #subscription: GroupSubscription | undefined;
   #failure: Error | undefined;
-  /** Whether the program has ever said what to read. */
+  /** Whether `subscribe` or `assign` has ever been called. */
   #isAimed = false;
   #isPolling = false;
   #isWoken = false;
-  /** The time of the last check for due work; -Infinity when something has happened since. */
+  /** The time of the last check for pending work, or -Infinity if something has happened since. */
   #lookedAtMs = Number.NEGATIVE_INFINITY;
-  /** The last time at which the event loop could process sockets and timers. */
+  /** The last time the consumer yielded to the event loop. */
   #breathedAtMs = 0;
   #closing: Promise<void> | undefined;
   #closed = false;
@@ -124,7 +129,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   readonly #onFailure: (error: Error) => void;
   readonly #onClose: () => void;
 
-  /** Wakes waiting polls, and makes the next step of a loop check for due work. */
+  /** Wakes waiting polls, and makes the next loop iteration check for pending work. */
   readonly #wake = (): void => {
     this.#lookedAtMs = Number.NEGATIVE_INFINITY;
     this.#signal.set();
@@ -138,24 +143,27 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     const subscription = this.#subscription;
     if (subscription === undefined) return {};
     const { identity, isRebalancing, isCooperative } = subscription;
-    // An eager member gives up all partitions before a rebalance, so that it has nothing to commit until that is over.
+    // An eager member revokes all partitions before a rebalance, so it has nothing to commit until the rebalance
+    // completes.
     if (identity === undefined || (isRebalancing && !isCooperative)) return { denied: notAMember(isRebalancing) };
     return { member: identity, isRebalancing };
   }
 
-  // ---- what is read ----
+  // ---- subscription and assignment ----
 
+  /** The currently assigned partitions. */
   get assignment(): readonly TopicPartition[] {
     return [...this.#fetcher.states.values()].map(({ topic, partition }) => ({ topic, partition }));
   }
 
+  /** The subscribed topics or regex. Undefined without a subscription. */
   get subscription(): readonly string[] | RegExp | undefined {
     return this.#subscription?.topics;
   }
 
   /**
-   * Assigns partitions by hand, in place of the former ones. Without an offset reading begins at the group's committed
-   * offset, if there is one, else by the reset policy.
+   * Assigns partitions manually, replacing the previous assignment. Without an `offset`, reading starts at the group's
+   * committed offset if there is one, and otherwise follows `offsetReset`.
    */
   assign(partitions: readonly StartOffset[]): void {
     this.#checkOpen();
@@ -172,8 +180,8 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   }
 
   /**
-   * Joins the group with these topics, or with those whose names match. Partitions are assigned during the following
-   * polls.
+   * Joins the group and subscribes to a list of topics, or to all topics that match a regex. Partitions are assigned
+   * during later polls.
    */
   subscribe(topics: readonly string[] | RegExp, listener: RebalanceListener = {}): void {
     this.#checkOpen();
@@ -197,19 +205,19 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.#subscription = new GroupSubscription(options, topics, listener);
   }
 
-  /** Leaves the group, or drops the assigned partitions. */
+  /** Leaves the group, or clears a manual assignment. */
   async unsubscribe(): Promise<void> {
     const subscription = this.#subscription;
     const left = subscription?.leave({ reason: 'the consumer unsubscribed from all topics' }) ?? this.#commits.last();
     if (subscription !== undefined) await left;
-    // Another call may have ended before, and the program may have subscribed anew since.
+    // A concurrent call may have finished first, and the program may have subscribed again since.
     if (this.#subscription !== subscription) return;
     this.#subscription = undefined;
     this.#fetcher.assign([]);
     await left;
   }
 
-  /** Starts a rebalance of the group with the next poll. */
+  /** Triggers a rebalance of the group with the next poll. */
   enforceRebalance(): void {
     this.#subscription?.rejoin();
   }
@@ -217,7 +225,8 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   // ---- positions ----
 
   /**
-   * Continues at `offset` in the partition. -1, which is the result for a time behind the last record, means the end.
+   * Sets the offset of the next record to read. The offset -1, which `offsetsForTimes` returns for a time after the
+   * last record, seeks to the end.
    */
   seek(topic: string, partition: number, offset: number): void {
     checkOffset(offset);
@@ -230,10 +239,12 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.#fetcher.seek(state, { offset, leaderEpoch: -1 });
   }
 
+  /** Seeks to the first record of the given partitions, by default of all assigned partitions. */
   seekToBeginning(partitions: readonly TopicPartition[] = this.assignment): void {
     this.#resetTo(partitions, 'earliest');
   }
 
+  /** Seeks to the end of the given partitions, by default of all assigned partitions. */
   seekToEnd(partitions: readonly TopicPartition[] = this.assignment): void {
     this.#resetTo(partitions, 'latest');
   }
@@ -244,7 +255,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.#fetcher.reset(states, reset);
   }
 
-  /** The offset of the next record that will be returned. Waits until it is known. */
+  /** Returns the offset of the next record to read, waiting until it is known. */
   async position(topic: string, partition: number): Promise<number> {
     const deadline = this.cluster.deadline();
     for (;;) {
@@ -256,7 +267,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     }
   }
 
-  /** The number of unread records according to the last answer; undefined before the first one. */
+  /** Returns the number of unread records as of the last fetch response, or undefined before the first response. */
   currentLag(topic: string, partition: number): number | undefined {
     const { position, highWatermark, lastStableOffset } = this.#fetcher.state({ topic, partition });
     const end = this.settings.readCommitted ? lastStableOffset : highWatermark;
@@ -267,36 +278,43 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     return this.assignment.map((one) => ({ ...one, lag: this.currentLag(one.topic, one.partition) }));
   }
 
-  /** Returns no records of these partitions until `resume`. */
+  /** Stops returning records from these partitions until `resume` is called. */
   pause(partitions: readonly TopicPartition[]): void {
     this.#fetcher.setPaused(this.#assigned('pause', partitions), true);
   }
 
+  /** Resumes reading from paused partitions. */
   resume(partitions: readonly TopicPartition[]): void {
     this.#fetcher.setPaused(this.#assigned('resume', partitions), false);
   }
 
-  /** Leaves out what a rebalance may have taken meanwhile. */
+  /** Skips partitions that a rebalance has revoked in the meantime. */
   #assigned(call: string, given: Iterable<TopicPartition>): TopicPartitionState[] {
     const partitions = checkedPartitions(call, given);
     return partitions.flatMap((one) => this.#fetcher.states.get(partitionKey(one.topic, one.partition)) ?? []);
   }
 
+  /** The currently paused partitions. */
   get paused(): readonly TopicPartition[] {
     return [...this.#fetcher.states.values()].filter(({ paused }) => paused);
   }
 
+  /** Returns the log start offset of each partition, keyed by `topic-partition`. */
   beginningOffsets(partitions: readonly TopicPartition[]): Promise<Map<string, OffsetAnswer>> {
     return this.offsetsForTimes(partitions.map((one) => ({ ...one, timestamp: OffsetSpec.earliest })));
   }
 
+  /**
+   * Returns the end offset of each partition, keyed by `topic-partition`. With `readCommitted`, that is the last stable
+   * offset.
+   */
   endOffsets(partitions: readonly TopicPartition[]): Promise<Map<string, OffsetAnswer>> {
     return this.offsetsForTimes(partitions.map((one) => ({ ...one, timestamp: OffsetSpec.latest })));
   }
 
   /**
-   * Returns by `topic-partition` the first record that is not older than the given time. Rejects when a partition does
-   * not exist.
+   * Returns the offset of the first record at or after each timestamp, keyed by `topic-partition`. Rejects if a
+   * partition does not exist.
    */
   offsetsForTimes(queries: readonly OffsetQuery[]): Promise<Map<string, OffsetAnswer>> {
     return requireOffsets(this.cluster, queries, { readCommitted: this.settings.readCommitted });
@@ -305,8 +323,8 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   // ---- reading ----
 
   /**
-   * The next piece of a partition; undefined when none came within the time. Call `markConsumed` when its records are
-   * processed.
+   * Returns the next undecoded record batches of one partition, or undefined on timeout. Call `markConsumed` once their
+   * records are processed.
    */
   nextPiece(timeoutMs: number): Promise<FetchedPartition | undefined> {
     return this.#polling(timeoutMs, () => {
@@ -319,12 +337,12 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     });
   }
 
-  /** Returns the piece's memory for reuse, when its bytes are no longer needed. Calling it is optional. */
+  /** Lets the consumer reuse the memory of batches from `nextBatches`. Calling it is optional. */
   recycle(piece: FetchedPartition): void {
     this.#fetcher.recycle(piece);
   }
 
-  /** Marks all records of the piece before `offset` as consumed. */
+  /** Marks the records before `offset` in batches from `nextBatches` as consumed. */
   markConsumed(
     piece: Pick<FetchedPartition, 'topic' | 'partition' | 'nextOffset' | 'leaderEpoch'>,
     offset: number,
@@ -334,9 +352,10 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   }
 
   /**
-   * Returns the records that are available, or that arrive within the time. They count as consumed with the next poll,
-   * or as far as `done` was called. Records that are not consumed when the consumer is closed are delivered to the
-   * group again.
+   * Returns up to `maxPollRecords` records, waiting up to `timeoutMs` for the first.
+   *
+   * The records count as consumed with the next poll, or when `done` is called. Records that are not consumed when the
+   * consumer closes are delivered to the group again.
    */
   async poll(timeoutMs: number): Promise<ConsumerRecord<K, V>[]> {
     this.#handed.consume(this.#now());
@@ -358,7 +377,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     return seen as ConsumerRecord<K, V>[];
   }
 
-  /** The common part of all ways of reading: rebalances, due commits, and waiting. */
+  /** The loop shared by all ways of reading: it handles rebalances and due commits, and waits for data. */
   async #polling<T>(timeoutMs: number, take: () => T | undefined): Promise<T | undefined> {
     if (this.#closing !== undefined && !this.#fetcher.isClosed) {
       // Throwing now could end the process before the final commit is sent. The caller of `close` gets its error.
@@ -392,8 +411,8 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   }
 
   /**
-   * Lets the event loop run at intervals. While records are available an application that never waits would otherwise
-   * block heartbeats, commits and answers.
+   * Yields to the event loop at intervals. Otherwise, while records are available, an application that never awaits I/O
+   * would block heartbeats, commits and responses.
    */
   async #breathe(): Promise<void> {
     if (this.#now() - this.#breathedAtMs < STEP_MS) return;
@@ -418,7 +437,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     throw new WakeupError();
   }
 
-  /** Up to max.poll.records records, from as many pieces as needed; undefined when there are none. */
+  /** Collects up to `maxPollRecords` records from the fetched data. Returns undefined if there are none. */
   #collect(): ConsumerRecord<K, V>[] | undefined {
     const records: ConsumerRecord<K, V>[] = [];
     try {
@@ -429,19 +448,21 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
         this.#handed.addPolled(this.#reader.state as TopicPartitionState, record.offset);
       }
     } catch (error) {
-      // The records before the broken one are returned first. The next poll meets the error again.
+      // Return the records before the unreadable one first. The next poll throws the error.
       if (records.length === 0) throw error;
     }
     this.cluster.reporter.counts.recordsRead += records.length;
     return records.length === 0 ? undefined : records;
   }
 
-  // ---- the loop of records ----
+  // ---- for await ----
 
   /**
-   * Iterates over the records until the consumer is closed. Each record counts as consumed when the next one is
-   * requested. After the loop was left, the current record and those behind it are delivered again. Each step is a
-   * poll: it commits what is due, takes part in rebalances, and observes `seek`, `pause` and `close`.
+   * Iterates over the records until the consumer is closed.
+   *
+   * A record counts as consumed when the next one is requested. If the loop exits early, the current record and all
+   * later ones are delivered again. Each iteration is a poll: it makes due commits, takes part in rebalances, and
+   * honours `seek`, `pause` and `close`.
    */
   [Symbol.asyncIterator](): AsyncGenerator<ConsumerRecord<K, V>, void, undefined> {
     return new RecordLoop(new LoopSteps(this.#surroundings()));
@@ -470,7 +491,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     };
   }
 
-  /** Marks the record, and those before it in its partition, as consumed: the next commit includes them. */
+  /** Marks the record and all earlier records of its partition as consumed, so that the next commit includes them. */
   done({
     topic,
     partition,
@@ -484,7 +505,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.#handed.done(state, offset + 1);
   }
 
-  /** Ends the running poll, or else the next one, with a WakeupError. May be called at any time. */
+  /** Makes the running poll, or else the next one, reject with a WakeupError. May be called at any time. */
   wakeup(): void {
     this.#isWoken = true;
     this.#wake();
@@ -492,14 +513,16 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
 
   // ---- commits ----
 
-  /** Commits the consumed records, or the given offsets. Repeats until the coordinator accepts or refuses. */
+  /**
+   * Commits the consumed records, or the given offsets. Retries until the coordinator accepts or rejects the commit.
+   */
   commit(offsets?: readonly OffsetToCommit[]): Promise<void> {
     return this.#commits.commit(offsets, undefined);
   }
 
   /**
-   * Commits with one attempt, in the order of the calls. The callback gets the error; an exception of the callback is
-   * logged.
+   * Commits in the background with a single attempt, in call order. The callback receives the error, if any; an
+   * exception from the callback is logged.
    */
   commitAsync(offsets?: readonly OffsetToCommit[], callback: (error: Error | null) => void = () => undefined): void {
     this.#commits
@@ -511,19 +534,19 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
       .catch((thrown: unknown) => this.cluster.reporter.callbackFailed('commitAsync', thrown));
   }
 
-  /** The group's committed offsets, by `topic-partition`. */
+  /** Returns the group's committed offsets, keyed by `topic-partition`. */
   committed(partitions: readonly TopicPartition[]): Promise<Map<string, CommittedOffset>> {
     return this.#commits.committed(partitions);
   }
 
-  // ---- ends ----
+  // ---- closing ----
 
   /** Whether `close` or `abort` was called. Use it as the condition of a poll loop. */
   get isClosed(): boolean {
     return this.#closed;
   }
 
-  /** Closes at once: nothing is committed, and the group notices when the session ends. */
+  /** Closes immediately, without committing or leaving the group. The group notices when the session times out. */
   abort(): void {
     this.#closed = true;
     this.#fetcher.close();
@@ -533,9 +556,11 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   }
 
   /**
-   * Commits the consumed records (unless the caller does), leaves the group, and closes. A static member leaves the
-   * group only when `leaveGroup` is set. A running loop may finish its current record first: for about as long as
-   * records took so far, or for `timeoutMs`.
+   * Commits the consumed records if `autoCommit` is on, leaves the group, and closes.
+   *
+   * A running `for await` loop or transaction may finish its current work first: for most of `timeoutMs`, or without it
+   * for twice as long as the slowest record took (at least 0.5 s). A static member leaves the group only if
+   * `leaveGroup` is set.
    */
   close(options: { readonly timeoutMs?: number; readonly leaveGroup?: boolean } = {}): Promise<void> {
     this.#closing ??= this.#close(options);
@@ -563,7 +588,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   }
 
   async #leave(evenStatic: boolean): Promise<void> {
-    // After the consumer has left its group, the coordinator would refuse them.
+    // Wait for pending commits, because the coordinator rejects them once the consumer has left.
     await atMost(this.cluster.runtime.timers, COMMITS_MS, this.#commits.settled);
     if (this.#subscription === undefined) await this.#commits.last(this.cluster.deadline(CLOSE_TIMEOUT_MS));
     else await this.#subscription.leave({ evenStatic, reason: LEAVE_REASON });
@@ -574,7 +599,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   }
 }
 
-/** kafkajs takes patterns among the names, and they are no names of topics. */
+/** Rejects a regex inside the list of topics, which kafkajs allows. */
 function checkTopics(topics: readonly string[] | RegExp): void {
   if (topics instanceof RegExp) return;
   checkList('subscribe', topics);
@@ -586,7 +611,7 @@ function checkTopics(topics: readonly string[] | RegExp): void {
   );
 }
 
-/** kafkajs takes a topic alone for all of its partitions. */
+/** Rejects `{ topic }` without a partition, which in kafkajs means all partitions. */
 function checkedPartitions(call: string, given: Iterable<TopicPartition>): TopicPartition[] {
   const partitions = [...given];
   if (partitions.every((one) => Number.isInteger(one?.partition))) return partitions;

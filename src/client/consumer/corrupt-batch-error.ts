@@ -1,4 +1,4 @@
-/** A batch that has a wrong checksum, or whose records cannot be parsed or inflated. */
+/** The error for a batch that has a wrong checksum, or whose records cannot be parsed or decompressed. */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { TopicPartition } from '../offsets.ts';
@@ -11,7 +11,10 @@ export interface DamagedBatch extends TopicPartition {
   readonly cause?: Error | undefined;
 }
 
-/** The consumer stays before the batch. To skip it: `consumer.seek(error.topic, error.partition, error.nextOffset)`. */
+/**
+ * A fetched batch is corrupt. The consumer's position stays before it. To skip the batch, call
+ * `consumer.seek(error.topic, error.partition, error.nextOffset)`.
+ */
 export class DamagedBatchError extends KafkaError implements TopicPartition {
   override readonly topic: string;
   override readonly partition: number;

@@ -1,11 +1,11 @@
 /**
- * The records that the application has received and may still be processing. They count as consumed with the next poll
- * or with `done`, not when a loop or the consumer ends.
+ * Tracks the records that the application has received and may still be processing. They count as consumed with the
+ * next poll or with `done`, not when a loop exits or the consumer closes.
  */
 import { partitionKey } from '../offsets.ts';
 import type { TopicPartitionState } from './topic-partition-state.ts';
 
-/** What one loop is processing. */
+/** The record that one `for await` loop is processing. */
 export interface Hand {
   /** The partition of the loop's current record. */
   state: TopicPartitionState | undefined;
@@ -15,19 +15,18 @@ export interface Hand {
 
 export class Handed {
   /**
-   * Where the records begin that were handed out since the last committed transaction. Only kept for consumers that do
-   * not commit by themselves.
+   * By partition, the first offset delivered since the last committed transaction. Tracked only if `autoCommit` is off.
    */
   readonly unsettled = new Map<TopicPartitionState, number>();
-  /** One of the partitions that were lost with unsettled records and have come back since. */
+  /** A partition that was revoked with uncommitted records and has been assigned again since. */
   lost: TopicPartitionState | undefined;
-  /** By partition, what was tracked of it last. */
+  /** The most recently tracked state of each partition. */
   readonly #latest = new Map<string, TopicPartitionState>();
   readonly #isTracked: boolean;
   readonly #polled = new Set<TopicPartitionState>();
-  /** Those that hold a record. There is one at most, unless a loop was begun during a record of another one. */
+  /** The loops that are processing a record. There is at most one, unless loops are nested. */
   readonly #hands: Hand[] = [];
-  /** The longest time that a loop took for a record. */
+  /** The longest time that a loop has spent on one record. */
   longestMs = 0;
   /** The number of running transactions that will commit the consumer's offsets. */
   #transactions = 0;
@@ -37,13 +36,13 @@ export class Handed {
     this.#isTracked = isTracked;
   }
 
-  /** `poll` returns the record at `offset` of this partition. */
+  /** Records that `poll` returns the record at `offset` of this partition. */
   addPolled(state: TopicPartitionState, offset: number): void {
     this.#polled.add(state);
     if (this.#isTracked && !this.unsettled.has(state)) this.#track(state, offset);
   }
 
-  /** A loop has received one record. */
+  /** Records that a loop has received a record. */
   takeInHand(hand: Hand, state: TopicPartitionState, offset: number, nowMs: number): void {
     hand.state = state;
     hand.offset = offset;
@@ -52,7 +51,10 @@ export class Handed {
     if (this.#isTracked && !this.unsettled.has(state)) this.#track(state, offset);
   }
 
-  /** A program without transactions settles nothing: each partition is kept once, however often it comes back. */
+  /**
+   * Keeps one entry per partition, however often it is reassigned, because a program without transactions never clears
+   * them.
+   */
   #track(state: TopicPartitionState, offset: number): void {
     const key = partitionKey(state.topic, state.partition);
     const former = this.#latest.get(key);
@@ -61,7 +63,10 @@ export class Handed {
     this.unsettled.set(state, offset);
   }
 
-  /** A transaction has committed everything before `offset`. Later records may have been handed out meanwhile. */
+  /**
+   * Records that a transaction has committed everything before `offset`. Later records may have been delivered in the
+   * meantime.
+   */
   settle(state: TopicPartitionState, offset: number): void {
     if ((state.position?.offset ?? offset) === offset) this.unsettled.delete(state);
     else this.unsettled.set(state, offset);
@@ -73,7 +78,7 @@ export class Handed {
     this.#consumePolled();
   }
 
-  /** A loop asks for its next record. What other loops hold stays theirs. */
+  /** Called when a loop requests its next record. The current records of other loops stay unconsumed. */
   consumeFrom(hand: Hand, nowMs: number): void {
     this.#consumeHand(hand, nowMs);
     this.#consumePolled();
@@ -93,10 +98,10 @@ export class Handed {
     this.#polled.clear();
   }
 
-  /** The partition is consumed up to the first record that a loop still holds. */
+  /** Marks the partition as consumed up to the first record that a loop is still processing. */
   #consumed(state: TopicPartitionState): void {
     state.consumed = state.position ?? state.consumed;
-    // With a single loop, whose every record comes by here, none is held.
+    // The fast path: a single loop gets here for every record, and no other loop holds one.
     if (this.#hands.length === 0) return;
     for (const { state: held, offset } of this.#hands) {
       const isBefore = held === state && state.consumed !== undefined && offset < state.consumed.offset;
@@ -109,13 +114,13 @@ export class Handed {
     for (const hand of [...this.#hands]) if (hand.state === state && hand.offset < offset) this.#empty(hand);
   }
 
-  /** Reading continues elsewhere in this partition, so that its received records no longer count. */
+  /** Forgets the delivered records of a partition after a seek. */
   forget(state: TopicPartitionState): void {
     this.#polled.delete(state);
     this.done(state, Number.POSITIVE_INFINITY);
   }
 
-  /** The record with which a loop was left, to be returned again. */
+  /** Returns the record at which a loop exited, so that it can be delivered again. */
   takeBack(hand: Hand): { readonly state: TopicPartitionState; readonly offset: number } | undefined {
     const { state, offset } = hand;
     if (state === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** A record that a deserializer cannot read. */
+/** The error for a record that a deserializer cannot read. */
 import { KtsError } from '../../base/kts-error.ts';
 import type { TopicPartition } from '../offsets.ts';
 
@@ -9,7 +9,7 @@ export interface UndecodableDetails extends TopicPartition {
 }
 
 /**
- * The deserializer of a key or value has thrown (`cause`). The consumer stays before the record. To skip it:
+ * A key or value deserializer threw `cause`. The consumer's position stays before the record. To skip the record, call
  * `consumer.seek(error.topic, error.partition, error.nextOffset)`.
  */
 export class RecordDeserializationError extends KtsError implements TopicPartition {

@@ -1,6 +1,6 @@
 /**
- * The steps of a loop over a consumer's records. Each step is a poll, but only the first one after a while is a whole one:
- * it commits what is due, takes part in rebalances, and observes `seek`, `pause` and `close`.
+ * The iterations of a `for await` loop over a consumer. Each iteration counts as a poll, but a full poll runs only at
+ * intervals: it makes due commits, takes part in rebalances, and honours `seek`, `pause` and `close`.
  */
 import type { Clock } from '../../runtime/runtime.ts';
 import type { Hand, Handed } from './delivered-records.ts';
@@ -13,16 +13,16 @@ export interface LoopSurroundings<K, V> {
   readonly clock: Clock;
   readonly handed: Handed;
   readonly reader: RecordReader<K, V>;
-  /** Whether a step may do without a whole poll: none is running, and the last one is recent. */
+  /** Whether an iteration can skip the full poll, because none is running and the last one was recent. */
   readonly isQuick: (nowMs: number) => boolean;
-  /** Polls until `take` returns something, or for a while. */
+  /** Polls until `take` returns a value or a short timeout expires. */
   readonly poll: <T>(take: () => T | undefined) => Promise<T | undefined>;
-  /** Throws when the consumer was never told what to read. */
+  /** Throws if neither `subscribe` nor `assign` was ever called. */
   readonly checkAim: () => void;
   readonly isClosed: () => boolean;
-  /** A record is on its way to the application. Undefined when an interceptor has dropped it. */
+  /** Counts a record and runs the interceptors. Returns undefined if an interceptor drops the record. */
   readonly handOut: (record: ConsumerRecord<K, V>) => ConsumerRecord<K, V> | undefined;
-  /** The record was not processed, and is to be returned again. */
+  /** Rewinds to a record that was not processed, so that it is delivered again. */
   readonly putBack: (state: TopicPartitionState, offset: number) => void;
 }
 

@@ -1,9 +1,9 @@
-/** How much of its time a consumer waits in polls. What is left is the program's own work on the records. */
+/** Measures the fraction of time that a consumer spends waiting in polls. The rest is the program's processing time. */
 import type { Clock } from '../../runtime/runtime.ts';
 
 export class PollTimes {
   readonly #clock: Clock;
-  /** The time since which the ratio is counted. */
+  /** The start of the current measurement. */
   #sinceMs: number;
   #polledMs = 0;
   #pollingSinceMs: number | undefined;
@@ -22,7 +22,7 @@ export class PollTimes {
     this.#pollingSinceMs = undefined;
   }
 
-  /** 0 to 1, of the time since the last call. A poll that is under way counts as far as it has come. */
+  /** Returns the idle fraction since the last call, from 0 to 1. A running poll counts up to now. */
   readonly takeIdleRatio = (): number => {
     const nowMs = this.#clock.monotonicMs();
     const isPolling = this.#pollingSinceMs !== undefined;

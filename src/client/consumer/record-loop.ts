@@ -1,21 +1,21 @@
 /**
- * The iterator over a consumer's records. Each step is a poll; most steps find their record at once, and cost one
- * resolved promise. It behaves like an async generator, whose steps would take three turns of the microtask queue.
+ * The iterator over a consumer's records. It behaves like an async generator but is cheaper: most iterations find their
+ * record immediately and cost one resolved promise, where a generator takes three microtasks.
  */
 
 export interface RecordSource<R> {
-  /** Returns the next record, when one is available and no other work is due. */
+  /** Returns the next record if one is available and no other work is pending. */
   readonly take: () => R | undefined;
-  /** Polls until there is a record; undefined when the consumer is closed, or `isOver` returns true. */
+  /** Polls until there is a record. Returns undefined if the consumer is closed or `isDone` returns true. */
   readonly wait: (isOver: () => boolean) => Promise<R | undefined>;
-  /** Called when the loop was left during a record. */
+  /** Called when the loop exits while processing a record. */
   readonly leave: () => void;
 }
 
 export class RecordLoop<R> implements AsyncGenerator<R, void, undefined> {
   readonly #source: RecordSource<R>;
   #isOver = false;
-  /** The last of the calls that are still running. */
+  /** The most recent call that has not completed yet. */
   #last: Promise<unknown> | undefined;
 
   constructor(source: RecordSource<R>) {

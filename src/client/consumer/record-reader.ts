@@ -1,6 +1,6 @@
 /**
- * Makes records of the fetched pieces, one after the other. The partition's position moves with each record, so that it
- * is always that of the next one. A piece is dropped at once when reading continues elsewhere.
+ * Decodes the fetched chunks into records, one at a time. The partition's position advances with each record, so it
+ * always points to the next one. A chunk is dropped immediately after a seek.
  */
 
 import type { RecordCursor, RecordHeader } from '../../protocol/batch/record.ts';
@@ -15,7 +15,7 @@ import type { TopicPartitionState } from './topic-partition-state.ts';
 interface Reading {
   readonly state: TopicPartitionState;
   readonly reader: PieceReader;
-  /** The value of `restarts` when the piece was taken. */
+  /** The value of `restarts` when the chunk was taken. */
   readonly restarts: number;
 }
 
@@ -35,7 +35,7 @@ export class RecordReader<K, V> {
     return this.#reading?.state;
   }
 
-  /** Undefined when no piece is left. Throws an error for a record that cannot be read, and again at the next call. */
+  /** Returns undefined if no data is left. Throws for an unreadable record, and throws again on the next call. */
   next(): ConsumerRecord<K, V> | undefined {
     for (;;) {
       const reading = this.#reading;
@@ -64,8 +64,8 @@ export class RecordReader<K, V> {
   }
 
   /**
-   * Moves the position behind a finished piece, which may end with records that are not returned, such as the markers
-   * of transactions.
+   * Moves the position past a finished chunk, which may end with records that are not returned, such as transaction
+   * markers.
    */
   #leave({ state, reader }: Reading): void {
     const { piece } = reader;
@@ -75,7 +75,7 @@ export class RecordReader<K, V> {
     this.#close();
   }
 
-  /** The records have copies of their bytes, so that the piece's memory can be reused. */
+  /** Records hold copies of their bytes, so the chunk's memory can be reused. */
   #close(): void {
     if (this.#reading === undefined) return;
     this.#bytes.forget();
@@ -135,9 +135,9 @@ function withOwnBytes({ key, value }: RecordHeader): RecordHeader {
 const STRETCH_BYTES = 16 * 1024;
 
 /**
- * Copies keys and values into separate memory. An answer of a broker has a megabyte and more, and a view of it would
- * keep all of it in memory for as long as a program keeps the value. Records are copied in stretches, which costs less
- * than one by one, and small neighbouring records share a stretch.
+ * Copies keys and values out of the response. A response can exceed a megabyte, and a view would keep all of it in
+ * memory for as long as the program keeps the value. Neighbouring small records share one copied block, which is
+ * cheaper than copying each.
  */
 class OwnBytes {
   #source: Uint8Array | undefined;

@@ -1,6 +1,6 @@
 /**
- * Searches records for a pattern: in keys, values and headers. Where every match contains a certain text, a batch
- * without that text is refused as a whole, without looking at its records.
+ * Searches the keys, values and headers of records for a regex. If every match must contain a certain literal, batches
+ * without that literal are skipped without decoding their records.
  */
 import { BATCH_HEADER_BYTES, batchSizeAt, codecAt } from '../../protocol/batch/batch.ts';
 import { DEFAULT_MAX_INFLATED_BYTES, type RecordCursor } from '../../protocol/batch/record.ts';
@@ -8,12 +8,12 @@ import { CODEC, decompress } from '../../protocol/compression/compression.ts';
 
 export type RecordPart = 'key' | 'value' | 'headers';
 
-/** JavaScript puts a backslash before each slash. */
+/** `RegExp.source` escapes each slash with a backslash. */
 function sourceOf({ source }: Pick<RegExp, 'source'>): string {
   return source.replaceAll('\\/', '/');
 }
 
-/** The longest text that is part of every match; empty where the expression does not tell. */
+/** Returns the longest literal that every match contains, or an empty string if it cannot be determined. */
 export function neededText(pattern: Pick<RegExp, 'source' | 'unicodeSets'>): string {
   const source = sourceOf(pattern);
   if (pattern.unicodeSets || /[|()[\]{}\\]/.test(source)) return '';
@@ -33,9 +33,9 @@ export class RecordSearch {
   readonly #parts: ReadonlySet<RecordPart>;
   /** The bytes that every matching batch contains. */
   readonly #needed: Buffer | undefined;
-  /** The same for a search that ignores the case. */
+  /** The same literal for a case-insensitive search. */
   readonly #neededInAnyCase: RegExp | undefined;
-  /** Whether the pattern is nothing but the needed text. */
+  /** Whether the pattern consists only of that literal. */
   readonly #isPlain: boolean;
 
   constructor(pattern: RegExp, parts: readonly RecordPart[] = ['key', 'value', 'headers']) {
@@ -44,7 +44,7 @@ export class RecordSearch {
     const needed = neededText(pattern);
     const isUsable = isAscii(needed);
     if (isUsable && !pattern.ignoreCase) this.#needed = Buffer.from(needed);
-    // With the flag u some other letters count as the same, such as the sign for Kelvin.
+    // With the `u` flag, case folding also matches non-ASCII characters such as the Kelvin sign.
     if (isUsable && pattern.ignoreCase && !pattern.unicode) this.#neededInAnyCase = new RegExp(needed, 'i');
     this.#isPlain = this.#needed !== undefined && needed === sourceOf(pattern);
   }

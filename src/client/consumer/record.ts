@@ -2,6 +2,7 @@
 import type { RecordHeader } from '../../protocol/batch/record.ts';
 import type { TopicPartition } from '../offsets.ts';
 
+/** A consumed record. Its key and value are Buffers or null, unless deserializers are set. */
 export interface ConsumerRecord<K = Buffer, V = Buffer> {
   readonly topic: string;
   readonly partition: number;
@@ -15,6 +16,7 @@ export interface ConsumerRecord<K = Buffer, V = Buffer> {
   readonly headers: readonly RecordHeader[];
 }
 
+/** An offset to commit for a partition. */
 export interface OffsetToCommit extends TopicPartition {
   /** The offset of the next record to read. */
   readonly offset: number;
@@ -23,23 +25,21 @@ export interface OffsetToCommit extends TopicPartition {
 }
 
 /**
- * The callbacks run inside a poll, or a step of a loop, one after the other. The group waits for the promises that they
- * return.
+ * Callbacks for assignment changes. They run inside a poll or loop iteration, one at a time, and the rebalance waits
+ * for the promises that they return.
  */
 export interface RebalanceListener {
+  /** Called with the newly assigned partitions, before their records are returned. */
   readonly onAssigned?: (partitions: readonly TopicPartition[]) => void | Promise<void>;
-  /** Called before the partitions are given up, so that a commit is still possible. */
+  /** Called before the partitions are revoked, while a commit is still possible. */
   readonly onRevoked?: (partitions: readonly TopicPartition[]) => void | Promise<void>;
-  /** Called when the partitions belong to other members already. Without it, `onRevoked` is called. */
+  /** Called when the partitions already belong to other members. Defaults to `onRevoked`. */
   readonly onLost?: (partitions: readonly TopicPartition[]) => void | Promise<void>;
 }
 
-/** Gets records before they are returned, and offsets after they were committed. Exceptions are ignored. */
+/** Sees records before they are returned, and offsets after they are committed. Exceptions are ignored. */
 export interface ConsumerInterceptor {
-  /**
-   * Gets the records of a `poll`, or the record of a loop's step. Returns the records to be returned to the
-   * application.
-   */
+  /** Receives the records of a poll or loop iteration, and returns the records to pass to the application. */
   readonly onConsume?: (
     records: readonly ConsumerRecord<unknown, unknown>[],
   ) => readonly ConsumerRecord<unknown, unknown>[];

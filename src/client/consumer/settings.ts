@@ -3,46 +3,67 @@ import type { Deserializer } from '../serdes.ts';
 import type { GroupAssignor } from './group/assignors.ts';
 import type { ConsumerInterceptor } from './record.ts';
 
+/**
+ * Where a consumer starts without a valid committed offset. `none` throws; `durationMs` starts that long before now.
+ */
 export type OffsetReset = 'earliest' | 'latest' | 'none' | { readonly durationMs: number };
 
+/** A consumer's effective settings. See `ConsumerOptions` for what callers pass. */
 export interface ConsumerSettings {
+  /** The consumer group. Required for `subscribe` and for commits. */
   readonly groupId: string | undefined;
+  /** Makes the consumer a static member, which keeps its partitions if it restarts within the session timeout. */
   readonly groupInstanceId: string | undefined;
-  /** `classic`: one of the members assigns the partitions. `consumer`: the coordinator does (KIP-848). */
+  /** With `classic`, one member assigns the partitions. With `consumer`, the coordinator does (KIP-848). */
   readonly groupProtocol: 'classic' | 'consumer';
-  /** The coordinator's assignor, with the protocol `consumer`; by default its first one. */
+  /** The server-side assignor for the `consumer` protocol. Defaults to the coordinator's first assignor. */
   readonly remoteAssignor: string | undefined;
-  /** The group has no other members and no offsets, so that reading begins while the group is still being joined. */
-  readonly isAlone: boolean;
-  /** Names (see assignors.ts) or assignors, the preferred one first. */
-  readonly assignors: readonly (string | GroupAssignor)[];
-  readonly sessionTimeoutMs: number;
-  readonly heartbeatIntervalMs: number;
   /**
-   * A member that does not poll for this long leaves the group. The other members wait for up to this time in a
-   * rebalance.
+   * Declares that the group has no other members and no committed offsets, so that reading can start before the join
+   * completes.
    */
+  readonly isAlone: boolean;
+  /** The assignors for the classic protocol, in order of preference: names or custom assignors. */
+  readonly assignors: readonly (string | GroupAssignor)[];
+  /** The coordinator evicts the member after this long without a heartbeat. Classic protocol only. */
+  readonly sessionTimeoutMs: number;
+  /** The heartbeat interval of the classic protocol. The default is at most a third of `sessionTimeoutMs`. */
+  readonly heartbeatIntervalMs: number;
+  /** A member that does not poll for this long leaves the group. Other members wait up to this long in a rebalance. */
   readonly maxPollIntervalMs: number;
-  /** How long a rebalance waits for this member, if not maxPollIntervalMs. */
+  /** How long a rebalance waits for this member. Defaults to `maxPollIntervalMs`. */
   readonly rebalanceTimeoutMs: number | undefined;
+  /** Whether consumed records are committed periodically, before partitions are revoked, and on close. */
   readonly autoCommit: boolean;
+  /** The interval between automatic commits. */
   readonly autoCommitIntervalMs: number;
+  /** Where to start without a committed offset, or when the offset is out of range. */
   readonly offsetReset: OffsetReset;
+  /** Whether to skip aborted transactions and wait for open ones. */
   readonly readCommitted: boolean;
+  /** The maximum number of records that one `poll` returns. */
   readonly maxPollRecords: number;
+  /** The amount of data that a broker waits for before it responds to a fetch. */
   readonly fetchMinBytes: number;
+  /** The maximum size of a fetch response. A larger first batch is still returned. */
   readonly fetchMaxBytes: number;
+  /** The maximum amount of data per partition in a fetch response. A larger first batch is still returned. */
   readonly partitionMaxBytes: number;
+  /** How long a broker waits for `fetchMinBytes`. */
   readonly fetchMaxWaitMs: number;
+  /** Whether to verify the checksum of each batch. */
   readonly checkCrcs: boolean;
-  /** Whether brokers may create topics that do not exist. */
+  /** Whether subscribing may create topics that do not exist. */
   readonly allowAutoCreate: boolean;
-  /** Whether a pattern leaves out topics such as __consumer_offsets. */
+  /** Whether a regex subscription skips internal topics such as `__consumer_offsets`. */
   readonly excludeInternalTopics: boolean;
-  /** The rack of this consumer. A nearby replica is read instead of the leader if the brokers support that. */
+  /** The consumer's rack. If the brokers support it, the consumer reads from a nearby replica instead of the leader. */
   readonly rack: string;
+  /** Hooks that see consumed records and committed offsets. */
   readonly interceptors: readonly ConsumerInterceptor[];
+  /** Converts keys from bytes. Without it, keys are Buffers. */
   readonly keyDeserializer: Deserializer<unknown> | undefined;
+  /** Converts values from bytes. Without it, values are Buffers. */
   readonly valueDeserializer: Deserializer<unknown> | undefined;
 }
 
@@ -75,7 +96,7 @@ export const DEFAULT_CONSUMER_SETTINGS: ConsumerSettings = {
   valueDeserializer: undefined,
 };
 
-/** What a consumer says of itself with its metrics, under the names of Kafka's clients. */
+/** The labels of a consumer's pushed metrics, named as in Kafka's clients. */
 export function consumerLabels({ groupId, groupInstanceId, rack }: ConsumerSettings) {
   return { group_id: groupId, group_instance_id: groupInstanceId, client_rack: rack || undefined };
 }

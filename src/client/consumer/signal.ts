@@ -1,6 +1,5 @@
 /**
- * Wakes waiting callers. The signal is remembered while there are none, so that nothing is missed between checking and
- * waiting.
+ * Wakes waiting callers. The signal stays set while nobody waits, so no wakeup is lost between checking and waiting.
  */
 import type { Timers } from '../../runtime/runtime.ts';
 
@@ -18,7 +17,7 @@ export class Signal {
     for (const wake of this.#waiting) wake();
   };
 
-  /** Resolves when the signal is set, at once if it was set before, or when the time is over. */
+  /** Resolves when the signal is set or the timeout expires, and immediately if the signal was already set. */
   async wait(ms: number): Promise<void> {
     if (!this.#isSet) {
       await new Promise<void>((resolve) => {

@@ -1,6 +1,7 @@
 /**
- * One assigned partition. `position` is the next record to return. `fetchOffset` is ahead of it by the unread records.
- * `consumed` is behind it by the records that the application is still processing, and is what is committed.
+ * The state of one assigned partition. `position` is the next record to return. `fetchOffset` is ahead of it by the
+ * unread records. `consumed`, the offset that gets committed, trails it by the records that the application is still
+ * processing.
  */
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import type { TopicPartition } from '../offsets.ts';
@@ -8,36 +9,38 @@ import type { OffsetReset } from './settings.ts';
 
 export interface Place {
   readonly offset: number;
-  /** The leader epoch of the batch before it; -1 when it is unknown. It shows whether the log was truncated since. */
+  /** The leader epoch of the preceding batch, or -1 if unknown. It is used to detect log truncation. */
   readonly leaderEpoch: number;
 }
 
 export class TopicPartitionState implements TopicPartition {
   readonly topic: string;
   readonly partition: number;
-  /** Undefined until it was determined, from the group's offsets or by `reset`. */
+  /** Undefined until it is determined from the group's offsets or by `reset`. */
   position: Place | undefined;
   fetchOffset: number | undefined;
-  /** The topic in whose log the position was found; ZERO_UUID before. Another topic may get its name. */
+  /**
+   * The id of the topic that the position refers to, or ZERO_UUID if unknown. It is used to detect a recreated topic.
+   */
   topicId: Uuid = ZERO_UUID;
   consumed: Place | undefined;
-  /** The offset that the group's coordinator has, as far as is known. */
+  /** The last known committed offset. */
   committedOffset: number | undefined;
   /** The group's offset was requested, or is not needed. */
   isCommittedKnown = true;
   /** A reset policy that replaces the configured one once. */
   reset: OffsetReset | undefined;
   paused = false;
-  /** Incremented whenever reading begins anew, which invalidates everything fetched before. */
+  /** Incremented on every seek or reset, which invalidates all data fetched before. */
   restarts = 0;
   /** The leader epoch in which `position` was found to be valid. */
   validEpoch = -1;
   isValidating = false;
-  /** The nearby replica that the leader has recommended, and until when it is used. */
+  /** The preferred read replica that the leader named, and when that preference expires. */
   replica: { readonly node: number; readonly untilMs: number } | undefined;
   highWatermark = -1;
   lastStableOffset = -1;
-  /** After an error the partition is not tried before this time. */
+  /** After an error, the partition is not retried before this time. */
   retryAtMs = 0;
   failures = 0;
 
@@ -47,15 +50,15 @@ export class TopicPartitionState implements TopicPartition {
   }
 
   /**
-   * The application has processed the records before `place`. The consumed place never moves back, and never beyond the
-   * position: records from there on will be returned again, because reading was moved to them.
+   * Marks the records before `place` as consumed. The consumed offset never moves back, and never past the position:
+   * after a backward seek, those records will be delivered again.
    */
   consumeTo(place: Place): void {
     if (this.position === undefined || place.offset > this.position.offset) return;
     if (this.consumed === undefined || place.offset >= this.consumed.offset) this.consumed = place;
   }
 
-  /** Continues at another place, which invalidates unread records. */
+  /** Moves the position, which invalidates unread records. */
   moveTo(place: Place): void {
     this.restarts++;
     this.topicId = ZERO_UUID;
@@ -66,7 +69,7 @@ export class TopicPartitionState implements TopicPartition {
     this.isCommittedKnown = true;
   }
 
-  /** The position has to be determined anew. */
+  /** Clears the position, so that it is looked up again. */
   forget(reset: OffsetReset | undefined): void {
     this.restarts++;
     this.topicId = ZERO_UUID;

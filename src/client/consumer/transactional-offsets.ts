@@ -1,6 +1,6 @@
 /**
- * A consumer whose offsets are committed by a transactional producer: what it has handed out since the last committed
- * transaction, the offsets behind that, and the way back when the transaction is aborted.
+ * The consumer's side of a transaction: the records delivered since the last committed transaction, the offsets to
+ * commit for them, and the rewind after an abort.
  */
 import { KtsError } from '../../base/kts-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -13,14 +13,16 @@ import type { OffsetToCommit } from './record.ts';
 import type { ConsumerSettings } from './settings.ts';
 import type { TopicPartitionState } from './topic-partition-state.ts';
 
-/** A group, and the member that commits for it, if it is one (Java's ConsumerGroupMetadata). */
+/**
+ * A group id, with the identity of the committing member if there is one. Corresponds to Java's ConsumerGroupMetadata.
+ */
 export interface GroupMetadata extends Partial<MemberIdentity> {
   readonly groupId: string;
 }
 
 export interface TakenOffsets {
   readonly offsets: readonly OffsetToCommit[];
-  /** The transaction with these offsets is committed. */
+  /** Called when the transaction with these offsets has been committed. */
   readonly committed: () => void;
 }
 
@@ -40,7 +42,7 @@ export class ConsumerInTransaction {
     this.#options = options;
   }
 
-  /** The consumer's part in transactions; undefined for anything that is no consumer. */
+  /** Returns the transactional state of a consumer, or undefined if the object is not a consumer. */
   static of(consumer: object): ConsumerInTransaction | undefined {
     return CONSUMERS.get(consumer);
   }
@@ -70,7 +72,7 @@ export class ConsumerInTransaction {
     this.#options.handed.transactionEnded();
   }
 
-  /** Throws for a consumer that commits by itself, outside of transactions. */
+  /** Throws if the consumer has `autoCommit` on, which would commit outside the transaction. */
   checkManual(): void {
     if (!this.#options.settings.autoCommit) return;
     throw new KtsError('the consumer also commits its offsets by itself, outside of the transaction', {
@@ -78,7 +80,7 @@ export class ConsumerInTransaction {
     });
   }
 
-  /** The offsets behind everything that was handed out since the last committed transaction. */
+  /** Returns the offsets after all records delivered since the last committed transaction. */
   take(): TakenOffsets {
     const { handed } = this.#options;
     const taken: { state: TopicPartitionState; offset: OffsetToCommit }[] = [];
@@ -101,7 +103,7 @@ export class ConsumerInTransaction {
     };
   }
 
-  /** Everything that was handed out since the last committed transaction comes again. */
+  /** Rewinds, so that all records since the last committed transaction are delivered again. */
   rewind(): void {
     const { handed, fetcher } = this.#options;
     for (const [state, offset] of handed.unsettled) {
@@ -117,7 +119,7 @@ export class ConsumerInTransaction {
   }
 }
 
-/** The group of a consumer and its place in it, for `sendOffsetsToTransaction`. */
+/** Returns a consumer's group id and member identity, for `sendOffsetsToTransaction`. */
 export function groupMetadata(consumer: object): GroupMetadata {
   const found = ConsumerInTransaction.of(consumer);
   if (found === undefined) throw new TypeError('groupMetadata takes a consumer of kts/client');

@@ -17,13 +17,15 @@ interface OfGroup extends OfClient {
   readonly groupId: string | undefined;
 }
 
-/** The events by channel. Durations are in ms. */
+/**
+ * The payload of each `node:diagnostics_channel` channel that the client publishes to. Durations are in milliseconds.
+ */
 export interface ClientEvents {
   readonly 'kts:client:connected': OfBroker & { readonly durationMs: number };
-  /** A connection could not be opened, or has been waiting for an answer for seconds. It is tried again. */
+  /** A connection failed to open, or has been unresponsive for several seconds. The client keeps retrying. */
   readonly 'kts:client:unreachable': OfBroker & {
     readonly reason: string;
-    /** The number of failed attempts in a row. */
+    /** The number of consecutive failed attempts. */
     readonly failures: number;
   };
   readonly 'kts:client:disconnected': OfBroker & { readonly reason: string };
@@ -33,13 +35,13 @@ export interface ClientEvents {
     readonly durationMs: number;
     readonly error: Error | null;
   };
-  /** A topic or partition is unavailable for now. `reason` is Kafka's name of the error. */
+  /** A topic or partition is temporarily unavailable. `reason` is Kafka's name of the error. */
   readonly 'kts:client:unavailable': OfClient & {
     readonly topic: string;
     readonly partition: number | undefined;
     readonly reason: string;
   };
-  /** A batch was delivered, or given up with `error`. */
+  /** A batch was delivered, or failed with `error`. */
   readonly 'kts:producer:batch': OfClient & {
     readonly topic: string;
     readonly partition: number;
@@ -47,14 +49,14 @@ export interface ClientEvents {
     readonly bytes: number;
     readonly error: Error | null;
   };
-  /** Records have arrived from a broker. `lag` is the number of records behind them in the partition. */
+  /** Records arrived from a broker. `lag` is the number of records after them in the partition. */
   readonly 'kts:consumer:fetch': OfGroup & {
     readonly topic: string;
     readonly partition: number;
     readonly bytes: number;
     readonly lag: number;
   };
-  /** The group has assigned partitions to this member, or removed the member (`isMember` false). */
+  /** The group assigned partitions to this member, or evicted the member (`isMember` is false). */
   readonly 'kts:consumer:rebalance': OfGroup & {
     readonly isMember: boolean;
     readonly partitions: readonly { readonly topic: string; readonly partition: number }[];

@@ -1,4 +1,4 @@
-/** The logger that a program can pass to its client: `console`, pino, winston and similar ones fit as they are. */
+/** The logger interface of the client. `console`, pino and winston all fit without an adapter. */
 export interface Logger {
   debug(message: string): void;
   info(message: string): void;

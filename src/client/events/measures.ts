@@ -1,6 +1,6 @@
 /**
- * What a client measures of its requests and batches while it works: counts and sums that only grow, from which the metrics that
- * it pushes take their averages. An addition for each request and batch is all that it costs.
+ * Cumulative counts and sums of a client's requests and batches, from which the pushed metrics compute averages. The
+ * only cost is one addition per request and batch.
  */
 export class Measure {
   count = 0;
@@ -13,7 +13,7 @@ export class Measure {
     if (value > this.#max) this.#max = value;
   }
 
-  /** The largest value since the last call. */
+  /** Returns the largest value since the last call. */
   takeMax(): number {
     const max = this.#max;
     this.#max = 0;
@@ -22,26 +22,26 @@ export class Measure {
 }
 
 export class ClientMeasures {
-  /** Of all connections that were opened, those that have ended among them. */
+  /** The total number of connections opened, including closed ones. */
   connectionsOpened = 0;
-  /** Of the records that were read, those that share groups have delivered. */
+  /** How many of the records read were delivered by share groups. */
   sharedRecords = 0;
-  /** Of the records in each batch that was sent. A batch that is sent again counts again. */
+  /** The record count of each batch sent. A retried batch counts again. */
   readonly records = new Measure();
   readonly repeatedRecords = new Measure();
   readonly batchBytes = new Measure();
-  /** How long batches have waited in the producer before they were sent, in ms. */
+  /** How long batches waited in the producer before they were sent. */
   readonly queueMs = new Measure();
   readonly #answerMs: Measure[] = [];
   readonly #throttleMs: Measure[] = [];
 
-  /** How long answers have taken, in ms. */
+  /** The request latency of an API. */
   answerMs(apiKey: number): Measure {
     this.#answerMs[apiKey] ??= new Measure();
     return this.#answerMs[apiKey];
   }
 
-  /** For how long brokers have throttled this client, as they say in each answer, in ms. */
+  /** The throttle time that brokers reported in the responses of an API. */
   throttleMs(apiKey: number): Measure {
     this.#throttleMs[apiKey] ??= new Measure();
     return this.#throttleMs[apiKey];

@@ -1,17 +1,17 @@
-/** Counters since the client was created, as plain numbers that a program can read at any time. */
+/** The counters in `client.metrics`, accumulated since the client was created. */
 export interface ClientMetrics {
   /** The number of open connections. */
   readonly connections: number;
   readonly connectionErrors: number;
   readonly requests: number;
-  /** The number of requests without an answer. */
+  /** The number of requests that got no response. */
   readonly requestErrors: number;
   readonly recordsSent: number;
   /** The size of the sent batches, after compression. */
   readonly bytesSent: number;
-  /** The number of records that were given up. */
+  /** The number of records that could not be delivered. */
   readonly sendErrors: number;
-  /** The number of batches that were sent again. */
+  /** The number of batches that were retried. */
   readonly sendRetries: number;
   readonly recordsRead: number;
   readonly bytesRead: number;
@@ -19,7 +19,7 @@ export interface ClientMetrics {
   readonly rebalances: number;
   readonly commits: number;
   readonly commitErrors: number;
-  /** The number of records behind the consumers' positions in their current partitions, as far as is known. */
+  /** The known lag of the client's consumers, summed over their assigned partitions. */
   readonly lag: number;
 }
 

@@ -1,27 +1,27 @@
-/** The producers, consumers and admin that share a client, as far as its metrics tell of them. */
+/** Tracks the producers, consumers and admin client that share a connection, for its metrics. */
 import type { TopicPartition } from '../offsets.ts';
 
 export type ParticipantKind = 'producer' | 'consumer' | 'consumer.share' | 'admin.client';
 
 export interface PartitionLag extends TopicPartition {
-  /** The number of records behind the consumer's position; undefined until it is known. */
+  /** The number of records after the consumer's position. Undefined until it is known. */
   readonly lag: number | undefined;
 }
 
 export interface Participant {
   readonly kind: ParticipantKind;
-  /** What it says of itself, under the names of Kafka's clients. */
+  /** The metric labels, named as in Kafka's clients. */
   readonly labels: Readonly<Record<string, string | undefined>>;
-  /** Of all assigned partitions. */
+  /** Returns the lag of every assigned partition. */
   readonly lags?: () => readonly PartitionLag[];
-  /** The part of the time since the last call in which the consumer has waited for records: 0 to 1. */
+  /** Returns the fraction of time since the last call that the consumer spent waiting for records, from 0 to 1. */
   readonly takeIdleRatio?: () => number;
 }
 
 export class Participants {
-  /** Those that are not closed. */
+  /** The participants that are not closed. */
   readonly #open = new Set<Participant>();
-  /** The last push of a client comes when all have closed, and tells of the last one of each kind. */
+  /** The last closed participant of each kind, for the final metrics push after all have closed. */
   readonly #lastClosed = new Map<ParticipantKind, Participant>();
   readonly kinds = new Set<ParticipantKind>();
   readonly #labels = new Map<string, string | null>();
@@ -36,7 +36,7 @@ export class Participants {
     }
   }
 
-  /** Only the last figures are kept: a closed consumer may hold many fetched records. */
+  /** Keeps only the final figures, because a closed consumer may hold many fetched records. */
   remove(participant: Participant): void {
     if (!this.#open.delete(participant)) return;
     const { kind, labels } = participant;
@@ -50,7 +50,10 @@ export class Participants {
     this.#lastClosed.set(kind, { kind, labels, lags: () => lags, takeIdleRatio });
   }
 
-  /** What all of them say in the same way, those that are closed among them: two groups are not one group. */
+  /**
+   * The labels on which all participants agree, including closed ones. With two groups, for example, there is no group
+   * label.
+   */
   get labels(): [name: string, value: string][] {
     return [...this.#labels].flatMap(([name, value]) => (value === null ? [] : [[name, value]]));
   }
@@ -59,14 +62,14 @@ export class Participants {
     return [...this.#open].flatMap(({ lags }) => lags?.() ?? []);
   }
 
-  /** Those of a kind that are open, or else the last one that was. */
+  /** Returns the open participants of a kind, or the last closed one if none is open. */
   latest(kind: ParticipantKind): readonly Participant[] {
     const open = [...this.#open].filter((one) => one.kind === kind);
     const last = this.#lastClosed.get(kind);
     return open.length > 0 || last === undefined ? open : [last];
   }
 
-  /** The average of those of a kind; undefined when there are none. */
+  /** Returns the average idle ratio of a kind, or undefined if it has no participants. */
   takeIdleRatio(kind: ParticipantKind): number | undefined {
     const ratios = this.latest(kind).map(({ takeIdleRatio }) => takeIdleRatio?.() ?? 0);
     return ratios.length === 0 ? undefined : ratios.reduce((sum, ratio) => sum + ratio, 0) / ratios.length;

@@ -1,16 +1,16 @@
 /**
- * What the leaders have sent and the reader has not taken yet, in the order in which it came, and the memory of it. A piece is
- * the records of one partition out of one answer. Those of a paused partition lie aside, in memory of their own, since
- * a view of them would keep the whole answer, and come back when it is resumed.
+ * Holds fetched data that the reader has not taken yet, in arrival order, and manages its memory. A chunk is the
+ * records of one partition from one response. Chunks of a paused partition are copied aside until it is resumed,
+ * because a view would keep the whole response in memory.
  */
 import { FramePool } from '../../../network/server/frame-pool.ts';
 import type { TopicPartitionState } from '../topic-partition-state.ts';
 import type { FetchedPartition } from './fetched-partition.ts';
 
-/** The most answers whose records have not been read yet. */
+/** The maximum number of responses with unread records. */
 const MAX_ANSWERS = 2;
 
-/** How many pieces of an answer are unread, and how many may still be in use. */
+/** How many chunks of a response are unread, and how many may still be in use. */
 interface Answer {
   left: number;
   inUse: number;
@@ -26,9 +26,12 @@ export class FetchBuffer {
   #unreadAnswers = 0;
   #unreadBytes = 0;
   readonly #aside = new Map<TopicPartitionState, FetchedPartition[]>();
-  /** The records that have been copied out of their answer: a program may pause for each of them. */
+  /**
+   * Records that were already copied out of their response. A program may pause once per record, which must not copy
+   * them again.
+   */
   readonly #copies = new WeakSet<Uint8Array>();
-  /** The memory of answers whose reader calls `recycle`. */
+  /** Response buffers, which are reused if the reader calls `recycle`. */
   readonly #frames = new FramePool();
   readonly #answers = new WeakMap<FetchedPartition, Answer>();
 
@@ -38,12 +41,12 @@ export class FetchBuffer {
     return this.#pieces.length === 0;
   }
 
-  /** Nothing more is to be fetched until the reader has taken some of it. */
+  /** Whether fetching must pause until the reader has taken some data. */
   isFull(maxBytes: number): boolean {
     return this.#unreadAnswers >= MAX_ANSWERS || this.#unreadBytes > maxBytes;
   }
 
-  /** Adds the pieces of one answer. */
+  /** Adds the chunks of one response. */
   add(answered: readonly Piece[]): void {
     for (const { state, fetched } of answered) if (state.paused) this.putAside(state, fetched);
     const pieces = answered.filter(({ state }) => !state.paused);
@@ -67,7 +70,7 @@ export class FetchBuffer {
     return piece;
   }
 
-  /** Partitions were paused, of which there may be thousands. */
+  /** Sets aside the chunks of all paused partitions in one pass, since there may be thousands. */
   pause(): void {
     const pieces = this.#pieces.filter(({ state }) => state.paused);
     if (pieces.length === 0) return;
@@ -79,7 +82,7 @@ export class FetchBuffer {
     }
   }
 
-  /** These partitions were resumed. Memory of their own does not become that of an answer. */
+  /** Restores the chunks of resumed partitions. Their copies are never recycled as response buffers. */
   resume(states: readonly TopicPartitionState[]): void {
     const pieces = states.flatMap((state) => {
       const aside = this.#aside.get(state) ?? [];
@@ -89,7 +92,9 @@ export class FetchBuffer {
     this.#add(pieces, Number.POSITIVE_INFINITY);
   }
 
-  /** Keeps a piece of a paused partition. The reader gives back what it has begun, which comes before the others. */
+  /**
+   * Keeps a chunk of a paused partition. The chunks are sorted, because the reader returns its partly read chunk last.
+   */
   putAside(state: TopicPartitionState, fetched: FetchedPartition): void {
     const records = this.#copies.has(fetched.records) ? fetched.records : Buffer.from(fetched.records);
     this.#copies.add(records);
@@ -106,7 +111,7 @@ export class FetchBuffer {
     if (this.#pieces.length < pieces.length) for (const piece of pieces) if (!isKept(piece)) this.#stopWaiting(piece);
   }
 
-  /** The piece's bytes are no longer needed: their memory will hold a later answer. */
+  /** Releases a chunk. Once all chunks of a response are released, its buffer is reused. */
   recycle(fetched: FetchedPartition): void {
     const answer = this.#answers.get(fetched);
     if (answer === undefined || !this.#answers.delete(fetched)) return;

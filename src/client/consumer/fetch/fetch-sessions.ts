@@ -1,6 +1,6 @@
 /**
- * The fetch sessions of one consumer (KIP-227), one with each broker: a request names only what is new since the last one.
- * They have connections of their own, because long polls delay later requests.
+ * A consumer's fetch sessions (KIP-227), one per broker, so that a request lists only what changed since the previous
+ * one. They use dedicated connections, because long polls delay later requests.
  */
 
 import type { Uuid } from '../../../base/uuid.ts';
@@ -21,7 +21,7 @@ const CLOSE_TIMEOUT_MS = 500;
 export interface FetchSessionsOptions {
   readonly cluster: ClusterClient;
   readonly settings: ConsumerSettings;
-  /** Memory for an answer. */
+  /** Allocates the buffer for a response. */
   readonly allocate: (size: number) => Buffer;
 }
 
@@ -35,7 +35,10 @@ export class FetchSessions {
     this.#purpose = options.cluster.newPurpose('fetch');
   }
 
-  /** Asks a broker for exactly these partitions. Before the next request `answered` or `failed` has to tell what came of it. */
+  /**
+   * Fetches exactly these partitions from a broker. Call `onResponse` or `failed` before the next request to that
+   * broker.
+   */
   fetch(node: number, wanted: readonly Wanted[]): Promise<FetchResponse> {
     const { cluster, settings } = this.#options;
     let session = this.#byNode.get(node);
@@ -58,7 +61,7 @@ export class FetchSessions {
     this.#byNode.get(node)?.failed();
   }
 
-  /** Ends the sessions but for those with a request under way. This is optional: a broker would drop them by itself. */
+  /** Closes the sessions that have no request in flight. This is a courtesy: brokers also evict sessions themselves. */
   close(busy: ReadonlySet<number>): void {
     const { cluster } = this.#options;
     const endings: Promise<unknown>[] = [];
@@ -85,12 +88,12 @@ export class FetchSessions {
   }
 }
 
-/** The answer says only that the session is gone: the next request opens another. */
+/** Whether the error only means that the session was evicted, so that the next request opens a new one. */
 export function isSessionGone(errorCode: number): boolean {
   return errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND || errorCode === ErrorCode.INVALID_FETCH_SESSION_EPOCH;
 }
 
-/** The Fetch request for what a session tells the broker, with the limits and the rack of the consumer. */
+/** Builds the Fetch request for a session's changes, with the consumer's limits and rack. */
 function fetchBody(
   { sessionId, sessionEpoch, members, forgotten }: SessionFetch<Wanted>,
   settings: ConsumerSettings,
@@ -129,10 +132,10 @@ function namesTopics({ members, forgotten }: SessionFetch<Wanted>): boolean {
   return [...members, ...forgotten].some(({ topicId }) => topicId === ZERO_UUID);
 }
 
-/** One partition as a consumer's fetch request names it. */
+/** One partition in a consumer's Fetch request. */
 export interface Wanted {
   readonly topic: string;
-  /** ZERO_UUID where the brokers have no topic ids. */
+  /** ZERO_UUID if the brokers have no topic ids. */
   readonly topicId: Uuid;
   readonly partition: number;
   readonly offset: number;
@@ -143,7 +146,7 @@ export function wantedKey({ topic, topicId, partition }: Wanted): string {
   return `${topicId} ${topic} ${partition}`;
 }
 
-/** Whether the broker need not be told of the partition again. */
+/** Whether the partition is unchanged, so that an incremental request can omit it. */
 export function isSameWanted(known: Wanted, wanted: Wanted): boolean {
   return known.offset === wanted.offset && known.leaderEpoch === wanted.leaderEpoch;
 }

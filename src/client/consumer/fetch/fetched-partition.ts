@@ -1,6 +1,6 @@
 /**
- * The part of a Fetch answer that belongs to one partition, and the iteration over its records: batches are checked,
- * and control batches, aborted transactions and records before the requested offset are skipped.
+ * One partition's part of a Fetch response, and the iteration over its records. Batches are validated; control batches,
+ * aborted transactions and records before the requested offset are skipped.
  */
 import {
   BATCH_CORRUPT,
@@ -29,17 +29,19 @@ export interface FetchedPartition {
   readonly partition: number;
   /** The requested offset. */
   readonly offset: number;
-  /** The offset after the last whole batch. */
+  /** The offset after the last complete batch. */
   readonly nextOffset: number;
   readonly highWatermark: number;
   readonly records: Buffer;
-  /** The leader epoch of the last whole batch. */
+  /** The leader epoch of the last complete batch. */
   readonly leaderEpoch: number;
   /** Aborted transactions, which are returned for read_committed only. */
   readonly aborted: readonly AbortedTransaction[];
 }
 
-/** The offset after the last whole batch of `records`, and the epoch of that batch; `offset` when there is none. */
+/**
+ * Returns the offset after the last complete batch and that batch's leader epoch, or `offset` if no batch is complete.
+ */
 export function endOf(records: Buffer, offset: number): { readonly offset: number; readonly leaderEpoch: number } {
   let next = offset;
   let leaderEpoch = -1;
@@ -53,7 +55,7 @@ export function endOf(records: Buffer, offset: number): { readonly offset: numbe
   }
 }
 
-/** How many records the whole batches have, without a look at each of them. */
+/** Counts the records of the complete batches from their headers. */
 export function recordsIn({ records }: Pick<FetchedPartition, 'records'>): number {
   let count = 0;
   for (let at = 0; ; ) {
@@ -72,10 +74,10 @@ function isAbortMarker(records: Buffer, at: number): boolean {
   return key !== null && key.length >= 4 && key.readInt16BE(2) === 0;
 }
 
-/** Decides from the whole batch at this position whether its records are read. */
+/** Decides from the batch at this position whether its records are read. */
 export type AcceptsBatch = (records: Buffer, at: number) => boolean;
 
-/** Iterates over the records, batch by batch, and can be continued later. */
+/** A resumable iterator over the records of a chunk. */
 export class PieceReader {
   readonly piece: FetchedPartition;
   readonly #checkCrcs: boolean;
@@ -109,8 +111,8 @@ export class PieceReader {
   }
 
   /**
-   * The next record, as a cursor that is shared by the records of a batch; undefined after the last one. Throws at a
-   * damaged batch.
+   * Returns the next record, as a cursor that all records of a batch share, or undefined after the last one. Throws at
+   * a corrupt batch.
    */
   next(): RecordCursor | undefined {
     for (;;) {
@@ -128,18 +130,18 @@ export class PieceReader {
     }
   }
 
-  /** The error for a batch that cannot be read, with the offset at which the next one begins. */
+  /** Builds the error for a corrupt batch, with the offset at which the next batch starts. */
   damaged(cause?: Error): DamagedBatchError {
     const { topic, partition, records, nextOffset: end } = this.piece;
     const following = this.#batchAt + Math.max(0, wholeBatchSize(records, this.#batchAt, records.length));
-    // The damaged batch's own end offset may be wrong.
+    // The end offset in a corrupt batch may be wrong, so use the base offset of the following batch.
     const isThere = following > this.#batchAt && wholeBatchSize(records, following, records.length) > 0;
     const offset = this.#next;
     const nextOffset = Math.max(offset + 1, isThere ? baseOffsetAt(records, following) : end);
     return new DamagedBatchError({ topic, partition, offset, nextOffset, cause });
   }
 
-  /** Returns false after the last whole batch. */
+  /** Returns false after the last complete batch. */
   #openBatch(): boolean {
     const { piece } = this;
     const { records } = piece;
@@ -172,8 +174,8 @@ export class PieceReader {
 }
 
 /**
- * Visits the records in order until `visit` returns false, without those of batches that `accepts` refuses. Returns the
- * offset at which to continue.
+ * Visits the records in order until `visit` returns false, skipping batches that `accepts` rejects. Returns the offset
+ * at which to continue.
  */
 export function visitRecords(
   fetched: FetchedPartition,

@@ -1,7 +1,7 @@
 /**
- * Fetches from the leaders of the assigned partitions. One request per broker is under way; the next one is sent before
- * the answer is decoded, with offsets from the batches' headers. The amount of unread data is bounded, so that a slow
- * reader pauses the fetching. Positions move only when records are returned, by `seek`, or when a log was truncated.
+ * Fetches from the leaders of the assigned partitions, with one request in flight per broker. The next request is sent
+ * before the records are decoded, using the offsets in the batch headers. Unread data is bounded, so a slow reader
+ * pauses fetching. Positions move only when records are returned, on `seek`, or after log truncation.
  */
 
 import { asError } from '../../../base/as-error.ts';
@@ -26,13 +26,13 @@ import { endOf, type FetchedPartition } from './fetched-partition.ts';
 import { type FetchCommitted, PositionFinder } from './position-finder.ts';
 import { checkPositions, truncated } from './truncation.ts';
 
-/** The offset that is returned for a time behind the last record. */
+/** The offset that ListOffsets returns for a time after the last record. */
 export const NO_RECORD = -1;
 
 export interface StartOffset extends TopicPartition {
   /**
-   * By default the group's committed offset, if there is one, else the reset policy decides. -1, which is returned for
-   * a time behind the last record, means the end.
+   * Defaults to the group's committed offset, or without one follows `offsetReset`. The offset -1, which
+   * `offsetsForTimes` returns for a time after the last record, means the end.
    */
   readonly offset?: number | undefined;
   readonly leaderEpoch?: number;
@@ -53,16 +53,16 @@ export class Fetcher {
   readonly #cluster: ClusterClient;
   readonly #finder: PositionFinder;
   readonly #sessions: FetchSessions;
-  /** Brokers that have a request to answer. */
+  /** Brokers with a request in flight. */
   readonly #busy = new Set<number>();
   /**
-   * Topics that were replaced by others of their names, with their cluster. A broker that is behind may still tell of them; a client that
-   * has come back from another cluster finds the former ones again.
+   * The cluster id and topic id of topics that were recreated. A lagging broker may still report the old topic. The
+   * cluster id is included because a client that returns from another cluster sees its original topics again.
    */
   readonly #replaced = new Set<string>();
   #states = new Map<string, TopicPartitionState>();
   readonly #unread = new FetchBuffer();
-  /** A request was due, but too much data was unread. */
+  /** A fetch was postponed because too much data is unread. */
   #isHeld = false;
   #isFinding = false;
   #willPump = false;
@@ -89,7 +89,7 @@ export class Fetcher {
     );
   }
 
-  /** With `keep` partitions that stay assigned continue at their position. */
+  /** Replaces the assignment. With `keep`, partitions that remain assigned keep their position. */
   assign(partitions: readonly StartOffset[], keep = false): void {
     const before = this.#states;
     const moved = new Set<TopicPartitionState>();
@@ -112,7 +112,7 @@ export class Fetcher {
     this.#options.wake();
   }
 
-  /** Continues at the position: records that were fetched ahead are fetched again. */
+  /** Discards prefetched records, and fetches again from the position. */
   rewind(state: TopicPartitionState): void {
     this.#drop([state]);
     this.#pump();
@@ -135,7 +135,9 @@ export class Fetcher {
     this.#options.wake();
   }
 
-  /** A program that keeps its own offsets seeks in each of its partitions, which are looked at together behind the last call. */
+  /**
+   * Defers scheduling to a microtask, so that a program that seeks in each of its partitions triggers only one pass.
+   */
   #pumpOnce(): void {
     if (this.#willPump) return;
     this.#willPump = true;
@@ -145,7 +147,7 @@ export class Fetcher {
     });
   }
 
-  /** Determines the positions anew, by the given policy or by the configured one. */
+  /** Looks up the positions again, with the given reset policy or the configured one. */
   reset(states: readonly TopicPartitionState[], reset: OffsetReset | undefined): void {
     for (const state of states) state.forget(reset);
     this.#drop(states);
@@ -153,7 +155,10 @@ export class Fetcher {
     this.#options.wake();
   }
 
-  /** A program may pause and resume for each record: what was fetched is kept, so that none waits for another request. */
+  /**
+   * Fetched data is kept while paused, so that a program can pause and resume per record without waiting for another
+   * fetch.
+   */
   setPaused(states: readonly TopicPartitionState[], paused: boolean): void {
     for (const state of states) state.paused = paused;
     if (paused) this.#unread.pause();
@@ -162,13 +167,13 @@ export class Fetcher {
     if (!paused) this.#options.wake();
   }
 
-  /** The reader gives back a piece of a paused partition, of which it has read the records before the position. */
+  /** Takes back a partly read chunk of a paused partition. The records before the position have been read. */
   giveBack(state: TopicPartitionState, fetched: FetchedPartition): void {
     const offset = state.position?.offset ?? fetched.offset;
     if (offset < fetched.nextOffset) this.#unread.putAside(state, { ...fetched, offset });
   }
 
-  /** The next piece that begins at its partition's position. */
+  /** Returns the next chunk that starts at its partition's position. */
   take(): Piece | undefined {
     for (;;) {
       const piece = this.#unread.take();
@@ -179,12 +184,12 @@ export class Fetcher {
     }
   }
 
-  /** The piece's bytes are no longer needed: their memory will hold a later answer. */
+  /** Releases a chunk, so that its buffer can hold a later response. */
   recycle(fetched: FetchedPartition): void {
     this.#unread.recycle(fetched);
   }
 
-  /** Throws an error that has occurred in the background, once. */
+  /** Throws a pending background error, once. */
   throwFailure(): void {
     const failure = this.#failure;
     this.#failure = undefined;
@@ -207,7 +212,7 @@ export class Fetcher {
     this.#options.wake();
   }
 
-  // ---- due work ----
+  // ---- scheduling ----
 
   #pump(): void {
     if (this.#closed || this.#cluster.isClosed) return;
@@ -245,8 +250,8 @@ export class Fetcher {
   }
 
   /**
-   * The topic was deleted and made again. The former position would pass over the first of the new records, all of which have come
-   * since reading began. What was fetched of the former topic is returned before: undefined until then.
+   * Restarts at the beginning of a recreated topic: the old position would skip new records, all of which were written
+   * after reading began. Returns undefined until the records fetched from the old topic have been delivered.
    */
   #beginAnew(state: TopicPartitionState): TopicPartitionState | undefined {
     const isStale = this.#isStale(this.#topicIdOf(state));
@@ -322,7 +327,10 @@ export class Fetcher {
     return this.#cluster.update(topic).catch(() => undefined);
   }
 
-  /** There is a new leader, or the same one in a new epoch: records that were read from the former one may be gone. */
+  /**
+   * Validates positions after a leader epoch change, because records read from the previous leader may have been
+   * truncated.
+   */
   async #check(node: number, states: readonly TopicPartitionState[]): Promise<void> {
     for (const state of states) state.isValidating = true;
     this.#drop(states);
@@ -367,7 +375,7 @@ export class Fetcher {
   #postpone(state: TopicPartitionState): void {
     if (this.#closed) return;
     const ms = this.#cluster.backoffMs(state.failures++);
-    // A leader that has just moved, or a topic that is being created, is found with the next attempts.
+    // Report only lasting failures: a leader that has just moved, or a new topic, is found within the next attempts.
     if (state.failures > 2) this.#sayWhy(state);
     state.retryAtMs = this.#cluster.runtime.clock.monotonicMs() + ms;
     this.#retryIn(ms);
@@ -396,7 +404,7 @@ export class Fetcher {
     this.#retry = { timer, atMs };
   }
 
-  /** Unreachable brokers are tried again; other errors are reported. */
+  /** Retries unreachable brokers, and reports other errors. */
   #handleError(states: readonly TopicPartitionState[], error: unknown): void {
     if (this.#closed) return;
     if (!mayPass(error) || this.#cluster.isClosed) this.#fail(error);
@@ -440,7 +448,7 @@ export class Fetcher {
       for (const data of topic.partitions) {
         const key = partitionKey(name, data.partitionIndex);
         const state = this.#states.get(key);
-        // The partition was moved or lost meanwhile, so that the answer no longer fits.
+        // Ignore the data if the partition was revoked or repositioned while the request was in flight.
         if (state === undefined || state.isValidating) continue;
         if (state.fetchOffset !== asked.get(key)?.offset) continue;
         if (data.errorCode !== 0) this.#partitionError(state, data);
@@ -454,7 +462,7 @@ export class Fetcher {
     this.#unread.add(pieces);
   }
 
-  /** Undefined where the answer has no records for the reader. */
+  /** Returns undefined if the response has no records for the partition. */
   #fetched(state: TopicPartitionState, data: PartitionData): FetchedPartition | undefined {
     if (state.failures > 0) this.#cluster.reporter.topic(state.topic, 0, state.partition);
     state.failures = 0;
@@ -495,7 +503,7 @@ export class Fetcher {
     const { replica } = state;
     state.replica = undefined;
     if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
-      // A lagging replica is no reason to change it, and unread records come first.
+      // A lagging follower is no reason to reset the position, and unread records are delivered before a reset.
       if (replica !== undefined) return;
       if (state.fetchOffset !== state.position?.offset) this.#postpone(state);
       else this.#outOfRange(state);

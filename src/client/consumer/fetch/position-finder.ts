@@ -1,6 +1,6 @@
 /**
- * Determines where reading begins: at the group's committed offset, else by the reset policy. Partitions are looked up
- * together.
+ * Determines where reading starts: at the group's committed offset, or otherwise by the reset policy. Lookups are
+ * batched across partitions.
  */
 import { ErrorCode, errorRow } from '../../../protocol/error-codes.ts';
 import type { CommittedOffset } from '../../admin/groups.ts';
@@ -31,7 +31,8 @@ export class PositionFinder {
   }
 
   /**
-   * Partitions that stay without a position are to be tried again later. Throws errors that a repetition cannot cure.
+   * Partitions that still have no position afterwards must be retried by the caller. Throws errors that are not
+   * retriable.
    */
   async find(states: readonly TopicPartitionState[]): Promise<void> {
     await this.#fromGroup(states.filter((state) => !state.isCommittedKnown));
@@ -75,18 +76,18 @@ export class PositionFinder {
   async #byPolicy(policy: Policy, states: readonly TopicPartitionState[]): Promise<void> {
     const { cluster } = this.#options;
     const answers = await this.#ask(timestampOf(policy, cluster.runtime.clock.nowMs()), states);
-    // A partition that did not answer is asked again, since its end may be far behind the time.
+    // A partition that failed is retried instead of being reset to the end, which may be far past the requested time.
     const isMissing = (state: TopicPartitionState) => {
       const answer = answers.get(partitionKey(state.topic, state.partition));
       return answer?.errorCode === 0 && answer.offset === -1;
     };
-    // No record is that recent, so that reading begins at the end.
+    // No record is that recent, so reading starts at the end.
     const young = typeof policy === 'object' ? states.filter(isMissing) : [];
     const ends = young.length > 0 ? await this.#ask(OffsetSpec.latest, young) : undefined;
     for (const state of states) {
       const key = partitionKey(state.topic, state.partition);
       const answer = ends?.get(key) ?? answers.get(key);
-      // Another policy may have been set meanwhile, which is looked up next.
+      // If the policy changed in the meantime, the next round looks it up.
       if (answer === undefined || state.position !== undefined || this.#policyOf(state) !== policy) continue;
       if (answer.errorCode === 0) {
         state.moveTo({ offset: answer.offset, leaderEpoch: answer.leaderEpoch });

@@ -1,7 +1,6 @@
 /**
- * Checks whether the log of a new leader still contains what was read from the old one (KIP-320). The leader returns
- * the end of the last record's epoch. When that is before the position, the records behind it are gone, and others may
- * replace them.
+ * Detects log truncation after a leader change (KIP-320). The new leader returns the end offset of the epoch that was
+ * read last. If that is before the position, the records after it are gone and may be replaced by others.
  */
 
 import { api } from '../../../network/api.ts';
@@ -20,10 +19,10 @@ import type { Place, TopicPartitionState } from '../topic-partition-state.ts';
 const OFFSET_FOR_LEADER_EPOCH = api(offsetForLeaderEpochRequest, offsetForLeaderEpochResponse);
 const CONSUMER = -1;
 
-/** The result for a position: it is valid, the log ends before it, or it has to be checked again. */
+/** The result for a position: it is valid, it must be checked again, or the log was truncated before it. */
 export type Verdict = 'valid' | 'again' | { readonly cutAt: Place | undefined };
 
-/** Checks the positions of all these partitions with their leader. `checked` is the epoch of the check. */
+/** Validates the positions of these partitions with their leader. `epoch` is the leader epoch that was used. */
 export async function checkPositions(
   cluster: ClusterClient,
   node: number,
@@ -56,7 +55,7 @@ export async function checkPositions(
     for (const answer of topic.partitions) {
       const entry = asked.get(partitionKey(topic.topic, answer.partition));
       if (entry === undefined) continue;
-      // The position has moved meanwhile, so that the answer no longer fits.
+      // The response is stale if the position has moved in the meantime.
       const verdict = entry.state.position === entry.position ? judge(answer, entry.position) : 'again';
       verdicts.set(entry.state, { verdict, epoch: entry.epoch });
     }

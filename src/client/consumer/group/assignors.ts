@@ -1,12 +1,13 @@
-/** The assignors with which a group's leader distributes partitions, by the names that Java's consumers use. */
+/** The assignors with which a group's leader distributes partitions, under the names that Java's consumers use. */
 import type { TopicPartition } from '../../offsets.ts';
 import { readGeneration, readOwned, sticky, withheld, writeGeneration, writeOwned } from './sticky-assignor.ts';
 
+/** A group member, as an assignor sees it. */
 export interface AssignmentMember {
   readonly memberId: string;
   readonly instanceId: string | null;
   readonly topics: readonly string[];
-  /** The partitions that the member reads now, and the generation since which it does. */
+  /** The partitions that the member currently owns, as of `generation`. */
   readonly owned?: readonly TopicPartition[];
   readonly generation?: number;
   readonly rack?: string | null;
@@ -15,13 +16,14 @@ export interface AssignmentMember {
 /** The partitions of each member, by member id. */
 export type Assignment = Map<string, TopicPartition[]>;
 
-/** `partitions` has the number of partitions of each topic. */
+/** Distributes partitions among members. `partitions` holds the partition count of each topic. */
 export type Assignor = (members: readonly AssignmentMember[], partitions: ReadonlyMap<string, number>) => Assignment;
 
+/** A custom partition assignor for the `assignors` option. */
 export interface GroupAssignor {
   /** The name by which the members of a group agree on an assignor. */
   readonly name: string;
-  /** Members keep what they read while the group rebalances; partitions change hands in two rounds. */
+  /** Whether members keep their partitions during a rebalance. Partitions then change owners in two rounds. */
   readonly isCooperative: boolean;
   readonly assign: Assignor;
   /** Data for the group's leader, sent with the subscription. */
@@ -47,7 +49,10 @@ function subscribedTopics(members: readonly AssignmentMember[]): string[] {
   return [...new Set(members.flatMap((member) => member.topics))].sort();
 }
 
-/** Distributes each topic separately: the members in order get neighbouring partitions, the first ones one more. */
+/**
+ * Distributes each topic separately: members get contiguous ranges in order, and the first members get one extra
+ * partition.
+ */
 export const range: Assignor = (members, partitions) => {
   const assignment = empty(members);
   for (const topic of subscribedTopics(members)) {
@@ -62,7 +67,7 @@ export const range: Assignor = (members, partitions) => {
   return assignment;
 };
 
-/** Deals out the partitions of all topics one by one. */
+/** Distributes the partitions of all topics to the members in turn. */
 export const roundrobin: Assignor = (members, partitions) => {
   const assignment = empty(members);
   const order = inOrder(members);
@@ -78,8 +83,8 @@ export const roundrobin: Assignor = (members, partitions) => {
 };
 
 /**
- * Balances the partitions and leaves as many as possible with their members. Partitions that change hands are assigned
- * in the following round.
+ * Balances the partitions while moving as few as possible. Partitions that change owners are assigned in the next
+ * round.
  */
 export const cooperativeSticky: Assignor = (members, partitions) => withheld(members, sticky(members, partitions));
 
@@ -96,7 +101,10 @@ const KNOWN: readonly GroupAssignor[] = [
   },
 ];
 
-/** By the names of options. Members of kafkajs call theirs otherwise, and know no other. */
+/**
+ * The assignors by option name. kafkajs members support only their round-robin assignor, under a different protocol
+ * name.
+ */
 export const ASSIGNORS: ReadonlyMap<string, GroupAssignor> = new Map([
   ...KNOWN.map((assignor) => [assignor.name, assignor] as const),
   ['kafkajs', { name: 'RoundRobinAssigner', isCooperative: false, assign: roundrobin }],

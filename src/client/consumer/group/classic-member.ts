@@ -1,7 +1,7 @@
 /**
  * A member of a classic group. Heartbeats run on their own timer. Joining happens in the background, but only `poll`
- * begins and ends it: partitions are given up and taken over between two polls. A member that does not poll for
- * max.poll.interval.ms leaves the group. The owner decides what happens when partitions come and go.
+ * starts and completes it, so partitions are revoked and assigned between two polls. A member that does not poll for
+ * max.poll.interval.ms leaves the group. The owner's callbacks handle assignment changes.
  */
 
 import { asError } from '../../../base/as-error.ts';
@@ -40,23 +40,23 @@ export interface GroupMemberOptions {
   readonly groupId: string;
   /** The current topics, requested at each join. */
   readonly topics: () => Promise<readonly string[]>;
-  /** The partitions that are read now. */
+  /** The currently owned partitions. */
   readonly owned: () => readonly TopicPartition[];
   /**
-   * Called before a rebalance. `isLost` means that the group has continued without this member, so that its partitions
-   * belong to others.
+   * Called before a rebalance. `isLost` means that the group has evicted this member, so its partitions belong to
+   * others.
    */
   readonly onPrepare: (round: { readonly isLost: boolean; readonly isCooperative: boolean }) => Promise<void>;
-  /** Called after a rebalance. Returns true when partitions had to be given up, so that another rebalance is due. */
+  /** Called after a rebalance. Returns true if partitions were revoked, which requires another rebalance. */
   readonly onAssigned: (partitions: readonly TopicPartition[], isCooperative: boolean) => Promise<boolean>;
   readonly onFailure: (error: Error) => void;
-  /** Asks for a poll. */
+  /** Wakes the poll. */
   readonly wake: () => void;
-  /** A poll is under way. */
+  /** Whether a poll is running. */
   readonly isPolled: () => boolean;
 }
 
-/** What a subscription needs of its member, whatever the protocol of the group. */
+/** The interface that a subscription needs from its group member, for either group protocol. */
 export interface Membership {
   readonly identity: MemberIdentity | undefined;
   readonly isRebalancing: boolean;
@@ -85,10 +85,7 @@ export class GroupMember implements Membership {
   #isLost = false;
   #isJoining = false;
   #joined: { readonly partitions: readonly TopicPartition[]; readonly isCooperative: boolean } | undefined;
-  /**
-   * The partition counts of the topics, as the leader knew them when it made the assignment; undefined for other
-   * members.
-   */
+  /** The partition counts that this member used as leader for the current assignment. Undefined for other members. */
   #counts: ReadonlyMap<string, number> | undefined;
   #polledAtMs: number;
   #heartbeat: TimerHandle | undefined;
@@ -125,7 +122,7 @@ export class GroupMember implements Membership {
     return this.#options.assignors.every((assignor) => assignor.isCooperative);
   }
 
-  /** Called with every poll: begins a rebalance that is due, or completes one. */
+  /** Called by every poll. Starts a pending rebalance, or completes one. */
   async poll(): Promise<void> {
     while (!this.#stopped) {
       const joined = this.#joined;
@@ -145,7 +142,7 @@ export class GroupMember implements Membership {
     }
   }
 
-  /** Starts the time until the next poll is due. */
+  /** Restarts the max.poll.interval.ms timeout. */
   polled(): void {
     this.#polledAtMs = this.#now();
   }
@@ -174,8 +171,8 @@ export class GroupMember implements Membership {
   }
 
   /**
-   * Leaves the group, so that the others need not wait for the session to end. A static member stays known, unless
-   * `evenStatic` is set.
+   * Leaves the group, so that the other members need not wait for the session timeout. A static member stays in the
+   * group unless `evenStatic` is set.
    */
   async leave(reason: string, evenStatic = false): Promise<void> {
     this.#heartbeat?.cancel();
@@ -191,13 +188,13 @@ export class GroupMember implements Membership {
         { codeOf: (r) => r.errorCode, deadline: cluster.deadline(LEAVE_TIMEOUT_MS), doing: 'leaveGroup' },
       );
     } catch {
-      // The session ends by itself.
+      // The session will time out instead.
     }
   }
 
   // ---- joining ----
 
-  /** Repeats joining until there is an assignment, a poll has to give up partitions first, or an error is final. */
+  /** Retries joining until there is an assignment, a poll must revoke partitions first, or a fatal error occurs. */
   async #join(): Promise<void> {
     this.#isJoining = true;
     this.#heartbeat?.cancel();
@@ -224,7 +221,7 @@ export class GroupMember implements Membership {
     }
   }
 
-  /** Returns undefined when it is to be tried again. */
+  /** Returns undefined if the join must be retried. */
   async #joinOnce(): Promise<JoinGroupResponse | undefined> {
     const { settings, groupId, coordinators, cluster, assignors } = this.#options;
     const own = {
@@ -268,14 +265,14 @@ export class GroupMember implements Membership {
     return undefined;
   }
 
-  /** Handles errors after which joining begins again, and throws all others. */
+  /** Handles errors that require a rejoin, and throws all others. */
   async #refused(code: number): Promise<void> {
     const { cluster } = this.#options;
     this.#needsJoin = true;
     if (code === ErrorCode.UNKNOWN_MEMBER_ID || code === ErrorCode.ILLEGAL_GENERATION) {
       this.#generation = -1;
       if (code === ErrorCode.UNKNOWN_MEMBER_ID) this.#memberId = '';
-      // The partitions have to be given up first, which happens in a poll.
+      // The partitions must be revoked first, which happens in a poll.
       if (this.#options.owned().length > 0) this.#isLost = true;
     } else if (code === ErrorCode.REBALANCE_IN_PROGRESS) await cluster.pause(0, cluster.deadline());
     else if (errorRow(code).retriable) await cluster.pause(2, cluster.deadline());
@@ -317,7 +314,10 @@ export class GroupMember implements Membership {
     return true;
   }
 
-  /** Returns an empty list when the former assignment still holds, because a static leader has returned. */
+  /**
+   * Computes the assignment as leader. Returns an empty list if a static leader has rejoined and the previous
+   * assignment still applies.
+   */
   async #assignAll(
     joined: JoinGroupResponse,
     assignor: GroupAssignor,
@@ -357,7 +357,7 @@ export class GroupMember implements Membership {
     let nextMs = settings.heartbeatIntervalMs;
     try {
       const code = await this.#sendHeartbeat(identity);
-      // Once the member joins again, the answer is about a generation that is over.
+      // Ignore the response if the member has started to rejoin, because it refers to the previous generation.
       if (identity.generation === this.#generation && !this.#isJoining && code !== 0) this.#heard(code);
     } catch (error) {
       if (!mayPass(error)) this.#options.onFailure(error as Error);

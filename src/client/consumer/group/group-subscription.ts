@@ -1,7 +1,7 @@
 /**
- * A subscription: its topics, and what happens when the group assigns and revokes partitions. Everything here runs
- * inside a poll: records that were returned before are consumed, and are committed before their partition is given up.
- * A consumer that is alone in its group reads everything from the start, and continues during rebalances.
+ * A subscription: its topics, and the handling of assigned and revoked partitions. Everything here runs inside a poll,
+ * so previously returned records are consumed, and are committed before their partition is revoked. An exclusive
+ * consumer starts reading all partitions immediately, and keeps reading during rebalances.
  */
 import { asError } from '../../../base/as-error.ts';
 import { KtsError } from '../../../base/kts-error.ts';
@@ -23,9 +23,12 @@ import { HeartbeatMember } from './heartbeat-member.ts';
 
 /** How long a revocation waits for its commit. */
 const LAST_COMMIT_MS = 10_000;
-/** How long a member that leaves waits for a revocation that is under way; its listener may be the caller. */
+/**
+ * How long a leaving member waits for a running revocation. The wait is limited, because the revocation's listener may
+ * be the caller.
+ */
 const REVOCATION_MS = 5_000;
-/** How long the coordinator may take to hear that a member leaves whose time is over. */
+/** How long to wait for the leave request once the close timeout has expired. */
 const GOODBYE_MS = 100;
 
 export interface GroupSubscriptionOptions {
@@ -36,7 +39,7 @@ export interface GroupSubscriptionOptions {
   readonly commits: Commits;
   readonly onFailure: (error: Error) => void;
   readonly wake: () => void;
-  /** Whether a poll is under way. */
+  /** Whether a poll is running. */
   readonly isPolled: () => boolean;
 }
 
@@ -45,14 +48,14 @@ export class GroupSubscription {
   readonly #member: Membership;
   #topics: readonly string[] | RegExp;
   #listener: RebalanceListener;
-  /** The names of the subscribed topics at the last check of the cluster. */
+  /** The subscribed topic names as of the last metadata check. */
   #names: readonly string[] = [];
   #look: TimerHandle | undefined;
   #hasBegun: boolean;
   #stopped = false;
-  /** The membership in which partitions were assigned last. */
+  /** The member identity under which partitions were last assigned. */
   #assignedAs: MemberIdentity | undefined;
-  /** The partitions of the revocation that is under way, and its end. */
+  /** The partitions of the running revocation, and a promise for its completion. */
   #revocation: { readonly keys: ReadonlySet<string>; readonly over: Promise<void> } | undefined;
 
   constructor(options: GroupSubscriptionOptions, topics: readonly string[] | RegExp, listener: RebalanceListener) {
@@ -85,8 +88,8 @@ export class GroupSubscription {
   }
 
   /**
-   * Who commits within a transaction. A member that the group has dropped keeps its name there: without one the
-   * coordinator would take offsets of partitions that others read by now.
+   * The identity for transactional offset commits. An evicted member keeps using its old identity, because without one
+   * the coordinator would accept offsets for partitions that other members now own.
    */
   get identityInTransaction(): MemberIdentity | undefined {
     return this.#member.identity ?? this.#assignedAs;
@@ -116,7 +119,7 @@ export class GroupSubscription {
     await this.#member.poll();
   }
 
-  /** A poll has ended, which starts the time until the next one is due. */
+  /** Called when a poll ends. Restarts the max.poll.interval.ms timeout. */
   polled(): void {
     this.#member.polled();
   }
@@ -129,7 +132,7 @@ export class GroupSubscription {
     this.#member.lost(isMemberGone);
   }
 
-  /** Changes the topics. The group is told with the next poll. */
+  /** Changes the topics. The member rejoins with the next poll. */
   change(topics: readonly string[] | RegExp, listener: RebalanceListener): void {
     if (this.#stopped) throw new KtsError('the consumer is leaving its group', { hint: 'await unsubscribe()' });
     this.#topics = topics;
@@ -144,7 +147,7 @@ export class GroupSubscription {
     this.#member.stop();
   }
 
-  /** Gives up all partitions and leaves the group. */
+  /** Revokes all partitions and leaves the group. */
   async leave(options: { readonly evenStatic?: boolean; readonly reason: string }): Promise<void> {
     this.stop();
     const running = this.#revocation;
@@ -158,8 +161,8 @@ export class GroupSubscription {
   }
 
   /**
-   * The time is over in which the member was to give up its partitions, such as with a slow listener. The group is told all the
-   * same: nothing would read them until the session ends.
+   * Leaves the group after the close timeout has expired, for example because of a slow listener. Otherwise no member
+   * would read the partitions until the session times out.
    */
   async sayGoodbye(reason: string, evenStatic: boolean): Promise<void> {
     this.stop();
@@ -192,8 +195,8 @@ export class GroupSubscription {
   }
 
   /**
-   * Checks at intervals whether topics or partitions were added or deleted, which requires a new assignment. A topic that
-   * was missing when the partitions were assigned is looked for soon: nothing else tells of it.
+   * Periodically checks for added or deleted topics and partitions, which require a new assignment. While a subscribed
+   * topic is missing, checks more often, because nothing else reports its creation.
    */
   #lookLater(): void {
     if (this.#stopped) return;
@@ -218,12 +221,12 @@ export class GroupSubscription {
     this.#look = cluster.runtime.timers.after(Math.max(100, ms), () => void look(), { unref: true });
   }
 
-  /** The own topics, and those of the other members where this one has made the assignment. */
+  /** This member's topics, and also those of the other members if this member computed the assignment. */
   get #watched(): readonly string[] {
     return [...new Set([...this.#names, ...(this.#member.assignedCounts?.keys() ?? [])])];
   }
 
-  /** The member that made the assignment notices when it is out of date. */
+  /** Only the member that computed the assignment detects that it is out of date. */
   #haveCountsChanged(): boolean {
     const counts = this.#member.assignedCounts ?? new Map();
     for (const [topic, count] of counts) {
@@ -268,12 +271,11 @@ export class GroupSubscription {
     if (!isLost) await this.#options.commits.last(this.#patience());
     const { onRevoked, onLost } = this.#listener;
     await this.#call(isLost && onLost !== undefined ? onLost : onRevoked, partitions);
-    // Records that the listener has finished meanwhile are committed too; otherwise the next owner would get them
-    // again.
+    // Also commit the records that the listener finished; otherwise the next owner would process them again.
     if (!isLost && onRevoked !== undefined) await this.#options.commits.last(this.#patience());
   }
 
-  /** Calls a listener. Its exception does not stop the rebalance, and is thrown by the poll. */
+  /** Calls a listener. An exception does not stop the rebalance; the poll throws it afterwards. */
   async #call(listener: RebalanceListener['onAssigned'], partitions: readonly TopicPartition[]): Promise<void> {
     try {
       await listener?.(partitions);
@@ -282,10 +284,7 @@ export class GroupSubscription {
     }
   }
 
-  /**
-   * Returns true when partitions that were kept during the rebalance were given up now, so that other members wait for
-   * them.
-   */
+  /** Applies a new assignment. Returns true if it revoked partitions, which other members are then waiting for. */
   async #assigned(partitions: readonly TopicPartition[], isCooperative: boolean): Promise<boolean> {
     const { fetcher, settings } = this.#options;
     const keyOf = ({ topic, partition }: TopicPartition) => partitionKey(topic, partition);

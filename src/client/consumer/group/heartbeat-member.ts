@@ -1,6 +1,6 @@
 /**
- * The membership in a group of the consumer protocol (KIP-848): the coordinator assigns the partitions, and the answers
- * to heartbeats bring them. A partition is given up in a poll before the coordinator is told, and only then passed on.
+ * A member of a group with the consumer protocol (KIP-848). The coordinator assigns the partitions and sends them in
+ * heartbeat responses. A partition is revoked in a poll, then reported to the coordinator, and only then reassigned.
  */
 import { randomUuid } from '../../../base/uuid.ts';
 import { api } from '../../../network/api.ts';
@@ -19,7 +19,7 @@ import type { GroupMemberOptions, Membership } from './classic-member.ts';
 
 const HEARTBEAT = api(consumerGroupHeartbeatRequest, consumerGroupHeartbeatResponse);
 const LEAVE_EPOCH = -1;
-/** A static member that comes back keeps its partitions. */
+/** Leaves temporarily: a static member that returns keeps its partitions. */
 const STATIC_LEAVE_EPOCH = -2;
 const LEAVE_TIMEOUT_MS = 3_000;
 
@@ -30,7 +30,7 @@ interface News {
   readonly topicPartitions: { topicId: string; partitions: number[] }[] | null;
 }
 
-/** A heartbeat with nothing new carries no lists. */
+/** A heartbeat without changes omits these fields. */
 const NOTHING_NEW: News = {
   rebalanceTimeoutMs: -1,
   subscribedTopicNames: null,
@@ -48,20 +48,20 @@ const textOf = (partitions: readonly TopicPartition[]): string =>
 
 export class HeartbeatMember implements Membership {
   readonly isCooperative = true;
-  /** The coordinator watches the topics. */
+  /** Not needed, because the coordinator watches the topics. */
   readonly assignedCounts = undefined;
   readonly #options: GroupMemberOptions;
   readonly #purpose: string;
   readonly #memberId: string;
   #epoch = 0;
-  /** The assignment that the next poll takes over. */
+  /** The assignment that the next poll applies. */
   #target: readonly TopicPartition[] | undefined;
-  /** A poll has taken over an assignment of this membership. */
+  /** Whether a poll has applied an assignment since the member last joined. */
   #isPlaced = false;
   #isLost = false;
-  /** Topics were changed, or the coordinator has to hear all again. */
+  /** Whether the next heartbeat must carry all fields, because the topics changed or a heartbeat failed. */
   #isFull = true;
-  /** The partitions that the coordinator has been told of. */
+  /** The owned partitions that were last reported to the coordinator. */
   #told = '';
   #hasBegun = false;
   #stopped = false;
@@ -102,7 +102,7 @@ export class HeartbeatMember implements Membership {
     this.#isPlaced = true;
     if (this.#target === target) this.#target = undefined;
     this.#options.cluster.reporter.rebalanced(this.#options.groupId, target);
-    // Others may be waiting for what was given up.
+    // Report the change at once, because other members may be waiting for the revoked partitions.
     this.#beatIn(0);
   }
 
@@ -116,8 +116,9 @@ export class HeartbeatMember implements Membership {
   }
 
   /**
-   * The coordinator has dropped this member, and its partitions belong to others. It joins again in the poll that gives
-   * them up: with a new epoch it could commit offsets of partitions that others read by now.
+   * Called when the coordinator has evicted this member, so its partitions belong to others. The member rejoins only in
+   * the poll that revokes them; with a new epoch it could otherwise commit offsets for partitions that it no longer
+   * owns.
    */
   lost(): void {
     this.#epoch = 0;
@@ -140,7 +141,7 @@ export class HeartbeatMember implements Membership {
     await this.#beating;
     const isStatic = this.#options.settings.groupInstanceId !== undefined && !evenStatic;
     if (this.#epoch > 0) {
-      // Without an answer the session ends by itself.
+      // If the request fails, the session times out instead.
       await this.#send(isStatic ? STATIC_LEAVE_EPOCH : LEAVE_EPOCH, NOTHING_NEW, LEAVE_TIMEOUT_MS).catch(
         () => undefined,
       );
@@ -186,7 +187,8 @@ export class HeartbeatMember implements Membership {
           nextMs = cluster.backoffMs(1);
         }
       } else {
-        // The coordinator may have changed the assignment all the same. Its answer to a full heartbeat tells it again.
+        // The coordinator may still have changed the assignment. It sends the assignment again in response to a full
+        // heartbeat.
         this.#isFull = true;
         this.#refused(answer);
       }
@@ -202,7 +204,7 @@ export class HeartbeatMember implements Membership {
     if (this.#hasBegun) this.#beatIn(nextMs);
   }
 
-  /** What the coordinator does not know yet. */
+  /** Returns the heartbeat fields that have changed since they were last sent. */
   async #news(): Promise<{ readonly owned: string; readonly fields: News }> {
     const { settings, topics, owned } = this.#options;
     const partitions = this.#epoch === 0 ? [] : owned();
@@ -233,7 +235,8 @@ export class HeartbeatMember implements Membership {
   }
 
   #refused({ errorCode, errorMessage }: ConsumerGroupHeartbeatResponse): void {
-    // Without this member the group may have ended, or gone on as a classic one, which joining makes a consumer group again.
+    // After evicting this member, the group may have been deleted or converted to a classic group. Rejoining makes it a
+    // consumer group again.
     const isGroupGone = errorCode === ErrorCode.GROUP_ID_NOT_FOUND && this.#epoch > 0;
     if (isGroupGone || errorCode === ErrorCode.UNKNOWN_MEMBER_ID || errorCode === ErrorCode.FENCED_MEMBER_EPOCH)
       this.lost();
@@ -260,7 +263,10 @@ export class HeartbeatMember implements Membership {
     });
   }
 
-  /** False when a topic is unknown: it is too new for the broker that was asked, or deleted. Then the coordinator is asked again. */
+  /**
+   * Stores a new assignment. Returns false if a topic id is unknown, because the topic is deleted or too new for the
+   * broker that was asked; the assignment is then requested again.
+   */
   async #take({ topicPartitions }: Assignment): Promise<boolean> {
     const { cluster, topics, wake, owned } = this.#options;
     const isKnown = () => topicPartitions.every(({ topicId }) => cluster.metadata.topicName(topicId) !== undefined);
@@ -270,7 +276,7 @@ export class HeartbeatMember implements Membership {
       return topic === undefined ? [] : partitions.map((partition) => ({ topic, partition }));
     });
     const isSame = textOf(target) === textOf(owned());
-    // The coordinator repeats it after a failed heartbeat, which is no news for the program.
+    // The coordinator repeats the assignment after a failed heartbeat. Do not report that to the program.
     const isRepeated = isSame && this.#isPlaced && this.#target === undefined;
     if (isRepeated || (isSame && !isKnown())) return isKnown();
     this.#target = target;

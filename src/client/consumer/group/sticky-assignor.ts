@@ -1,7 +1,7 @@
 /**
- * Assignments that move as few partitions as possible: members keep what they have, free partitions go to the members
- * with the fewest, and a partition moves only when its member has at least two more than another one that could take
- * it.
+ * Sticky assignment, which moves as few partitions as possible. Members keep their partitions, unowned partitions go to
+ * the least loaded members, and a partition moves only if its owner has at least two more than another member that
+ * could take it.
  */
 import { groupByTopic } from '../../admin/groups.ts';
 import { partitionKey, type TopicPartition } from '../../offsets.ts';
@@ -14,7 +14,8 @@ function byId(a: AssignmentMember, b: AssignmentMember): number {
 }
 
 /**
- * The owner of each partition: the member that claims it since the latest generation. Equal claims cancel each other.
+ * Returns the owner of each partition: the member that claims it with the highest generation. Tied claims cancel each
+ * other.
  */
 function ownersOf(members: readonly AssignmentMember[], partitions: ReadonlyMap<string, number>): Map<string, string> {
   const claims = new Map<
@@ -68,8 +69,8 @@ interface Load {
 }
 
 /**
- * Moves a partition from the fullest member that can give one to the emptiest that can take it. Returns false when no
- * member has two more than a possible taker.
+ * Moves one partition from the most loaded member that can give one to the least loaded member that can take it.
+ * Returns false if no such pair differs by two or more.
  */
 function moveOne(loads: readonly Load[]): boolean {
   const byLoad = [...loads].sort((a, b) => a.list.length - b.list.length);
@@ -86,10 +87,7 @@ function moveOne(loads: readonly Load[]): boolean {
   return false;
 }
 
-/**
- * Leaves out partitions that another member still reads. It gives them up when it sees that they are no longer assigned
- * to it.
- */
+/** Removes partitions that another member still owns. That member revokes them when it sees its new assignment. */
 export function withheld(members: readonly AssignmentMember[], assignment: Assignment): Assignment {
   const readers = new Map<string, string[]>();
   for (const { memberId, owned = [] } of members) {
@@ -103,7 +101,7 @@ export function withheld(members: readonly AssignmentMember[], assignment: Assig
   return new Map([...assignment].map(([memberId, list]) => [memberId, list.filter((one) => isFree(memberId, one))]));
 }
 
-// ---- the data that members add to their subscription, in the layouts of Java's assignors ----
+// ---- subscription user data, in the formats of Java's assignors ----
 
 /** Layout: [topic, [partition]], generation. */
 export function writeOwned(owned: readonly TopicPartition[], generation: number): Buffer {
@@ -127,7 +125,7 @@ export function writeOwned(owned: readonly TopicPartition[], generation: number)
   return Buffer.concat(parts);
 }
 
-/** When the data cannot be read the member claims nothing, and its partitions count as free. */
+/** If the data cannot be parsed, the member claims nothing and its partitions count as unowned. */
 export function readOwned(bytes: Buffer): { owned?: TopicPartition[]; generation?: number } {
   try {
     let at = 0;

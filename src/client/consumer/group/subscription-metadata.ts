@@ -27,7 +27,7 @@ function byTopic(list: readonly TopicPartition[]): { topic: string; partitions: 
 export interface OwnSubscription {
   readonly topics: readonly string[];
   readonly owned: readonly TopicPartition[];
-  /** The member's partitions before it had to give up all of them, for assignors that try to return them. */
+  /** The member's partitions before the last eager revocation, for sticky assignors. */
   readonly previous: readonly TopicPartition[];
   readonly generation: number;
   readonly rack: string;
