@@ -1,4 +1,4 @@
-/** The committed offsets of many groups, with two requests to each broker, however many groups there are. */
+/** Fetches the committed offsets of many groups with a few requests per broker, instead of one per group. */
 import { api } from '../network/api.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import {
@@ -15,10 +15,10 @@ import type { TopicPartition } from './offsets.ts';
 
 const OFFSET_FETCH = api(offsetFetchRequest, offsetFetchResponse);
 const DESCRIBE_SHARE_OFFSETS = api(describeShareGroupOffsetsRequest, describeShareGroupOffsetsResponse);
-/** Before it a request is about one group, and after it topics have ids in place of names. */
+/** Earlier versions take a single group. Versions after 9 identify topics by id instead of by name. */
 const FIRST_VERSION_OF_MANY = 8;
 const LAST_VERSION_WITH_NAMES = 9;
-/** An answer has every partition of each group, so that it must not be about too many of them. */
+/** The number of groups per request. It is limited, because the response lists every partition of each group. */
 const GROUPS_TOGETHER = 200;
 
 export interface GroupPosition extends TopicPartition {

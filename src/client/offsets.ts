@@ -1,6 +1,6 @@
 /**
- * Requests offsets from the partitions' leaders: earliest, latest, or by time. Leaders that have moved are looked up
- * again until the deadline. A lasting problem is returned as the partition's error code.
+ * Looks up offsets from the partitions' leaders: earliest, latest, or by timestamp. Leaders that have moved are looked
+ * up again until the deadline. A lasting problem is returned as the partition's error code.
  */
 
 import { api } from '../network/api.ts';
@@ -18,6 +18,7 @@ import { isUnreachable, UnreachableError } from './unreachable-error.ts';
 
 const LIST_OFFSETS = api(listOffsetsRequest, listOffsetsResponse);
 
+/** Special timestamps for offset lookups, such as `OffsetSpec.earliest` and `OffsetSpec.latest`. */
 export const OffsetSpec = {
   latest: -1,
   earliest: -2,
@@ -28,7 +29,7 @@ export const OffsetSpec = {
 } as const;
 
 /**
- * The first version that knows each special timestamp. An older broker would take it for a time, and return the first
+ * The first version that supports each special timestamp. An older broker would treat it as a time and return the first
  * record.
  */
 const SPEC_SINCE: ReadonlyMap<number, number> = new Map([
@@ -38,19 +39,22 @@ const SPEC_SINCE: ReadonlyMap<number, number> = new Map([
   [OffsetSpec.earliestPendingUpload, 11],
 ]);
 
+/** Identifies a partition of a topic. */
 export interface TopicPartition {
   readonly topic: string;
   readonly partition: number;
 }
 
+/** A partition and the timestamp to look up in it. */
 export interface OffsetQuery extends TopicPartition {
-  /** A time in ms, or a value of OffsetSpec. */
+  /** A time in epoch milliseconds, or an `OffsetSpec` value. */
   readonly timestamp: number;
 }
 
+/** The result of an offset lookup in one partition. `errorCode` is 0 on success. */
 export interface OffsetAnswer extends TopicPartition {
   readonly errorCode: number;
-  /** -1 when there is none, for example because no record is that recent. */
+  /** -1 if there is no such offset, for example because no record is that recent. */
   readonly offset: number;
   readonly timestamp: number;
   readonly leaderEpoch: number;
@@ -60,16 +64,17 @@ interface AskOptions {
   readonly deadline?: Deadline;
   readonly readCommitted?: boolean;
   /**
-   * Returns errors for missing topics and partitions at once. By default they are tried again for a moment, because not
-   * every broker knows a new topic at once.
+   * Returns errors for unknown topics and partitions immediately. By default they are retried briefly, because brokers
+   * learn of a new topic with a delay.
    */
   readonly failFast?: boolean;
-  /** Gets the leaders that could not be reached when they were asked last. */
+  /** Collects the leaders that were unreachable on their last attempt. */
   readonly silent?: Set<number>;
 }
 
 const MISSING_PATIENCE_MS = 1_000;
 
+/** Returns the `topic-partition` string that result maps use as their key. */
 export function partitionKey(topic: string, partition: number): string {
   return `${topic}-${partition}`;
 }
@@ -95,7 +100,7 @@ export async function listOffsets(
     );
     open = again;
     if (open.length === 0) break;
-    // The pause ends at the deadline, behind which no broker could be asked any more.
+    // Check the deadline after the backoff, because a request that starts after it would fail at once.
     await cluster.pause(attempt, deadline);
     if (deadline.passed) {
       for (const q of open) answers.set(partitionKey(q.topic, q.partition), missing(q, ErrorCode.REQUEST_TIMED_OUT));
@@ -109,7 +114,7 @@ function missing(query: OffsetQuery, errorCode: number): OffsetAnswer {
   return { topic: query.topic, partition: query.partition, errorCode, offset: -1, timestamp: -1, leaderEpoch: -1 };
 }
 
-/** Waits for partitions without a leader, unless they do not exist or access is denied. */
+/** Schedules a retry for partitions without a leader, unless they do not exist or access is denied. */
 function settle(
   list: readonly OffsetQuery[],
   cluster: ClusterClient,
@@ -200,13 +205,13 @@ async function askLeader(
       return;
     }
     if (!isUnreachable(error) || cluster.isClosed) throw error;
-    // Another broker may lead now.
+    // Another broker may be the leader now.
     again.push(...list);
     options.silent?.add(leader);
     return;
   }
   options.silent?.delete(leader);
-  // A broker may lead many thousands of partitions.
+  // Use a map, because a broker may lead many thousands of partitions.
   const asked = new Map(list.map((query) => [partitionKey(query.topic, query.partition), query]));
   for (const topic of response.topics) {
     for (const p of topic.partitions) {

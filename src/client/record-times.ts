@@ -1,4 +1,4 @@
-/** The times of single records, for those who want to know how old they are and not what they say. */
+/** Looks up the timestamps of individual records, to measure their age. */
 import {
   BATCH_HEADER_BYTES,
   BATCH_INCOMPLETE,
@@ -25,14 +25,17 @@ export interface RecordRange extends RecordPlace {
   readonly end: number;
 }
 
-/** A broker sends no part of a batch, so that larger ones need a second request. */
+/** Fetch sizes to try in turn. A batch that exceeds the size may be omitted, and needs a larger request. */
 const SIZES = [1 << 14, 1 << 20, 1 << 27];
 
 export function placeKey({ topic, partition, offset }: RecordPlace): string {
   return `${partitionKey(topic, partition)}@${offset}`;
 }
 
-/** Undefined when the bytes end before the record; null when no record follows, but only markers of transactions. */
+/**
+ * Returns the timestamp of the first record at or after `offset`. Returns undefined if the bytes end before that
+ * record, and null if only transaction markers follow.
+ */
 export function timeIn(records: Buffer, offset: number): number | null | undefined {
   let at = 0;
   for (;;) {
@@ -41,7 +44,7 @@ export function timeIn(records: Buffer, offset: number): number | null | undefin
     if (size < BATCH_INCOMPLETE || !isHeaderThere) return at > 0 && at === records.length ? null : undefined;
     if (lastOffsetAt(records, at) >= offset && !isControlAt(records, at)) {
       if (isLogAppendTimeAt(records, at)) return maxTimestampAt(records, at);
-      // The time of the batch's first record is near enough when the rest of it is missing.
+      // If the batch is truncated, the timestamp of its first record is close enough.
       if (size === BATCH_INCOMPLETE) return baseTimestampAt(records, at);
       const cursor = RecordCursor.open(records, at);
       while (cursor.next()) if (cursor.offset >= offset) return cursor.timestamp;

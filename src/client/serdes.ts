@@ -1,12 +1,15 @@
 /**
- * Serializers and deserializers with the wire forms of Java's, found by the names that configuration files use
- * (`org.apache.kafka.common.serialization.LongSerializer`, or only `LongSerializer`).
+ * Serializers and deserializers with the same wire formats as Java's. They can be looked up by the class names in
+ * configuration files (`org.apache.kafka.common.serialization.LongSerializer`, or just `LongSerializer`).
  */
 import { ConfigError } from '../config/config-error.ts';
 
+/** Converts a key or value to bytes or a string. It must be synchronous. */
 export type Serializer<T> = (topic: string, data: T | null) => Uint8Array | string | null;
+/** Converts bytes to a key or value. It must be synchronous. */
 export type Deserializer<T> = (topic: string, bytes: Buffer | null) => T | null;
 
+/** A serializer with its matching deserializer. */
 export interface Serde<T> {
   readonly serialize: Serializer<T>;
   readonly deserialize: Deserializer<T>;
@@ -35,6 +38,7 @@ function fixed<T>(
 
 const UUID_TEXT = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/i;
 
+/** Built-in serializers and deserializers, such as `serdes.json` and `serdes.long`. The wire formats match Java's. */
 export const serdes = {
   bytes: {
     serialize: (_: string, data: Uint8Array | null) => data,

@@ -2,34 +2,42 @@
 import type { ChannelSecurity } from '../network/client/channel-security.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 
+/** A client's effective connection settings. See `ConnectOptions` for what callers pass. */
 export interface ClientSettings {
   readonly bootstrapServers: string;
+  /** The name that identifies this client in broker logs, quotas and metrics. */
   readonly clientId: string;
-  /** How long a broker may take to answer. */
+  /** How long to wait for the response to one request. */
   readonly requestTimeoutMs: number;
-  /** How long a call may take, including its repetitions. */
+  /** How long a call may take, including retries. */
   readonly apiTimeoutMs: number;
-  /** How long a new client tries to reach a first broker. */
+  /** How long a new client tries to reach its first broker. */
   readonly bootstrapPatienceMs: number;
-  /** Doubled with each failure in a row, up to the maximum. */
+  /** The timeout for opening a connection. It doubles with each consecutive failure, up to `connectTimeoutMaxMs`. */
   readonly connectTimeoutMs: number;
+  /** The upper limit of the connection timeout. */
   readonly connectTimeoutMaxMs: number;
+  /** The initial delay before reconnecting to a broker. */
   readonly reconnectBackoffMs: number;
+  /** The upper limit of the reconnect delay. */
   readonly reconnectBackoffMaxMs: number;
-  /** Connections that were unused for this long are closed; a negative value keeps them. */
+  /** Connections that are idle for this long are closed. A negative value keeps them open. */
   readonly connectionsMaxIdleMs: number;
-  /** How often a call is repeated within its time when connections fail. */
+  /** How often a call is retried after connection failures, within `apiTimeoutMs`. */
   readonly retries: number;
+  /** The initial delay before a failed request is retried. */
   readonly retryBackoffMs: number;
+  /** The upper limit of the retry delay. */
   readonly retryBackoffMaxMs: number;
+  /** How often metadata is refreshed to discover new topics and partitions. */
   readonly metadataMaxAgeMs: number;
-  /** Whether the bootstrap addresses are tried again when no known broker answers. */
+  /** Whether to return to the bootstrap addresses when no known broker responds. */
   readonly metadataRecovery: 'rebootstrap' | 'none';
-  /** Whether a broker has to be the one that the metadata name, since its address may have gone to another cluster. */
+  /** Whether to verify each broker's cluster id and node id, in case its address now belongs to another cluster. */
   readonly metadataClusterCheck: boolean;
-  /** Whether brokers that ask for the metrics of this client get them (KIP-714). */
+  /** Whether to push metrics to brokers that request them (KIP-714). */
   readonly metricsPush: boolean;
-  /** Makes what protects the connections, with the first one. Absent: they are plain. */
+  /** Creates the TLS and SASL layer when the first connection is opened. Without it, connections are plaintext. */
   readonly security?: ((runtime: Runtime) => Promise<ChannelSecurity>) | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** The errors of a client that cannot reach a broker, and the tests that recognise them. */
+/** The errors of a client that cannot reach a broker, and predicates that recognize them. */
 import { AddressError } from '../base/address-error.ts';
 import { EXIT, KtsError } from '../base/kts-error.ts';
 import { type Address, addressText } from '../network/address.ts';
@@ -6,7 +6,7 @@ import { LinkError } from '../network/client/link.ts';
 import { errorRow } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 
-/** No broker answered within the time. */
+/** No broker responded in time. The message names the addresses that were tried, and why they failed. */
 export class UnreachableError extends KtsError {
   /** The action that failed. */
   readonly doing: string;
@@ -26,12 +26,12 @@ export class ControllerListenerError extends KtsError {
   }
 }
 
-/** The broker could not be reached or did not answer, so that the effect of the request is unknown. */
+/** Whether the broker was unreachable or did not respond, so that the effect of the request is unknown. */
 export function isUnreachable(error: unknown): boolean {
   return error instanceof LinkError || error instanceof UnreachableError;
 }
 
-/** Whether another attempt may succeed, such as after a coordinator was missing for longer than one attempt takes. */
+/** Whether a retry may succeed, for example when a coordinator was unavailable for longer than one attempt. */
 export function mayPass(error: unknown): boolean {
   return isUnreachable(error) || (error instanceof KafkaError && errorRow(error.code).retriable);
 }

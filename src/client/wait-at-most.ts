@@ -1,4 +1,4 @@
-/** Waits for work that may never end, such as a callback of the program, for a limited time. */
+/** Waits a limited time for work that may never complete, such as a program's callback. */
 import type { Timers } from '../runtime/runtime.ts';
 
 export async function atMost(timers: Timers, ms: number, work: Promise<unknown>): Promise<void> {

@@ -15,32 +15,39 @@ import { nodeRuntime } from '../runtime/node/node-runtime.ts';
 import { nodeProcesses } from '../runtime/processes.ts';
 import { startEmbeddedNode } from '../server/embedded-node.ts';
 
+/** The options of `startBroker`. */
 export interface BrokerOptions {
-  /** By default 0: a free port on 127.0.0.1. */
+  /** The client port on 127.0.0.1. The default, 0, picks a free port. */
   readonly port?: number;
-  /** A given directory is kept. By default a temporary one is used, and removed when the broker stops. */
+  /** Where the data is stored and kept. By default a temporary directory is used, and removed when the broker stops. */
   readonly dataDirectory?: string;
   /** Broker configs as in server.properties, e.g. `{ 'num.partitions': '3' }`. */
   readonly properties?: Readonly<Record<string, string | number | boolean>>;
-  /** Gets the log in whole lines. By default it is dropped. */
+  /** Receives the broker's log, one line per call. By default the log is discarded. */
   readonly log?: (line: string) => void;
   /**
-   * Called when the broker's disk has failed or it has met a bug, and it has stopped serving. By default the error is
-   * thrown as uncaught.
+   * Called when the broker has stopped serving because of a disk failure or a bug. By default the error is thrown as an
+   * uncaught exception.
    */
   readonly onFatal?: (cause: unknown) => void;
 }
 
+/** A running embedded broker. Stop it with `stop()` or `await using`. */
 export interface Broker extends AsyncDisposable {
   /** `127.0.0.1:PORT`, the address for any Kafka client. */
   readonly bootstrapServers: string;
+  /** The id of the broker's cluster. */
   readonly clusterId: string;
+  /** The directory that holds the broker's data. */
   readonly dataDirectory: string;
-  /** Stops with a controlled shutdown, and removes a temporary directory. */
+  /** Performs a controlled shutdown, and removes the data directory if it is temporary. */
   stop(): Promise<void>;
 }
 
-/** Resolves once the broker serves clients. Rejects with an Error whose message says what to change. */
+/**
+ * Starts a single-node Kafka cluster in this process. Resolves once it serves clients, or rejects with an error that
+ * says what to change.
+ */
 export async function startBroker(options: BrokerOptions = {}): Promise<Broker> {
   checkNames(options);
   const overrides = overridesOf(options.properties);
@@ -79,12 +86,12 @@ const OPTION_NAMES = [
   'onFatal',
 ] as const satisfies (keyof BrokerOptions)[];
 
-/** Other words for `dataDirectory`. */
+/** Likely misnomers for `dataDirectory`. */
 const DIRECTORY = /^(?:(?:data|log|kafka)[-_.]?)*(?:dirs?|directory|path|folder)$/i;
 
 /**
- * A misspelt `dataDirectory` would otherwise lead to a temporary directory, and its data would be lost. What resembles no
- * option is left alone: programs may share an object of settings.
+ * Rejects misspelt options: a misspelt `dataDirectory` would select a temporary directory, whose data is lost. Names
+ * that resemble no option are ignored, because programs may pass a shared settings object.
  */
 function checkNames(options: BrokerOptions): void {
   const names: readonly string[] = OPTION_NAMES;

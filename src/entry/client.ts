@@ -1,5 +1,5 @@
 /**
- * The client for programs: producers, consumers and administration over one view of the cluster.
+ * The client library: producers, consumers and an admin client that share the connections to one cluster.
  *
  * ```ts
  * await using client = connect({ bootstrapServers: 'localhost:9092' });
@@ -10,8 +10,9 @@
  * for await (const record of consumer) console.log(record.value?.toString());
  * ```
  *
- * Closing the client closes what it gave out: producers deliver what they hold, consumers commit and leave their group.
- * Java's configuration is taken by `createProducer`, `createConsumer`, `createShareConsumer` and `createAdmin`. The guide is docs/guides/client.md.
+ * Closing the client closes all that it created: producers deliver their records, consumers commit and leave their group.
+ * `createProducer`, `createConsumer`, `createShareConsumer` and `createAdmin` take Java's configuration.
+ * See docs/guides/client.md.
  */
 import '../runtime/needed-node.ts';
 import { Admin } from '../client/admin/admin.ts';
@@ -202,7 +203,7 @@ export { KafkaError } from '../protocol/kafka-error.ts';
 const SET = 0 as const;
 const DELETE = 1 as const;
 
-/** Rejects with the first error. Other topics of the same call may have been changed. */
+/** Throws the first error. Other topics of the same call may have been changed. */
 function throwFirst(outcomes: ReadonlyMap<string, KafkaError | null>): void {
   for (const error of outcomes.values()) if (error !== null) throw error;
 }
@@ -216,6 +217,10 @@ interface Closing {
   readonly timeoutMs?: number;
 }
 
+/**
+ * A set of connections to one cluster, shared by the producers, consumers and admin client that it creates. Get one
+ * from `connect`.
+ */
 export class Client implements AsyncDisposable {
   readonly #cluster: ClusterClient;
   readonly #open = new Set<{ close(options?: Closing): Promise<void> }>();
@@ -226,17 +231,17 @@ export class Client implements AsyncDisposable {
     this.#admin = new Admin(this.#cluster);
   }
 
-  /** All administrative calls. */
+  /** The admin client, which shares this client's connections. */
   get admin(): Admin {
     return this.#admin;
   }
 
-  /** The counters of this client with its producers and consumers, and how far behind its consumers are. */
+  /** The counters of this client and its producers and consumers, and the lag of its consumers. */
   get metrics(): ClientMetrics {
     return this.#cluster.reporter.metrics;
   }
 
-  /** Resolves when the topics can be used, and rejects with the first refusal. */
+  /** Creates topics and waits until they can be used. Rejects with the first error. */
   async createTopics(topics: readonly NewTopic[]): Promise<void> {
     throwFirst(await this.#admin.createTopics(topics));
     await untilKnown(
@@ -245,15 +250,17 @@ export class Client implements AsyncDisposable {
     );
   }
 
+  /** Deletes topics. Rejects with the first error. */
   async deleteTopics(names: readonly string[]): Promise<void> {
     throwFirst(await this.#admin.deleteTopics(names));
   }
 
+  /** Lists all topics, including internal ones. */
   listTopics(): Promise<ListedTopic[]> {
     return this.#admin.listTopics();
   }
 
-  /** Returns the descriptions in the order of the names. Rejects when a topic does not exist. */
+  /** Describes topics in the given order. Rejects if a topic does not exist. */
   async describeTopics(names: readonly string[]): Promise<TopicDescription[]> {
     const found = await this.#admin.describeTopics(names);
     return [...found.values()].map((topic) => {
@@ -262,7 +269,7 @@ export class Client implements AsyncDisposable {
     });
   }
 
-  /** Sets configs of a topic; null resets one to its default. Other configs stay the same. */
+  /** Sets topic configs; null resets a config to its default. Other configs are unchanged. */
   async alterTopicConfigs(topic: string, configs: Readonly<Record<string, string | null>>): Promise<void> {
     const resource = { type: ResourceType.topic, name: topic };
     const changes = Object.entries(configs).map(([name, value]) => ({
@@ -275,8 +282,8 @@ export class Client implements AsyncDisposable {
   }
 
   /**
-   * Creates a producer. By default it is idempotent and waits for all in-sync replicas. Keys and values other than text
-   * and bytes need a serializer.
+   * Creates a producer, which by default is idempotent and waits for all in-sync replicas. Keys and values other than
+   * strings and bytes need a serializer.
    */
   producer<K extends Data = Data, V extends Data = Data>(): Producer<K, V>;
   producer<K = Data, V = Data>(options: ProducerOptions<K, V>): Producer<K, V>;
@@ -290,8 +297,8 @@ export class Client implements AsyncDisposable {
   }
 
   /**
-   * Creates a consumer. With a `groupId` it may `subscribe`, otherwise its partitions have to be given with `assign`.
-   * Keys and values are bytes unless there are deserializers.
+   * Creates a consumer. With a `groupId` it can `subscribe`; otherwise use `assign`. Keys and values are Buffers unless
+   * deserializers are set.
    */
   consumer<K extends Uint8Array = Buffer, V extends Uint8Array = Buffer>(): Consumer<K, V>;
   consumer<K = Buffer, V = Buffer>(options: ConsumerOptions<K, V>): Consumer<K, V>;
@@ -305,8 +312,8 @@ export class Client implements AsyncDisposable {
   }
 
   /**
-   * Creates a consumer of a share group, whose members share the records of a partition. Apache Kafka has such groups
-   * from 4.1 on.
+   * Creates a share group consumer. The members of a share group share the records of a partition. Requires kts or
+   * Apache Kafka 4.1 or later.
    */
   shareConsumer<K = Buffer, V = Buffer>(options: ShareConsumerOptions<K, V>): ShareConsumer<K, V> {
     const settings = checkShareConsumer(shareConsumerSettingsOf(options));
@@ -318,15 +325,17 @@ export class Client implements AsyncDisposable {
   }
 
   /**
-   * Closes its consumers, then its producers. Each may take `timeoutMs` for the record in hand and for records that are
-   * under way; without it a slow record is not waited for, and the group reads it again.
+   * Closes the client's consumers, then its producers, then its connections. Each consumer and producer may take
+   * `timeoutMs` to finish its current work. Without `timeoutMs`, a slow record is not waited for, and the group
+   * delivers it again.
    */
   async close(options: Closing = {}): Promise<void> {
     const all = [...this.#open];
     try {
-      // The body of a loop may still produce for its current record.
+      // Close consumers first, because a loop body may still produce for its current record.
       await Promise.allSettled(all.filter((one) => !(one instanceof Producer)).map((one) => one.close(options)));
-      // The connections are needed until the last producer has delivered its records, even when a consumer has failed.
+      // The connections are needed until the last producer has delivered its records, even if a consumer failed to
+      // close.
       const outcomes = await Promise.allSettled(all.map((one) => one.close(options)));
       for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
     } finally {
@@ -339,7 +348,7 @@ export class Client implements AsyncDisposable {
   }
 }
 
-/** Creates a client. It connects on first use. */
+/** Creates a client. Connections are opened on first use. */
 export function connect(options: ConnectOptions = {}): Client {
   return new Client(options);
 }
@@ -350,19 +359,19 @@ export function connect(options: ConnectOptions = {}): Client {
 const JAVA_BATCH_BYTES = 16_384;
 
 /**
- * `{ 'bootstrap.servers': 'localhost:9092', acks: 'all', 'linger.ms': 5 }`, a Map, or the text of a .properties file.
+ * Java client configuration: an object such as `{ 'bootstrap.servers': 'localhost:9092', 'linger.ms': 5 }`, a Map, or
+ * the text of a `.properties` file.
  */
 export type ClientProperties =
   | string
   | ReadonlyMap<string, string>
   | Readonly<Record<string, string | number | boolean>>;
 
+/** The options that `createProducer`, `createConsumer`, `createShareConsumer` and `createAdmin` have in common. */
 export interface FromPropertiesOptions {
-  /**
-   * Called with a message for each unknown key, and for keys without effect. By default it is a warning of the process.
-   */
+  /** Receives warnings about unknown keys and keys without effect. By default they are process warnings. */
   readonly warn?: (line: string) => void;
-  /** The same as in `connect`. */
+  /** The same as the `logger` option of `connect`. */
   readonly logger?: Logger | null;
 }
 
@@ -373,7 +382,7 @@ function mapOf(properties: ClientProperties): ReadonlyMap<string, string> {
     throw new ConfigError(`${takes}, not ${shownValue(properties)}`);
   }
   const entries: Iterable<[string, unknown]> = properties instanceof Map ? properties : Object.entries(properties);
-  // A variable of the environment that is not set must not become a group of that name.
+  // Skip unset values, so that an unset environment variable does not become a group named "undefined".
   const given = [...entries].filter(([, value]) => value !== undefined && value !== null);
   return new Map(given.map(([key, value]) => [key, String(value)]));
 }
@@ -389,7 +398,7 @@ function fromProperties(kind: ClientKind, properties: ClientProperties, options:
   return { values, cluster };
 }
 
-/** Creates a producer that behaves like Java's with the same properties. Closing it closes its connections. */
+/** Creates a producer from Java's configuration properties. It has its own connections, which close with it. */
 export function createProducer<K = Data, V = Data>(
   properties: ClientProperties,
   options: AnyProducerOptions<K, V> & FromPropertiesOptions = {},
@@ -401,7 +410,7 @@ export function createProducer<K = Data, V = Data>(
   return new Producer<K, V>(cluster, settings, () => cluster.close());
 }
 
-/** Creates a consumer that behaves like Java's with the same properties. Closing it closes its connections. */
+/** Creates a consumer from Java's configuration properties. It has its own connections, which close with it. */
 export function createConsumer<K = Buffer, V = Buffer>(
   properties: ClientProperties,
   options: AnyConsumerOptions<K, V> & FromPropertiesOptions = {},
@@ -413,7 +422,7 @@ export function createConsumer<K = Buffer, V = Buffer>(
   return new Consumer<K, V>(cluster, settings, () => cluster.close());
 }
 
-/** Creates a share consumer that behaves like Java's with the same properties. Closing it closes its connections. */
+/** Creates a share consumer from Java's configuration properties. It has its own connections, which close with it. */
 export function createShareConsumer<K = Buffer, V = Buffer>(
   properties: ClientProperties,
   options: AnyShareConsumerOptions<K, V> & FromPropertiesOptions = {},
@@ -425,10 +434,10 @@ export function createShareConsumer<K = Buffer, V = Buffer>(
   return new ShareConsumer<K, V>(cluster, settings, () => cluster.close());
 }
 
-/** Creates an admin client that behaves like Java's with the same properties. Closing it closes its connections. */
+/** Creates an admin client from Java's configuration properties. It has its own connections, which close with it. */
 export function createAdmin(properties: ClientProperties, options: FromPropertiesOptions = {}): Admin {
   const { cluster } = fromProperties('admin', properties, options);
-  // As in Java, only where enable.metrics.push says so.
+  // As in Java, an admin client pushes metrics only if enable.metrics.push is set.
   cluster.telemetry.opened({ kind: 'admin.client', labels: {} });
   return new Admin(cluster, () => cluster.close());
 }

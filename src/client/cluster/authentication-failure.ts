@@ -1,14 +1,17 @@
-/** Who is not accepted by the other end gets an error of its own, with Kafka's words for the tools that print them. */
+/**
+ * Converts a rejected TLS or SASL handshake to an AuthenticationError that also carries Kafka's message for strict
+ * mode.
+ */
 import { LinkError } from '../../network/client/link.ts';
 import { AuthenticationError } from '../../protocol/authentication-error.ts';
 
-/** Java's client says no more about TLS. */
+/** Java's client gives no more detail about a TLS failure. */
 const TLS_FAILED = 'SSL handshake failed';
 
-/** The error for callers when two ends do not accept each other; undefined for other failures. */
+/** Returns the error if either side rejected the other's credentials, and undefined for other failures. */
 export function refusal(error: unknown): AuthenticationError | undefined {
   if (!(error instanceof LinkError) || !error.isRefused) return undefined;
-  // Only the handshake of TLS fails with an error of the runtime.
+  // Only a TLS handshake failure has a runtime error as its cause.
   const isOfTls = error.cause !== undefined;
   return new AuthenticationError(error.message, {
     hint: error.hint,

@@ -1,6 +1,6 @@
 /**
- * Sends requests to the brokers of one cluster. They are repeated while connections fail, until an answer comes or the
- * time is over, so that every call ends. `metadata` holds what the answers have told of the cluster.
+ * Sends requests to the brokers of one cluster. A request is retried after connection failures until a response arrives
+ * or its deadline passes, so every call completes. `metadata` caches what the responses report about the cluster.
  */
 import { type Address, addressText } from '../../network/address.ts';
 import { type Api, api } from '../../network/api.ts';
@@ -24,7 +24,9 @@ import { pauseBeforeRetry, retryBackoffMs } from './retry.ts';
 import { asked, heard } from './version-adapters.ts';
 
 const METADATA = api(metadataRequest, metadataResponse);
-/** How much longer than its deadline a call waits for a connection, whose own error comes at the deadline. */
+/**
+ * How long past its deadline a call waits for a connection, so that the connection's more specific error arrives first.
+ */
 const REASON_MS = 50;
 const PRODUCE_PURPOSE = 'produce ';
 
@@ -32,39 +34,39 @@ export interface ClusterClientOptions extends Omit<ReporterOptions, 'clientId' |
   readonly runtime: Runtime;
   readonly openLink?: OpenLink;
   readonly settings?: Partial<ClientSettings>;
-  /** A program has its producers and consumers on this client, and they must not hold up each other. */
+  /** Several producers and consumers share this client and must not block each other. */
   readonly isShared?: boolean;
   /**
-   * How often the other brokers are asked whether one that does not answer is still in the cluster. Without it a hung
-   * broker is waited for until the request times out.
+   * How often to ask the other brokers whether an unresponsive broker is still in the cluster. Without it, a request to
+   * a hung broker waits for the request timeout.
    */
   readonly memberCheckMs?: number;
 }
 
 export interface CallOptions {
-  /** A broker's id, the controller, or any broker that answers (the default). */
+  /** A broker id, the controller, or any broker that responds (the default). */
   readonly node?: number | 'any' | 'controller';
   readonly deadline?: Deadline;
-  /** Names a separate connection, for calls that delay others (long polls). */
+  /** Selects a separate connection, for calls such as long polls that would delay others. */
   readonly purpose?: string;
-  /** Memory for the answers on that connection. */
+  /** Allocates the buffers for responses on that connection. */
   readonly allocate?: ConnectOptions['allocate'];
   /** The newest version to use. */
   readonly maxVersion?: number;
-  /** The oldest version that can do what is asked. */
+  /** The oldest version that supports the request. */
   readonly minVersion?: number;
   /** The timeout of a call that may take longer than the request timeout. */
   readonly timeoutMs?: number;
-  /** The action, for the message of a timeout. */
+  /** The name of the operation, for timeout messages. */
   readonly doing?: string;
-  /** The call is not repeated: the first LinkError is thrown. */
+  /** Disables retries: the first LinkError is thrown. */
   readonly once?: boolean;
 }
 
 export class ClusterClient {
   readonly runtime: Runtime;
   readonly settings: ClientSettings;
-  /** Gets all events that a program may want to observe. */
+  /** Receives all events that a program can observe. */
   readonly reporter: Reporter;
   readonly metadata = new Metadata();
   readonly telemetry: Telemetry;
@@ -93,12 +95,12 @@ export class ClusterClient {
     return this.#connections.isClosed;
   }
 
-  /** The name of connections that no other caller shares. */
+  /** Returns a unique `purpose`, for connections that no other caller shares. */
   newPurpose(kind: string): string {
     return `${kind}${this.#purposes++} `;
   }
 
-  /** Closes the connections of a purpose whose owner has ended. */
+  /** Closes the connections of a purpose that is no longer used. */
   endPurpose(purpose: string): void {
     this.#connections.endPurpose(purpose);
   }
@@ -107,7 +109,7 @@ export class ClusterClient {
     return new Deadline(this.runtime, ms);
   }
 
-  /** The pause before repetition `attempt`. */
+  /** The backoff before retry number `attempt`. */
   backoffMs(attempt: number): number {
     return retryBackoffMs(this, attempt);
   }
@@ -117,14 +119,15 @@ export class ClusterClient {
   }
 
   /**
-   * Sends a request and returns the answer, whatever error codes it contains. Over failing connections it is repeated
-   * until the deadline.
+   * Sends a request and returns the response, whatever error codes it contains. Connection failures are retried until
+   * the deadline.
    */
   async call<In, Out>(which: Api<In, Out>, value: In, options: CallOptions = {}): Promise<Out> {
     const { node = 'any', deadline = this.deadline() } = options;
     for (let attempt = 0; ; attempt++) {
       try {
-        // A frozen process accepts a connection, and then says nothing. What fails in time tells a better reason.
+        // A frozen process accepts the connection and then never responds. Wait slightly longer to get the connection's
+        // own error.
         const opened = whileInCluster(this, node, this.#linkOf(node, deadline, options));
         const link = await this.#within(deadline.leftMs + REASON_MS, opened);
         const answer = whileInCluster(this, node, this.#send(link, which, value, options));
@@ -154,22 +157,22 @@ export class ClusterClient {
   }
 
   /**
-   * Updates the metadata before the next attempt: another broker may be the controller by then, and a restarted broker
-   * may have another address.
+   * Refreshes the metadata before a retry: the controller may have changed, and a restarted broker may have a new
+   * address.
    */
   async #beforeNext(attempt: number, { node = 'any' }: CallOptions, deadline: Deadline): Promise<void> {
     await this.pause(attempt, deadline);
-    // Controllers, which have no metadata for clients, are not among the brokers.
+    // A client that is connected to controllers has no brokers and cannot request metadata.
     if (node === 'any' || deadline.passed || this.metadata.brokers.length === 0) return;
     try {
       await this.refresh([], { deadline });
     } catch (error) {
-      // The error names the broker that the caller has asked for.
+      // Ignore this failure, so that the final error names the broker that the caller asked for.
       if (!isUnreachable(error)) throw error;
     }
   }
 
-  /** When a single call times out, the connection stays open for its other users. */
+  /** Limits the wait for one call. On timeout the connection stays open for its other users. */
   #within<Out>(ms: number, answer: Promise<Out>, address?: Address): Promise<Out> {
     if (ms >= this.settings.requestTimeoutMs) return answer;
     return new Promise((resolve, reject) => {
@@ -187,14 +190,14 @@ export class ClusterClient {
     return link.version(which) !== undefined;
   }
 
-  /** The connection to a broker by its id; opened when there is none. Rejects with a LinkError when that fails. */
+  /** Returns the connection to a broker, opening it if necessary. Rejects with a LinkError on failure. */
   link(node: number, deadline = this.deadline()): Promise<Link> {
     return this.#linkOf(node, deadline);
   }
 
   /**
-   * The connection for records. A broker answers a Produce when the replicas have the records, or when the quota allows it, and
-   * reads no other request of the connection before that: commits and joins of consumers would wait as well.
+   * Returns the connection for Produce requests. A broker responds to Produce only after replication and quota delays,
+   * and reads no other request on that connection until then, which would block the commits and joins of consumers.
    */
   linkForRecords(node: number, deadline: Deadline): Promise<Link> {
     return this.#linkOf(node, deadline, this.#isShared ? { purpose: PRODUCE_PURPOSE } : {});
@@ -218,12 +221,12 @@ export class ClusterClient {
     return this.#connections.toBroker(broker, { purpose, deadline, ...(allocate === undefined ? {} : { allocate }) });
   }
 
-  /** The error after a timeout: it names the broker that did not answer, and the reason. */
+  /** Builds the timeout error, which names the unresponsive broker and the reason. */
   unreachable(call: Pick<CallOptions, 'node' | 'doing'>, cause: unknown): UnreachableError {
     return this.#connections.unreachable(call, cause);
   }
 
-  /** Updates the metadata of the given topics, or of all (null). Deleted topics are forgotten. */
+  /** Refreshes the metadata of the given topics, or of all topics with null. Deleted topics are removed. */
   async refresh(
     topics: readonly string[] | null,
     options: { readonly deadline?: Deadline; readonly create?: boolean; readonly doing?: string } = {},
@@ -242,12 +245,12 @@ export class ClusterClient {
     return response;
   }
 
-  /** Whoever moves a cluster sends its clients away (KIP-1102). */
+  /** A cluster that is being moved tells its clients to rebootstrap (KIP-1102). */
   #mustBeginAnew({ errorCode }: MetadataResponse): boolean {
     return errorCode === ErrorCode.REBOOTSTRAP_REQUIRED && this.settings.metadataRecovery !== 'none';
   }
 
-  /** Updates the metadata of a topic, in one request with topics that are wanted at the same time. */
+  /** Refreshes a topic's metadata. Concurrent calls are combined into one request. */
   update(topic: string, create = false): Promise<void> {
     this.#wanted.set(topic, create || (this.#wanted.get(topic) ?? false));
     this.#queuedUpdate ??= this.#updating.then(() => {

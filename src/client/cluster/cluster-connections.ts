@@ -1,6 +1,6 @@
 /**
- * A client's connections to the brokers of its cluster. Until the first answer the bootstrap addresses are tried in
- * turn; later the brokers that the metadata names, and the bootstrap addresses again when none of these answers.
+ * A client's connections to the brokers of its cluster. Until the first response, the bootstrap addresses are tried in
+ * turn. After that the brokers from the metadata are tried, and the bootstrap addresses again if none of them responds.
  */
 import { KtsError } from '../../base/kts-error.ts';
 import { type Address, addressText, parseAddresses } from '../../network/address.ts';
@@ -26,7 +26,7 @@ export interface ClusterConnectionsOptions {
   readonly openLink?: OpenLink | undefined;
 }
 
-/** What to do about a listener that does not speak plainly. */
+/** Hints for a listener that requires TLS or SASL. */
 const WANTED: Readonly<Record<string, string>> = {
   TLS: 'give the client `tls`, or security.protocol=SSL in properties',
   SASL: 'give the client `sasl`, or sasl.mechanism and sasl.jaas.config in properties',
@@ -35,9 +35,9 @@ const WANTED: Readonly<Record<string, string>> = {
 interface Found {
   readonly link: Link | null;
   readonly error?: unknown;
-  /** Every address speaks another protocol, and will do so next time. */
+  /** Every address uses another protocol, so retrying is pointless. */
   readonly isHopeless?: boolean;
-  /** Some have neither refused nor answered yet. */
+  /** Some connection attempts are still pending. */
   readonly isSlow?: boolean;
 }
 
@@ -48,7 +48,7 @@ interface Attempt {
   readonly error?: unknown;
 }
 
-/** After this time without an answer the next address is tried as well. */
+/** If an address does not respond within this time, the next one is tried in parallel. */
 const SLOW_MS = 500;
 const SILENT = new LinkError('no answer');
 const HINT = 'kts server-start runs one; --bootstrap-server or KTS_BOOTSTRAP_SERVER name another';
@@ -58,7 +58,7 @@ export class ClusterConnections {
   readonly #bootstrap: readonly Address[];
   readonly #network: NetworkClient;
   #answered = false;
-  /** The index of the candidate to ask first: the one that answered last. */
+  /** The index of the candidate to try first, which is the one that responded last. */
   #turn = 0;
 
   constructor(options: ClusterConnectionsOptions) {
@@ -84,7 +84,10 @@ export class ClusterConnections {
     };
   }
 
-  /** A frozen process still accepts connections: asking it again would cost the time of another request. */
+  /**
+   * Tries this address last from now on. A frozen process still accepts connections, so using it again would cost
+   * another timeout.
+   */
   passOver(address: Address): void {
     const { candidates } = this;
     const first = candidates[this.#turn % candidates.length];
@@ -100,8 +103,8 @@ export class ClusterConnections {
   }
 
   /**
-   * The bootstrap addresses tell who is there now: the known brokers are gone, or belong to another cluster, which must not get
-   * the records of this one.
+   * Returns to the bootstrap addresses. The known brokers are gone, or now belong to another cluster, which must not
+   * receive this cluster's records.
    */
   beginAnew(): void {
     this.#options.metadata.forgetBrokers();
@@ -121,7 +124,7 @@ export class ClusterConnections {
     }
   }
 
-  /** Opens the connection if there is none. Rejects with a LinkError when that fails. */
+  /** Returns the connection to a broker, opening it if necessary. Rejects with a LinkError on failure. */
   async toBroker(broker: BrokerView, options: ConnectOptions): Promise<Link> {
     try {
       return await this.#connect(broker, options);
@@ -136,7 +139,9 @@ export class ClusterConnections {
     }
   }
 
-  /** The connection to the broker that answered last, if it is open, else to the first address that answers. */
+  /**
+   * Returns the open connection to the broker that responded last, or else connects to the first address that responds.
+   */
   async toAny(deadline: Deadline, doing = 'connect'): Promise<Link> {
     const { runtime, settings } = this.#options;
     const patience = this.#answered
@@ -144,7 +149,7 @@ export class ClusterConnections {
       : new Deadline(runtime, Math.min(deadline.leftMs, settings.bootstrapPatienceMs));
     let last: unknown;
     for (let attempt = 0; ; attempt++) {
-      // The others may come back while a silent one is waited for.
+      // Keep rounds short: other addresses may recover while an unresponsive one is awaited.
       const time = patience.passed ? new Deadline(runtime, Math.min(deadline.leftMs, SLOW_MS)) : patience;
       const found = await this.#firstThatAnswers(time);
       if (found.link !== null) return found.link;
@@ -160,8 +165,8 @@ export class ClusterConnections {
   }
 
   /**
-   * Returns the last error when no address answers; no error when all addresses are still backing off. Throws when a
-   * broker and this client do not accept each other, and no other address answers.
+   * Tries the candidates once. If none responds, returns the last error, or no error if all are still backing off.
+   * Throws if authentication failed and no other address responded.
    */
   async #firstThatAnswers(patience: Deadline): Promise<Found> {
     const { candidates } = this;
@@ -178,11 +183,11 @@ export class ClusterConnections {
         if (candidates.length > 1 && this.#network.connectionDelayMs(address) > 0) continue;
         attempts.set(turn, this.#attempt(turn, address, patience));
       }
-      // Another round would repeat a log-in that was refused, which can lock the account.
+      // Another round would repeat the failed authentication, which can lock the account.
       const isLast = refused !== undefined && i >= candidates.length - 1;
       const ended = await this.#firstEnd([...attempts.values()], candidates.length > 1 && !isLast);
       if (ended === undefined && i < candidates.length - 1) continue;
-      // Those that have failed may answer by now, and the others go on connecting.
+      // Addresses that failed may have recovered by now. The pending attempts continue in the background.
       if (ended === undefined) return { link: null, error: last ?? SILENT, isSlow: true };
       attempts.delete(ended.turn);
       const { link, error } = ended;
@@ -192,7 +197,7 @@ export class ClusterConnections {
         return { link };
       }
       if (!(error instanceof LinkError)) throw error;
-      // The others are of no use either.
+      // The cluster has changed, so the remaining candidates are stale too.
       if (error.isOtherNode) return { link: null, error };
       refused ??= refusal(error);
       if (error.speaks !== undefined) foreign++;
@@ -211,8 +216,8 @@ export class ClusterConnections {
   }
 
   /**
-   * A frozen process accepts a connection and then says nothing. Where there are more addresses, undefined is returned when
-   * none of the attempts has ended soon.
+   * Waits for the first attempt to finish. With `hasMore`, returns undefined if none finishes soon, because a frozen
+   * process accepts the connection and then never responds.
    */
   async #firstEnd(attempts: readonly Promise<Attempt>[], hasMore: boolean): Promise<Attempt | undefined> {
     const first = Promise.race(attempts);
@@ -225,7 +230,7 @@ export class ClusterConnections {
     return ended;
   }
 
-  /** The error after a timeout: it names the broker that did not answer, and the reason. */
+  /** Builds the timeout error, which names the unresponsive broker and the reason. */
   unreachable(
     { node, doing = 'connect' }: { readonly node?: number | 'any' | 'controller'; readonly doing?: string },
     cause: unknown,
@@ -253,7 +258,7 @@ export class ClusterConnections {
     return this.#network.traffic;
   }
 
-  /** An open connection to a broker that has the API. None is opened for it. */
+  /** Returns an already open connection to a broker that supports the API. */
   openWith(apiKey: number): Link | undefined {
     for (const address of this.candidates) {
       const link = this.#network.connectionTo(address);

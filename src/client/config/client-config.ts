@@ -1,7 +1,7 @@
 /**
- * Java's client configuration: its properties are checked as Kafka's clients check them, and translated to the settings
- * of connections and calls. The files beside this one do the same for producers and consumers. Each key is used in one
- * of them, or reported as having no effect.
+ * Java's client configuration. Properties are validated as Kafka's clients validate them, and converted to connection
+ * and call settings. The neighbouring files do the same for producers and consumers. Every key is either used or
+ * reported as having no effect.
  */
 
 import { nearestWord } from '../../base/nearest.ts';
@@ -22,10 +22,10 @@ const KEYS: Readonly<Record<ClientKind, ConfigKeys>> = {
   'share consumer': CONSUMER_KEYS,
 };
 
-/** Keys that have an effect in a share consumer alone. */
+/** The prefix of keys that only affect a share consumer. */
 const OF_SHARES = 'share.';
 
-/** Values for keys that are required in Kafka, but not here. */
+/** Placeholders for keys that Kafka requires and kts does not. */
 const STAND_INS: readonly (readonly [string, string])[] = [
   ['bootstrap.servers', 'unset:1'],
   ['key.serializer', 'bytes'],
@@ -38,7 +38,7 @@ type KeyOf<Value> = NamesOf<ClientKeyValues, Value | null>;
 
 export type Writable<T> = { -readonly [K in keyof T]?: T[K] };
 
-/** Throws a ConfigError with Kafka's message. The result knows which keys were given. */
+/** Parses and validates the properties. Throws a ConfigError with Kafka's message. */
 export function clientValues(kind: ClientKind, properties: ReadonlyMap<string, string>): ClientValues {
   const keys = KEYS[kind];
   const complete = new Map(properties);
@@ -96,7 +96,7 @@ const NUMBERS = [
   ['metadata.max.age.ms', 'metadataMaxAgeMs'],
 ] as const;
 
-/** Copies the numbers that were given. */
+/** Copies the numeric properties that are set into `settings`. */
 export function takeNumbers<K extends string>(
   values: ClientValues,
   rows: readonly (readonly [KeyOf<number>, K])[],
@@ -108,7 +108,7 @@ export function takeNumbers<K extends string>(
   }
 }
 
-/** `javaOptions` is KAFKA_OPTS, which may name the file with the credentials. */
+/** `javaOptions` is the value of KAFKA_OPTS, which may name a JAAS file. */
 export function clientSettings(values: ClientValues, javaOptions?: string): Partial<ClientSettings> {
   const settings: Writable<ClientSettings> = {};
   const protocol = (values.text('security.protocol') ?? 'PLAINTEXT').toUpperCase();
@@ -119,7 +119,7 @@ export function clientSettings(values: ClientValues, javaOptions?: string): Part
     };
   }
   takeNumbers(values, NUMBERS, settings);
-  // The retries of a producer are those of its batches.
+  // For a producer, `retries` applies to batches instead of calls.
   const retries = values.kind === 'admin' ? values.number('retries') : undefined;
   if (retries !== undefined) settings.retries = retries;
   const clientId = values.text('client.id');
@@ -139,10 +139,10 @@ export function clientSettings(values: ClientValues, javaOptions?: string): Part
   return settings;
 }
 
-/** Settings of plugins, which have prefixes of their own. */
+/** Prefixes of plugin settings. */
 const PLUGIN_PREFIX = /^(config\.providers\.|metric\.reporters\.|internal\.)/;
 
-/** Messages to be logged once, for keys without effect in kts and for unknown keys. */
+/** Returns warnings about unknown keys and about keys that have no effect in kts. */
 export function clientReport({ kind, values, properties }: ClientValues): string[] {
   const keys = KEYS[kind];
   const idle: string[] = [];

@@ -1,4 +1,4 @@
-/** Java's keys for TLS and SASL, as a client's channel. Loaded only where `security.protocol` asks for it. */
+/** Builds a client's secure channel from Java's TLS and SASL keys. Loaded only if `security.protocol` requires it. */
 import { SECURITY_LEVEL } from '../../config/keys/kts-keys.ts';
 import type { SecurityProtocol } from '../../config/listeners.ts';
 import { systemProperties } from '../../config/sources/java-options.ts';
@@ -11,7 +11,7 @@ import type { ClientValues } from './client-config.ts';
 
 export interface JavaSecurityOptions {
   readonly protocol: SecurityProtocol;
-  /** KAFKA_OPTS. */
+  /** The value of KAFKA_OPTS. */
   readonly javaOptions: string | undefined;
   readonly runtime: Runtime;
 }

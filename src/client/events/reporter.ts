@@ -1,7 +1,7 @@
 /**
- * Reports the events of a client: they are counted, published (channels.ts) and written to the program's logger. A
- * lasting problem is one warning, and one more line when it is over. Without a logger there is one warning of the
- * process when no broker can be reached at all, since such a client would wait silently.
+ * Counts a client's events, publishes them (channels.ts), and writes them to the program's logger. A lasting problem is
+ * logged as one warning, with one more line when it is resolved. Without a logger, a process warning is emitted if no
+ * broker can be reached, because the client would otherwise wait silently.
  */
 import { addressText } from '../../base/address-text.ts';
 import { LinkError, reasonOf } from '../../network/client/link.ts';
@@ -22,20 +22,20 @@ interface Address {
 export interface ReporterOptions {
   readonly clientId: string;
   readonly logger?: Logger | undefined;
-  /** Used without a logger: reports that no broker can be reached (once until one can), and exceptions of callbacks. */
+  /** Used when there is no logger. Reports callback exceptions, and that no broker is reachable (once per outage). */
   readonly warn?: ((line: string) => void) | undefined;
-  /** The other addresses that the client may try. No warning is given before all of them have failed. */
+  /** The addresses that the client may try. No warning is emitted until all of them have failed. */
   readonly addresses?: () => readonly Address[];
-  /** Called for every attempt to connect. An attempt that takes longer than `slowMs` is reported like a failure. */
+  /** Called for every connection attempt. An attempt that takes longer than `slowMs` is reported as a failure. */
   readonly onAttempt?: ((attempt: Attempt) => void) | undefined;
-  /** An address that has not answered for this long is reported, while the client goes on waiting. */
+  /** An address that has not responded for this long is reported, while the client keeps waiting. */
   readonly slowMs?: number;
 }
 
-/** The outcome of an attempt to connect. */
+/** The outcome of a connection attempt. */
 export interface Attempt {
   readonly address: Address;
-  /** Null when the address answers. */
+  /** Null on success. */
   readonly error: unknown;
 }
 
@@ -53,10 +53,10 @@ export class Reporter {
   readonly measures = new ClientMeasures();
   readonly participants = new Participants();
   readonly #options: ReporterOptions;
-  /** The current problems by their subject, with the reasons that were reported. */
+  /** The current problems by subject, with the reasons already reported. */
   readonly #troubles = new Map<string, Set<string>>();
   readonly #failures = new Map<string, number>();
-  /** For errors with which many batches end: how many of these may still be logged. */
+  /** For errors that fail many batches: how many more of those batches may be logged. */
   readonly #linesLeft = new WeakMap<Error, number>();
   #isWarned = false;
 
@@ -72,23 +72,26 @@ export class Reporter {
     return { ...this.counts, lag: this.participants.lags.reduce((sum, { lag = 0 }) => sum + lag, 0) };
   }
 
-  /** An exception of the program's logger must not disturb the client. */
+  /** Logs a line, ignoring exceptions from the program's logger. */
   log(level: LogLevel, line: () => string): void {
     try {
       this.#options.logger?.[level](`kts client ${this.#options.clientId}: ${line()}`);
     } catch {
-      // The logger itself has failed, so that the error cannot be reported.
+      // The logger itself failed, so there is nowhere to report the error.
     }
   }
 
-  /** An exception of a program's callback ends neither the client nor the process. It is logged, or without a logger a warning. */
+  /**
+   * Reports an exception from a program's callback, which must not stop the client or the process. Without a logger it
+   * becomes a process warning.
+   */
   callbackFailed(call: string, thrown: unknown): void {
     const line = `the callback of ${call} has thrown: ${thrown instanceof Error ? (thrown.stack ?? thrown) : thrown}`;
     if (this.#options.logger === undefined) this.#options.warn?.(line);
     else this.log('error', () => line);
   }
 
-  /** Reports a problem once for each reason, until `fine` is called. */
+  /** Reports a problem once per reason, until `resolved` is called. */
   trouble(about: string, reason: string, rest = ''): void {
     const said = this.#troubles.get(about) ?? new Set();
     this.#troubles.set(about, said);
@@ -116,7 +119,7 @@ export class Reporter {
     publish('kts:client:connected', () => ({ clientId, broker, durationMs }));
   }
 
-  /** The address could not be reached, or (`isOver` false) has not answered yet. */
+  /** Reports that a connection attempt failed or, with `hasFailed` false, that it is still pending. */
   unreachable(address: Address, error: unknown, isOver = true): void {
     const broker = addressText(address);
     const { clientId, logger, warn } = this.#options;
@@ -128,7 +131,7 @@ export class Reporter {
     const isFinal = error instanceof LinkError && error.isFinal;
     this.trouble(`broker ${broker}`, reason, isFinal ? '' : '; trying again');
     publish('kts:client:unreachable', () => ({ clientId, broker, reason, failures }));
-    // The caller is told of what is final.
+    // A fatal error needs no warning, because it is thrown to the caller.
     if (isFinal || logger !== undefined || this.#isWarned || this.counts.connections > 0) return;
     if (this.#options.addresses?.().some((other) => !this.#failures.has(addressText(other)))) return;
     this.#isWarned = true;
@@ -161,7 +164,9 @@ export class Reporter {
 
   // ---- topics ----
 
-  /** Code 0 means that the topic or partition can be used. Without a partition the whole topic is meant. */
+  /**
+   * Reports the availability of a partition, or of the whole topic if no partition is given. Code 0 means available.
+   */
   topic(topic: string, code: number, partition?: number): void {
     const about = partition === undefined ? `topic ${topic}` : `partition ${topic}-${partition}`;
     if (code === 0) {
@@ -176,7 +181,7 @@ export class Reporter {
 
   // ---- producers ----
 
-  /** Logs no more than so many of the batches that end with this error. They are counted and published all the same. */
+  /** Limits how many batches that fail with this error are logged. All of them are still counted and published. */
   limitLines(error: Error, lines: number): void {
     this.#linesLeft.set(error, lines);
   }
@@ -208,7 +213,7 @@ export class Reporter {
     publish('kts:consumer:fetch', () => ({ clientId: this.#options.clientId, groupId, topic, partition, bytes, lag }));
   }
 
-  /** `isMember` false means that the group has continued without this consumer. */
+  /** `isMember` is false if the group has evicted this consumer. */
   rebalanced(groupId: string, partitions: readonly TopicPartition[], isMember = true): void {
     if (isMember) this.counts.rebalances++;
     this.log(isMember ? 'info' : 'warn', () => {

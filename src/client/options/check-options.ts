@@ -1,6 +1,6 @@
 /**
- * Checks options where they are given. An unknown or misspelt option, one that belongs to another call, or an invalid
- * value is a ConfigError at once, which names the right option. Fields that are undefined count as left out.
+ * Validates options at the call that receives them. An unknown or misspelt option, an option of another call, or an
+ * invalid value immediately throws a ConfigError that names the correct option. Undefined fields count as omitted.
  */
 
 import { nearestWord } from '../../base/nearest.ts';
@@ -18,7 +18,7 @@ import {
 
 type Table = Readonly<Record<string, Option>>;
 
-/** The tables by the names that programs use. */
+/** The option tables, keyed by the name that error messages use for the call. */
 const TABLES = {
   'connect()': CONNECT_OPTIONS,
   'a producer': PRODUCER_OPTIONS,
@@ -30,23 +30,26 @@ const TABLES = {
 
 export type Optional = keyof typeof TABLES;
 
-/** Ignores the differences between clients in case and in the separators of words. */
+/** Normalizes case and word separators, which differ between clients. */
 const plain = (name: string) => name.replace(/[._-]/g, '').toLowerCase();
 
-/** Other clients have many options for what is one here. */
+/** Other clients have many `ssl.*` and `sasl.*` options, where kts has one object for each. */
 function ofSecurity(name: string): 'tls' | 'sasl' | undefined {
   if (/^ssl\./i.test(name)) return 'tls';
   return /^sasl\./i.test(name) ? 'sasl' : undefined;
 }
 
-/** The name in kts for an option of another client. */
+/** Returns the kts name of another client's option. */
 function ownName(table: Table, name: string): string | undefined {
   const wanted = plain(ofSecurity(name) ?? name);
   const isIt = ([own, { also }]: readonly [string, Option]) => [own, ...also].some((other) => plain(other) === wanted);
   return Object.entries(table).find(isIt)?.[0];
 }
 
-/** Refuses Java's properties that give the brokers by another client's name: without them it would ask localhost. */
+/**
+ * Rejects Java properties that name the brokers with another client's key, because the client would silently connect to
+ * localhost.
+ */
 export function refuseOtherAddresses(properties: ReadonlyMap<string, string>): void {
   if (properties.has('bootstrap.servers') || properties.has('bootstrap.controllers')) return;
   const name = [...properties.keys()].find((key) => ownName(CONNECT_OPTIONS, key) === 'bootstrapServers');
@@ -67,12 +70,12 @@ function unknownOption(of: string, table: Table, name: string): ConfigError {
   return new ConfigError(`${start}; there are ${Object.keys(table).join(', ')}`);
 }
 
-/** Returns the given options, each checked. */
+/** Validates the options, and returns those that are not undefined. */
 export function checkOptions<T extends object>(of: Optional, options: T): T {
   return checkFields(of, TABLES[of], options);
 }
 
-/** The same for a table of the caller's. `of` names the call, or the thing that is made. */
+/** Like `checkOptions`, with the caller's own table. `of` names the call or the created object in error messages. */
 export function checkFields<T extends object>(of: string, table: Table, options: T): T {
   if (!isObject(options) || Array.isArray(options)) {
     throw new ConfigError(`${of} takes an object of options, not ${shownValue(options)}`);

@@ -1,4 +1,4 @@
-/** The options of `connect`, converted to settings. */
+/** Converts the options of `connect` to settings. */
 import { ConfigError } from '../../config/config-error.ts';
 import type { Logger } from '../events/logger.ts';
 import type { ClientSettings } from '../settings.ts';
@@ -6,14 +6,15 @@ import { checkOptions } from './check-options.ts';
 import type { Options } from './option.ts';
 import { type SecurityOptions, securityOf } from './security-options.ts';
 
+/** The options of `connect`. */
 export interface ConnectOptions
   extends Options<Omit<ClientSettings, 'bootstrapServers' | 'security'>>,
     SecurityOptions {
-  /** Default `localhost:9092`. */
+  /** The brokers to connect to first: `host:port` pairs, as a comma-separated string or a list. */
   readonly bootstrapServers?: string | readonly string[];
   /**
-   * Gets messages about problems, and when they are over; `console` is a valid logger. By default there is one warning
-   * of the process when no broker can be reached. Null disables all messages.
+   * Receives messages about problems and their resolution; `console` works. By default, only a process warning is
+   * emitted when no broker is reachable. Null disables all messages.
    */
   readonly logger?: Logger | null | undefined;
 }
@@ -29,7 +30,7 @@ export function connecting(options: ConnectOptions): Connecting {
   if (bootstrapServers !== undefined) {
     return { logger, settings: { ...settings, bootstrapServers: [bootstrapServers].flat().join(',') } };
   }
-  // An undefined value is most often a variable that is not set. It must not lead to the default cluster.
+  // An undefined value usually comes from an unset environment variable, and must not select the default cluster.
   if ('bootstrapServers' in options) {
     throw new ConfigError('bootstrapServers is given and undefined; leave it out for localhost:9092');
   }

@@ -1,23 +1,23 @@
-/** The options of `consumer()`, converted to settings. */
+/** Converts the options of `consumer()` to settings. */
 import { ConfigError } from '../../config/config-error.ts';
 import { type ConsumerSettings, DEFAULT_CONSUMER_SETTINGS } from '../consumer/settings.ts';
 import type { Deserializer } from '../serdes.ts';
 import { checkOptions } from './check-options.ts';
 import type { Options } from './option.ts';
 
-/** The options with deserializers that may also come from Java's configuration. */
+/** Consumer options whose deserializers are optional, because Java's configuration may provide them. */
 export interface AnyConsumerOptions<K, V>
   extends Options<Omit<ConsumerSettings, 'keyDeserializer' | 'valueDeserializer'>> {
   readonly keyDeserializer?: Deserializer<K> | undefined;
   readonly valueDeserializer?: Deserializer<V> | undefined;
 }
 
-/** Without a deserializer values are bytes, which the types enforce. */
+/** The options of `client.consumer()`. Key and value types other than Buffer require a deserializer. */
 export type ConsumerOptions<K = Buffer, V = Buffer> = AnyConsumerOptions<K, V> &
   ([Buffer] extends [K] ? unknown : { readonly keyDeserializer: Deserializer<K> }) &
   ([Buffer] extends [V] ? unknown : { readonly valueDeserializer: Deserializer<V> });
 
-/** Heartbeats per session as in Java's consumer, for sessions that are shorter than usual. */
+/** The number of heartbeats per session timeout, as in Java's consumer. It applies to unusually short sessions. */
 const BEATS_PER_SESSION = 3;
 
 export function consumerSettingsOf<K, V>(options: AnyConsumerOptions<K, V>): Partial<ConsumerSettings> {

@@ -1,7 +1,7 @@
 /**
- * Every option of connect, producers and consumers, and the fields of a new topic. The other names in a row are Java's
- * (which node-rdkafka shares), then those of kafkajs and others: a program that uses one of them is told the name in
- * kts.
+ * The options of `connect`, producers and consumers, and the fields of a new topic. Each row also lists the option's
+ * name in Java (shared by node-rdkafka), kafkajs and other clients, so that an error can point a user of those names to
+ * the kts name.
  */
 import type { NewTopic } from '../admin/topics.ts';
 import { ASSIGNORS } from '../consumer/group/assignors.ts';
@@ -77,7 +77,7 @@ export const CONNECT_OPTIONS: OptionTable<ConnectRows> = {
   ),
 };
 
-/** The options of createProducer, createConsumer and createAdmin besides Java's configuration. */
+/** The options that createProducer, createConsumer and createAdmin take in addition to Java's configuration. */
 export const PROPERTIES_OPTIONS = {
   warn: callable('console.warn'),
   logger: CONNECT_OPTIONS.logger,

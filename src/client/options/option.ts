@@ -1,19 +1,22 @@
-/** One option: its valid values, and its names in other clients. Checks and hints derive from these rows. */
+/**
+ * Describes one option: its valid values and its names in other clients. Validation, hints and the reference derive
+ * from these rows.
+ */
 import { ConfigError } from '../../config/config-error.ts';
 import { shownValue } from '../describe-value.ts';
 
 export interface Option {
-  /** The valid values for messages, such as `takes a whole number from 1`. */
+  /** The valid values, worded to follow "must be" in a message. */
   readonly takes: string;
   readonly accepts: (value: unknown) => boolean;
-  /** The names of the option elsewhere: Java's key first, then those of other libraries. */
+  /** The option's names in other clients: Java's key first, then those of other libraries. */
   readonly also: readonly string[];
 }
 
-/** Fields that may be left out, or be undefined, which is the same: programs pass on variables that may not be set. */
+/** Makes every field optional. Undefined equals omitted, because programs pass on variables that may be unset. */
 export type Options<T> = { readonly [K in keyof T]?: T[K] | undefined };
 
-/** The type requires a row for every field, so that none can be forgotten. */
+/** Requires a row for every field, so that none can be forgotten. */
 export type OptionTable<T> = { readonly [K in keyof T]-?: Option };
 
 const INT_MAX = 0x7fff_ffff;
@@ -22,13 +25,13 @@ function option(takes: string, accepts: (value: unknown) => boolean, also: reado
   return { takes, accepts, also };
 }
 
-/** A whole number that is sent to brokers or sizes a buffer. */
+/** A 32-bit integer, for values that are sent to brokers or size a buffer. */
 export function whole(min: number, ...also: string[]): Option {
   const accepts = (value: unknown) => Number.isInteger(value) && Number(value) >= min && Number(value) <= INT_MAX;
   return option(`a whole number from ${min} to ${INT_MAX}`, accepts, also);
 }
 
-/** A limit that only the client uses, so that Infinity is valid. */
+/** A limit that only the client uses, so Infinity is valid. */
 export function atLeast(min: number, ...also: string[]): Option {
   return option(`a number from ${min} on`, (value) => typeof value === 'number' && value >= min, also);
 }
@@ -58,7 +61,7 @@ export function listOf(takes: string, accepts: (entry: unknown) => boolean, ...a
   return option(takes, (value) => Array.isArray(value) && value.every(accepts), also);
 }
 
-/** Refuses a text in place of a list, since its letters would be taken as entries. */
+/** Rejects a string in place of a list, because its characters would be treated as entries. */
 export function checkList(call: string, value: unknown): void {
   if (!Array.isArray(value)) throw new ConfigError(`${call} takes a list, not ${shownValue(value)}`);
 }

@@ -1,4 +1,4 @@
-/** The options of `producer()`, converted to settings. Options that exclude each other are refused. */
+/** Converts the options of `producer()` to settings, and rejects conflicting options. */
 import { ConfigError } from '../../config/config-error.ts';
 import { CODEC, type CodecName, codecName } from '../../protocol/compression/compression.ts';
 import type { Data } from '../producer/record.ts';
@@ -7,17 +7,18 @@ import type { Serializer } from '../serdes.ts';
 import { checkOptions } from './check-options.ts';
 import type { Options } from './option.ts';
 
-/** The options with serializers that may also come from Java's configuration. */
+/** Producer options whose serializers are optional, because Java's configuration may provide them. */
 export interface AnyProducerOptions<K, V>
   extends Options<Omit<ProducerSettings, 'acks' | 'compression' | 'keySerializer' | 'valueSerializer'>> {
-  /** By default `all`: every in-sync replica has to have the record. */
+  /** The acknowledgements to wait for: all in-sync replicas (`all` or -1), the leader (1), or none (0). */
   readonly acks?: 'all' | -1 | 0 | 1 | undefined;
+  /** The compression codec for batches. */
   readonly compression?: CodecName | undefined;
   readonly keySerializer?: Serializer<K> | undefined;
   readonly valueSerializer?: Serializer<V> | undefined;
 }
 
-/** Text and bytes need no serializer, all other types do. */
+/** The options of `client.producer()`. Key and value types other than strings and bytes require a serializer. */
 export type ProducerOptions<K = Data, V = Data> = AnyProducerOptions<K, V> &
   ([K] extends [Data] ? unknown : { readonly keySerializer: Serializer<K> }) &
   ([V] extends [Data] ? unknown : { readonly valueSerializer: Serializer<V> });
@@ -51,7 +52,7 @@ export function checkProducer(settings: Partial<ProducerSettings>): Partial<Prod
   if (level === undefined) return settings;
   const codec = codecName(compression);
   const range = LEVELS[codec];
-  // As in Kafka, a level may stand beside a codec that has none, so that a program can change its codec alone.
+  // As in Kafka, a level is ignored for a codec without levels, so that a program can change only its codec.
   if (range !== undefined && (level < range[0] || level > range[1])) {
     throw new ConfigError(`compressionLevel takes ${range[0]} to ${range[1]} with ${codec}; it is ${level}`);
   }

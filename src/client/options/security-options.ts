@@ -1,4 +1,7 @@
-/** The options `tls` and `sasl` of `connect`: their checks, and the channel that is made of them with the first connection. */
+/**
+ * Validates the `tls` and `sasl` options of `connect`, and builds the secure channel from them for the first
+ * connection.
+ */
 import { ConfigError } from '../../config/config-error.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
 import type { ClientTls, Runtime, Timers, TlsVersion } from '../../runtime/runtime.ts';
@@ -6,48 +9,59 @@ import { isObject } from './option.ts';
 
 type Pem = string | Uint8Array;
 
-/** How the connections are encrypted, in the terms of `node:tls`. All may be left out. */
+/** The `tls` option of `connect`. The fields are named as in `node:tls`, and all are optional. */
 export interface TlsSettings {
-  /** The authorities that are trusted, in PEM. By default those that Node trusts. */
+  /** The trusted CA certificates in PEM format. Defaults to Node's CAs. */
   readonly ca?: Pem | readonly Pem[] | undefined;
-  /** This client's certificate and key in PEM, where the brokers ask for one. */
+  /** The client certificate in PEM format, for brokers that require one. */
   readonly cert?: Pem | undefined;
+  /** The client certificate's private key in PEM format. */
   readonly key?: Pem | undefined;
-  /** Opens the key. */
+  /** The passphrase of an encrypted `key`. */
   readonly passphrase?: string | undefined;
-  /** The name that the certificates of all brokers have. By default each has to have the host that is connected to. */
+  /** The name to verify in every broker's certificate. Defaults to the host that is connected to. */
   readonly servername?: string | undefined;
-  /** False accepts any certificate: the connection is encrypted, and may lead to anyone. */
+  /** Set to false to accept any certificate. The connection is then encrypted, but the broker is not authenticated. */
   readonly rejectUnauthorized?: boolean | undefined;
+  /** The allowed cipher suites, in OpenSSL's list format. */
   readonly ciphers?: string | undefined;
+  /** The lowest allowed TLS version, such as `TLSv1.2`. */
   readonly minVersion?: TlsVersion | undefined;
+  /** The highest allowed TLS version. */
   readonly maxVersion?: TlsVersion | undefined;
 }
 
 type Named<Name extends string> = Name | Uppercase<Name>;
 
+/** SASL credentials for the PLAIN and SCRAM mechanisms. */
 export interface PasswordLogin {
+  /** `plain`, `scram-sha-256` or `scram-sha-512`, in lower or upper case. */
   readonly mechanism: Named<'plain' | 'scram-sha-256' | 'scram-sha-512'>;
+  /** The user to authenticate as. */
   readonly username: string;
+  /** The user's password. */
   readonly password: string;
-  /** The user is the id of a delegation token, and the password its HMAC. */
+  /** Set to true if `username` is a delegation token's id and `password` is its HMAC in Base64. */
   readonly isToken?: boolean;
 }
 
+/** SASL credentials for the OAUTHBEARER mechanism. */
 export interface TokenLogin {
+  /** `oauthbearer`, in lower or upper case. */
   readonly mechanism: Named<'oauthbearer'>;
-  /** Called for each log-in. It returns the token, alone or with SASL extensions, within 30 s. */
+  /** Called for each authentication. Must return the token, optionally with SASL extensions, within 30 s. */
   readonly token: () => TokenAnswer | Promise<TokenAnswer>;
 }
 
 type TokenAnswer = string | { readonly value: string; readonly extensions?: Readonly<Record<string, string>> };
 
-/** Who logs in, and how. */
+/** The `sasl` option of `connect`: the mechanism and its credentials. */
 export type SaslSettings = PasswordLogin | TokenLogin;
 
 export interface SecurityOptions {
-  /** Encrypts the connections, and checks that the brokers are who they say. */
+  /** Encrypts the connections and verifies the brokers' certificates. */
   readonly tls?: boolean | TlsSettings | undefined;
+  /** Authenticates each connection with SASL. */
   readonly sasl?: SaslSettings | undefined;
 }
 
@@ -65,7 +79,7 @@ const TLS_FIELDS: ReadonlySet<string> = new Set([
 const SASL_FIELDS: ReadonlySet<string> = new Set(['mechanism', 'username', 'password', 'isToken', 'token']);
 const MECHANISMS = ['plain', 'scram-sha-256', 'scram-sha-512', 'oauthbearer'];
 
-/** Names of other libraries. */
+/** The names that other libraries use for these fields. */
 const OTHER_NAMES: Readonly<Record<string, string>> = {
   oauthBearerProvider: 'token',
   host: 'servername',
@@ -81,7 +95,7 @@ function refuseUnknown(option: string, given: object, known: ReadonlySet<string>
   throw new ConfigError(`${unknown} is no option of ${option}; ${right}`);
 }
 
-/** Values are never shown: they may be secrets. */
+/** Error messages never include credentials. */
 function checkSasl(sasl: SaslSettings): void {
   refuseUnknown('sasl', sasl, SASL_FIELDS);
   const mechanism = String(sasl.mechanism).toLowerCase();
@@ -97,7 +111,7 @@ function checkSasl(sasl: SaslSettings): void {
   if (missing !== undefined) throw new ConfigError(`sasl.${missing} takes text that is not empty`);
 }
 
-/** Undefined where the connections are plain. Throws a ConfigError for options that cannot work. */
+/** Returns undefined for plaintext connections. Throws a ConfigError for invalid options. */
 export function securityOf({ tls = false, sasl }: SecurityOptions) {
   if (isObject(tls)) refuseUnknown('tls', tls, TLS_FIELDS);
   if (sasl !== undefined) checkSasl(sasl);
@@ -121,7 +135,7 @@ function clientTls({ ca, cert, key, ...rest }: TlsSettings): ClientTls {
   };
 }
 
-/** Every request to a broker waits for the log-in. */
+/** The timeout of the token callback. It is needed because every request waits for authentication. */
 const TOKEN_MS = 30_000;
 
 async function tokenInTime({ token }: TokenLogin, timers: Timers): Promise<TokenAnswer> {

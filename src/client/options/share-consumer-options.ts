@@ -1,18 +1,18 @@
-/** The options of `shareConsumer()`, converted to settings. */
+/** Converts the options of `shareConsumer()` to settings. */
 import { ConfigError } from '../../config/config-error.ts';
 import type { Deserializer } from '../serdes.ts';
 import type { ShareConsumerSettings } from '../share-consumer/settings.ts';
 import { checkOptions } from './check-options.ts';
 import type { Options } from './option.ts';
 
-/** The options with a group and deserializers that may also come from Java's configuration. */
+/** Share consumer options whose group and deserializers are optional, because Java's configuration may provide them. */
 export interface AnyShareConsumerOptions<K, V>
   extends Options<Omit<ShareConsumerSettings, 'keyDeserializer' | 'valueDeserializer'>> {
   readonly keyDeserializer?: Deserializer<K> | undefined;
   readonly valueDeserializer?: Deserializer<V> | undefined;
 }
 
-/** Without a deserializer values are bytes, which the types enforce. */
+/** The options of `client.shareConsumer()`. Key and value types other than Buffer require a deserializer. */
 export type ShareConsumerOptions<K = Buffer, V = Buffer> = AnyShareConsumerOptions<K, V> & {
   readonly groupId: string;
 } & ([Buffer] extends [K] ? unknown : { readonly keyDeserializer: Deserializer<K> }) &

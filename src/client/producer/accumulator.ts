@@ -1,6 +1,6 @@
 /**
- * Encodes records at once into the open batch of their partition. A full batch goes to the sender. A batch that has
- * waited long enough is offered to the sender, and is filled further until it can be sent.
+ * Encodes each record immediately into the open batch of its partition. A full batch goes to the sender. A batch whose
+ * linger time has passed is offered to the sender, and keeps filling until it can be sent.
  */
 
 import { asError } from '../../base/as-error.ts';
@@ -24,7 +24,7 @@ import { Sticky } from './sticky-partitioner.ts';
 
 const LONGEST_TOPIC = 'x'.repeat(MAX_TOPIC_NAME_LENGTH);
 
-/** Gets the outcome of a record. `timestamp` is -1 unless the broker has set it. */
+/** Receives the outcome of a record. `timestamp` is -1 unless the broker set it. */
 export interface Waiter {
   ended(
     error: Error | null,
@@ -40,7 +40,7 @@ interface OpenBatch {
   readonly buffer: Buffer;
   readonly createdAtMs: number;
   linger: TimerHandle | undefined;
-  /** The waiters by record; undefined where no caller waits for the record. */
+  /** The waiter of each record, or undefined if no caller waits for it. */
   readonly waiters: (Waiter | undefined)[];
 }
 
@@ -55,13 +55,13 @@ export class TopicState {
   readonly head: number;
   readonly slots: Slot[] = [];
   readonly sticky: Sticky;
-  /** 0 while the number is unknown. */
+  /** 0 until the partition count is known. */
   partitions = 0;
   #id = '';
   metadataVersion = -1;
   usedAtMs = 0;
   /**
-   * Resolves when the records have been encoded that wait for metadata or memory. Later records of the topic queue
+   * Resolves when the records that wait for metadata or memory have been encoded. Later records of the topic queue
    * behind them.
    */
   line: Promise<void> | undefined;
@@ -73,13 +73,16 @@ export class TopicState {
     this.sticky = sticky;
   }
 
-  /** A topic never loses partitions, unless it was deleted and created again: fewer come from a broker that is behind. */
+  /**
+   * A topic loses partitions only if it is recreated, so a lower count for the same id comes from a lagging broker and
+   * is ignored.
+   */
   learn({ id, partitions }: Pick<TopicView, 'id' | 'partitions'>): void {
     this.partitions = id === this.#id ? Math.max(this.partitions, partitions.length) : partitions.length;
     this.#id = id;
   }
 
-  /** Whether the topic can be forgotten. A bulk writer refers to its topic for as long as it exists. */
+  /** Whether the topic's state can be dropped. A bulk writer keeps a reference to its topic indefinitely. */
   get isUnused(): boolean {
     if (this.onBulk !== undefined) return false;
     return this.line === undefined && this.slots.every((slot) => slot.open === undefined && !slot.queue.hasWork);
@@ -100,7 +103,7 @@ export class Accumulator {
   readonly #cluster: ClusterClient;
   readonly #settings: ProducerSettings;
   readonly #sender: Sender;
-  /** What offers the open batches that the sender does not know of yet. */
+  /** For each open batch that the sender does not know yet, the function that offers it. */
   readonly #lingering = new Map<OpenBatch, () => void>();
 
   constructor(cluster: ClusterClient, settings: ProducerSettings, sender: Sender) {
@@ -111,7 +114,7 @@ export class Accumulator {
     this.pool = new BufferPool(settings.batchBytes + room, settings.bufferBytes);
   }
 
-  /** The topic with its partitions in the latest metadata, without a request. */
+  /** Returns the topic's state, updated from the cached metadata without a request. */
   topic(name: string): TopicState {
     let topic = this.topics.get(name);
     if (topic === undefined) {
@@ -122,7 +125,7 @@ export class Accumulator {
         sticky,
       );
       this.topics.set(name, topic);
-      // What the client knows of the topic may be as old as its last use: the first record waits for its partitions.
+      // Cached metadata may date from the topic's last use, so the first record waits for a refresh.
       topic.metadataVersion = this.#cluster.metadata.version;
     }
     if (topic.metadataVersion !== this.#cluster.metadata.version) {
@@ -144,7 +147,7 @@ export class Accumulator {
     return slot;
   }
 
-  /** Returns false without free memory. Throws when the record is larger than any request may be. */
+  /** Returns false if no memory is free. Throws if the record exceeds the maximum request size. */
   append(topic: TopicState, partition: number, record: NewRecord): boolean {
     const { timestamp, key, value, headers } = record;
     const slot = this.#slot(topic, partition);
@@ -164,10 +167,7 @@ export class Accumulator {
     return true;
   }
 
-  /**
-   * Appends to the partition that currently gets records without a key. When its batch is full, the record begins a
-   * batch of another partition.
-   */
+  /** Appends to the current sticky partition. If its batch is full, the record starts a batch on another partition. */
   appendSticky(topic: TopicState, record: NewRecord): boolean {
     const partition = topic.sticky.current(topic.partitions);
     const open = topic.slots[partition]?.open;
@@ -179,17 +179,13 @@ export class Accumulator {
     return this.append(topic, topic.sticky.current(topic.partitions), record);
   }
 
-  /**
-   * Appends a value without key and headers directly from its buffer. Returns false when the open batch has no room.
-   */
+  /** Appends a value that has no key or headers, directly from its buffer. Returns false if the open batch is full. */
   appendValue(topic: TopicState, partition: number, timestamp: number, value: Bytes): boolean {
     const open = topic.slots[partition]?.open;
     return open?.writer.appendValue(timestamp, value.source, value.start, value.end) ?? false;
   }
 
-  /**
-   * Adds records that are already encoded as a separate batch behind the open one. Returns false without free memory.
-   */
+  /** Adds already encoded records as a separate batch after the open one. Returns false if no memory is free. */
   appendEncoded(topic: TopicState, timestamp: number, records: Buffer, count: number): boolean {
     const partition = topic.sticky.current(topic.partitions);
     this.sealFull(topic, partition);
@@ -202,7 +198,9 @@ export class Accumulator {
     return true;
   }
 
-  /** Sends a copy of a whole batch from another log, with its records as they are. Returns false without free memory. */
+  /**
+   * Sends a copy of a complete batch from another log, with its records unchanged. Returns false if no memory is free.
+   */
   appendWhole(topic: TopicState, partition: number, source: Buffer, at: number): boolean {
     const start = topic.head;
     const end = start + batchSizeAt(source, at);
@@ -214,7 +212,10 @@ export class Accumulator {
     return true;
   }
 
-  /** An empty batch with room for records of `atLeast` bytes, which `appendMerged` sends; undefined without free memory. */
+  /**
+   * Returns an empty batch with room for `atLeast` bytes of records, to be sent with `appendMerged`. Returns undefined
+   * if no memory is free.
+   */
   merged(topic: TopicState, atLeast: number): MergedBatch | undefined {
     const capacity = Math.max(this.#settings.batchBytes, BATCH_HEADER_BYTES + atLeast);
     const buffer = this.pool.take(topic.head + capacity + TAIL_ROOM);
@@ -248,7 +249,7 @@ export class Accumulator {
     });
   }
 
-  /** Sends the open batch although it is not full. */
+  /** Sends the open batch as if it were full. */
   sealFull(topic: TopicState, partition: number): void {
     const slot = topic.slots[partition];
     if (slot?.open !== undefined) this.#sealFull(topic, partition, slot);
@@ -294,7 +295,7 @@ export class Accumulator {
     this.#sender.offer(slot.queue, { createdAtMs, seal: () => this.#seal(topic, partition, slot, false) });
   }
 
-  /** Records without keys continue with another partition. */
+  /** Seals the open batch, after which records without a key may move to another partition. */
   #seal(topic: TopicState, partition: number, slot: Slot, isFull: boolean): SealedBatch {
     const open = slot.open as OpenBatch;
     const { writer, buffer, createdAtMs, linger, waiters } = open;
@@ -325,7 +326,7 @@ export class Accumulator {
     };
   }
 
-  /** An error here, such as one of the codec, fails only this batch, because a timer may have called. */
+  /** An error here, for example from the codec, must fail only this batch, because the caller may be a timer. */
   #finish(writer: BatchWriter): Pick<SealedBatch, 'buffer' | 'start' | 'end' | 'fault'> {
     try {
       return sealInto(writer, this.#settings.compression, this.#settings.compressionLevel);
@@ -345,8 +346,8 @@ export class Accumulator {
   }
 
   /**
-   * Offers all open batches to the sender, because a caller waits for memory. Thousands may wait at once, so that each
-   * batch is offered only once.
+   * Offers all open batches to the sender, because a caller is waiting for memory. Thousands of callers may wait at
+   * once, so each batch is offered only once.
    */
   offerAll(): void {
     for (const offer of this.#lingering.values()) offer();
@@ -374,7 +375,7 @@ function settle(
   }
 }
 
-/** The error of the batch's other records, with the message of Java's producer. */
+/** The error for the valid records of a rejected batch, with the message of Java's producer. */
 function innocent(error: Error): Error {
   return toKafkaError(
     ErrorCode.INVALID_RECORD,

@@ -1,25 +1,27 @@
-/** Decides how a batch continues after a failed attempt. The decision is pure; the sender carries it out. */
+/**
+ * Decides what happens to a batch after a failed attempt. The decision is a pure function; the sender carries it out.
+ */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { mayPass } from '../unreachable-error.ts';
 
 /**
- * With `newEpoch` and `newId` the batch is repeated under a new identity. `newEpoch`: the broker has lost the
- * producer's sequences, or a batch was given up. `newId`: the broker knows a later epoch of the producer's id.
+ * `newEpoch` and `newId` retry the batch under a new identity. `newEpoch`: the broker has lost the producer's sequence
+ * numbers, or an earlier batch failed. `newId`: the broker knows a later epoch of the producer id.
  */
 export type Verdict = 'split' | 'repeat' | 'newEpoch' | 'newId' | 'giveUp';
 
 export interface Attempt {
   readonly isIdempotent: boolean;
-  /** Its transaction is aborted instead of repeating the batch under another identity. */
+  /** A transactional producer aborts its transaction instead of retrying the batch under a new identity. */
   readonly isTransactional?: boolean;
   /** The number of records in the batch. */
   readonly count: number;
   readonly attempts: number;
   readonly retries: number;
-  /** An earlier batch is not finished yet, so that a gap in the sequence is expected. */
+  /** Whether an earlier batch is still incomplete, so that a gap in the sequence is expected. */
   readonly isBehind: boolean;
-  /** The delivery timeout is over. */
+  /** Whether the delivery timeout has expired. */
   readonly isExpired: boolean;
 }
 
@@ -39,14 +41,14 @@ function isSequenceLost(code: number): boolean {
   return code === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER || code === ErrorCode.UNKNOWN_PRODUCER_ID;
 }
 
-/** Errors after which the batch may be in the log all the same, or get there later. */
+/** Errors after which the batch may still be in the log, or may be appended later. */
 const UNCLEAR: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_SERVER_ERROR,
   ErrorCode.REQUEST_TIMED_OUT,
   ErrorCode.NETWORK_EXCEPTION,
   ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
   ErrorCode.KAFKA_STORAGE_ERROR,
-  // A leader also answers this when it has appended the batch and then lost the partition.
+  // A leader also returns this if it appended the batch and then lost leadership.
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
 ]);

@@ -1,8 +1,8 @@
 /**
- * Encodes records directly behind a reserved batch header in one buffer: no object and no promise per record. Header
- * fields and checksum are filled in when the batch is sealed; the sequence when it is sent for the first time.
+ * Encodes records directly after a reserved batch header in one buffer, without an object or a promise per record. The
+ * header is filled in when the batch is sealed, and the sequence number and checksum when it is first sent.
  *
- * Layout of the buffer: [reserve bytes for the request's head][61 bytes of header][records][room for the tail].
+ * Buffer layout: [room for the request prefix][61-byte batch header][records][room for the request suffix].
  */
 import { varintSize, varlongSize, writeVarint, writeVarlong } from '../../base/varint.ts';
 import {
@@ -40,7 +40,7 @@ export interface EncodedHeader {
   readonly value: Uint8Array | null;
 }
 
-/** Copies bytes. For short ranges a loop is faster than a call into the runtime. */
+/** Copies bytes. For short ranges a loop is faster than a native call. */
 function copy(source: Buffer, start: number, end: number, target: Buffer, at: number): number {
   const length = end - start;
   if (length > 24) source.copy(target, at, start, end);
@@ -87,7 +87,7 @@ export class BatchWriter {
     return this.#maxTimestamp;
   }
 
-  /** Encodes a record without key and headers from source[from, to). Returns false when there is no room. */
+  /** Encodes source[from, to) as a record without key or headers. Returns false if it does not fit. */
   appendValue(timestamp: number, source: Buffer, from: number, to: number): boolean {
     const length = to - from;
     const count = this.#count;
@@ -114,7 +114,7 @@ export class BatchWriter {
     return true;
   }
 
-  /** Copies the encoded records of a whole batch. This one must be empty and have enough room. */
+  /** Copies the encoded records of a complete batch. This batch must be empty and large enough. */
   takeEncoded(timestamp: number, records: Buffer, count: number): void {
     this.#baseTimestamp = timestamp;
     this.#maxTimestamp = timestamp;
@@ -122,7 +122,7 @@ export class BatchWriter {
     this.#at += records.copy(this.buffer, this.#at);
   }
 
-  /** Returns false when there is no room. */
+  /** Returns false if the record does not fit. */
   append(timestamp: number, key: Bytes | null, value: Bytes | null, headers: readonly EncodedHeader[]): boolean {
     if (this.#count === 0) {
       this.#baseTimestamp = timestamp;
@@ -195,9 +195,9 @@ function recordBodySize(
 /** The bytes that the Java client reserves for length, timestamp and offset of a record. */
 const MAX_RECORD_OVERHEAD = 21;
 
-/** The most bytes that a batch of this one record can take, as the Java client estimates it. */
+/** The maximum size of a batch with only this record, as the Java client estimates it. */
 export function batchSizeBound(key: Bytes | null, value: Bytes | null, headers: readonly EncodedHeader[]): number {
-  // The record's three fixed fields of one byte each (attributes, timestamp, offset) are left out.
+  // Subtract the three one-byte fields (attributes, timestamp, offset) that the overhead already includes.
   return BATCH_HEADER_BYTES + MAX_RECORD_OVERHEAD + recordBodySize(0, 0, key, value, headers) - 3;
 }
 
@@ -209,7 +209,7 @@ export interface BatchHeader {
   readonly maxTimestamp: number;
 }
 
-/** Writes a header without producer. `stampProducer` or `sealCrc` adds the checksum. */
+/** Writes a header without the producer fields. `stampProducer` or `sealCrc` adds the checksum. */
 export function writeHeader(buffer: Buffer, start: number, header: BatchHeader): void {
   setInt64At(buffer, start, 0);
   setInt32At(buffer, start + BATCH_LENGTH_AT, header.size - LOG_OVERHEAD_BYTES);
@@ -222,19 +222,22 @@ export function writeHeader(buffer: Buffer, start: number, header: BatchHeader):
   setInt32At(buffer, start + RECORD_COUNT_AT, header.count);
 }
 
-/** Makes a batch of a log one that was never in any. `stampProducer` adds the producer and the checksum. */
+/**
+ * Resets the log-specific fields of a fetched batch, so that it can be produced. `stampProducer` adds the producer and
+ * the checksum.
+ */
 export function adoptBatch(buffer: Buffer, start: number): void {
   setInt64At(buffer, start, 0);
   setInt32At(buffer, start + PARTITION_LEADER_EPOCH_AT, -1);
   setInt16At(buffer, start + ATTRIBUTES_AT, codecAt(buffer, start));
 }
 
-/** Called before `stampProducer`, whose checksum covers it. */
+/** Must be called before `stampProducer`, because the checksum covers this bit. */
 export function markTransactional(buffer: Buffer, start: number): void {
   (buffer[start + ATTRIBUTES_AT + 1] as number) |= TRANSACTIONAL_BIT;
 }
 
-/** Writes producer, epoch and sequence, and the checksum over everything. */
+/** Writes the producer id, epoch and sequence number, and then the checksum. */
 export function stampProducer(buffer: Buffer, start: number, id: number, epoch: number, sequence: number): void {
   setInt64At(buffer, start + PRODUCER_ID_AT, id);
   setInt16At(buffer, start + PRODUCER_EPOCH_AT, epoch);

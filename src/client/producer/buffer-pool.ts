@@ -1,6 +1,6 @@
 /**
- * The memory of a producer: reused buffers of one size, up to a limit. When none is free callers wait for one to be
- * returned. The memory of other buffers (for compressed batches, or those too large for the pool) counts as well.
+ * A producer's memory: reusable buffers of one size, up to a limit. When none is free, callers wait for one to be
+ * returned. Buffers outside the pool, for compressed or oversized batches, count towards the limit too.
  */
 export class BufferPool {
   readonly #size: number;
@@ -28,7 +28,7 @@ export class BufferPool {
     this.discharge(buffer.length);
   }
 
-  /** Counts bytes that are needed even beyond the limit. Other callers wait for them. */
+  /** Accounts for bytes that must be allocated even beyond the limit. Other callers wait until they are released. */
   charge(bytes: number): void {
     this.#usedBytes += bytes;
   }

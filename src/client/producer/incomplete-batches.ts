@@ -1,6 +1,6 @@
 /**
- * Counts the batches that are not finished yet (Kafka's IncompleteBatches). Every batch ends once, and a flush resolves
- * when all batches before it have ended.
+ * Tracks incomplete batches, like Kafka's IncompleteBatches. Every batch completes once, and a flush resolves when all
+ * earlier batches have completed.
  */
 import type { Delivery, Outgoing, SealedBatch } from './partition-queue.ts';
 
@@ -19,7 +19,7 @@ export class IncompleteBatches {
   #outstanding = 0;
   #order = 0;
 
-  /** `onFailure` hears of each batch that fails, before a flush resolves. */
+  /** `onFailure` is called for each failed batch, before any flush resolves. */
   constructor(onFailure: (error: Error) => void) {
     this.#onFailure = onFailure;
   }
@@ -43,7 +43,7 @@ export class IncompleteBatches {
     };
   }
 
-  /** Resolves when all batches opened so far have ended. */
+  /** Resolves when all batches opened so far have completed. */
   idle(): Promise<void> {
     if (this.#outstanding === 0) return Promise.resolve();
     return new Promise((resolve) => {
@@ -51,7 +51,7 @@ export class IncompleteBatches {
     });
   }
 
-  /** Replaces a batch by its parts, which take its place in the order. */
+  /** Replaces a batch with its parts, which take its place in the order. */
   split(whole: Outgoing, batches: readonly SealedBatch[]): Outgoing[] {
     const more = batches.length - 1;
     this.#outstanding += more;
@@ -68,7 +68,7 @@ export class IncompleteBatches {
     out.batch.release();
   }
 
-  /** Tells the batch's records their outcome. Its buffer may still be in use by a request. */
+  /** Reports the outcome to the batch's records. A request may still be using the batch's buffer. */
   settle(out: Outgoing, error: Error | null, delivery: Delivery, recordErrors?: ReadonlyMap<number, Error>): void {
     if (out.settled) return;
     out.settled = true;

@@ -1,7 +1,7 @@
 /**
- * Encodes lines as the records of whole batches, in a thread that reads a file. Each piece contains the records of one
- * batch without its header. Lines that need further checks, and those that are longer than a piece, are passed on
- * unchanged in pieces of their own.
+ * Encodes lines as record batches, in a worker thread that reads a file. Each chunk holds the records of one batch,
+ * without its header. Lines that need further checks, or that are longer than a chunk, are passed through unchanged in
+ * separate chunks.
  */
 import { isUtf8 } from 'node:buffer';
 import { Newlines } from '../../base/newlines.ts';
@@ -9,24 +9,25 @@ import { unsignedVarintSize, writeUnsignedVarint } from '../../base/varint.ts';
 import { NOTHING_YET, type PieceWriter, STOPPED } from '../../runtime/terminal/piece-writer.ts';
 
 export interface LineEncoding {
-  /** The number of bytes that are read at once, which is more than the longest line. */
+  /** The number of bytes per read. It must exceed `longestLine`. */
   readonly sliceBytes: number;
-  /** Longer lines are not encoded here. The longest one fits into a piece with the record's other fields. */
+  /** Longer lines are passed through. A line of this length still fits into a chunk with the record's other fields. */
   readonly longestLine: number;
   /**
-   * Lines are text as Java reads it: bytes that are not UTF-8, and lines with a carriage return, are not encoded here.
+   * Whether lines are decoded as Java decodes them. Input with invalid UTF-8 or carriage returns is then passed
+   * through.
    */
   readonly asJava: boolean;
-  /** The input begins within a line, whose rest is passed on unchanged. */
+  /** Whether the input starts in the middle of a line, whose remainder is passed through. */
   readonly isWithinLine: boolean;
 }
 
-/** The mark of a piece with unchanged input. Other marks are the number of records. */
+/** The mark of a chunk of unchanged input. Any other mark is the chunk's record count. */
 export const AS_IT_IS = 0;
 
 const CARRIAGE_RETURN = 13;
 
-/** The source of the input, and the target of the pieces. */
+/** Provides the input and receives the chunks. */
 type Writer = Pick<PieceWriter<LineEncoding>, 'settings' | 'read' | 'piece' | 'give'>;
 
 export class LineEncoder {
@@ -73,7 +74,7 @@ export class LineEncoder {
     this.#asTheyAre(0, held);
   }
 
-  /** Processes whole lines, the last of which ends at `last`. */
+  /** Processes complete lines, the last of which ends at `last`. */
   #lines(last: number): void {
     const { asJava, longestLine } = this.#writer.settings;
     const buffer = this.#buffer;
@@ -94,13 +95,15 @@ export class LineEncoder {
     }
   }
 
-  /** The input may begin with a byte-order mark, or be UTF-16 without one: the reader of the pieces checks it. */
+  /**
+   * Whether the input may start with a byte-order mark, or be UTF-16 without one. The reader of the chunks checks that.
+   */
   #mayHaveMark(): boolean {
     const [first = 0, second = 0] = this.#buffer;
     return first === 0 || second === 0 || first >= 0xef;
   }
 
-  /** Passes on the rest of a line that began before. Returns where the next one begins. */
+  /** Passes through the remainder of a line that started earlier. Returns the start of the next line. */
   #restOfLine(): number {
     if (!this.#isWithinLine) return 0;
     this.#isWithinLine = false;
@@ -109,7 +112,7 @@ export class LineEncoder {
     return start;
   }
 
-  /** A record without key and headers, as BatchWriter.appendValue writes it. */
+  /** Encodes a record without key or headers, as BatchWriter.appendValue does. */
   #record(start: number, end: number): void {
     const length = end - start;
     let size = this.#sizeOf(length);
@@ -131,12 +134,12 @@ export class LineEncoder {
     this.#at = at;
   }
 
-  /** The zig-zag encoding of a number that is not negative is twice the number. */
+  /** The zigzag encoding of a non-negative number is twice the number. */
   #sizeOf(length: number): number {
     return 4 + unsignedVarintSize(this.#count * 2) + unsignedVarintSize(length * 2) + length;
   }
 
-  /** Passes on unchanged input, after the records before it. */
+  /** Passes input through unchanged, after the records that precede it. */
   #asTheyAre(start: number, end: number): void {
     if (this.#count > 0) this.#give(this.#count);
     for (let from = start; from < end; ) {

@@ -1,7 +1,6 @@
 /**
- * Joins the records of small batches to a larger one, because a request carries one batch for each partition. Only the
- * offsets and times of the records are written anew, which are relative to those of their batch. It is built where it
- * is sent from, so that each record is copied once.
+ * Merges small batches into a larger one, because a request carries only one batch per partition. Only the offset and
+ * timestamp deltas of the records are rewritten. The batch is built in its send buffer, so each record is copied once.
  */
 import {
   readVarint,
@@ -23,16 +22,16 @@ import {
 import { ProtocolError } from '../../protocol/kafka-error.ts';
 import { writeHeader } from './batch-writer.ts';
 
-/** Batches above it are worth a request of their own. */
+/** Larger batches are sent without merging. */
 const SMALL_BYTES = 1 << 16;
-/** The most bytes by which the head of a record can grow. */
+/** The maximum number of bytes by which a record grows when its deltas are rewritten. */
 const GROWTH = 16;
 
 export function isWorthJoining(source: Buffer, at: number): boolean {
   return codecAt(source, at) === 0 && batchSizeAt(source, at) < SMALL_BYTES;
 }
 
-/** The most bytes that the records of the batch can take in a merged one. */
+/** The maximum size of the batch's records after merging. */
 export function mergedSizeBound(source: Buffer, at: number): number {
   return batchSizeAt(source, at) - BATCH_HEADER_BYTES + recordCountAt(source, at) * GROWTH;
 }
@@ -55,7 +54,7 @@ export class MergedBatch {
     this.#end = start + BATCH_HEADER_BYTES;
   }
 
-  /** The position behind the last record. */
+  /** The position after the last record. */
   get end(): number {
     return this.#end;
   }
@@ -64,7 +63,7 @@ export class MergedBatch {
     return this.#count;
   }
 
-  /** Adds an uncompressed batch whose times are the producer's. Returns false when it has no room. */
+  /** Adds an uncompressed batch with CreateTime timestamps. Returns false if it does not fit. */
   add(source: Buffer, at: number): boolean {
     if (this.#end + mergedSizeBound(source, at) > this.#limit) return false;
     const end = at + batchSizeAt(source, at);
@@ -79,7 +78,7 @@ export class MergedBatch {
     return true;
   }
 
-  /** Returns the position behind the record. */
+  /** Copies one record, and returns the position after it. */
   #record(source: Buffer, from: number, { end, shift }: { readonly end: number; readonly shift: number }): number {
     const length = readVarint(source, from, end);
     const body = varintEnd;

@@ -1,5 +1,6 @@
 /**
- * The batches that one partition has to send, and the state of the producer at its leader. Only the sender changes it.
+ * The batches that one partition has to send, and the producer's sequence state for that partition. Only the sender
+ * modifies it.
  */
 import { markTransactional, stampProducer } from './batch-writer.ts';
 import type { ProduceFrame } from './produce-frame.ts';
@@ -9,8 +10,8 @@ const SEQUENCES = 0x8000_0000;
 
 export interface Delivery {
   /**
-   * The base offset of the sent batch; -1 when the broker does not return it (acks 0, or a batch that had arrived long
-   * before).
+   * The base offset of the batch. -1 if the broker does not return it: with acks 0, or for a duplicate of a much
+   * earlier batch.
    */
   readonly baseOffset: number;
   /** -1 unless the topic uses LogAppendTime. */
@@ -24,7 +25,7 @@ export interface Settled {
   readonly count: number;
   readonly bytes: number;
   readonly error: Error | null;
-  /** Errors of single records, by their index in this part, when the broker has named them. */
+  /** Errors that the broker reported for individual records, by their index in this part. */
   readonly recordErrors?: ReadonlyMap<number, Error>;
   readonly delivery: Delivery;
 }
@@ -37,7 +38,7 @@ export interface SealedBatch {
   readonly first: number;
   readonly count: number;
   readonly createdAtMs: number;
-  /** The batch could not be sealed: its records fail with this error, and it is never sent. */
+  /** Set if the batch could not be sealed. Its records fail with this error, and it is never sent. */
   readonly fault?: Error;
   /** Called once for each part of the batch. */
   readonly settle: (settled: Settled) => void;
@@ -45,7 +46,7 @@ export interface SealedBatch {
   readonly release: () => void;
 }
 
-/** An open batch that has waited long enough. It is sealed only when it can be sent, and filled further until then. */
+/** An open batch whose linger time has passed. It keeps filling, and is sealed only when it can be sent. */
 export interface DueBatch {
   readonly createdAtMs: number;
   readonly seal: () => SealedBatch;
@@ -55,16 +56,19 @@ export interface Outgoing {
   readonly batch: SealedBatch;
   /** Ascending in the order in which the batches were sealed. */
   readonly order: number;
-  /** The range of the order that the parts of a split batch share. */
+  /** The size of the range of `order` values that this batch owns. The parts of a split batch divide the range. */
   readonly width: number;
   /** -1 until it is assigned. */
   sequence: number;
   attempts: number;
-  /** An attempt has ended without a clear answer, so that the batch may be in the log. */
+  /** Whether an attempt ended without a definite result, so that the batch may be in the log. */
   mayBeThere: boolean;
   lastError: Error | null;
   tooLarge: boolean;
-  /** The records know their outcome. A batch that expires while it is under way is settled before its answer comes. */
+  /**
+   * Whether the outcome was reported to the records. A batch that expires in flight is settled before its response
+   * arrives.
+   */
   settled: boolean;
 }
 
@@ -78,15 +82,15 @@ export class PartitionQueue {
   frameTopicId = '';
   identity: ProducerIdentity | undefined;
   #nextSequence = 0;
-  /** The leader knows this identity, so that more than one batch may be under way. */
+  /** Whether the leader has accepted this identity, so that more than one batch may be in flight. */
   confirmed = false;
-  /** The orders of batches that the broker has appended although an earlier one is not finished yet. */
+  /** The `order` of batches that the broker has appended while an earlier batch is still incomplete. */
   #ahead: number[] = [];
-  /** It is unknown whether a batch that was given up is in the log, so that the sequences behind it are uncertain. */
+  /** Whether a failed batch may or may not be in the log, which makes the following sequence numbers uncertain. */
   inDoubt = false;
   /** Nothing is sent until `inFlight` is empty. */
   draining = false;
-  /** Sending continues after a timer or a metadata request. */
+  /** Whether sending is paused for a backoff and a metadata refresh. */
   resting = false;
   failures = 0;
   lastError: Error | null = null;
@@ -100,7 +104,7 @@ export class PartitionQueue {
     return this.ready.length > 0 || this.due !== undefined;
   }
 
-  /** Whether a batch that will be repeated may be in the log. Only the first batches were ever sent. */
+  /** Whether a batch that will be retried may already be in the log. Only a prefix of `ready` has ever been sent. */
   get hasUnclear(): boolean {
     for (const out of this.ready) {
       if (out.sequence < 0) return false;
@@ -109,7 +113,7 @@ export class PartitionQueue {
     return false;
   }
 
-  /** The broker has answered that none of the batches is in the log. */
+  /** Called when a response proves that none of the batches is in the log. */
   nothingIsThere(): void {
     this.inDoubt = false;
     for (const out of this.ready) {
@@ -119,8 +123,8 @@ export class PartitionQueue {
   }
 
   /**
-   * The number of batches from the oldest unfinished one to the newest that was sent. The broker recognises the last
-   * five: one that a hanging former leader still holds must not be displaced by later ones.
+   * The number of batches from the oldest incomplete one to the newest one sent. A broker deduplicates only the last
+   * five, so a batch that a hung previous leader still holds must not be pushed out by later ones.
    */
   get span(): number {
     return this.inFlight.length + this.#ahead.length;
@@ -135,14 +139,14 @@ export class PartitionQueue {
     this.#ahead = this.#ahead.filter((order) => order > oldest);
   }
 
-  /** Puts a batch back among those to be sent, at its place in the order. */
+  /** Requeues a batch at its place in the order. */
   putBack(out: Outgoing): void {
     let at = 0;
     while (at < this.ready.length && (this.ready[at] as Outgoing).order < out.order) at++;
     this.ready.splice(at, 0, out);
   }
 
-  /** Whether an earlier batch is not finished yet. */
+  /** Whether an earlier batch is still incomplete. */
   hasEarlierThan(out: Outgoing): boolean {
     const isEarlier = (other: Outgoing) => other.order < out.order;
     const first = this.ready[0];
@@ -154,7 +158,7 @@ export class PartitionQueue {
     else this.inFlight.splice(this.inFlight.indexOf(out), 1);
   }
 
-  /** Takes over a new identity, whose sequences begin at 0. No batch may be under way. */
+  /** Switches to a new identity, whose sequence numbers start at 0. No batch may be in flight. */
   adopt(identity: ProducerIdentity): void {
     this.identity = identity;
     this.confirmed = false;
@@ -164,15 +168,15 @@ export class PartitionQueue {
     for (const out of this.ready) out.sequence = -1;
   }
 
-  /** Gives the batch its sequence, by which the broker recognises a repetition. That of a repetition stays. */
+  /** Assigns the sequence number by which the broker detects duplicates. A retried batch keeps its number. */
   number(out: Outgoing, isTransactional: boolean): void {
     if (out.sequence >= 0 || this.identity === undefined) return;
-    // With a new epoch the broker cannot recognise the batch any more.
+    // Under a new epoch, the broker can no longer recognize the batch as a duplicate.
     out.mayBeThere = false;
     this.#nextSequence = stamp(out, this.identity, this.#nextSequence, isTransactional);
   }
 
-  /** The parts of a batch share its sequences. */
+  /** The parts of a split batch reuse its sequence numbers. */
   numberParts(parts: readonly Outgoing[], isTransactional: boolean): void {
     let sequence = parts[0]?.sequence ?? -1;
     if (sequence < 0 || this.identity === undefined) return;
@@ -180,7 +184,7 @@ export class PartitionQueue {
   }
 }
 
-/** Returns the sequence behind the batch. */
+/** Returns the sequence number that follows the batch. */
 function stamp(out: Outgoing, { id, epoch }: ProducerIdentity, sequence: number, isTransactional: boolean): number {
   const { buffer, start, count } = out.batch;
   out.sequence = sequence;

@@ -1,4 +1,4 @@
-/** Chooses the partition of a record, for a key the same one as the Java client. */
+/** Chooses a record's partition. A key maps to the same partition as in the Java client. */
 import type { ProducerRecord } from './record.ts';
 
 /** murmur2 with Kafka's seed, over bytes[start, end); a signed 32-bit number. */
@@ -30,6 +30,7 @@ export function partitionForKey(bytes: Uint8Array, start: number, end: number, p
   return (murmur2(bytes, start, end) & 0x7fff_ffff) % partitions;
 }
 
+/** A topic's partitions, as passed to a partitioner. */
 export interface TopicPartitions {
   readonly name: string;
   readonly partitions: number;
@@ -37,10 +38,13 @@ export interface TopicPartitions {
   readonly available: readonly number[];
 }
 
-/** Chooses a partition for records that name none. */
+/** Chooses the partition for a record that does not specify one. */
 export type Partitioner = (record: ProducerRecord<unknown, unknown>, topic: TopicPartitions) => number;
 
-/** Uses the partitions of each topic in turn, whatever the key. Partitions without a leader are skipped. */
+/**
+ * Returns a partitioner that uses each topic's partitions in turn, regardless of the key. Partitions without a leader
+ * are skipped.
+ */
 export function roundRobin(): Partitioner {
   const turns = new Map<string, number>();
   return (record, { partitions, available }) => {

@@ -1,7 +1,7 @@
 /**
- * Produce requests. For one partition the head is put in front of the records and the tail behind, where they lie, so that
- * the whole frame leaves as one piece without a copy; head and tail come from the codec, once per partition and version: a
- * request with one byte of records shows where they go. Batches of several partitions are copied into one frame.
+ * Frames Produce requests. For a single partition, the request's prefix and suffix are written around the batch in its
+ * own buffer, so the frame is sent without a copy. The codec generates both once per partition and version, by encoding
+ * a request with one byte of records. Batches of several partitions are copied into one frame.
  */
 import { unsignedVarintSize, writeUnsignedVarint } from '../../base/varint.ts';
 import { encodeRequestFrame } from '../../protocol/frames.ts';
@@ -31,12 +31,12 @@ export interface ProducePart extends ProduceTarget {
 /** From this version on lengths are varints. */
 const FIRST_FLEXIBLE_VERSION = 9;
 
-/** Room for the head of a frame, whatever the version. */
+/** The space needed before a batch for the request prefix, in any version. */
 export function headRoom(topic: string, clientId: string, transactionalId = ''): number {
   return 80 + Buffer.byteLength(topic) + Buffer.byteLength(clientId) + Buffer.byteLength(transactionalId);
 }
 
-/** Room for the tail. */
+/** The space needed after a batch for the request suffix. */
 export const TAIL_ROOM = 16;
 
 type Records = RecordsSource | Uint8Array;
@@ -68,7 +68,7 @@ function encode(head: ProduceHead, version: number, entries: readonly Entry[]): 
   );
 }
 
-/** One frame around copies of the batches. */
+/** Builds one frame that contains copies of the batches. */
 export function joinedFrame(head: ProduceHead, version: number, parts: readonly ProducePart[]): Buffer {
   const entries = parts.map(({ topic, topicId, partition, buffer, start, end }) => {
     return { topic, topicId, partition, records: buffer.subarray(start, end) };
@@ -95,7 +95,9 @@ export class ProduceFrame {
     this.#tail = Buffer.from(frame.subarray(position + 1));
   }
 
-  /** The frame around buffer[start, end), which needs `headRoom` in front and TAIL_ROOM behind. */
+  /**
+   * Builds the frame around buffer[start, end), which needs `headRoom` bytes before it and TAIL_ROOM bytes after it.
+   */
   wrap(buffer: Buffer, start: number, end: number): Buffer {
     const length = end - start;
     let at: number;

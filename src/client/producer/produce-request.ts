@@ -1,4 +1,4 @@
-/** Converts batches to a Produce request, and its answer to results for the batches. */
+/** Converts batches to a Produce request, and its response to a result per batch. */
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { api } from '../../network/api.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -40,10 +40,10 @@ export type PartitionAnswer = ProduceResponse['responses'][number]['partitionRes
 export type RecordErrors = PartitionAnswer['recordErrors'];
 export type Answers = (load: Load) => PartitionAnswer | undefined;
 
-/** For requests that are never answered. */
+/** For requests with acks 0, which get no response. */
 export const NO_ANSWERS: Answers = () => undefined;
 
-/** Finds a batch's answer by the topic's name or id, whichever the response contains. */
+/** Finds a batch's result by topic name or topic id, whichever the response contains. */
 export function answersOf(response: ProduceResponse): Answers {
   return ({ queue, topicId }) => {
     for (const topic of response.responses) {
@@ -56,7 +56,8 @@ export function answersOf(response: ProduceResponse): Answers {
 }
 
 /**
- * The errors of single records. Only these records are invalid; the others failed because they were in the same batch.
+ * Returns the errors of individual records. Only these records are invalid; the others failed because they share the
+ * batch.
  */
 export function errorsOf(error: Error, faulty: RecordErrors): ReadonlyMap<number, Error> | undefined {
   if (faulty.length === 0) return undefined;

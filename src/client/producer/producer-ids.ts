@@ -1,7 +1,7 @@
 /**
- * The identity of an idempotent producer: an id from the brokers, and an epoch. A new epoch (incremented here, as in
- * Java's producer) restarts the sequences, and makes brokers refuse batches of the former epoch that are still under
- * way.
+ * The identity of an idempotent producer: a producer id from the brokers, and an epoch. A new epoch, incremented
+ * locally as in Java's producer, restarts the sequence numbers and makes brokers reject in-flight batches of the old
+ * epoch.
  */
 
 import { api } from '../../network/api.ts';
@@ -19,7 +19,9 @@ export interface ProducerIdentity {
   readonly epoch: number;
 }
 
-/** The identity of the next batches, and what the sender reports when their sequences have to begin anew. */
+/**
+ * Provides the identity for the next batches. The sender calls `bump` or `forget` when sequence numbers must restart.
+ */
 export interface IdentitySource {
   readonly current: ProducerIdentity | undefined;
   bump(from: ProducerIdentity | undefined): void;
@@ -35,26 +37,26 @@ export class Identities implements IdentitySource {
     this.#cluster = cluster;
   }
 
-  /** Undefined until `ask` has resolved. */
+  /** Undefined until `request` has resolved. */
   get current(): ProducerIdentity | undefined {
     return this.#current;
   }
 
-  /** Begins the next epoch, unless the identity `from` was replaced already. */
+  /** Starts the next epoch, unless the identity `from` was already replaced. */
   bump(from: ProducerIdentity | undefined): void {
     const current = this.#current;
     if (current === undefined || current !== from) return;
     this.#current = current.epoch >= MAX_EPOCH ? undefined : { id: current.id, epoch: current.epoch + 1 };
   }
 
-  /** Requires a new id, unless the identity `from` was replaced already. */
+  /** Discards the producer id, unless the identity `from` was already replaced. */
   forget(from: ProducerIdentity | undefined): void {
     if (this.#current === from) this.#current = undefined;
   }
 
   /**
-   * Requests an id. While brokers are away or not ready it is repeated, until `isNeeded` returns false. Rejects when
-   * they refuse.
+   * Requests a producer id. Retries while brokers are unreachable or not ready, until `isNeeded` returns false. Rejects
+   * on other errors.
    */
   ask(isNeeded: () => boolean): Promise<void> {
     this.#asking ??= this.#ask(isNeeded).finally(() => {

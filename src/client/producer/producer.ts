@@ -1,7 +1,7 @@
 /**
- * The producer. A record is encoded at once when its topic is known and there is memory. Otherwise it waits in a queue,
- * so that the records of a topic keep their order. `send` returns a promise for each record, `sendAll` one for many;
- * `bulk` does the same without promises and objects per record.
+ * The producer. A record is encoded immediately if its topic's metadata is known and memory is free. Otherwise it is
+ * queued, so that the records of a topic keep their order. `send` returns a promise per record and `sendAll` one for
+ * many; `bulk` needs no promises or objects per record.
  */
 
 import { KtsError } from '../../base/kts-error.ts';
@@ -34,8 +34,10 @@ type AnyTopicRecord = TopicRecord<unknown, unknown>;
 
 const NO_HEADERS: readonly EncodedHeader[] = [];
 
+/** Sends records to topics. Get one from `client.producer()` or `createProducer`. */
 export class Producer<K = Data, V = Data> implements AsyncDisposable {
   readonly cluster: ClusterClient;
+  /** The effective settings, including defaults. */
   readonly settings: ProducerSettings;
   readonly #sender: Sender;
   readonly #accumulator: Accumulator;
@@ -44,9 +46,9 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
   readonly #runner: TransactionRunner<K, V> | undefined;
   #refreshTimer: TimerHandle | undefined;
   #closing: Promise<void> | undefined;
-  /** Set when new records are refused. */
+  /** Set once new records are rejected. */
   #closed: Error | undefined;
-  /** Set when waiting records are given up. */
+  /** Set once pending records are failed. */
   #aborted: Error | undefined;
 
   readonly #onClose: () => void;
@@ -76,19 +78,19 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
     this.#scheduleRefresh();
   }
 
-  /** The number of partitions. Waits until the topic exists and has leaders. */
+  /** Returns a topic's partition count. Waits until the topic exists and has leaders. */
   async partitionsOf(topic: string): Promise<number> {
     const state = this.#accumulator.topic(topic);
     await this.#await(state, 1, this.#patience());
     return state.partitions;
   }
 
-  /** The memory of records that are not delivered yet. */
+  /** The memory used by records that are not delivered yet. */
   get bufferedBytes(): number {
     return this.#accumulator.pool.usedBytes;
   }
 
-  /** Throws when waiting records are given up. */
+  /** Throws if the producer was aborted or its transaction has failed. */
   #checkGoing(): void {
     const refusal = this.#aborted ?? this.#transactions?.failure;
     if (refusal !== undefined) throw refusal;
@@ -98,7 +100,7 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
     return this.cluster.deadline(this.settings.maxBlockMs);
   }
 
-  /** Updates the metadata of topics in use before it is too old, and forgets unused topics. */
+  /** Periodically refreshes the metadata of topics in use, and forgets idle topics. */
   #scheduleRefresh(): void {
     const { runtime, settings } = this.cluster;
     const refresh = () => {
@@ -126,13 +128,13 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
         await this.cluster.refresh([topic.name], { deadline, create: true, doing: 'produce' });
         isAnswered = true;
       } catch (error) {
-        // When no broker has answered at all, that is the better message.
+        // If no broker has responded at all, that error is more useful than a missing topic.
         const isOver = !isUnreachable(error) || this.cluster.isClosed || !isAnswered;
         if (isOver) throw error;
         cause = error;
       }
       const code = this.cluster.metadata.topic(topic.name)?.errorCode ?? 0;
-      // A topic that is being created is missing for a moment.
+      // A topic that is being created is briefly unknown, so do not report the first attempts.
       if (attempt > 1 || code === 0) this.cluster.reporter.topic(topic.name, code);
       if (code === ErrorCode.INVALID_TOPIC_EXCEPTION) throw toKafkaError(code, `Invalid topics: [${topic.name}]`);
       if (code !== 0 && !errorRow(code).retriable) throw toKafkaError(code);
@@ -151,8 +153,8 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
   }
 
   /**
-   * Resolves when the record has the acknowledgements that `acks` requires. The records of a topic are sent in the
-   * order of the calls.
+   * Sends a record, and resolves when it is acknowledged as `acks` requires. The records of a topic are sent in call
+   * order.
    */
   send(record: ProducerRecord<K, V>): Promise<RecordMetadata> {
     return this.#watched((resolve, reject) => {
@@ -165,8 +167,8 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
   }
 
   /**
-   * Sends many records of one topic. Resolves when all of them have the acknowledgements that `acks` requires, and
-   * rejects when one of them fails.
+   * Sends many records to one topic. Resolves when all are acknowledged as `acks` requires, and rejects if any of them
+   * fails.
    */
   sendAll(topic: string, records: readonly TopicRecord<K, V>[]): Promise<StoredRange[]> {
     return this.#watched((resolve, reject) => {
@@ -188,13 +190,13 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
     });
   }
 
-  /** Within a transaction the outcome need not be awaited: the commit tells of every failure. */
+  /** Within a transaction the result need not be awaited, because the commit reports every failure. */
   #watched<T>(start: (resolve: (value: T) => void, reject: (error: Error) => void) => void): Promise<T> {
     const outcome = new Promise<T>((resolve, reject) => {
       try {
         start(resolve, reject);
       } catch (error) {
-        // For instance where a list has undefined in the place of a record: what follows there is not sent either.
+        // For example, a list contains undefined instead of a record. The records after it are not sent either.
         this.#transactions?.refusedByProducer(error as Error);
         throw error;
       }
@@ -204,7 +206,7 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
     return outcome;
   }
 
-  /** The record gets into no batch, so that the sender cannot tell the transaction of it. */
+  /** Fails a record that never reached a batch. The sender does not see it, so the transaction is notified here. */
   #refuse(error: Error, record: AnyTopicRecord, topic: string, waiter: Waiter): void {
     this.#transactions?.refusedByProducer(error);
     waiter.ended(error, { topic, partition: record.partition ?? -1 }, -1, -1);
@@ -225,7 +227,7 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
     return current;
   }
 
-  /** Encodes the record at once if possible; otherwise it queues behind waiting records of its topic. */
+  /** Encodes the record immediately if possible, and otherwise queues it behind the topic's waiting records. */
   #give(topicName: string, record: AnyTopicRecord, timestamp: number, waiter: Waiter): void {
     try {
       if (this.#closed !== undefined) throw this.#closed;
@@ -271,7 +273,7 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
     }
   }
 
-  /** Resolves when memory was returned; rejects when that does not happen in time. */
+  /** Resolves when memory is released, or rejects at the deadline. */
   async #memory(deadline?: Deadline): Promise<void> {
     this.#checkGoing();
     const { pool } = this.#accumulator;
@@ -289,10 +291,10 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
     late.cancel();
   }
 
-  /** Returns false without free memory, or when the partition does not exist yet. */
+  /** Returns false if no memory is free or the partition does not exist yet. */
   #append(topic: TopicState, record: AnyTopicRecord, timestamp: number, waiter: Waiter): boolean {
     const { keySerializer, valueSerializer } = this.settings;
-    // A serializer may make a tombstone of what is missing; a list of messages is meant for another client.
+    // A serializer may turn a missing value into a tombstone, but `messages` indicates a kafkajs-style call.
     if (record.value === undefined && (valueSerializer === undefined || 'messages' in Object(record)))
       throw withoutValue(record);
     const rawKey = record.key ?? null;
@@ -331,8 +333,8 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
   // ---- transactions ----
 
   /**
-   * Runs the function within a transaction, which commits when it ends and aborts when it throws. Rejects with what the
-   * function has thrown, or with a TransactionError.
+   * Runs the function in a transaction, which commits when the function returns and aborts when it throws. Rejects with
+   * the function's exception or with a TransactionError.
    */
   transaction<T>(work: (transaction: Transaction<K, V>) => Promise<T> | T): Promise<T> {
     if (this.#runner === undefined) return Promise.reject(withoutTransactions());
@@ -342,27 +344,30 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
   }
 
   /**
-   * Prepares the producer for transactions, which `transaction` does by itself: earlier producers with the same
-   * transactional id are fenced, and what they have left open is aborted.
+   * Fences earlier producers with the same transactional id, and aborts their open transaction. `transaction` calls
+   * this automatically.
    */
   initTransactions(): Promise<void> {
     return this.#transactional.initialize();
   }
 
+  /** Starts a transaction. `initTransactions` must have completed. Prefer `transaction`, which handles all steps. */
   beginTransaction(): void {
     this.#transactional.begin();
   }
 
-  /** Commits offsets of a group with the transaction. `from` is a consumer, or what `groupMetadata` has returned. */
+  /** Adds a group's offsets to the open transaction. `from` is a consumer, or the result of `groupMetadata`. */
   sendOffsetsToTransaction(offsets: readonly OffsetToCommit[], from: OffsetSource | GroupMetadata): Promise<void> {
     const group = ConsumerInTransaction.of(from)?.group ?? groupOf(from);
     return this.#transactional.sendOffsets(group, offsets);
   }
 
+  /** Waits for the transaction's records and offsets, then commits it. */
   commitTransaction(): Promise<void> {
     return this.#transactional.commit();
   }
 
+  /** Aborts the open transaction. Its undelivered records fail. */
   abortTransaction(): Promise<void> {
     return this.#transactional.abort();
   }
@@ -372,7 +377,7 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
     return this.#transactions;
   }
 
-  /** Fails all records that are not delivered, and waits for the requests that are under way. */
+  /** Fails all undelivered records, and waits for the requests in flight. */
   async #drop(error: Error): Promise<void> {
     this.#accumulator.pool.wake();
     await Promise.all([...this.#accumulator.topics.values()].map((topic) => topic.line));
@@ -381,7 +386,10 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
     await this.#sender.idle();
   }
 
-  /** The fast path for many records of one topic. `onResult` is called for every batch. */
+  /**
+   * Returns a low-level writer for many records of one topic, without a promise per record. `onResult` is called for
+   * every batch.
+   */
   async bulk(topic: string, onResult: (result: BulkResult) => void): Promise<BulkWriter & WholeBatchWriter> {
     const accumulator = this.#accumulator;
     const state = accumulator.topic(topic);
@@ -422,7 +430,7 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
     };
   }
 
-  /** Resolves when all records given so far are delivered or have failed. */
+  /** Resolves when all records sent so far have been delivered or have failed. */
   async flush(): Promise<void> {
     const lines = [...this.#accumulator.topics.values()].map((topic) => topic.line);
     await Promise.all(lines);
@@ -431,7 +439,7 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
   }
 
   /**
-   * Refuses new records, delivers the remaining ones, and closes. Records that are not delivered within the time fail.
+   * Rejects new records, delivers the pending ones, and closes. Records that are not delivered within `timeoutMs` fail.
    * With `timeoutMs`, a running `transaction` may finish first; otherwise it is aborted.
    */
   close(options: { readonly timeoutMs?: number } = {}): Promise<void> {
@@ -444,7 +452,7 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
     const { timers } = this.cluster.runtime;
     const late = Promise.withResolvers<void>();
     const timer = timeoutMs === undefined ? undefined : timers.after(timeoutMs, late.resolve);
-    // Only with a timeout, because the transaction's function may itself be awaiting `close`.
+    // Wait only if there is a timeout, because the transaction's function may itself be awaiting `close`.
     const transaction = this.#runner?.finished;
     if (transaction !== undefined && timeoutMs) await atMost(timers, timeBeforeLeaveMs(timeoutMs), transaction);
     this.#closed ??= producerClosed();
@@ -454,13 +462,13 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
     this.abort(new KtsError('the producer was closed before the record was delivered'));
   }
 
-  /** Closes at once; records that are not delivered fail. */
+  /** Closes immediately. Undelivered records fail with `error`. */
   abort(error: Error): void {
     if (this.#aborted !== undefined) return;
     this.#closed ??= error;
     this.#aborted = error;
     this.#refreshTimer?.cancel();
-    // The open batches fail as well, and must not be sent for that.
+    // Close the sender first, so that sealing the open batches fails them instead of sending them.
     this.#sender.close(error);
     this.#accumulator.sealAll();
     this.#accumulator.pool.wake();
@@ -493,30 +501,29 @@ function withoutValue(record: unknown): TypeError {
 export interface BulkWriter {
   /** Updates the timestamp for the following records. */
   tick(): void;
-  /** Adds a record without key. Returns false without free memory: wait for `room` and call it again. */
+  /** Adds a record without a key. Returns false if no memory is free; await `room` and call it again. */
   value(source: Buffer, start: number, end: number): boolean;
   /**
-   * Adds encoded records without keys, as they follow the header of one batch of at most `batchBytes`, without
-   * timestamps of their own. They are copied. Returns false like `value`. The partitioner is not used.
+   * Copies already encoded records: the body of one batch of at most `batchBytes`, without keys or individual
+   * timestamps. Returns false like `value`. The partitioner is not used.
    */
   batch(records: Buffer, count: number): boolean;
-  /** The waiter gets the outcome of this record; several records may share one. Without it `onResult` does. */
+  /** Adds a record. Its outcome goes to the waiter, which several records may share, or otherwise to `onResult`. */
   record(key: Bytes | null, value: Bytes | null, headers: readonly EncodedHeader[], waiter?: Waiter): boolean;
   room(): Promise<void>;
 }
 
 export interface WholeBatchWriter {
-  /** Copies the batch of another log at this position, with the times of its records. Returns false like `value`. */
+  /** Copies the batch at this position from another log, keeping its timestamps. Returns false like `value`. */
   whole(partition: number, source: Buffer, at: number): boolean;
-  /** An empty batch with room for records of `atLeast` bytes. Returns undefined without free memory. */
+  /** Returns an empty batch with room for `atLeast` bytes of records, or undefined if no memory is free. */
   merged(atLeast: number): MergedBatch | undefined;
-  /** Sends what `merged` returned, once; it must have records. */
+  /** Sends a batch from `merged`. Call it once per batch, which must not be empty. */
   sendMerged(partition: number, batch: MergedBatch): void;
 }
 
 /**
- * Checks the headers of a record where they are given: an invalid header that is found later would fail the whole
- * batch.
+ * Validates and encodes a record's headers up front, because an invalid header found later would fail the whole batch.
  */
 function encodeHeaders(headers: readonly Header[] | undefined | null): readonly EncodedHeader[] {
   if (headers === undefined || headers === null) return NO_HEADERS;

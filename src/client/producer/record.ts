@@ -1,26 +1,32 @@
 /** The records that a producer sends, and its results. */
 
-/** Bytes, or text that becomes UTF-8. */
+/** A key or value that needs no serializer: bytes, a string (encoded as UTF-8), or null. */
 export type Data = Uint8Array | string | null;
 
+/** A record header. A string value is encoded as UTF-8. */
 export interface Header {
   readonly key: string;
   readonly value: Uint8Array | string | null;
 }
 
+/** A record without its topic, for `sendAll`. */
 export interface TopicRecord<K = Data, V = Data> {
+  /** The target partition. By default the partitioner chooses one. */
   readonly partition?: number | undefined;
   readonly key?: K | null | undefined;
+  /** The value. Null is a tombstone. */
   readonly value: V | null;
   readonly headers?: readonly Header[] | undefined;
-  /** Milliseconds since 1970; by default the current time. */
+  /** In epoch milliseconds. Defaults to the current time. */
   readonly timestamp?: number | undefined;
 }
 
+/** A record to send. */
 export interface ProducerRecord<K = Data, V = Data> extends TopicRecord<K, V> {
   readonly topic: string;
 }
 
+/** Where a sent record was stored. */
 export interface RecordMetadata {
   readonly topic: string;
   readonly partition: number;
@@ -29,7 +35,7 @@ export interface RecordMetadata {
   readonly timestamp: number;
 }
 
-/** Consecutive records of one call that are stored consecutively. */
+/** A run of records from one `sendAll` call that were stored at consecutive offsets. */
 export interface StoredRange {
   readonly topic: string;
   readonly partition: number;
@@ -38,7 +44,7 @@ export interface StoredRange {
   readonly count: number;
 }
 
-/** Gets every record before it is sent, and its outcome. Exceptions are ignored. */
+/** Sees every record before it is sent, and its outcome. Exceptions are ignored. */
 export interface ProducerInterceptor {
   readonly onSend?: (record: ProducerRecord<unknown, unknown>) => ProducerRecord<unknown, unknown>;
   readonly onAcknowledgement?: (
@@ -48,7 +54,7 @@ export interface ProducerInterceptor {
   ) => void;
 }
 
-/** The outcome of a batch of the bulk path. */
+/** The outcome of a batch from a bulk writer. */
 export interface BulkResult {
   readonly topic: string;
   readonly partition: number;

@@ -1,6 +1,6 @@
 /**
- * Converts keys and values to bytes for a batch: text is encoded into one reused buffer, and bytes are used where they
- * are. The results of `key` and `value` are valid until the next call, which is long enough for an append.
+ * Converts keys and values to bytes for a batch. Strings are encoded into a reused buffer, and bytes are used in place.
+ * The results of `key` and `value` are valid until the next call, which is long enough for an append.
  */
 
 import { shownValue } from '../describe-value.ts';
@@ -8,7 +8,7 @@ import type { Bytes } from './batch-writer.ts';
 import type { Data } from './record.ts';
 
 const SCRATCH_BYTES = 64 * 1024;
-/** UTF-8 takes at most three bytes for each unit of a JavaScript string. */
+/** UTF-8 needs at most three bytes per UTF-16 code unit. */
 const MAX_UNIT_BYTES = 3;
 
 interface Slot {

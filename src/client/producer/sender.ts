@@ -1,10 +1,10 @@
 /**
  * Sends sealed batches to the leaders of their partitions.
  *
- * Invariants: batches of a partition are appended in the order in which they were sealed, with idempotence none twice;
- * every record gets its outcome exactly once, within the delivery timeout. After a failure a partition sends nothing
- * new until all its requests have ended. The number of requests to one broker is bounded; waiting batches are combined,
- * with one batch per partition in each request.
+ * Invariants: a partition's batches are appended in the order in which they were sealed, and with idempotence none is
+ * appended twice. Every record gets its outcome exactly once, within the delivery timeout. After a failure, a partition
+ * sends nothing new until all its requests have completed. Requests in flight per broker are bounded; waiting batches
+ * are combined, with one batch per partition in each request.
  */
 import { asError } from '../../base/as-error.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
@@ -37,7 +37,7 @@ import type { ProducerSettings } from './settings.ts';
 import { splitBatch } from './split-batch.ts';
 import type { TransactionManager } from './transaction/transaction-manager.ts';
 
-/** How many batches of a producer a broker recognises in each partition when they are sent again. */
+/** The number of batches per producer and partition that a broker remembers for deduplication. */
 const REMEMBERED_BATCHES = 5;
 
 export class Sender {
@@ -45,21 +45,21 @@ export class Sender {
   readonly #settings: ProducerSettings;
   readonly #head: ProduceHead;
   readonly #identities: IdentitySource;
-  /** Undefined for a producer without transactions, which asks for its identity by itself. */
+  /** Undefined for a non-transactional producer, which requests its own producer id. */
   readonly #transaction: TransactionManager | undefined;
   readonly #incomplete: IncompleteBatches;
   readonly #queues = new Map<string, PartitionQueue>();
   readonly #connections = new Map<number, LeaderConnection>();
   #isAskingIdentity = false;
   #expiry: TimerHandle | undefined;
-  /** The error of all batches that are sealed after the end. */
+  /** The error for all batches that are sealed after closing. */
   #closed: Error | undefined;
 
   constructor(cluster: ClusterClient, settings: ProducerSettings, transaction?: TransactionManager) {
     this.#cluster = cluster;
     this.#settings = settings;
     this.#transaction = transaction;
-    // However a batch is lost, its transaction must not commit without it.
+    // However a batch fails, its transaction must not commit without it.
     this.#incomplete = new IncompleteBatches((error) => {
       if (transaction?.isOpen && transaction.failure === undefined) transaction.gaveUp(error);
     });
@@ -85,7 +85,7 @@ export class Sender {
     this.#pump(queue, true);
   }
 
-  /** Offers an open batch that has waited long enough. */
+  /** Offers an open batch whose linger time has passed. */
   offer(queue: PartitionQueue, due: DueBatch): void {
     queue.due = due;
     this.#watchExpiry(due.createdAtMs);
@@ -104,12 +104,12 @@ export class Sender {
     return since !== undefined && this.#cluster.runtime.clock.monotonicMs() - since > ms;
   }
 
-  /** Resolves when all batches sealed so far have ended. */
+  /** Resolves when all batches sealed so far have completed. */
   idle(): Promise<void> {
     return this.#incomplete.idle();
   }
 
-  /** Fails all batches that have not ended. */
+  /** Fails all incomplete batches. */
   close(error: Error): void {
     this.#closed = error;
     this.#expiry?.cancel();
@@ -120,7 +120,7 @@ export class Sender {
     }
   }
 
-  /** Fails all batches that are not under way; those of a transaction that is taken back. */
+  /** Fails all batches that are not in flight, because their transaction is being aborted. */
   drop(error: Error): void {
     for (const queue of this.#queues.values()) this.#dropFrom(queue, error);
   }
@@ -130,7 +130,7 @@ export class Sender {
     this.#failAll(queue, error);
   }
 
-  /** Goes on with all partitions, after something that they waited for. */
+  /** Resumes sending for all partitions, after a condition that blocked them has cleared. */
   resume(): void {
     for (const queue of this.#queues.values()) this.#pump(queue, false);
   }
@@ -148,14 +148,14 @@ export class Sender {
 
   // ---- when a batch may be sent ----
 
-  /** Sends the queue's batches if that is possible now. Whatever prevents it calls this again when it is over. */
+  /** Sends the queue's batches if possible. Whatever blocks them calls this again once it has cleared. */
   #pump(queue: PartitionQueue, isUrgent: boolean): void {
     if (this.#closed !== undefined || queue.resting || !queue.hasWork) return;
     if (queue.draining && queue.inFlight.length > 0) return;
     queue.draining = false;
     const failure = this.#transaction?.failure;
     if (failure !== undefined) {
-      // Nothing more of the transaction can be committed, and its program may be waiting for these records.
+      // The transaction can no longer commit, and the program may be waiting for these records.
       this.#dropFrom(queue, failure);
       return;
     }
@@ -187,8 +187,8 @@ export class Sender {
   }
 
   /**
-   * Returns false while an identity has to be requested, or while batches of the old identity are under way. Batches
-   * that may be in the log are repeated with their original identity, since the broker would not recognise them
+   * Returns false while a producer id must be requested, or while batches of the old identity are in flight. Batches
+   * that may be in the log are retried with their original identity, because the broker could not deduplicate them
    * otherwise.
    */
   #isIdentified(queue: PartitionQueue): boolean {
@@ -210,7 +210,10 @@ export class Sender {
     return isIdle;
   }
 
-  /** Every partition comes here while there is no identity; all of them go on with the first answer. */
+  /**
+   * Every partition calls this while there is no producer id. One request is sent, and its response resumes all of
+   * them.
+   */
   #askIdentity(): void {
     if (this.#isAskingIdentity || !(this.#identities instanceof Identities)) return;
     this.#isAskingIdentity = true;
@@ -234,13 +237,13 @@ export class Sender {
     else this.#rest(queue, error);
   }
 
-  /** Pauses, updates the metadata, and continues. */
+  /** Backs off, refreshes the metadata, and resumes sending. */
   #rest(queue: PartitionQueue, error: Error): void {
     if (queue.resting || this.#closed !== undefined) return;
     queue.resting = true;
     queue.lastError = error;
     const { runtime, reporter } = this.#cluster;
-    // A leader that has just moved is found with the next attempt.
+    // Report only lasting failures: a leader that has just moved is found on the next attempt.
     if (queue.failures > 1)
       reporter.trouble(`partition ${queue.topic}-${queue.partition}`, error.message, '; records wait');
     runtime.timers.after(this.#cluster.backoffMs(queue.failures++), () => {
@@ -299,8 +302,8 @@ export class Sender {
   }
 
   /**
-   * At most one batch of each waiting queue, up to the size of a request. `elsewhere` gets the queues that no longer
-   * belong to this broker.
+   * Picks at most one batch from each waiting queue, up to the request size. Queues that no longer belong to this
+   * broker are added to `elsewhere`.
    */
   #pick(connection: LeaderConnection, elsewhere: PartitionQueue[]): Load[] {
     const loads: Load[] = [];
@@ -329,7 +332,7 @@ export class Sender {
     return loads;
   }
 
-  /** Whether the queue's leader and identity are the same as when it began to wait. */
+  /** Whether the queue's leader and identity are unchanged since it started waiting. */
   #belongs(queue: PartitionQueue, connection: LeaderConnection): boolean {
     if (this.#cluster.metadata.partition(queue.topic, queue.partition)?.leader !== connection.node) return false;
     return !this.#settings.idempotent || queue.hasUnclear || queue.identity === this.#identities.current;
@@ -345,7 +348,7 @@ export class Sender {
     return queue.span < (idempotent ? Math.min(maxInFlight, REMEMBERED_BATCHES) : maxInFlight);
   }
 
-  /** The first batch of the queue: split if it was too large, and sealed if it was still open. */
+  /** Returns the queue's first batch, after splitting it if it was too large or sealing it if it was still open. */
   #next(queue: PartitionQueue): Outgoing | undefined {
     if (queue.ready.length === 0 && queue.due !== undefined) {
       const { due } = queue;
@@ -395,7 +398,7 @@ export class Sender {
     else if (out.attempts === 0) stampProducer(out.batch.buffer, out.batch.start, -1, -1, -1);
   }
 
-  // ---- answers ----
+  // ---- responses ----
 
   #cameBack(connection: LeaderConnection, loads: readonly Load[], result: Error | Answers): void {
     connection.inFlight--;
@@ -434,7 +437,7 @@ export class Sender {
     queue.lastError = null;
     queue.confirmed = true;
     queue.took(out);
-    // The broker has accepted the sequence, so that the uncertain batches before it are in the log.
+    // The broker accepted this sequence number, so the uncertain batches before it are in the log.
     queue.inDoubt = false;
     this.#incomplete.end(out, null, delivery);
   }
@@ -466,13 +469,13 @@ export class Sender {
     queue.putBack(out);
     if (verdict === 'newEpoch') this.#identities.bump(queue.identity);
     if (verdict === 'newId') this.#identities.forget(queue.identity);
-    // Nothing can be in the log behind a gap.
+    // After a gap in the sequence, no later batch can be in the log.
     if (verdict === 'newEpoch' || verdict === 'newId') queue.nothingIsThere();
   }
 
-  /** Gives up a batch. Those behind it need a new epoch, at once or when their own outcome is known. */
+  /** Fails a batch permanently. Later batches need a new epoch, either now or once their own outcome is known. */
   #giveUp(queue: PartitionQueue, out: Outgoing, error: Error, faulty: RecordErrors = []): void {
-    // The transaction of a settled batch knows of it already, and the next one may be open by now.
+    // A settled batch has already failed its transaction, and the next transaction may be open by now.
     if (!out.settled) this.#transaction?.gaveUp(error);
     if (this.#settings.idempotent && out.sequence >= 0) {
       if (out.mayBeThere) queue.inDoubt = true;
@@ -481,7 +484,9 @@ export class Sender {
     this.#incomplete.end(out, error, NO_DELIVERY, errorsOf(error, faulty));
   }
 
-  /** Pauses and updates the metadata once no request is under way, unless the failed batches are gone. */
+  /**
+   * Once no request is in flight, backs off and refreshes the metadata, unless no failed batch remains to be retried.
+   */
   #afterFailure(queue: PartitionQueue): void {
     if (queue.inFlight.length > 0 || queue.resting || this.#closed !== undefined) return;
     queue.draining = false;
@@ -498,7 +503,7 @@ export class Sender {
     if (due !== undefined) this.#incomplete.end(this.#incomplete.open(due.seal()), error, NO_DELIVERY);
   }
 
-  /** Replaces a batch that the broker finds too large by two halves, which keep its sequence numbers. */
+  /** Replaces a batch that the broker rejected as too large with two halves, which keep its sequence numbers. */
   #split(queue: PartitionQueue, out: Outgoing): void {
     queue.ready.shift();
     let halves: readonly SealedBatch[];
@@ -513,13 +518,13 @@ export class Sender {
     for (const part of parts) queue.putBack(part);
   }
 
-  // ---- time ----
+  // ---- expiry ----
 
   #ageMs(createdAtMs: number): number {
     return this.#cluster.runtime.clock.monotonicMs() - createdAtMs;
   }
 
-  /** One timer serves all batches. It checks all of them, and is set again for the oldest that is left. */
+  /** One timer serves all batches. When it fires, it checks them all and is set again for the oldest remaining one. */
   #watchExpiry(createdAtMs: number): void {
     if (this.#expiry !== undefined) return;
     const left = this.#settings.deliveryTimeoutMs - this.#ageMs(createdAtMs);
@@ -533,7 +538,7 @@ export class Sender {
     for (const queue of this.#queues.values()) {
       for (const out of queue.inFlight) {
         if (out.settled || !this.#isExpired(out.batch)) continue;
-        // It may still get into the log: the next transaction needs a new epoch.
+        // The batch may still be appended, so the next transaction needs a new epoch.
         this.#transaction?.bump();
         this.#incomplete.settle(out, this.#expiredError(queue, out), NO_DELIVERY);
       }
@@ -571,11 +576,11 @@ class LeaderConnection {
   link: Link | undefined;
   isOpening = false;
   isScheduled = false;
-  /** The number of requests under way. */
+  /** The number of requests in flight. */
   inFlight = 0;
   /** Partitions with batches to send, the longest waiting first. */
   readonly waiting = new Set<PartitionQueue>();
-  /** The time since when batches wait that cannot be sent; undefined while none do. */
+  /** When batches started to wait without being sendable. Undefined if none are waiting. */
   stuckSinceMs: number | undefined;
 
   constructor(node: number) {

@@ -1,50 +1,72 @@
-/** The settings of a producer, with Kafka's defaults except for larger batches: with 16 KB the throughput is halved. */
+/** The settings of a producer. The defaults are Kafka's, except for larger batches: 16 KB halves the throughput. */
 import type { Serializer } from '../serdes.ts';
 import type { Partitioner } from './partitioner.ts';
 import type { ProducerInterceptor } from './record.ts';
 
+/** A producer's effective settings. See `ProducerOptions` for what callers pass. */
 export interface ProducerSettings {
   readonly acks: -1 | 0 | 1;
-  /** Whether sequence numbers keep repeated records in order and without duplicates. Needs acks -1. */
+  /** Whether retries keep records in order and free of duplicates. Turned off if `acks` is not `all`. */
   readonly idempotent: boolean;
   /** A CODEC number. */
   readonly compression: number;
+  /** The compression level: -1 to 9 for gzip, up to 22 for zstd. Other codecs ignore it. */
   readonly compressionLevel: number | undefined;
+  /** The size at which a batch is sent. `createProducer` defaults to Java's 16384. */
   readonly batchBytes: number;
+  /** How long a batch waits for more records. */
   readonly lingerMs: number;
+  /** The memory limit for undelivered records. Sends wait when it is reached. */
   readonly bufferBytes: number;
+  /** The maximum size of a request, and therefore of a record. */
   readonly maxRequestBytes: number;
-  /** The most requests under way to one broker. With idempotence up to 5 keep the order. */
+  /**
+   * The maximum number of requests in flight per broker. An idempotent producer keeps at most 5 batches per partition
+   * in flight.
+   */
   readonly maxInFlight: number;
+  /** How long after its creation a batch must be delivered, including retries. */
   readonly deliveryTimeoutMs: number;
+  /** How long to wait for the response to one Produce request. */
   readonly requestTimeoutMs: number;
+  /** How often a batch is retried, within `deliveryTimeoutMs`. */
   readonly retries: number;
-  /** How long a call waits for metadata and for memory. */
+  /** How long a send waits for metadata and for buffer memory. */
   readonly maxBlockMs: number;
-  /** Topics that were not written to for this long are forgotten. */
+  /** The metadata of a topic is dropped after it has not been written to for this long. */
   readonly metadataMaxIdleMs: number;
-  /** By default the key's hash decides; records without a key fill batches of one partition after the other. */
+  /**
+   * A custom partitioner. By default the key's hash decides, and records without a key fill a batch for one partition
+   * at a time.
+   */
   readonly partitioner: Partitioner | undefined;
-  /** Whether keys have no influence on the partition. */
+  /** Whether the default partitioner treats all records as if they had no key. */
   readonly ignoreKeys: boolean;
-  /** Whether partitions with a shorter queue are chosen more often. */
+  /** Whether records without a key prefer partitions with shorter queues. */
   readonly adaptivePartitioning: boolean;
-  /** Partitions are skipped when their broker has accepted nothing for this long; 0 turns that off. */
+  /** Records without a key skip partitions whose broker has accepted nothing for this long. 0 disables the check. */
   readonly availabilityTimeoutMs: number;
-  /** Whether records without a key stay in the producer's rack while a partition has its leader there (KIP-1123). */
+  /** Whether records without a key prefer partitions whose leader is in the producer's `rack` (KIP-1123). */
   readonly rackAware: boolean;
+  /** The producer's rack, for `rackAware`. */
   readonly rack: string;
+  /** Hooks that see each record and its outcome. */
   readonly interceptors: readonly ProducerInterceptor[];
   /**
-   * Lets the producer write transactions. Each running instance of a program needs an id of its own, which stays the same
-   * when it is started again.
+   * Enables transactions. Each running instance of a program needs its own id, which must stay the same across
+   * restarts.
    */
   readonly transactionalId: string | undefined;
-  /** A transaction that is open for longer is aborted by the brokers. */
+  /** The brokers abort a transaction that stays open for longer than this. */
   readonly transactionTimeoutMs: number;
-  /** Transactions never time out, because something outside decides over them (KIP-939). The brokers have to allow it. */
+  /**
+   * Whether an external coordinator decides transactions, so that they never time out (KIP-939). The brokers must allow
+   * it.
+   */
   readonly twoPhaseCommit: boolean;
+  /** Converts keys to bytes or strings. */
   readonly keySerializer: Serializer<unknown> | undefined;
+  /** Converts values to bytes or strings. */
   readonly valueSerializer: Serializer<unknown> | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** Splits a batch that a broker finds too large into two. */
+/** Splits a batch that a broker rejected as too large into two halves. */
 import { attributesAt, CODEC_MASK } from '../../protocol/batch/batch.ts';
 import { type RecordData, readRecords } from '../../protocol/batch/record.ts';
 import { compress } from '../../protocol/compression/compression.ts';
@@ -53,7 +53,7 @@ export function sealInto(
   return { buffer: target, start, end: start + 61 + packed.length };
 }
 
-/** The halves are copies, so that the whole batch is released. */
+/** The halves are copies, so the original batch is released. */
 export function splitBatch(whole: SealedBatch): readonly [SealedBatch, SealedBatch] {
   const records = readRecords(whole.buffer, whole.start);
   const middle = Math.ceil(records.length / 2);

@@ -1,6 +1,7 @@
 /**
- * Chooses the partition for records without a key: the same one until a batch's worth of bytes was written, then
- * another one. Partitions with fewer waiting batches are chosen more often, and those without a leader never (KIP-794).
+ * Chooses the partition for records without a key: it stays with one partition until a batch's worth of bytes is
+ * written, then switches. Partitions with fewer waiting batches are chosen more often, and partitions without a leader
+ * are skipped (KIP-794).
  */
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import type { Sender } from './sender.ts';
@@ -28,7 +29,7 @@ export class Sticky {
     return this.#partition;
   }
 
-  /** A batch of the partition was sealed, after which another partition may be chosen. */
+  /** Called when a batch is sealed, after which another partition may be chosen. */
   sealed(partition: number, bytes: number, isFull: boolean): void {
     if (partition !== this.#partition) return;
     this.#bytes += bytes;
@@ -54,7 +55,7 @@ export class Sticky {
     return this.#weighted(best);
   }
 
-  /** Traffic between racks, which clouds call zones, costs time and money. */
+  /** Whether the partition's leader is in the producer's rack. Traffic between racks or zones costs time and money. */
   #isNear(partition: number): boolean {
     const { cluster, settings } = this.#options;
     const leader = cluster.metadata.partition(this.#topic, partition)?.leader ?? -1;

@@ -9,7 +9,7 @@ interface Where {
   readonly partition: number;
 }
 
-/** The error of a record that never got a partition names only its topic. */
+/** Adds the topic to an error, and the partition if the record was assigned one. */
 function of<E extends Error | null>(error: E, { topic, partition }: Where): E {
   return about(error, { topic, ...(partition < 0 ? {} : { partition }) }) as E;
 }
@@ -40,7 +40,7 @@ export class SendWaiter implements Waiter {
         const record = this.#record as ProducerRecord<unknown, unknown>;
         ignoreRejection(onAcknowledgement?.(error === null ? metadata : null, error, record));
       } catch {
-        // The record's outcome stays the same when an interceptor throws.
+        // An interceptor's exception does not change the record's outcome.
       }
     }
     if (error === null) this.#resolve(metadata);
@@ -55,7 +55,7 @@ interface OpenRange {
   count: number;
 }
 
-/** Settles after the last of its records. The first error counts. */
+/** Settles when the last of its records has completed. The first error wins. */
 export class RangeWaiter implements Waiter {
   readonly #resolve: (ranges: StoredRange[]) => void;
   readonly #reject: (error: Error) => void;

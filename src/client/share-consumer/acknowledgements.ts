@@ -1,17 +1,21 @@
-/** The acquired offsets of a partition: which of them are acknowledged, and how a request says so. */
+/** Tracks which acquired offsets of a partition are acknowledged, and encodes the acknowledgements for a request. */
 import { KtsError } from '../../base/kts-error.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
 import type { TopicPartition } from '../offsets.ts';
 import type { ShareRecord } from './record.ts';
 
 /**
- * `accept`: it is processed. `release`: another delivery may succeed. `reject`: no delivery will. `renew`: it is still
- * being processed, and the next poll returns it again.
+ * How a share consumer acknowledges a record.
+ *
+ * - `accept`: the record was processed.
+ * - `release`: deliver the record again, to any member.
+ * - `reject`: never deliver the record again.
+ * - `renew`: processing continues; extend the lock, and return the record from the next poll.
  */
 export type AcknowledgeType = 'accept' | 'release' | 'reject' | 'renew';
 
 const CODES: Readonly<Record<AcknowledgeType, number>> = { accept: 1, release: 2, reject: 3, renew: 4 };
-/** An acquired offset without a record for applications, such as the marker of a transaction. */
+/** An acquired offset that has no application record, such as a transaction marker. */
 const GAP = 0;
 const OPEN = -1;
 
@@ -22,10 +26,11 @@ export interface SharePartition extends TopicPartition {
 export interface AcknowledgementBatch {
   readonly firstOffset: number;
   readonly lastOffset: number;
-  /** One for all offsets, or one for each. */
+  /** Either one type for all offsets, or one type per offset. */
   readonly acknowledgeTypes: number[];
 }
 
+/** The result of sending one partition's acknowledgements, as passed to `onAcknowledged`. */
 export interface AcknowledgedOffsets extends TopicPartition {
   readonly offsets: readonly number[];
   readonly error: KafkaError | null;
@@ -33,10 +38,10 @@ export interface AcknowledgedOffsets extends TopicPartition {
 
 /** Acknowledgements that are ready to be sent. */
 export interface Acknowledgements extends SharePartition {
-  /** Ascending. */
+  /** In ascending order. */
   readonly offsets: readonly number[];
   readonly codes: readonly number[];
-  /** The records of `renew`, which are returned again once the broker has agreed. */
+  /** The renewed records, which are returned again once the broker has confirmed the renewal. */
   readonly renewed: readonly ShareRecord<unknown, unknown>[];
 }
 
@@ -58,10 +63,10 @@ export function acknowledgementBatches({ offsets, codes }: Acknowledgements): Ac
   return batches;
 }
 
-/** What one answer has delivered of a partition. */
+/** The records of one partition that one response delivered. */
 export class Delivery {
   readonly where: SharePartition;
-  /** The broker that keeps the locks. */
+  /** The broker that holds the locks. */
   readonly node: number;
   records: readonly ShareRecord<unknown, unknown>[];
   #offsets: number[] = [];
@@ -74,7 +79,7 @@ export class Delivery {
     for (const { offset } of records) this.add(offset);
   }
 
-  /** Offsets are added in ascending order. Without a type the record is open. */
+  /** Offsets must be added in ascending order. Without a type, the record is unacknowledged. */
   add(offset: number, type?: AcknowledgeType | 'gap'): void {
     this.#offsets.push(offset);
     this.#codes.push(type === undefined ? OPEN : type === 'gap' ? GAP : CODES[type]);
@@ -108,7 +113,7 @@ export class Delivery {
     return -1;
   }
 
-  /** Takes out what is acknowledged; undefined when nothing is. */
+  /** Removes and returns the acknowledged offsets, or undefined if there are none. */
   take(): Acknowledgements | undefined {
     const taken: { offsets: number[]; codes: number[] } = { offsets: [], codes: [] };
     const left: typeof taken = { offsets: [], codes: [] };

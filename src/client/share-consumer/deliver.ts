@@ -1,4 +1,4 @@
-/** Makes records of a partition's part in the answer to a ShareFetch: those that were acquired for this member. */
+/** Decodes the records that were acquired for this member from one partition of a ShareFetch response. */
 
 import type { RecordCursor } from '../../protocol/batch/record.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
@@ -14,15 +14,15 @@ type Serdes = Pick<ShareConsumerSettings, 'checkCrcs' | 'keyDeserializer' | 'val
 
 export interface Delivered {
   readonly delivery: Delivery;
-  /** Why records are missing, which were rejected or released for that. */
+  /** The error because of which some records were rejected or released instead of delivered. */
   readonly error: Error | undefined;
 }
 
-/** Walks through the acquired offsets, which are ascending. */
+/** Iterates over the acquired offsets in ascending order. */
 class Acquired {
   readonly #ranges: PartitionData['acquiredRecords'];
   #at = 0;
-  /** The next acquired offset; Infinity behind the last one. */
+  /** The next acquired offset, or Infinity after the last one. */
   offset: number;
 
   constructor(ranges: PartitionData['acquiredRecords']) {
@@ -61,7 +61,8 @@ export function deliver(where: SharePartition, node: number, data: PartitionData
   } catch (thrown) {
     const damaged = thrown instanceof ProtocolError ? reader.damaged(thrown) : thrown;
     error = damaged as Error;
-    // Another consumer may have the right deserializer, and none can read a damaged batch.
+    // Reject a corrupt batch, which nobody can read. Only release after a deserialization error, because another
+    // consumer may have the right deserializer.
     if (!(thrown instanceof RecordDeserializationError)) pass((damaged as { nextOffset: number }).nextOffset, 'reject');
     pass(Number.POSITIVE_INFINITY, 'release');
   }
@@ -79,7 +80,7 @@ function readerOf({ topic, partition }: SharePartition, data: PartitionData, che
     highWatermark: end,
     records: (data.records as Buffer | null) ?? Buffer.alloc(0),
     leaderEpoch: -1,
-    // The broker has left out aborted records where the group reads committed ones.
+    // If the group reads committed records only, the broker has already excluded aborted ones.
     aborted: [],
   };
   return new PieceReader(piece, checkCrcs);

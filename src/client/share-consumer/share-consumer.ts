@@ -1,6 +1,6 @@
 /**
- * A consumer of a share group (KIP-932): the members of the group share the records of a partition, and each record is
- * locked for one of them until it is acknowledged. Reading begins where the group is, and no offsets are committed.
+ * A share group consumer (KIP-932). The group's members share the records of a partition, and each record is locked for
+ * one member until it is acknowledged. Reading starts at the group's start offset, and no offsets are committed.
  */
 
 import { KtsError } from '../../base/kts-error.ts';
@@ -30,27 +30,35 @@ import { DEFAULT_SHARE_CONSUMER_SETTINGS, type ShareConsumerSettings } from './s
 import { ShareLeader } from './share-leader.ts';
 import { ShareMember } from './share-member.ts';
 
-/** How often a waiting poll looks for leaders that can be asked again. */
+/** How often a waiting poll checks for leaders that it can fetch from again. */
 const LOOK_MS = 1_000;
 const NO_LEADER = -1;
 
-/** By `topic-partition`: null, or why the acknowledgements of that partition did not count. */
+/** The result of a share consumer's `commit`, keyed by `topic-partition`: null on success, otherwise the error. */
 export type AcknowledgeOutcomes = Map<string, KafkaError | null>;
 
+/**
+ * Reads and acknowledges records as a member of a share group. Get one from `client.shareConsumer()` or
+ * `createShareConsumer`.
+ */
 export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   readonly cluster: ClusterClient;
+  /** The effective settings, including defaults. */
   readonly settings: ShareConsumerSettings;
   readonly #member: ShareMember;
   readonly #onClosed: () => void;
   readonly #signal: Signal;
   readonly #pollTimes: PollTimes;
   readonly #leaders = new Map<number, ShareLeader>();
-  /** The brokers that are not asked before this time. */
+  /** The time until which each broker is backed off. */
   readonly #resting = new Map<number, number>();
   #assigned: readonly SharePartition[] = [];
-  /** Came after a poll had ended, or in a poll that returns the records of one broker only. */
+  /**
+   * Records that arrived after a poll had returned, or that were held back because a poll returns one broker's records
+   * only.
+   */
   #arrived: { deliveries: readonly Delivery[]; error: Error | undefined }[] = [];
-  /** What the last poll has returned. */
+  /** The deliveries that the last poll returned. */
   #handed: Delivery[] = [];
   /** Records whose locks were renewed; the next poll returns them again. */
   #renewed: Delivery[] = [];
@@ -93,22 +101,24 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     });
   }
 
+  /** The subscribed topics. */
   get subscription(): readonly string[] {
     return this.#member.topics;
   }
 
+  /** The currently assigned partitions, which other members may also read. */
   get assignment(): readonly TopicPartition[] {
     return this.#assigned.map(({ topic, partition }) => ({ topic, partition }));
   }
 
-  /** Joins the group with these topics, in place of the former ones. */
+  /** Joins the group and subscribes to these topics, replacing any previous subscription. */
   subscribe(topics: readonly string[]): void {
     this.#checkOpen();
     checkList('subscribe', topics);
     this.#member.subscribe(topics);
   }
 
-  /** Sends the acknowledgements, leaves all other records to other members, and leaves the group until the next `subscribe`. */
+  /** Sends pending acknowledgements, releases all other records, and leaves the group until the next `subscribe`. */
   async unsubscribe(): Promise<void> {
     this.#checkOpen();
     this.#assigned = [];
@@ -118,14 +128,14 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.#renewed = [];
   }
 
-  /** How long records stay locked for this member, as the last broker has told; undefined before the first records. */
+  /** How long records stay locked for this member, as last reported by a broker. Undefined before the first records. */
   get acquisitionLockTimeoutMs(): number | undefined {
     return this.#lockTimeoutMs;
   }
 
   /**
-   * Returns the records that this member has acquired, and waits for some if there are none. The locks of the records
-   * end with their acknowledgement, or after the time that the group's `share.record.lock.duration.ms` gives.
+   * Returns the records that this member has acquired, waiting up to `timeoutMs` for the first. Each record stays
+   * locked until it is acknowledged, or for the group's `share.record.lock.duration.ms`.
    */
   async poll(timeoutMs: number): Promise<ShareRecord<K, V>[]> {
     if (this.#closing !== undefined && !this.#isStopped) {
@@ -149,13 +159,13 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
         const records = this.#take();
         if (records.length > 0) {
           this.#lastProgressMs = this.cluster.runtime.clock.monotonicMs();
-          // No fetch takes the acknowledgements along, and the locks may end before the next poll.
+          // Send acknowledgements now: no fetch will carry them, and the locks may expire before the next poll.
           for (const leader of this.#leaders.values()) this.#sendAcknowledgements(leader);
           return records;
         }
-        // What has no record, such as the marker of a transaction, is acknowledged already.
+        // Offsets without a record, such as transaction markers, are already acknowledged.
         this.#handOver();
-        // Also without time to wait: a later poll returns the records.
+        // Fetch even if the timeout is 0, so that a later poll returns the records.
         this.#askLeaders();
         if (deadline.passed) return records;
         await this.#signal.wait(Math.min(deadline.leftMs, LOOK_MS));
@@ -166,7 +176,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     }
   }
 
-  /** Ends the running poll, or else the next one, with a WakeupError. May be called at any time. */
+  /** Makes the running poll, or else the next one, reject with a WakeupError. May be called at any time. */
   wakeup(): void {
     this.#isWoken = true;
     this.#signal.set();
@@ -197,7 +207,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     }
   }
 
-  /** Sends the acknowledgements now instead of with the next poll, and resolves with their outcomes. */
+  /** Sends pending acknowledgements now instead of with the next poll, and returns the result for each partition. */
   async commit(): Promise<AcknowledgeOutcomes> {
     if (this.#drained === undefined && this.#closing !== undefined) {
       await this.#closing;
@@ -248,7 +258,10 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     return this.#handed.some(({ hasOpen }) => hasOpen);
   }
 
-  /** A leader that does not answer must not keep the member in its group, where it would get partitions that nothing reads. */
+  /**
+   * The wait is limited: an unresponsive leader must not keep the member in its group, where it would be assigned
+   * partitions that nobody reads.
+   */
   async #release(leave: () => Promise<void>, patienceMs = CLOSE_TIMEOUT_MS): Promise<void> {
     this.#signal.set();
     this.#handOver();
@@ -257,7 +270,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     await leave();
   }
 
-  /** Closes at once: the locks end by themselves. */
+  /** Closes immediately. The record locks expire on their own. */
   abort(): void {
     this.#closing ??= Promise.resolve();
     this.#isStopped = true;
@@ -302,7 +315,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.#handOver();
   }
 
-  /** Gives what is acknowledged to the brokers that keep the locks. */
+  /** Queues the acknowledgements for the brokers that hold the locks. */
   #handOver(): void {
     for (const delivery of this.#handed) {
       const taken = delivery.take();
@@ -347,7 +360,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.cluster.reporter.measures.sharedRecords += records.length;
     const error = arrived.find((one) => one.error !== undefined)?.error;
     if (error === undefined) return records;
-    // The records before the broken one are returned first.
+    // Return the records before the unreadable one first.
     if (records.length === 0) throw error;
     this.#failure ??= error;
     return records;
@@ -364,7 +377,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     return leader;
   }
 
-  /** One request at a time to each broker that leads assigned partitions, or that waits for acknowledgements. */
+  /** Sends one request at a time to each broker that leads assigned partitions or has pending acknowledgements. */
   #askLeaders(): void {
     const byNode = new Map<number, SharePartition[]>();
     for (const one of this.#assigned) {
@@ -383,7 +396,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   }
 
   #sendAcknowledgements(leader: ShareLeader): void {
-    // A poll that found the broker busy asks it for records afterwards.
+    // Wake the poll afterwards, because it does not fetch from a broker that has a request in flight.
     if (leader.hasAcknowledgements) void leader.flush().then(this.#signal.set, this.#signal.set);
   }
 
@@ -403,7 +416,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.#signal.set();
   }
 
-  /** Asks the broker again after a moment, when the leaders may be known better. */
+  /** Backs off from the broker and refreshes the partitions' leaders. */
   #rest(node: number, partitions: readonly TopicPartition[]): void {
     const ms = this.cluster.backoffMs(0);
     const { clock, timers } = this.cluster.runtime;
@@ -416,7 +429,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     const { metadata } = this.cluster;
     const { responses, acquisitionLockTimeoutMs } = response;
     if (acquisitionLockTimeoutMs > 0) this.#lockTimeoutMs = acquisitionLockTimeoutMs;
-    // The metadata may have another topic of that name by now.
+    // Resolve names from the request, because the topic may have been recreated since.
     const names = new Map(asked.map(({ topicId, topic }) => [topicId, topic]));
     const deliveries: Delivery[] = [];
     const troubled: TopicPartition[] = [];
@@ -448,6 +461,6 @@ function recordsOf<K, V>(deliveries: readonly Delivery[]): ShareRecord<K, V>[] {
 }
 
 function ignoreUnreachable(error: unknown): void {
-  // The outcome of each partition says what has happened.
+  // These errors are reported in the result of each partition.
   if (!isUnreachable(error) && !(error instanceof KafkaError)) throw error;
 }

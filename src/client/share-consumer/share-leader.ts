@@ -1,6 +1,6 @@
 /**
- * The requests to one broker that leads partitions of a share group. They go one after the other, as the epoch of the
- * session demands. Acknowledgements go with the next fetch, or in a request of their own.
+ * The requests to one broker that leads partitions of a share group. They are sent one at a time, as the session epoch
+ * requires. Acknowledgements are sent with the next fetch or in a separate request.
  */
 import { asError } from '../../base/as-error.ts';
 import { api } from '../../network/api.ts';
@@ -77,7 +77,7 @@ export class ShareLeader {
     this.#waiting.push(acknowledgements);
   }
 
-  /** Runs when the requests before it were answered. */
+  /** Runs `work` after the earlier requests have completed. */
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
     this.#requests++;
     const turn = this.#tail.then(work).finally(() => {
@@ -87,7 +87,7 @@ export class ShareLeader {
     return turn;
   }
 
-  /** Acquires records. Rejects when the broker cannot be reached, or refuses the whole request. */
+  /** Acquires records. Rejects if the broker is unreachable or rejects the whole request. */
   fetch(partitions: readonly SharePartition[]): Promise<ShareFetchResponse> {
     return this.#inTurn(async () => {
       const sent = this.#takeWaiting();
@@ -124,7 +124,7 @@ export class ShareLeader {
     });
   }
 
-  /** Sends the waiting acknowledgements. `isLast` also ends the session, which releases all other records. */
+  /** Sends the pending acknowledgements. `isLast` also closes the session, which releases all other records. */
   flush(isLast = false): Promise<void> {
     return this.#inTurn(async () => {
       const sent = this.#takeWaiting();
@@ -161,7 +161,7 @@ export class ShareLeader {
     return { node, once: true, purpose: this.#purpose, timeoutMs, deadline: cluster.deadline(timeoutMs) };
   }
 
-  /** A new session has no locks yet, so that what was acknowledged before is lost. */
+  /** A new session holds no locks, so acknowledgements from the previous session fail. */
   #takeWaiting(): Acknowledgements[] {
     const waiting = merged(this.#waiting);
     this.#waiting = [];
@@ -212,7 +212,7 @@ export class ShareLeader {
   }
 }
 
-/** A request names each partition once. */
+/** Merges the acknowledgements of each partition, because a request may list a partition only once. */
 function merged(list: readonly Acknowledgements[]): Acknowledgements[] {
   const all = new Map<string, Acknowledgements>();
   for (const one of list) {

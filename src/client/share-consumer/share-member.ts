@@ -1,6 +1,6 @@
 /**
- * The membership in a share group: the heartbeats tell the coordinator the topics, and bring the partitions. There is no
- * generation to agree on, since several members may read one partition.
+ * A member of a share group. Heartbeats send the subscribed topics to the coordinator and return the assignment. There
+ * is no generation to agree on, because several members may read the same partition.
  */
 import { randomUuid } from '../../base/uuid.ts';
 import { api } from '../../network/api.ts';
@@ -21,7 +21,10 @@ import type { SharePartition } from './acknowledgements.ts';
 const HEARTBEAT = api(shareGroupHeartbeatRequest, shareGroupHeartbeatResponse);
 const SHARE_FETCH = api(shareFetchRequest, shareFetchResponse);
 const LEAVE_EPOCH = -1;
-/** So many heartbeats of a new member follow each other quickly: its partitions are assigned a moment after it has joined. */
+/**
+ * The number of heartbeats that a new member sends in quick succession, because its assignment follows shortly after
+ * joining.
+ */
 const QUICK_BEATS = 10;
 const LEAVE_TIMEOUT_MS = 3_000;
 
@@ -43,7 +46,7 @@ export class ShareMember {
   readonly #purpose: string;
   #topics: readonly string[] = [];
   #epoch = 0;
-  /** The topics have changed since the last heartbeat that the coordinator has answered. */
+  /** Whether the coordinator has acknowledged the current topics. */
   #isTold = false;
   #polledAtMs = 0;
   #timer: TimerHandle | undefined;
@@ -71,7 +74,7 @@ export class ShareMember {
     this.#beatIn(0);
   }
 
-  /** A member that was away for too long joins again. */
+  /** Called by every poll. Rejoins the group if the member left after max.poll.interval.ms. */
   polled(): void {
     this.#polledAtMs = this.#options.cluster.runtime.clock.monotonicMs();
     if (this.#isMember || this.#topics.length === 0) return;
@@ -79,13 +82,13 @@ export class ShareMember {
     this.#beatIn(0);
   }
 
-  /** Leaves the group, and joins it again with the next `subscribe`. */
+  /** Leaves the group until the next `subscribe`. */
   unsubscribe(): Promise<void> {
     this.#topics = [];
     return this.leave();
   }
 
-  /** Resolves when the coordinator knows, or cannot be told in time. */
+  /** Resolves when the coordinator has responded or the request has timed out. */
   async leave(): Promise<void> {
     this.#timer?.cancel();
     this.#isMember = false;
@@ -95,7 +98,7 @@ export class ShareMember {
     try {
       await this.#send(LEAVE_EPOCH, LEAVE_TIMEOUT_MS);
     } catch {
-      // The session ends by itself.
+      // The session will time out instead.
     }
   }
 
@@ -124,7 +127,7 @@ export class ShareMember {
       onAssigned([]);
       await this.#send(LEAVE_EPOCH, LEAVE_TIMEOUT_MS).catch(() => undefined);
       this.#epoch = 0;
-      // A poll may have made it a member again while the coordinator was told.
+      // A poll may have rejoined while the leave request was in flight.
       this.#beatIn(0);
       return;
     }
@@ -144,7 +147,8 @@ export class ShareMember {
           nextMs = cluster.backoffMs(1);
         }
       } else {
-        // The coordinator may have changed the assignment all the same. Its answer to a full heartbeat tells it again.
+        // The coordinator may still have changed the assignment. It sends the assignment again in response to a full
+        // heartbeat.
         this.#isTold = false;
         this.#refused(answer);
       }
@@ -156,13 +160,16 @@ export class ShareMember {
         onFailure(error as Error);
         return;
       }
-      // The answer to a full heartbeat has the assignment again.
+      // The response to a full heartbeat repeats the assignment.
       this.#isTold = false;
     }
     this.#beatIn(nextMs);
   }
 
-  /** Brokers without share groups may take a while to find a coordinator that refuses them. */
+  /**
+   * Fails early, because brokers without share groups may take a while to find a coordinator that then rejects the
+   * request.
+   */
   async #checkBrokers(): Promise<void> {
     if (await this.#options.cluster.supports(SHARE_FETCH)) return;
     const message = 'The node does not support SHARE_FETCH: share groups need brokers of Apache Kafka 4.1 or later';
@@ -175,7 +182,7 @@ export class ShareMember {
     return Math.min(heartbeatIntervalMs, this.#options.cluster.backoffMs(QUICK_BEATS - this.#quickBeats--));
   }
 
-  /** The coordinator has dropped this member, which joins again; or the error is final. */
+  /** Rejoins if the coordinator has evicted this member, and throws errors that are not retriable. */
   #refused({ errorCode, errorMessage }: ShareGroupHeartbeatResponse): void {
     if (errorCode === ErrorCode.UNKNOWN_MEMBER_ID || errorCode === ErrorCode.FENCED_MEMBER_EPOCH) {
       this.#epoch = 0;
@@ -203,7 +210,10 @@ export class ShareMember {
     });
   }
 
-  /** False when a topic is unknown: it is too new for the broker that was asked, or deleted. Then the coordinator is asked again. */
+  /**
+   * Applies an assignment. Returns false if a topic id is unknown, because the topic is deleted or too new for the
+   * broker that was asked; the assignment is then requested again.
+   */
   async #take({ topicPartitions }: Assignment): Promise<boolean> {
     const { cluster, onAssigned } = this.#options;
     const isKnown = () => topicPartitions.every(({ topicId }) => cluster.metadata.topicName(topicId) !== undefined);

@@ -1,6 +1,6 @@
 /**
- * The share session with one broker: the broker remembers the partitions, so that a request names only those that were
- * added or removed. Each request has the next epoch, and 0 begins a new session.
+ * The share session with one broker. The broker remembers the partitions, so a request lists only those that were added
+ * or removed. Each request carries the next epoch, and epoch 0 starts a new session.
  */
 import { partitionKey } from '../offsets.ts';
 import type { SharePartition } from './acknowledgements.ts';
@@ -18,7 +18,7 @@ export class ShareSession {
   #epoch = 0;
   #members = new Map<string, SharePartition>();
 
-  /** Without a session there is nothing that could be acknowledged. */
+  /** Whether there is no session yet, in which case nothing can be acknowledged. */
   get isNew(): boolean {
     return this.#epoch === 0;
   }
@@ -27,7 +27,7 @@ export class ShareSession {
     return this.#epoch;
   }
 
-  /** The next request, which makes the session's partitions the given ones. */
+  /** Returns the changes that the next request must carry to make these the session's partitions. */
   change(partitions: readonly SharePartition[]): SessionChange {
     const before = this.#members;
     this.#members = new Map(partitions.map((one) => [partitionKey(one.topicId, one.partition), one]));
@@ -43,7 +43,7 @@ export class ShareSession {
     this.#epoch = this.#epoch === MAX_EPOCH ? 1 : this.#epoch + 1;
   }
 
-  /** The broker does not know the session, or it is not known whether the last request has arrived. */
+  /** Resets the session, because the broker does not know it or the last request may not have arrived. */
   lost(): void {
     this.#epoch = 0;
     this.#members = new Map();

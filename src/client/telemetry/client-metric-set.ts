@@ -1,6 +1,6 @@
 /**
- * The metrics of a client under the names of Kafka's clients, out of what this client counts anyway: a metric of Kafka's that
- * it does not count is left out. Rates, averages and maxima are of the time since the last push.
+ * A client's metrics, named as in Kafka's clients and derived from the counters that the client keeps anyway. Kafka
+ * metrics without such a counter are omitted. Rates, averages and maxima cover the time since the last push.
  */
 import type { LinkTraffic } from '../../network/client/link-traffic.ts';
 import { ApiKey } from '../../protocol/apis.ts';
@@ -14,20 +14,20 @@ import { MeasureProgress, type Period, Progress } from './metric-deltas.ts';
 
 const DOMAIN = 'org.apache.kafka.';
 const EVERY_METRIC = '*';
-/** Of more partitions those are told that are the furthest behind. */
+/** With more partitions than this, only those with the highest lag are reported. */
 const MAX_LAGS = 1_000;
 
 interface Row {
   readonly name: string;
   readonly kind: NewPoint['kind'];
-  /** Undefined where there is nothing to tell. */
+  /** Returns undefined if there is nothing to report. */
   readonly read: (wanted: Wanted) => number | undefined;
 }
 
 export interface Wanted extends Period {
-  /** The beginnings of names; `*` alone means all. */
+  /** Metric name prefixes. A single `*` selects all metrics. */
   readonly requestedMetrics: readonly string[];
-  /** Counters tell what was added since the last push instead of their totals. */
+  /** Whether counters report the increase since the last push instead of their totals. */
   readonly isDelta: boolean;
 }
 
@@ -35,13 +35,13 @@ export interface ClientMetricSetOptions {
   readonly reporter: Reporter;
   readonly traffic: LinkTraffic;
   readonly clock: Clock;
-  /** The monotonic time at which the client was made. */
+  /** The monotonic time at which the client was created. */
   readonly openedAtMs: number;
 }
 
 export class ClientMetricSet {
   readonly #options: ClientMetricSetOptions;
-  /** In ms. */
+  /** Elapsed time in milliseconds. */
   readonly #time: Progress;
   readonly #progress: { pushed(): void }[] = [];
   readonly #rows = new Map<ParticipantKind, readonly Row[]>();
@@ -51,7 +51,7 @@ export class ClientMetricSet {
     this.#time = this.#follow(new Progress(() => options.clock.monotonicMs(), options.openedAtMs));
   }
 
-  /** MetricsData of OpenTelemetry, in protobuf. The next call tells of the time since this one. */
+  /** Encodes the metrics as OpenTelemetry MetricsData in protobuf, and starts the next measurement period. */
   collect(wanted: Wanted): Buffer {
     const { clock, reporter, openedAtMs } = this.#options;
     const { participants } = reporter;
@@ -77,7 +77,7 @@ export class ClientMetricSet {
   }
 
   #newRows(kind: ParticipantKind): readonly Row[] {
-    // The connections are shared: they are told of once.
+    // The connections are shared, so report them only once.
     const isFirst = this.#rows.size === 0;
     const own = this.#ownRows(kind);
     return isFirst ? [...this.#ofConnections(kind === 'consumer.share' ? 'consumer' : kind), ...own] : own;
@@ -151,7 +151,7 @@ export class ClientMetricSet {
     return progress;
   }
 
-  /** Kafka's Meter. */
+  /** A total and a rate, like Kafka's Meter. */
   #meter(name: string, read: () => number): Row[] {
     const progress = this.#follow(new Progress(read));
     const perSecond = (period: Period) => (progress.within(period) / Math.max(1, this.#time.within(period))) * 1_000;
@@ -179,7 +179,7 @@ function lagsOf(participants: Participants): PartitionLag[] {
   return participants.latest('consumer').flatMap(({ lags }) => lags?.() ?? []);
 }
 
-/** Two groups of a client may read the same partition: the one that is further behind counts. */
+/** If two groups of a client read the same partition, the higher lag is reported. */
 function lagPoints(lags: readonly PartitionLag[]): NewPoint[] {
   const name = `${DOMAIN}consumer.fetch.manager.records.lag`;
   const points = new Map<string, NewPoint>();

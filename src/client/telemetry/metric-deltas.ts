@@ -1,6 +1,6 @@
 /**
- * How far totals have come since the last push of metrics. The last push of all may follow the one before it at once, so its
- * rates and averages reach back one push further.
+ * Tracks how much totals have grown since the last metrics push. The final push may immediately follow the previous
+ * one, so its rates and averages cover the last two periods.
  */
 import type { Measure } from '../events/measures.ts';
 
@@ -37,7 +37,7 @@ export class Progress {
   }
 }
 
-/** The same for the average and the maximum of what is measured. */
+/** Tracks the average and the maximum of measurements since the last push. */
 export class MeasureProgress {
   readonly #measures: readonly Measure[];
   readonly #count: Progress;

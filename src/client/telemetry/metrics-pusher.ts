@@ -1,6 +1,6 @@
 /**
- * The requests of a client that pushes its metrics (KIP-714), with the pauses between them and the answers to refusals that
- * Java's clients have. Only one is under way at a time, but for the last push, which has no answer.
+ * Sends a client's metrics requests (KIP-714), with the same intervals and error handling as Java's clients. Only one
+ * request is in flight at a time, except for the final push, whose response is not awaited.
  */
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { api } from '../../network/api.ts';
@@ -28,19 +28,19 @@ const PUSH = api(pushTelemetryRequest, pushTelemetryResponse);
 
 const DEFAULT_INTERVAL_MS = 300_000;
 
-/** After these refusals of a push the client asks at once what it is to push. */
+/** After these push errors, the client requests its subscription again immediately. */
 const ASKS_AT_ONCE: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_SUBSCRIPTION_ID,
   ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
 ]);
-/** After these it asks when the next push would be due. After any other refusal it sends nothing more. */
+/** After these errors, it does so when the next push would be due. After any other error it stops pushing. */
 const ASKS_LATER: ReadonlySet<number> = new Set([ErrorCode.TELEMETRY_TOO_LARGE, ErrorCode.THROTTLING_QUOTA_EXCEEDED]);
 
 export class MetricsPusher {
   readonly #cluster: ClusterClient;
   readonly #metrics: ClientMetricSet;
   #instanceId: Uuid = ZERO_UUID;
-  /** Null while the brokers want no metrics, or have to be asked which ones. */
+  /** Null while the brokers want no metrics, or the subscription must be requested. */
   #subscription: GetTelemetrySubscriptionsResponse | null = null;
   #asking: Promise<number> | undefined;
   #dueAtMs = Number.NEGATIVE_INFINITY;
@@ -51,7 +51,7 @@ export class MetricsPusher {
     this.#metrics = metrics;
   }
 
-  /** The id that a broker has given to this client, or gives it now. */
+  /** Returns the client instance id, requesting one from a broker if necessary. */
   async instanceId(deadline: Deadline): Promise<Uuid> {
     await this.#asking?.catch(() => undefined);
     if (this.#instanceId !== ZERO_UUID) return this.#instanceId;
@@ -63,8 +63,8 @@ export class MetricsPusher {
   }
 
   /**
-   * Sends what is due. Returns how long to wait for the next time; infinity when the brokers want nothing more. Rejects when
-   * there was no answer.
+   * Sends the request that is due. Returns the delay until the next one, or Infinity to stop. Rejects if there was no
+   * response.
    */
   async turn(link: Link): Promise<number> {
     if (this.#leftMs > 0) return this.#leftMs;
@@ -82,7 +82,7 @@ export class MetricsPusher {
     return Math.max(0, this.#leftMs);
   }
 
-  /** The last push. Nobody waits for its answer. */
+  /** Sends the final push without waiting for its response. */
   last(link: Link): void {
     if (this.#subscription === null) return;
     const header = { correlationId: 0, clientId: this.#cluster.settings.clientId };
@@ -119,7 +119,7 @@ export class MetricsPusher {
     this.intervalMs = pushIntervalMs > 0 ? pushIntervalMs : DEFAULT_INTERVAL_MS;
     const isAsked = requestedMetrics.length > 0;
     this.#subscription = isAsked ? response : null;
-    // Clients that were started together push at different times: half an interval from now at the earliest.
+    // Add jitter, so that clients that started together push at different times, at least half an interval from now.
     const spreadMs = this.intervalMs / 2 + this.#cluster.runtime.random.int(this.intervalMs);
     this.#wait(isAsked ? spreadMs : this.intervalMs);
     return errorCode;

@@ -1,7 +1,7 @@
 /**
- * Decides when a client pushes its metrics (KIP-714): over a connection that is open anyway, to a broker that wants them. Until
- * there is such a broker this is a timer and nothing else, and the code that pushes is not loaded. A client that ends before its
- * first look has asked no broker. Whatever goes wrong here is no error of the client.
+ * Schedules a client's metrics pushes (KIP-714), over an already open connection to a broker that collects metrics.
+ * Until there is such a broker, this is only a timer, and the push code is not loaded. A client that closes before the
+ * first check sends nothing. Failures here never fail the client.
  */
 import { KtsError } from '../../base/kts-error.ts';
 import type { Uuid } from '../../base/uuid.ts';
@@ -14,7 +14,10 @@ import type { Participant } from '../events/participants.ts';
 import type { MetricsPusher } from './metrics-pusher.ts';
 
 const FIRST_LOOK_MS = 1_000;
-/** Brokers may begin to receive metrics while the client runs. */
+/**
+ * The maximum interval between checks. Checks continue, because brokers may start collecting metrics while the client
+ * runs.
+ */
 const LAST_LOOK_MS = 300_000;
 
 export class Telemetry {
@@ -22,7 +25,7 @@ export class Telemetry {
   readonly #connections: ClusterConnections;
   readonly #openedAtMs: number;
   #pusher: MetricsPusher | undefined;
-  /** One broker gets all pushes for as long as the connection to it lasts. */
+  /** All pushes go to one broker for as long as its connection stays open. */
   #link: Link | undefined;
   #timer: TimerHandle | undefined;
   #looks = 0;
@@ -34,7 +37,10 @@ export class Telemetry {
     this.#openedAtMs = cluster.runtime.clock.monotonicMs();
   }
 
-  /** A producer or consumer was made. The returned function is to be called when it is closed, and calls `onClosed`. */
+  /**
+   * Registers a new producer or consumer. Call the returned function when it closes; that function also calls
+   * `onClosed`.
+   */
   opened(participant: Participant, onClosed: () => void = () => undefined): () => void {
     const { participants } = this.#cluster.reporter;
     participants.add(participant);
@@ -56,7 +62,7 @@ export class Telemetry {
     return (await this.#load()).instanceId(deadline);
   }
 
-  /** Sends what was not pushed yet, and waits for nothing: the connections are closed behind it. */
+  /** Sends the final push without waiting, because the connections are closed right afterwards. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -84,7 +90,7 @@ export class Telemetry {
     return this.#link;
   }
 
-  /** Returns how long to wait for the next time. */
+  /** Returns the delay until the next push or check. */
   async #push(): Promise<number> {
     const link = this.#connected();
     if (link === undefined) return Math.min(LAST_LOOK_MS, FIRST_LOOK_MS * 2 ** this.#looks++);
@@ -101,7 +107,7 @@ export class Telemetry {
     this.#cluster.reporter.log('debug', () => `metrics were not pushed: ${reasonOf(error)}`);
   }
 
-  /** An upgrade may have replaced the files of a program that runs: then this rejects. */
+  /** Rejects if an upgrade has replaced the package's files while the program is running. */
   async #load(): Promise<MetricsPusher> {
     const [{ MetricsPusher }, { ClientMetricSet }] = await Promise.all([
       import('./metrics-pusher.ts'),

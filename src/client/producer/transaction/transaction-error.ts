@@ -1,6 +1,6 @@
 /**
- * What an error means for a producer's transaction, and what its program is told. Every error of the protocol leads to
- * one of three decisions: the same request again, an abort, or the end of this producer.
+ * Classifies errors in a transaction, and builds the error that the program sees. Every protocol error leads to one of
+ * three decisions: retry the request, abort the transaction, or close the producer.
  */
 import { ErrorCode, errorRow } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
@@ -8,7 +8,7 @@ import { isUnreachable } from '../../unreachable-error.ts';
 
 export type TransactionVerdict = 'retry' | 'abort' | 'close';
 
-/** The producer is of no use any more, since its id belongs to another one or is refused. */
+/** Errors that are fatal for the producer, because its transactional id was taken over or is rejected. */
 const CLOSING: ReadonlySet<number> = new Set([
   ErrorCode.PRODUCER_FENCED,
   ErrorCode.INVALID_PRODUCER_EPOCH,
@@ -21,15 +21,15 @@ const CLOSING: ReadonlySet<number> = new Set([
   ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT,
 ]);
 
-/** The decision after an answer of a coordinator. */
+/** Classifies an error code from a coordinator. */
 export function judgeAnswer(code: number): TransactionVerdict {
   if (errorRow(code).retriable) return 'retry';
   return CLOSING.has(code) ? 'close' : 'abort';
 }
 
 /**
- * The decision after a batch was given up. A refused epoch need not be the end: the coordinator tells whether it was the
- * transaction that took too long, or another producer.
+ * Classifies the error of a failed batch. A rejected epoch is not necessarily fatal: the coordinator then reveals
+ * whether the transaction timed out or another producer took over.
  */
 export function judgeBatch(error: Error): 'abort' | 'close' {
   if (!(error instanceof KafkaError) || error.code === ErrorCode.INVALID_PRODUCER_EPOCH) return 'abort';
@@ -37,13 +37,16 @@ export function judgeBatch(error: Error): 'abort' | 'close' {
 }
 
 /**
- * - `aborted`: everything was taken back, and the transaction may be run again.
- * - `mustAbort`: it cannot be committed any more; `abortTransaction` takes it back.
- * - `unknown`: no answer came in time to the request that ends it. The next call asks again.
- * - `over`: this producer can write nothing more and should be closed.
+ * The state of a transaction after a TransactionError.
+ *
+ * - `aborted`: the transaction was rolled back and may be run again.
+ * - `mustAbort`: it can no longer be committed; call `abortTransaction`.
+ * - `unknown`: the commit or abort timed out. The next call retries it.
+ * - `over`: the producer has failed permanently and should be closed.
  */
 export type TransactionOutcome = 'aborted' | 'mustAbort' | 'unknown' | 'over';
 
+/** A transaction failed. `outcome` says what state it is in and how to proceed. */
 export class TransactionError extends KafkaError {
   readonly outcome: TransactionOutcome;
 
@@ -57,7 +60,7 @@ export class TransactionError extends KafkaError {
   }
 }
 
-/** What a producer hears that the coordinator still knows, but whose transaction it has ended. */
+/** The errors that a producer gets when the coordinator has aborted its transaction after a timeout. */
 const TIMED_OUT: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_PRODUCER_EPOCH,
   ErrorCode.PRODUCER_FENCED,

@@ -1,10 +1,10 @@
 /**
- * The state of a transactional producer (Kafka's TransactionManager). It tells the sender which partitions may be sent to,
- * and decides after each error: again, abort, or the end of this producer.
+ * The state of a transactional producer, like Kafka's TransactionManager. It decides which partitions the sender may
+ * send to, and after each error whether to retry, abort, or close the producer.
  *
- * Invariants: a transaction commits only when all its records and offsets have arrived. After a failure nothing of it
- * is sent any more. A new transaction begins only after the former one has ended, and in a new epoch when that one may
- * have left a gap in the sequences.
+ * Invariants: a transaction commits only when all its records and offsets are acknowledged. After a failure, nothing
+ * more of it is sent. A new transaction begins only after the previous one has ended, and in a new epoch if that one
+ * may have left a gap in the sequence numbers.
  */
 import { KtsError } from '../../../base/kts-error.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -20,19 +20,19 @@ import { judgeAnswer, judgeBatch, TransactionError, type TransactionOutcome } fr
 import { TransactionPartitions } from './transaction-partitions.ts';
 import { TransactionRequests, type TransactionSettings } from './transaction-requests.ts';
 
-/** The records of the producer. */
+/** The manager's access to the producer's records. */
 export interface TransactionRecords {
-  /** Resolves when all records given so far are delivered or have failed. */
+  /** Resolves when all records sent so far have been delivered or have failed. */
   readonly flush: () => Promise<void>;
-  /** Fails the records that are not delivered. Resolves when no request is under way any more. */
+  /** Fails the undelivered records. Resolves when no request is in flight. */
   readonly drop: (error: Error) => Promise<void>;
-  /** Partitions were added to the transaction: their batches may be sent. */
+  /** Called when partitions were added to the transaction, so that their batches may be sent. */
   readonly resume: () => void;
 }
 
 type State = 'new' | 'ready' | 'open' | 'ending' | 'over';
 
-/** The last version of Produce whose clients add partitions themselves. */
+/** The last Produce version with which clients add partitions to the transaction themselves. */
 const LAST_CLASSIC_PRODUCE = 11;
 
 export class TransactionManager implements IdentitySource {
@@ -43,17 +43,17 @@ export class TransactionManager implements IdentitySource {
   readonly #partitions: TransactionPartitions;
   #state: State = 'new';
   #identity: ProducerIdentity | undefined;
-  /** Why the open transaction cannot be committed, or why this producer is over. */
+  /** Why the open transaction cannot be committed, or why the producer has failed permanently. */
   #failure: Error | undefined;
   #whenFailed = Promise.withResolvers<void>();
   #initializing: Promise<void> | undefined;
   #ending: Promise<void> | undefined;
   #isCommit = false;
-  /** The commit waits for the records that there are. */
+  /** Whether the commit is waiting for pending records. */
   #isFlushing = false;
-  /** The coordinator may know of the open transaction. */
+  /** Whether the coordinator may know about the open transaction. */
   #hasBegun = false;
-  /** Sequences are missing in the log: the next transaction needs a new epoch. */
+  /** Whether sequence numbers are missing from the log, so that the next transaction needs a new epoch. */
   #hasGap = false;
   #offsets: Promise<void> = Promise.resolve();
 
@@ -88,29 +88,34 @@ export class TransactionManager implements IdentitySource {
     return this.#requests.isAddedByBrokers ? undefined : LAST_CLASSIC_PRODUCE;
   }
 
-  /** Whether the partition belongs to the transaction. Otherwise it is added, and `resume` follows. */
+  /** Whether the partition is part of the transaction. If not, it is added, and `resume` is called afterwards. */
   admits(partition: TopicPartition): boolean {
     this.#hasBegun = true;
     return this.#requests.isAddedByBrokers || this.#partitions.admits(partition);
   }
 
-  /** A batch did not arrive, or may have: the transaction cannot be committed any more. */
+  /** Called when a batch failed or has an unknown outcome. The transaction can no longer be committed. */
   gaveUp(error: Error): void {
     this.#hasGap = true;
     this.refused(error);
   }
 
-  /** The same for what has no sequence: offsets, and partitions that cannot be added. */
+  /**
+   * Fails the transaction for an error that involves no sequence numbers, such as a failed offset commit or partition
+   * registration.
+   */
   refused(error: Error): void {
-    // The first failure is logged once. The program itself hears that the transaction is over.
+    // Log only the first failure. The program learns of the failed transaction through an error.
     this.#cluster.reporter.limitLines(error, this.#failure === undefined ? 1 : 0);
-    // Between two transactions there is nothing that it could concern.
+    // Between two transactions there is nothing to fail.
     if (this.#state === 'over' || this.#state === 'ready') return;
     if (judgeBatch(error) === 'close') this.#close(error);
     else this.#fail(error);
   }
 
-  /** The same for what is refused before any broker is asked. Outside of a transaction it concerns only its sender. */
+  /**
+   * Fails the transaction for a record that the producer rejected locally. Outside a transaction, only that send fails.
+   */
   refusedByProducer(error: Error): void {
     if (this.#state === 'open' && this.#failure === undefined) this.refused(error);
   }
@@ -136,7 +141,7 @@ export class TransactionManager implements IdentitySource {
   /** Throws when nothing can be sent now. */
   checkOpen(): void {
     this.#checkGoing();
-    // The commit would not wait for it, and it would be sent when the transaction is over.
+    // The commit would not wait for this record, which would then be sent after the transaction has ended.
     if (!this.#isFlushing) return;
     const late = outOfTurn('the transaction is being committed', 'await all that belongs to it before it ends');
     this.refused(late);
@@ -149,7 +154,7 @@ export class TransactionManager implements IdentitySource {
     if (this.#failure !== undefined) throw this.describe('mustAbort', this.#failure);
   }
 
-  /** Fences earlier producers with the same transactional id, and aborts what they have left open. */
+  /** Fences earlier producers with the same transactional id, and aborts their open transaction. */
   initialize(): Promise<void> {
     this.#initializing ??= this.#initialize().finally(() => {
       this.#initializing = undefined;
@@ -186,7 +191,7 @@ export class TransactionManager implements IdentitySource {
     return sent;
   }
 
-  /** After the outcome `unknown` it is called again. */
+  /** May be called again after the outcome `unknown`. */
   async commit(): Promise<void> {
     if (this.#state !== 'ending' || !this.#isCommit) {
       this.#checkGoing();
@@ -203,7 +208,7 @@ export class TransactionManager implements IdentitySource {
     await this.#end();
   }
 
-  /** Takes back what the transaction has written, whatever has happened to it. */
+  /** Aborts the transaction, whether or not it has failed. */
   async abort(): Promise<void> {
     if (this.#state === 'ending' && this.#isCommit) {
       throw outOfTurn(
@@ -221,23 +226,23 @@ export class TransactionManager implements IdentitySource {
     if (this.#failure !== undefined) await this.#records.drop(this.#failure);
     await this.#offsets;
     if (this.#state === 'over') throw this.#failure;
-    // A commit that was refused has taken everything back already.
+    // A rejected commit has already rolled the transaction back.
     if (this.#state === 'ending') await this.#end();
   }
 
-  /** The producer closes: an open transaction is taken back. The brokers do it later where that does not succeed. */
+  /** Aborts an open transaction when the producer closes. If that fails, the brokers abort it after its timeout. */
   async close(): Promise<void> {
     if (this.#state === 'open' || this.#state === 'ending') {
       await (this.#isCommit && this.#state === 'ending' ? this.#end() : this.abort()).catch(() => undefined);
     }
   }
 
-  /** Ends a transaction to whose end there was no answer. */
+  /** Completes a transaction whose commit or abort got no response. */
   async settle(): Promise<void> {
     if (this.#state === 'ending') await this.#end();
   }
 
-  /** One request at a time, also when the producer closes meanwhile. */
+  /** Sends at most one EndTxn at a time, even if the producer closes concurrently. */
   #end(): Promise<void> {
     this.#ending ??= this.#endOnce().finally(() => {
       this.#ending = undefined;
@@ -264,8 +269,8 @@ export class TransactionManager implements IdentitySource {
   }
 
   /**
-   * The coordinator has refused to end the transaction. It may have aborted it, for taking too long. Then it renews the
-   * identity; when another producer has taken over, it refuses that too.
+   * Called when the coordinator rejected EndTxn. If it aborted the transaction after a timeout, it renews the identity;
+   * if another producer has taken over, it rejects that too.
    */
   async #recover(cause: KafkaError, deadline: Deadline): Promise<void> {
     try {
@@ -291,7 +296,7 @@ export class TransactionManager implements IdentitySource {
     this.#whenFailed.resolve();
   }
 
-  /** The producer can write nothing more. */
+  /** Fails the producer permanently. */
   #close(error: Error): Error {
     this.#state = 'over';
     this.#failure = this.describe('over', error);
@@ -309,14 +314,14 @@ export class TransactionManager implements IdentitySource {
     return this.#cluster.deadline(this.#settings.maxBlockMs);
   }
 
-  /** The error for the program, which names the way out. */
+  /** Builds the error for the program, which says how to proceed. */
   describe(outcome: TransactionOutcome, cause: Error): TransactionError {
     const { transactionalId, transactionTimeoutMs: timeoutMs } = this.#settings;
     return new TransactionError(outcome, cause, { transactionalId, timeoutMs });
   }
 }
 
-/** A decision of the brokers, and no lack of an answer. */
+/** Whether the error is a definite rejection by a broker, as opposed to a timeout or a retriable error. */
 function isFinal(error: unknown): error is KafkaError {
   return error instanceof KafkaError && !isUnreachable(error) && judgeAnswer(error.code) !== 'retry';
 }

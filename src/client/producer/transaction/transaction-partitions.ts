@@ -1,7 +1,7 @@
 /**
- * The partitions of an open transaction, for clusters whose brokers do not add them (`transaction.version` below 2): each
- * has to be known to the coordinator before its first batch is sent. Partitions that become due together are added in
- * one request.
+ * The partitions of an open transaction, for clusters whose brokers do not add them (`transaction.version` below 2).
+ * Each partition must be registered with the coordinator before its first batch is sent. Partitions that become ready
+ * together are added in one request.
  */
 import type { Timers } from '../../../runtime/runtime.ts';
 import { partitionKey, type TopicPartition } from '../../offsets.ts';
@@ -23,7 +23,9 @@ export class TransactionPartitions {
     this.#options = options;
   }
 
-  /** False for a partition that is not added yet. It is asked for, and `added` is called. */
+  /**
+   * Returns false for a partition that has not been added yet. It is then requested, and `added` is called afterwards.
+   */
   admits({ topic, partition }: TopicPartition): boolean {
     const key = partitionKey(topic, partition);
     if (this.#added.has(key)) return true;
@@ -35,7 +37,7 @@ export class TransactionPartitions {
     return false;
   }
 
-  /** The transaction has ended. */
+  /** Called when the transaction has ended. */
   clear(): void {
     this.#added = new Set();
     this.#wanted = new Map();
@@ -49,7 +51,7 @@ export class TransactionPartitions {
       if (wanted.size > 0) await add([...wanted.values()]);
       for (const key of wanted.keys()) added.add(key);
     } catch (error) {
-      // A transaction that has ended meanwhile does not need them any more.
+      // Ignore the failure if the transaction has ended in the meantime.
       if (added === this.#added) failed(error as Error);
     }
     this.#isAdding = false;

@@ -1,6 +1,7 @@
 /**
- * The requests of a transactional producer to the coordinators of its transactional id and of groups. Each is repeated
- * until there is a decision or its time is over. `transaction.version` 2 (KIP-890) leaves most of them to the brokers.
+ * A transactional producer's requests to its transaction coordinator and to group coordinators. Each is retried until
+ * there is a definite result or its deadline passes. With `transaction.version` 2 (KIP-890), brokers take over most of
+ * them.
  */
 import { KTS_VERSION } from '../../../base/versions.ts';
 import { type Api, api } from '../../../network/api.ts';
@@ -32,11 +33,11 @@ const ADD_OFFSETS = api(addOffsetsToTxnRequest, addOffsetsToTxnResponse);
 const COMMIT_OFFSETS = api(txnOffsetCommitRequest, txnOffsetCommitResponse);
 const END = api(endTxnRequest, endTxnResponse);
 
-/** The newest versions of clients that add partitions and offsets themselves. */
+/** The newest versions with which clients add partitions and offsets themselves. */
 const LAST_CLASSIC = { addPartitions: 3, commitOffsets: 4, end: 4 };
 /** Later versions name topics by their ids. */
 const LAST_OFFSETS_WITH_NAMES = 5;
-/** The former transaction is about to end: asking again soon is quicker than the usual pause. */
+/** The backoff for CONCURRENT_TRANSACTIONS. It is short, because the previous transaction is about to complete. */
 const BUSY_PAUSE_MS = 20;
 
 export interface TransactionSettings {
@@ -59,14 +60,14 @@ export class TransactionRequests {
     this.#groups = new Coordinators(cluster);
   }
 
-  /** Whether brokers add partitions to transactions, and each end begins a new epoch (`transaction.version` 2). */
+  /** Whether brokers add partitions to transactions, and every EndTxn starts a new epoch (`transaction.version` 2). */
   get isAddedByBrokers(): boolean {
     return this.#isAddedByBrokers;
   }
 
   /**
-   * Gets the identity for the transactional id, which fences earlier producers and aborts what they have left open. With
-   * `former` it is only renewed, and refused when another producer has taken over meanwhile (KIP-360).
+   * Gets the identity for the transactional id, which fences earlier producers and aborts their open transaction. With
+   * `previous`, it only renews that identity, and fails if another producer has taken over (KIP-360).
    */
   async initialize(deadline: Deadline, former?: ProducerIdentity): Promise<ProducerIdentity> {
     await this.#learnVersion(deadline);
@@ -153,7 +154,7 @@ export class TransactionRequests {
     });
   }
 
-  /** Returns the identity for the next transaction, which is a new one where each end begins a new epoch. */
+  /** Returns the identity for the next transaction, which is a new one with `transaction.version` 2. */
   async end(by: ProducerIdentity, isCommit: boolean, deadline: Deadline): Promise<ProducerIdentity> {
     const { transactionalId } = this.#settings;
     const request = { transactionalId, producerId: by.id, producerEpoch: by.epoch, committed: isCommit };
@@ -166,13 +167,13 @@ export class TransactionRequests {
     return producerId < 0 ? by : { id: producerId, epoch: producerEpoch };
   }
 
-  /** Rejects with the first error that no repetition can mend, or when the time is over. */
+  /** Rejects with the first error that is not retriable, or when the deadline passes. */
   async #ask<In, Out>(
     which: Api<In, Out>,
     value: In,
     options: {
       readonly codesOf: (response: Out) => readonly number[];
-      /** Asks the coordinator of this group in place of the transaction's. */
+      /** Sends the request to this group's coordinator instead of the transaction coordinator. */
       readonly group?: string;
       readonly maxVersion?: number;
       readonly deadline: Deadline;

@@ -1,6 +1,6 @@
 /**
- * Runs a function within a transaction: it commits when the function ends, and aborts when it throws or when something of
- * the transaction has failed. The records that a consumer has handed out for an aborted transaction come again.
+ * Runs a function in a transaction. The transaction commits when the function returns, and aborts when it throws or any
+ * part of the transaction fails. Records that a consumer delivered for an aborted transaction are delivered again.
  */
 import { asError } from '../../../base/as-error.ts';
 import { KtsError } from '../../../base/kts-error.ts';
@@ -13,20 +13,24 @@ import type { ProducerRecord, RecordMetadata, StoredRange, TopicRecord } from '.
 import { TransactionError } from './transaction-error.ts';
 import type { TransactionManager } from './transaction-manager.ts';
 
-/** A consumer of kts/client. */
+/** A consumer from kts/client. */
 export interface OffsetSource {
   readonly assignment: readonly unknown[];
 }
 
-/** What a transaction's function works with. It is of no use afterwards. */
+/** The argument of the function passed to `producer.transaction`. It cannot be used after the function has returned. */
 export interface Transaction<K, V> {
-  /** Like the producer's `send`. It need not be awaited: the transaction commits only when all records have arrived. */
+  /**
+   * Like `producer.send`. It need not be awaited, because the transaction commits only when all records are
+   * acknowledged.
+   */
   send(record: ProducerRecord<K, V>): Promise<RecordMetadata>;
+  /** Like `producer.sendAll`. It need not be awaited either. */
   sendAll(topic: string, records: readonly TopicRecord<K, V>[]): Promise<StoredRange[]>;
   /**
-   * Makes a consumer's progress a part of the transaction: everything that it has handed out by the end of the function,
-   * or the given offsets. Best called first, so that the consumer also goes back when the function throws. In place of a
-   * consumer a group may be named, with offsets.
+   * Commits offsets with the transaction: those of all records that the consumer has delivered when the function
+   * returns, or the given `offsets`. Call it first, so that the consumer also rewinds if the function throws. With
+   * `offsets`, a group may be passed instead of a consumer.
    */
   sendOffsets(from: OffsetSource | GroupMetadata, offsets?: readonly OffsetToCommit[]): Promise<void>;
 }
@@ -39,13 +43,16 @@ interface Sends<K, V> {
   sendAll(topic: string, records: readonly TopicRecord<K, V>[]): Promise<StoredRange[]>;
 }
 
-/** The transactions of one producer, one after the other. */
+/** Runs a producer's transactions, one at a time. */
 export class TransactionRunner<K, V> {
   readonly #manager: TransactionManager;
   readonly #producer: Sends<K, V>;
-  /** The open consumers that were part of a transaction, since the next one may fail before it names its consumer. */
+  /**
+   * The open consumers that took part in an earlier transaction. The next transaction may fail before it names its
+   * consumer.
+   */
   readonly #consumers = new Set<ConsumerInTransaction>();
-  /** The offsets in a commit to which there was no answer. */
+  /** The offsets of a commit that got no response. */
   #unanswered: readonly TakenOffsets[] = [];
   #finished: Promise<void> | undefined;
 
@@ -102,8 +109,8 @@ export class TransactionRunner<K, V> {
   }
 
   /**
-   * The former commit may have had no answer. If it turns out that it was refused, the records of its consumers come
-   * again, and those that were read since with them: the transaction that was about to begin would write them twice.
+   * Resolves a previous commit that got no response. If it turns out to have failed, its consumers are rewound and the
+   * new transaction is not started, because the records read since would otherwise be written twice.
    */
   async #finishFormer(): Promise<void> {
     const unanswered = this.#unanswered;
@@ -124,7 +131,7 @@ export class TransactionRunner<K, V> {
       for (const consumer of running.followed) {
         const offsets = consumer.take();
         taken.push(offsets);
-        // The commit tells of a failure, with what has to be done.
+        // The commit reports any failure, and says how to proceed.
         manager.sendOffsets(consumer.group, offsets.offsets).catch(() => undefined);
       }
       await manager.commit();
@@ -136,19 +143,19 @@ export class TransactionRunner<K, V> {
     for (const { committed } of taken) committed();
   }
 
-  /** Returns what the program is told. */
+  /** Aborts the transaction, and returns the error to throw to the program. */
   async #takeBack(error: Error): Promise<Error> {
     if (isUnknown(error)) return error;
     const { failure } = this.#manager;
     try {
       await this.#manager.abort();
     } catch (unfinished) {
-      // The next transaction ends this one first. An error that ends the producer matters more than the first one.
+      // An unfinished abort is completed by the next transaction. A fatal error takes precedence over the original one.
       if (!isUnknown(unfinished)) return asError(unfinished);
     }
     this.#rewind();
     if (failure === undefined || !(error instanceof KafkaError)) return error;
-    // What was wrong in the program's own call would be wrong again: it hears what the call would have told it.
+    // A mistake in the program's own call would recur on retry, so report it as is instead of as `aborted`.
     const isOfProgram = !(failure instanceof KafkaError || isUnreachable(failure));
     return isOfProgram ? failure : this.#manager.describe('aborted', failure);
   }
@@ -167,10 +174,12 @@ class RunningTransaction<K, V> implements Transaction<K, V> {
   readonly #manager: TransactionManager;
   readonly #producer: Sends<K, V>;
   readonly #retain: Retain;
-  /** The consumers whose progress is committed at the end. */
+  /** The consumers whose offsets are committed at the end. */
   readonly followed = new Set<ConsumerInTransaction>();
   isOver = false;
-  /** The commit may succeed: it does not tell of what is refused now. */
+  /**
+   * Set once the commit has started. It may still succeed, so it does not report sends that are rejected from now on.
+   */
   isCommitting = false;
 
   constructor(manager: TransactionManager, producer: Sends<K, V>, retain: Retain) {
@@ -189,7 +198,10 @@ class RunningTransaction<K, V> implements Transaction<K, V> {
     return this.#told(this.#producer.sendAll(topic, records));
   }
 
-  /** Before the commit, and while all is taken back, the end of the transaction tells of every failure. */
+  /**
+   * Before the commit and during an abort, the transaction's result reports every failure, so a send need not be
+   * awaited.
+   */
   #told<T>(sent: Promise<T>): Promise<T> {
     if (!this.isCommitting) ignoreRejection(sent);
     return sent;
@@ -197,7 +209,7 @@ class RunningTransaction<K, V> implements Transaction<K, V> {
 
   sendOffsets(from: OffsetSource | GroupMetadata, offsets?: readonly OffsetToCommit[]): Promise<void> {
     const sent = this.#sendOffsets(from, offsets);
-    // It need not be awaited: the commit tells of the failure.
+    // The call need not be awaited, because the commit reports its failure.
     if (!this.isOver && (!this.isCommitting || this.#manager.isOpen)) {
       sent.catch((error) => this.#manager.refusedByProducer(asError(error)));
     }
