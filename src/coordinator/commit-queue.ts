@@ -1,9 +1,9 @@
 /**
- * The operations that a partition's coordinator has appended and that the high watermark has not passed yet, oldest
- * first, with the answers that wait for them. An answer that has waited too long becomes REQUEST_TIMED_OUT; its records
- * may still be committed.
+ * Operations that a partition's coordinator has appended but the high watermark has not yet passed, oldest first, with
+ * the responses waiting for them. A response that waits too long fails with REQUEST_TIMED_OUT, although its records may
+ * still be committed.
  *
- * Invariant: commits take effect in the order of the log, in whatever order they are reported.
+ * Invariant: commits take effect in log order, regardless of the order in which they are reported.
  */
 import { assert } from '../base/assert.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
@@ -14,12 +14,12 @@ import { Deadline, type DeadlineQueue } from './deadlines.ts';
 /** Called with null once the records are committed. */
 export type Settle = (error: KafkaError | null) => void;
 
-/** The most answers that may wait. Further operations are refused, so that memory stays bounded. */
+/** The maximum number of waiting responses. Further operations are rejected, which bounds memory. */
 const MAX_WAITING = 50_000;
 
 interface Waiter {
   readonly dueMs: number;
-  /** Null once the answer has been given. */
+  /** Null once the response has been sent. */
   settle: Settle | null;
 }
 
@@ -37,7 +37,7 @@ export class CommitQueue {
   #waiting = 0;
   readonly #overdue = new Deadline(() => this.#failOverdue());
 
-  /** `commit` advances the state before the answers are given. */
+  /** `commit` advances the state before the waiting responses are completed. */
   constructor(clock: Clock, deadlines: DeadlineQueue, commit: (lastOffset: number) => void) {
     this.#clock = clock;
     this.#deadlines = deadlines;
@@ -60,7 +60,7 @@ export class CommitQueue {
     return append;
   }
 
-  /** Answers once everything appended so far is committed, which may be at once. */
+  /** Calls `settle` once everything appended so far is committed, which may be immediately. */
   wait(timeoutMs: number, settle: Settle): void {
     const last = this.#appends.at(-1);
     if (last === undefined) {
@@ -82,7 +82,7 @@ export class CommitQueue {
     if (this.isEmpty) this.#deadlines.cancel(this.#overdue);
   }
 
-  /** This leader will no longer commit any of the waiting operations. */
+  /** Fails all waiting operations, which this leader can no longer commit. */
   fail(error: () => KafkaError): void {
     const appends = this.#appends;
     this.#appends = [];

@@ -1,10 +1,10 @@
-/** Translates errors of the log for the clients of a coordinator, which do not know them. */
+/** Translates log errors into errors that a coordinator's clients understand. */
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 
 export function coordinatorError(errorCode: number): number {
   switch (errorCode) {
-    // The coordinator of a transaction could not be asked. Clients send the request again, and look for no other broker.
+    // The transaction coordinator was unreachable. This error makes clients retry without looking for another broker.
     case ErrorCode.NETWORK_EXCEPTION:
       return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
     case ErrorCode.UNKNOWN_TOPIC_OR_PARTITION:

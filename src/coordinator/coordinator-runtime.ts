@@ -1,7 +1,7 @@
 /**
- * Runs the state machine of an internal topic: one shard for each partition that this broker leads. Consumer groups,
- * transactions and share groups differ only in their records and shards. Operations name a partition; the topic's row
- * in internal-topics.ts determines the partition of a key.
+ * Runs an internal topic's state machine, with one shard for each partition that this broker leads. The group,
+ * transaction and share coordinators differ only in their records and shards. Operations address a partition; the
+ * topic's row in internal-topics.ts maps keys to partitions.
  */
 import type { AssertionFailure } from '../base/assert.ts';
 import { Histogram } from '../base/histogram.ts';
@@ -28,25 +28,25 @@ export interface CoordinatorRuntimeOptions<Shard extends CoordinatorShard<Record
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
-  /** The logger of a partition's shard. */
+  /** Returns the logger for a partition's shard. */
   readonly partitionLogger: (partition: number) => Logger;
   readonly writer: PartitionWriter;
   readonly serde: RecordSerde<Record>;
   readonly build: (context: ShardContext<Record>) => Shard;
-  /** How long an answer waits for its records to be committed. Read at each use. */
+  /** How long a response waits for its records to be committed. Read on each use. */
   readonly commitTimeoutMs: () => number;
-  /** The base sequence of every batch, which has no meaning: Kafka writes 0 for groups and -1 for transactions. */
+  /** The base sequence written to every batch. It is unused: Kafka writes 0 for groups and -1 for transactions. */
   readonly baseSequence: number;
-  /** The compression of the records, as a CODEC number. Read at each use. */
+  /** The compression codec for records, as a CODEC number. Read on each use. */
   readonly compressionCodec: () => number;
-  /** Called when an invariant does not hold outside of any request. */
+  /** Called when an assertion fails outside of any request. */
   readonly onBug: (failure: AssertionFailure) => void;
 }
 
 export class CoordinatorRuntime<Shard extends CoordinatorShard<Record>, Record> {
   readonly #options: CoordinatorRuntimeOptions<Shard, Record>;
   readonly #partitions = new Map<number, PartitionCoordinator<Shard, Record>>();
-  /** How long partitions took until their keys were served. */
+  /** How long each partition took to load. */
   readonly loadTimes = new Histogram();
   #image: MetadataImage = EMPTY_IMAGE;
   #isClosed = false;
@@ -55,7 +55,7 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard<Record>, Record> 
     this.#options = options;
   }
 
-  /** This broker has become leader of a partition, at this epoch. */
+  /** Called when this broker becomes the partition's leader at this epoch. */
   onElected(partition: number, leaderEpoch: number, loader: PartitionLoader): void {
     if (this.#isClosed) return;
     let coordinator = this.#partitions.get(partition);
@@ -67,8 +67,8 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard<Record>, Record> 
   }
 
   /**
-   * This broker no longer leads the partition. `leaderEpoch` is that of the new leader, if it is known: a late notice
-   * with an older epoch is ignored.
+   * Called when this broker no longer leads the partition. `leaderEpoch` is the new leader's, if known; a late
+   * notification with an older epoch is ignored.
    */
   onResigned(partition: number, leaderEpoch?: number): void {
     const coordinator = this.#partitions.get(partition);
@@ -83,8 +83,8 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard<Record>, Record> 
   }
 
   /**
-   * Runs an operation; resolves once its records are committed. Rejects with a KafkaError. The records of an operation
-   * within a transaction are replayed at once with its producer id.
+   * Runs an operation and resolves once its records are committed, or rejects with a KafkaError. Transactional records
+   * are replayed immediately, with the transaction's producer id.
    */
   write<Response>(
     partition: number,
@@ -94,12 +94,12 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard<Record>, Record> 
     return this.#partitions.get(partition)?.write(operation, transaction) ?? Promise.reject(notCoordinator());
   }
 
-  /** Appends the end marker of a transaction and replays it; resolves once it is committed. Rejects with a KafkaError. */
+  /** Appends and replays a transaction's end marker. Resolves once it is committed, or rejects with a KafkaError. */
   completeTransaction(partition: number, marker: EndOfTransaction): Promise<void> {
     return this.#partitions.get(partition)?.completeTransaction(marker) ?? Promise.reject(notCoordinator());
   }
 
-  /** Runs an operation of the broker itself on every shard that is loaded. Failures are logged. */
+  /** Runs an internal operation on every loaded shard. Failures are logged. */
   submitToAll(name: string, operation: (shard: Shard) => CoordinatorResult<Record, unknown>): void {
     for (const coordinator of this.#partitions.values()) coordinator.submit(name, operation);
   }
@@ -112,8 +112,8 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard<Record>, Record> 
   }
 
   /**
-   * Runs a query over every shard. Throws COORDINATOR_LOAD_IN_PROGRESS while one is being loaded; partitions that could
-   * not be loaded are left out.
+   * Runs a query on every shard. Throws COORDINATOR_LOAD_IN_PROGRESS while any shard is loading; partitions that failed
+   * to load are skipped.
    */
   readAll<Response>(query: (shard: Shard) => Response): Response[] {
     const responses: Response[] = [];
@@ -127,7 +127,7 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard<Record>, Record> 
     return responses;
   }
 
-  /** Answers waiting operations with NOT_COORDINATOR. */
+  /** Fails waiting operations with NOT_COORDINATOR. */
   close(): void {
     this.#isClosed = true;
     for (const coordinator of this.#partitions.values()) coordinator.close();

@@ -12,9 +12,9 @@ import type { MarkerSender, ProducerIdSource } from './transaction/marker-sender
 
 /** Notifications from the broker to a coordinator. */
 export interface Coordinator {
-  /** This broker has become leader of a partition, at this epoch. */
+  /** Called when this broker becomes the partition's leader at this epoch. */
   onElected(partition: number, leaderEpoch: number, loader: PartitionLoader): void;
-  /** This broker no longer leads the partition. */
+  /** Called when this broker no longer leads the partition. */
   onResigned(partition: number): void;
   onMetadataUpdate(delta: MetadataDelta, image: MetadataImage): void;
   shutdown(): void;
@@ -29,22 +29,24 @@ export interface CoordinatorOptions {
   readonly startThread?: Runtime['startThread'];
   readonly logger: Logger;
   readonly writer: PartitionWriter;
-  /** The partition that coordinates a key, in the topic as it is or as it would be created. */
+  /**
+   * Returns the partition that coordinates a key. If the topic does not exist yet, uses its configured partition count.
+   */
   readonly partitionOf: (key: string) => number;
-  /** Called when an invariant does not hold outside of any request. */
+  /** Called when an assertion fails outside of any request. */
   readonly onBug: (failure: AssertionFailure) => void;
 }
 
-/** What the broker does for its coordinators beyond their own partitions. */
+/** Services that coordinators need beyond their own partitions. */
 export interface CoordinatorServices {
   readonly markers: MarkerSender;
   readonly producerIds: ProducerIdSource;
   readonly sharePersister: SharePersister;
-  /** The offset behind the last committed record of a partition, wherever it is led. Rejects with a KafkaError. */
+  /** Resolves with the high watermark of a local or remote partition, or rejects with a KafkaError. */
   readonly endOffsetOf: (topicId: Uuid, partition: number) => Promise<number>;
 }
 
-/** Starts a coordinator. The configuration is read at each use, so that a dynamic change takes effect. */
+/** Starts a coordinator. The configuration is read on each use, so that dynamic changes take effect. */
 export type StartCoordinator<Started extends Coordinator> = (
   options: CoordinatorOptions & CoordinatorServices,
   config: () => BrokerConfig,

@@ -1,28 +1,31 @@
 /**
  * The timers of a coordinator partition: thousands of sessions that are extended far more often than they expire.
- * Extending a deadline only writes a field; the heap still holds the old time, and the deadline is queued again when
- * that comes. One timer of the runtime serves all.
+ * Extending a deadline only updates a field. The heap keeps the old time, and the deadline is requeued when that time
+ * arrives. A single runtime timer serves all deadlines.
  *
- * While sessions are watched the timer fires at least once a second. When it fires much too late, the process was
- * suspended (a stopped process, a sleeping machine) and could not receive heartbeats. Then every deadline whose delay
- * is less than four times that absence is extended by it.
+ * While any deadline is running, that timer fires at least once a second. If it fires much too late, the process was
+ * suspended (stopped, or the machine slept) and could not receive heartbeats. Every deadline whose delay is less than
+ * four times the pause is then extended by the pause.
  */
 import type { Clock, TimerHandle, Timers } from '../runtime/runtime.ts';
 
 const WATCH_INTERVAL_MS = 1_000;
-/** The usual delay of timers, which is not worth a walk over all deadlines. */
+/** Ordinary timer lateness, which does not justify a scan of all deadlines. */
 const UNNOTICED_LATENESS_MS = 50;
-/** The loop was busy. It runs its timers before it reads what clients have sent meanwhile, which may be what is waited for. */
+/**
+ * Lateness that indicates a busy event loop. Timers run before socket reads, so expiry is deferred until pending
+ * heartbeats have been read.
+ */
 const READ_FIRST_MS = 1;
 const COMPACT_AT = 64;
 
 export class Deadline {
-  /** The action at the deadline. */
+  /** Called when the deadline expires. */
   run: () => void;
   /** Infinity while the deadline is not running. */
   dueMs = Number.POSITIVE_INFINITY;
   delayMs = 0;
-  /** The due time of the deadline's entry in the heap; Infinity when it has none. */
+  /** The due time of the deadline's heap entry, or Infinity if it has none. */
   queuedMs = Number.POSITIVE_INFINITY;
 
   constructor(run: () => void) {
@@ -42,7 +45,7 @@ interface Entry {
 export class DeadlineQueue {
   readonly #clock: Clock;
   readonly #timers: Timers;
-  /** A binary heap by dueMs. An entry is stale when its deadline was queued again under an earlier time. */
+  /** A binary heap ordered by dueMs. An entry is stale if its deadline was requeued with an earlier time. */
   #heap: Entry[] = [];
   #running = 0;
   #cancelled = 0;
@@ -55,7 +58,7 @@ export class DeadlineQueue {
     this.#timers = timers;
   }
 
-  /** Starts the deadline, or moves it. */
+  /** Starts or reschedules the deadline. */
   schedule(deadline: Deadline, delayMs: number): void {
     if (this.#closed) return;
     if (!deadline.isRunning) this.#running++;
@@ -81,7 +84,7 @@ export class DeadlineQueue {
     this.#timer = null;
   }
 
-  /** The number of entries, including stale ones, for tests of the memory bound. */
+  /** The number of entries, including stale ones. Tests use it to check the memory bound. */
   get queuedCount(): number {
     return this.#heap.length;
   }
@@ -141,7 +144,7 @@ export class DeadlineQueue {
     if (top === undefined) return;
     const now = this.#clock.monotonicMs();
     const wakeAtMs = Math.min(top.dueMs, now + WATCH_INTERVAL_MS);
-    // The timer already fires earlier. It will find nothing due, and be set again.
+    // The timer is already set to fire earlier. It will find nothing due and be set again.
     if (this.#timer !== null && this.#wakeAtMs <= wakeAtMs) return;
     this.#timer?.cancel();
     this.#wakeAtMs = wakeAtMs;

@@ -1,6 +1,6 @@
 /**
- * The internal topics, one row each: how the topic is created, and which partition a key belongs to. FindCoordinator, the
- * creation on first use and the refusal of clients' writes derive from here. The coordinators that run on them are in
+ * The internal topics, one row each: how the topic is created and how keys map to partitions. FindCoordinator, creation
+ * on first use and the rejection of client writes all derive from this table. Their coordinators are started in
  * start-coordinators.ts, which a node loads later than this file.
  */
 import type { BrokerConfig, BrokerNumberKey } from '../config/broker-config.ts';
@@ -8,14 +8,14 @@ import { partitionFor } from './partition-for.ts';
 
 export interface InternalTopic {
   readonly name: string;
-  /** The key type with which FindCoordinator asks for it. */
+  /** The topic's key type in FindCoordinator. */
   readonly keyType: number;
-  /** The feature that needs the topic, for messages. */
+  /** The feature that needs the topic, for use in messages. */
   readonly neededBy: string;
   readonly partitionsKey: BrokerNumberKey;
   readonly replicationFactorKey: BrokerNumberKey;
   readonly loadBufferKey: BrokerNumberKey;
-  /** The topic's own configs, as Apache Kafka 4.4.0 gives them. */
+  /** The topic's configs, as set by Apache Kafka 4.4.0. */
   readonly configs: (config: BrokerConfig) => Readonly<Record<string, string>>;
   readonly partitionFor: (key: string, partitionCount: number) => number;
 }

@@ -1,8 +1,8 @@
 /**
- * Brings a new shard to the state of its log: replays the committed batches of a partition, oldest first.
+ * Loads a new shard by replaying a partition's committed batches, oldest first.
  *
- * Loading fails on bytes that are not whole batches, on a wrong checksum, on offsets that go back, and on values of an
- * unknown version. The partition then has no coordinator until another leader or a newer release can read it. Only records of unknown types
+ * Loading fails on incomplete batches, checksum errors, decreasing offsets and values of an unknown version. The
+ * partition then has no coordinator until another leader or a newer release can read it. Only records of unknown types
  * are skipped, as in Kafka.
  */
 import {
@@ -23,7 +23,7 @@ import type { CoordinatorShard, RecordSerde } from './coordinator-shard.ts';
 import type { PartitionLoader } from './partition-writer.ts';
 import type { Timeline } from './timeline.ts';
 
-/** A key of a control record is its version and its type, two bytes each. */
+/** A control record's key is a two-byte version followed by a two-byte type. */
 const CONTROL_KEY_BYTES = 4;
 const CONTROL_COMMIT = 1;
 
@@ -64,8 +64,8 @@ export class ShardLoad<Record> {
     if (!crcMatches(bytes, at)) throw corrupt(`the batch at offset ${baseOffset} fails its checksum`);
     if (baseOffset < this.#nextOffset) throw corrupt(`offset ${baseOffset} follows offset ${this.#nextOffset - 1}`);
     this.#nextOffset = nextOffsetAt(bytes, at);
-    // Everything that is loaded is committed. Committing the offset before the replay puts the records into the
-    // committed layer directly.
+    // Everything loaded is already committed. Committing the offset first makes the replay write directly to the
+    // committed layer.
     this.#timeline.commit(this.#nextOffset - 1);
     const producerId = isTransactionalAt(bytes, at) ? producerIdAt(bytes, at) : NO_PRODUCER_ID;
     const isControl = isControlAt(bytes, at);
@@ -84,7 +84,7 @@ export class ShardLoad<Record> {
 
   #replayRecord(record: RecordCursor, producerId: number): void {
     const { keyStart, keyLength, valueStart, valueLength, offset } = record;
-    // A key begins with its type, so that a record without one cannot be a coordinator's.
+    // A coordinator's key starts with a two-byte type, so a shorter key is not one of its records.
     if (keyLength < 2) return;
     const key = record.bytes.subarray(keyStart, keyStart + keyLength);
     const value = valueLength < 0 ? null : record.bytes.subarray(valueStart, valueStart + valueLength);

@@ -1,10 +1,10 @@
 /**
- * One partition of an internal topic and the shard that it is replayed into; Kafka calls it CoordinatorContext. Loads the
- * shard, appends what its operations return, replays that, and answers once the high watermark has passed.
+ * One partition of an internal topic and the shard that it is replayed into (Kafka's CoordinatorContext). Loads the
+ * shard, appends and replays the records that operations return, and responds once the high watermark has passed them.
  *
- * Invariant: what is replayed is in the log of this leader epoch, in this order. A batch that is refused is not
- * replayed. When a batch that was replayed can no longer be committed, the shard is dropped and loaded anew from what
- * is committed, and the operations that wait are answered with NOT_COORDINATOR.
+ * Invariant: replayed records are in the log of this leader epoch, in the same order. A rejected batch is not replayed.
+ * If a replayed batch can no longer be committed, the shard is dropped and reloaded from the committed records, and
+ * waiting operations fail with NOT_COORDINATOR.
  */
 import { AssertionFailure, assert } from '../base/assert.ts';
 import type { Histogram } from '../base/histogram.ts';
@@ -26,15 +26,15 @@ import type { PartitionLoader } from './partition-writer.ts';
 import { buildRecordBatch, planBatches } from './record-batches.ts';
 import { Timeline } from './timeline.ts';
 
-/** The end of a transaction in one partition, as the transaction's coordinator tells it. */
+/** A transaction's end marker for one partition, as sent by the transaction coordinator. */
 export interface EndOfTransaction extends Omit<TransactionMarker, 'timestampMs'> {
-  /** Default 0: markers of version 2 must have a newer epoch than the records before them. */
+  /** Defaults to 0. Version 2 markers must have a higher epoch than the records before them. */
   readonly transactionVersion?: number;
 }
 
 type State = 'loading' | 'active' | 'failed' | 'closed';
 
-/** A shard with everything that ends together with it. */
+/** A shard and the resources that are released with it. */
 interface Hosted<Shard> {
   readonly shard: Shard;
   readonly deadlines: DeadlineQueue;
@@ -73,7 +73,7 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
     return this.#leaderEpoch;
   }
 
-  /** This broker leads the partition. In a later epoch of the same leader the loaded shard is kept. */
+  /** Called when this broker becomes the leader. A loaded shard is kept across epochs of the same leader. */
   elect(leaderEpoch: number, loader: PartitionLoader): void {
     if (leaderEpoch <= this.#leaderEpoch) return;
     const isServing = this.#state === 'active';
@@ -82,7 +82,7 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
     if (!isServing) void this.#load();
   }
 
-  /** This broker no longer leads the partition, or it stops. */
+  /** Called when this broker no longer leads the partition, or is shutting down. */
   close(): void {
     this.#unload('closed');
   }
@@ -92,8 +92,8 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
   }
 
   /**
-   * Runs an operation and resolves with its response once its records, and all before them, are committed. Rejects with
-   * a KafkaError that the clients of a coordinator understand.
+   * Runs an operation and resolves with its response once its records, and all earlier ones, are committed. Rejects
+   * with a KafkaError that coordinator clients understand.
    */
   write<Response>(
     operation: (shard: Shard) => CoordinatorResult<Record, Response>,
@@ -111,8 +111,8 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
   }
 
   /**
-   * Ends a producer's transaction in this partition. Never refused for being too busy: markers free what transactions
-   * hold, and their number is bounded by that of the transactions.
+   * Ends a producer's transaction in this partition. It is never rejected for overload: markers release what
+   * transactions hold, and there are only as many as there are transactions.
    */
   completeTransaction(marker: EndOfTransaction): Promise<void> {
     try {
@@ -134,7 +134,7 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
     return query(this.#requireActive().shard);
   }
 
-  /** Runs an operation that no request asked for, if there is a shard to run it on. */
+  /** Runs an internal operation if the shard is active. */
   submit(name: string, operation: (shard: Shard) => CoordinatorResult<Record, unknown>): void {
     if (this.#state !== 'active') return;
     this.write(operation).catch((error: unknown) => {
@@ -173,7 +173,7 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
     return this.#whenCommitted(hosted, result);
   }
 
-  /** Resolves once everything that is in the log by now is committed. */
+  /** Resolves once everything currently in the log is committed. */
   #whenCommitted<Response>(
     hosted: Hosted<Shard>,
     { response, onSettled }: Pick<CoordinatorResult<Record, Response>, 'response' | 'onSettled'>,
@@ -188,8 +188,8 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
   }
 
   /**
-   * Appends batch by batch, and replays each one after it was appended. When a later batch is refused, the former ones
-   * stay in the log and in the state. Only operations that need not be atomic are split.
+   * Appends batch by batch and replays each after appending it. If a later batch is rejected, the earlier ones stay in
+   * the log and in the state. Only non-atomic operations are split.
    */
   #append(
     hosted: Hosted<Shard>,
@@ -215,7 +215,7 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
     result.onWritten?.(lastOffset);
   }
 
-  /** What fails here is a bug: the state would differ from the log from this offset on. */
+  /** A failure here is a bug: the state would differ from the log from this offset on. */
   #replaying(offset: number, replay: () => void): void {
     try {
       replay();
@@ -252,7 +252,7 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
     return offset;
   }
 
-  /** This leader will not commit an appended batch: the state returns to what is committed. */
+  /** Handles an appended batch that this leader cannot commit, by reloading the committed state. */
   #onLost(hosted: Hosted<Shard>, error: unknown): void {
     if (hosted !== this.#hosted || this.#state !== 'active') return;
     this.#logger.error(`Writing records to ${this.#name} failed`, error);
@@ -279,7 +279,7 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
     const startMs = clock.monotonicMs();
     const hosted = this.#host();
     this.#hosted = hosted;
-    // Another load, or the end of this leadership, replaces the hosted shard.
+    // Another load, or a loss of leadership, replaces the hosted shard.
     const isWanted = () => this.#hosted === hosted;
     try {
       const load = new ShardLoad(hosted.shard, serde, hosted.timeline);

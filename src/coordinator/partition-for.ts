@@ -1,13 +1,13 @@
 /**
- * The partition of `__consumer_offsets` that coordinates a group, and the text of a client's address. Both are computed
- * like Java does, because Kafka's own brokers must find the same.
+ * Maps a key to its coordinator partition, and formats a client's address. Both match Java's results, because Kafka's
+ * brokers must compute the same values.
  */
 
 import { javaHashCode } from '../base/java/order.ts';
 
 export function partitionFor(key: string, partitionCount: number): number {
   const hash = javaHashCode(key);
-  // Kafka takes the absolute value, and 0 for the one number that has none in 32 bits.
+  // Kafka takes the absolute value, and uses 0 for the minimum 32-bit integer, which has none.
   return (hash === -2147483648 ? 0 : Math.abs(hash)) % partitionCount;
 }
 

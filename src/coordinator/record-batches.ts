@@ -1,4 +1,4 @@
-/** Splits the records of an operation into batches of a permitted size, and builds them as Kafka's coordinators do. */
+/** Splits an operation's records into batches of the allowed size, and builds them as Kafka's coordinators do. */
 import { varintSize } from '../base/varint.ts';
 import { BATCH_HEADER_BYTES } from '../protocol/batch/batch.ts';
 import { BatchBuilder, type BatchOptions } from '../protocol/batch/batch-builder.ts';
@@ -6,12 +6,12 @@ import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import type { RecordBytes } from './coordinator-shard.ts';
 
-/** Attributes, the difference of time, which is none, and the number of headers. */
+/** One byte each for the attributes, the timestamp delta (always zero) and the header count. */
 const FIXED_BYTES = 3;
 /** One builder serves all batches, because they are built one at a time. */
 const BUILDER = new BatchBuilder();
 
-/** The number of records in each batch. Throws when an atomic operation, or a single record, does not fit. */
+/** Returns the number of records in each batch. Throws if an atomic operation, or a single record, does not fit. */
 export function planBatches(records: readonly RecordBytes[], maxBytes: number, isAtomic: boolean): number[] {
   const counts: number[] = [];
   let size = BATCH_HEADER_BYTES;
@@ -34,7 +34,7 @@ export function planBatches(records: readonly RecordBytes[], maxBytes: number, i
   return counts;
 }
 
-/** To the byte, since an operation that cannot be split fails for good where Kafka's would fit. */
+/** Returns the exact size. An overestimate would permanently fail an atomic operation that fits in Kafka. */
 function recordSize({ key, value }: RecordBytes, offsetDelta: number): number {
   const body =
     FIXED_BYTES + varintSize(offsetDelta) + sizeWithLength(key) + (value === null ? 1 : sizeWithLength(value));
@@ -45,7 +45,7 @@ function sizeWithLength({ length }: Uint8Array): number {
   return varintSize(length) + length;
 }
 
-/** Every record carries the time of its batch. */
+/** Every record has the batch's timestamp. */
 export function buildRecordBatch(
   records: readonly RecordBytes[],
   timestamp: number,
@@ -56,6 +56,6 @@ export function buildRecordBatch(
 ): Buffer {
   BUILDER.reset(options);
   for (const { key, value } of records) BUILDER.append({ key, value, timestamp });
-  // The builder uses its buffer again, and the log may keep what it is given.
+  // Copy the bytes: the builder reuses its buffer, and the log may retain them.
   return Buffer.from(BUILDER.seal());
 }

@@ -1,4 +1,4 @@
-/** How the coordinator of each internal topic is started. */
+/** The functions that start each internal topic's coordinator. */
 import type { BrokerConfig } from '../config/broker-config.ts';
 import type { StartCoordinator } from './coordinator.ts';
 import { groupCoordinatorConfig } from './group/group-config.ts';
@@ -17,7 +17,7 @@ export const startTransactionCoordinator: StartCoordinator<TransactionCoordinato
 export const startShareCoordinator: StartCoordinator<ShareCoordinator> = (options, config) =>
   new ShareCoordinator({ ...options, config: derived(config, shareCoordinatorConfig) });
 
-/** A value that is derived from the configuration, and computed again only when that has changed. */
+/** Derives a value from the configuration, and recomputes it only when the configuration changes. */
 function derived<T>(config: () => BrokerConfig, derive: (config: BrokerConfig) => T): () => T {
   let from = config();
   let value = derive(from);

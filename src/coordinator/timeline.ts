@@ -1,8 +1,7 @@
 /**
- * State in two layers: the committed state, and above it what was appended and replayed but may still be lost.
- * Operations see both layers, clients only the committed one. When the high watermark passes an offset, everything up
- * to it moves to the lower layer in the order of the log. Returning to the committed state means dropping the upper
- * layer.
+ * State in two layers: the committed state, and on top of it changes that were appended and replayed but may still be
+ * lost. Operations see both layers; clients see only the committed one. When the high watermark passes an offset, all
+ * changes up to it move to the committed layer in log order. Reverting means dropping the upper layer.
  *
  * Invariant: an offset is committed once, and never before a lower one.
  */
@@ -15,7 +14,7 @@ export interface TimelineState {
   commit(offset: number): void;
 }
 
-/** Commits all parts of a shard's state together, so that no reader finds only half of it committed. */
+/** Commits all parts of a shard's state together, so that no reader sees a partial commit. */
 export class Timeline {
   #committedOffset = -1;
   readonly #states: TimelineState[] = [];
@@ -36,7 +35,7 @@ export class Timeline {
   }
 }
 
-/** A map in two layers. */
+/** A map with a committed and a pending layer. */
 export class TimelineMap<V> implements TimelineState {
   readonly #timeline: Timeline;
   readonly #committed = new Map<string, V>();
@@ -67,7 +66,7 @@ export class TimelineMap<V> implements TimelineState {
     return this.#committed.values();
   }
 
-  /** Every value of either layer, including committed values that a pending write replaces. */
+  /** Returns every value in either layer, including committed values that a pending write replaces. */
   held(): Set<V> {
     const values = new Set(this.#committed.values());
     for (const { value } of this.#pending.latest()) if (value !== null) values.add(value);
@@ -86,13 +85,13 @@ export interface PendingWrite<V> {
   readonly value: V;
 }
 
-/** The fewest committed writes for which the journal is copied. */
+/** The minimum number of committed writes before the journal is compacted. */
 const COMPACT_AT = 64;
 
-/** The upper layer: writes in the order of the log, and the newest one of each key. */
+/** The pending layer: writes in log order, plus the newest write for each key. */
 export class PendingWrites<V> {
   #journal: PendingWrite<V>[] = [];
-  /** The start of the journal. The writes before it are committed, and are removed from time to time. */
+  /** The index of the first pending write. Earlier writes are committed and are removed periodically. */
   #head = 0;
   readonly #latest = new Map<string, PendingWrite<V>>();
 
@@ -100,7 +99,7 @@ export class PendingWrites<V> {
     return this.#latest.size === 0;
   }
 
-  /** The number of writes in memory, including committed ones, for tests of the memory bound. */
+  /** The number of writes in memory, including committed ones. Tests use it to check the memory bound. */
   get heldCount(): number {
     return this.#journal.length;
   }
@@ -113,17 +112,17 @@ export class PendingWrites<V> {
     this.#latest.set(key, write);
   }
 
-  /** The newest write of the key; undefined when none is pending. */
+  /** Returns the key's newest pending write, or undefined if there is none. */
   get(key: string): PendingWrite<V> | undefined {
     return this.#latest.get(key);
   }
 
-  /** The newest write of each key. */
+  /** Returns the newest pending write of each key. */
   latest(): Iterable<PendingWrite<V>> {
     return this.#latest.values();
   }
 
-  /** Passes every write up to `offset` to the lower layer, oldest first. */
+  /** Applies every write up to `offset` to the committed layer, oldest first. */
   commit(offset: number, apply: (key: string, value: V) => void): void {
     const journal = this.#journal;
     while (this.#head < journal.length) {
@@ -133,7 +132,8 @@ export class PendingWrites<V> {
       apply(write.key, write.value);
       if (this.#latest.get(write.key) === write) this.#latest.delete(write.key);
     }
-    // On a busy partition there is always a pending write, so that the committed ones are removed in between as well.
+    // A busy partition always has a pending write, so committed writes must also be removed before the journal is
+    // empty.
     if (this.#head < journal.length && (this.#head < COMPACT_AT || this.#head * 2 < journal.length)) return;
     this.#journal = journal.slice(this.#head);
     this.#head = 0;
@@ -141,8 +141,8 @@ export class PendingWrites<V> {
 }
 
 /**
- * Changes of state that exists twice: an operation's replay changes the latest at once, and the same change reaches the
- * committed one here.
+ * Deferred changes for state that is kept in two copies. A replay changes the latest copy immediately, and this class
+ * applies the same change to the committed copy.
  */
 export class CommittedChanges implements TimelineState {
   readonly #timeline: Timeline;
@@ -153,7 +153,7 @@ export class CommittedChanges implements TimelineState {
     timeline.register(this);
   }
 
-  /** Applies the change of the record at `offset` once that is committed. */
+  /** Applies the change once the record at `offset` is committed. */
   apply(offset: number, apply: () => void): void {
     if (offset <= this.#timeline.committedOffset) apply();
     else this.#waiting.push({ offset, apply });

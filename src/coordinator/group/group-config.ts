@@ -1,4 +1,4 @@
-/** The broker's settings that groups depend on, read at each use so that a dynamic change takes effect. */
+/** The broker settings that groups depend on. They are read on each use, so that dynamic changes take effect. */
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import {
   type ConsumerGroupConfig,
@@ -12,9 +12,9 @@ export interface GroupCoordinatorConfig {
   /** group.initial.rebalance.delay.ms */
   readonly initialRebalanceDelayMs: number;
   /**
-   * While members come one after the other, a first rebalance with a shorter delay waits until none has come for this long.
-   * A member that comes later costs the others three seconds, since they hear of it with their next heartbeat. Kafka does not
-   * wait.
+   * While members keep arriving, an initial rebalance with a shorter delay waits until none has joined for this long. A
+   * member that joins later costs the others three seconds, because they learn of it from their next heartbeat. Kafka
+   * does not wait.
    */
   readonly gatheringMs: number;
   /** group.min.session.timeout.ms */
@@ -29,7 +29,7 @@ export interface GroupCoordinatorConfig {
   readonly offsetsRetentionMs: number;
   /** offsets.retention.check.interval.ms */
   readonly offsetsRetentionCheckIntervalMs: number;
-  /** offsets.commit.timeout.ms: how long an answer waits for its records to be committed. */
+  /** offsets.commit.timeout.ms: how long a response waits for its records to be committed. */
   readonly offsetCommitTimeoutMs: number;
   /** offsets.topic.compression.codec: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd. */
   readonly offsetsTopicCompressionCodec: number;
@@ -76,7 +76,7 @@ export const DEFAULT_GROUP_CONFIG: GroupCoordinatorConfig = {
 };
 
 /**
- * How long a new member's JoinGroup may wait. Its session does not run yet, and a lost connection cannot be told from
- * one that waits silently.
+ * How long a new member's JoinGroup may wait. Its session has not started, and a lost connection looks the same as an
+ * idle one.
  */
 export const NEW_MEMBER_JOIN_TIMEOUT_MS = 5 * 60_000;

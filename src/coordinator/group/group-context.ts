@@ -1,4 +1,4 @@
-/** What the operations on the groups of one partition share, and the type of their results. */
+/** The context shared by operations on one partition's groups, and the type of their results. */
 import type { CoordinatorResult, ShardContext } from '../coordinator-shard.ts';
 import { CommittedChanges } from '../timeline.ts';
 import type { TopicPatterns } from './consumer/topic-patterns.ts';
@@ -20,7 +20,7 @@ export interface GroupContext extends ShardContext<GroupRecord> {
   readonly groups: GroupTable;
   readonly offsets: OffsetStore;
   readonly patterns: TopicPatterns;
-  /** Changes of committed state that wait for their offset. */
+  /** Changes to committed state that wait for their offset to be committed. */
   readonly changes: CommittedChanges;
 }
 
@@ -45,8 +45,8 @@ export function groupContext(
 export interface Requester {
   readonly apiVersion: number;
   readonly clientId: string;
-  /** The client's address as Java prints it, with the slash. */
+  /** The client's address as Java prints it, with a leading slash. */
   readonly clientHost: string;
-  /** The topics that the client may know of; all of them when it is absent. */
+  /** Filters topics to those that the client may describe. If absent, it may describe all topics. */
   readonly describable?: (topics: readonly string[]) => { has(topic: string): boolean };
 }

@@ -1,7 +1,6 @@
 /**
- * The group coordinator of a broker: it runs the operations of the group APIs on the partition of `__consumer_offsets`
- * that a group belongs to, when this broker leads that partition. Errors are part of the answers, in the form that each
- * API has for them.
+ * A broker's group coordinator. It runs group API operations on the group's partition of `__consumer_offsets`, if this
+ * broker leads that partition. Errors are returned in the form that each API's response uses.
  */
 import { AssertionFailure } from '../../base/assert.ts';
 import type { Histogram } from '../../base/histogram.ts';
@@ -36,7 +35,7 @@ import { ShareGroups } from './share/share-groups.ts';
 import { StreamsGroups } from './streams/streams-groups.ts';
 import { TopologyDescriptions } from './streams/topology-descriptions.ts';
 
-/** A sender of markers knows errors of partitions only, and tries again after these. */
+/** The sender of markers handles only partition errors, so these are mapped to one that it retries. */
 function isCoordinatorGone(code: number): boolean {
   return (
     code === ErrorCode.NOT_COORDINATOR ||
@@ -45,7 +44,7 @@ function isCoordinatorGone(code: number): boolean {
   );
 }
 
-/** Members of the classic protocol may be in a consumer group. */
+/** Classic-protocol members may belong to a consumer group. */
 function membersOf(shard: GroupShard, groupId: string): Pick<Membership, 'sync' | 'heartbeat' | 'leave'> {
   return shard.classicMembers.serves(groupId) ? shard.classicMembers : shard.membership;
 }
@@ -53,7 +52,7 @@ function membersOf(shard: GroupShard, groupId: string): Pick<Membership, 'sync' 
 export interface GroupCoordinatorOptions
   extends CoordinatorOptions,
     Pick<CoordinatorServices, 'sharePersister' | 'endOffsetOf'> {
-  /** Read at each use. */
+  /** Read on each use. */
   readonly config: () => GroupCoordinatorConfig;
 }
 
@@ -122,12 +121,12 @@ export class GroupCoordinator implements Coordinator {
 
   // Notifications from the broker.
 
-  /** This broker has become leader of a partition of `__consumer_offsets`, at this epoch. */
+  /** Called when this broker becomes the leader of a partition of `__consumer_offsets` at this epoch. */
   onElected(partition: number, leaderEpoch: number, loader: PartitionLoader): void {
     this.#runtime.onElected(partition, leaderEpoch, loader);
   }
 
-  /** This broker no longer leads the partition. A notice that is older than its own election is ignored. */
+  /** Called when this broker no longer leads the partition. A notification older than its own election is ignored. */
   onResigned(partition: number, leaderEpoch?: number): void {
     this.#runtime.onResigned(partition, leaderEpoch);
   }
@@ -142,7 +141,7 @@ export class GroupCoordinator implements Coordinator {
     this.#runtime.submitToAll('share-topics-deleted', (shard) => shard.shareOffsets.onTopicsDeleted(topicIds));
   }
 
-  /** Answers waiting requests with NOT_COORDINATOR, and later ones with COORDINATOR_NOT_AVAILABLE. */
+  /** Fails waiting requests with NOT_COORDINATOR, and later ones with COORDINATOR_NOT_AVAILABLE. */
   shutdown(): void {
     if (!this.#isActive) return;
     this.#logger.info('Shutting down.');
@@ -153,9 +152,9 @@ export class GroupCoordinator implements Coordinator {
     this.#logger.info('Shutdown complete.');
   }
 
-  // Requests of clients.
+  // Client requests.
 
-  /** Resolves when the generation that the member joins begins, which may take minutes. */
+  /** Resolves when the member's new generation begins, which may take minutes. */
   joinGroup(requester: Requester, request: JoinRequest): Promise<JoinResult> {
     const { memberId, groupId, sessionTimeoutMs } = request;
     const { minSessionTimeoutMs, maxSessionTimeoutMs } = this.#options.config();
@@ -193,7 +192,7 @@ export class GroupCoordinator implements Coordinator {
       return await this.#write(request.groupId, (shard) => membersOf(shard, request.groupId).heartbeat(request));
     } catch (error) {
       const code = this.#codeOf('classic-group-heartbeat', error);
-      // While the group is being loaded, its members count as alive.
+      // While the group is loading, its members count as alive.
       return code === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS ? ErrorCode.NONE : code;
     }
   }
@@ -225,16 +224,16 @@ export class GroupCoordinator implements Coordinator {
     });
   }
 
-  /** Throws a KafkaError when the commit as a whole is refused. The empty group id is allowed, as in Kafka. */
+  /** Throws a KafkaError if the whole commit is rejected. An empty group id is allowed, as in Kafka. */
   async commitOffsets(apiVersion: number, request: CommitRequest): Promise<readonly PartitionsResult[]> {
     this.#requireActive();
     return this.#write(request.groupId, (shard) => shard.offsets.commit(apiVersion, request));
   }
 
   /**
-   * TxnOffsetCommit: the offsets take effect when the transaction commits. `verify` is given the partition of
-   * `__consumer_offsets` that they are written to, makes sure that it is part of the transaction, and resolves with the
-   * guard of the log. Throws a KafkaError when the commit as a whole is refused.
+   * TxnOffsetCommit: the offsets take effect when the transaction commits. `verify` receives the target partition of
+   * `__consumer_offsets`, ensures that it is part of the transaction, and resolves with the log's verification guard.
+   * Throws a KafkaError if the whole commit is rejected.
    */
   async commitTransactionalOffsets(
     request: CommitRequest,
@@ -254,8 +253,8 @@ export class GroupCoordinator implements Coordinator {
   }
 
   /**
-   * The end marker of a transaction for a partition of `__consumer_offsets`: the producer's offsets take effect, or are
-   * dropped. Resolves once the marker is committed. Rejects with a KafkaError that the sender of markers understands.
+   * Writes a transaction's end marker to a partition of `__consumer_offsets`, which applies or drops the producer's
+   * offsets. Resolves once the marker is committed. Rejects with a KafkaError that the sender of markers understands.
    */
   async completeTransaction(partition: number, marker: EndOfTransaction): Promise<void> {
     if (!this.#isActive) throw new KafkaError(ErrorCode.NOT_LEADER_OR_FOLLOWER, 'The coordinator is shut down.');
@@ -267,7 +266,7 @@ export class GroupCoordinator implements Coordinator {
     }
   }
 
-  /** Without `topics` (null) all committed offsets of the group are returned. Throws a KafkaError. */
+  /** If `topics` is null, returns all of the group's committed offsets. Throws a KafkaError. */
   async fetchOffsets(
     groupId: string,
     topics: readonly FetchTopic[] | null,
@@ -281,12 +280,12 @@ export class GroupCoordinator implements Coordinator {
         ? shard.offsets.fetchAll(groupId, requireStable)
         : shard.offsets.fetch(groupId, topics, requireStable);
     };
-    // Stable offsets include commits that are under way, for which the answer waits.
+    // Stable offsets include commits in progress, so the response waits for them.
     if (requireStable) return this.#write(groupId, (shard) => answer(fetch(shard)));
     return this.#runtime.read(this.#options.partitionOf(groupId), fetch);
   }
 
-  /** Throws a KafkaError when the request as a whole is refused. */
+  /** Throws a KafkaError if the whole request is rejected. */
   async deleteOffsets(
     groupId: string,
     topics: readonly { readonly name: string; readonly partitions: readonly number[] }[],
@@ -297,8 +296,8 @@ export class GroupCoordinator implements Coordinator {
   }
 
   /**
-   * The groups of all partitions that this broker leads. Throws COORDINATOR_LOAD_IN_PROGRESS while one of them is being
-   * loaded.
+   * Lists the groups of all partitions that this broker leads. Throws COORDINATOR_LOAD_IN_PROGRESS while any is
+   * loading.
    */
   listGroups(filter: GroupFilter): ListedGroup[] {
     this.#requireActive();
@@ -348,7 +347,7 @@ export class GroupCoordinator implements Coordinator {
     return results;
   }
 
-  /** Share coordinators keep a part of share groups. Returns the error codes of groups that they still know. */
+  /** Deletes the groups' state at the share coordinators. Returns error codes for the groups where that failed. */
   async #deleteShareStates(partition: number, groupIds: readonly string[]): Promise<ReadonlyMap<string, number>> {
     const states = await this.#runtime.write(partition, (shard) => shard.shareOffsets.beginDeletingGroups(groupIds));
     return this.shares.offsets.deleteAll(states);
@@ -368,7 +367,10 @@ export class GroupCoordinator implements Coordinator {
     throw new KafkaError(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'The coordinator is not available.');
   }
 
-  /** The error code for a thrown error. Unexpected errors are logged. A failed assert is a bug and is thrown on. */
+  /**
+   * Returns the error code for a thrown error. Unexpected errors are logged. A failed assertion is a bug and is
+   * rethrown.
+   */
   #codeOf(operation: string, error: unknown): number {
     if (error instanceof AssertionFailure) throw error;
     if (error instanceof KafkaError) return error.code;

@@ -33,13 +33,13 @@ export interface DescribedMember {
 }
 
 export interface GroupFilter {
-  /** In lower case; an empty set accepts all states. */
+  /** Lower-case state names. An empty set matches all states. */
   readonly states: ReadonlySet<string>;
-  /** In lower case; an empty set accepts all types. */
+  /** Lower-case type names. An empty set matches all types. */
   readonly types: ReadonlySet<string>;
 }
 
-/** From this version on a group that does not exist is an error; before, it is described as dead. */
+/** From this version on, an unknown group is an error. Earlier versions describe it as dead. */
 const GROUP_ID_NOT_FOUND_FROM = 6;
 const NO_BYTES = new Uint8Array(0);
 
@@ -70,8 +70,8 @@ export class GroupQueries {
     const isOfOtherKind = groups.get(groupId, 'committed') !== undefined;
     const isError = apiVersion >= GROUP_ID_NOT_FOUND_FROM;
     const message = isOfOtherKind ? `Group ${groupId} is not a classic group.` : `Group ${groupId} not found.`;
-    // Kafka's tools first use ConsumerGroupDescribe, which answers INVALID_GROUP_ID for an empty id. Here they fall
-    // back to this API, which has to answer the same.
+    // Kafka's tools first try ConsumerGroupDescribe, which returns INVALID_GROUP_ID for an empty id. They may fall back
+    // to this API, which must return the same error.
     const errorCode = groupId === '' ? ErrorCode.INVALID_GROUP_ID : ErrorCode.GROUP_ID_NOT_FOUND;
     return {
       errorCode: isError ? errorCode : ErrorCode.NONE,
@@ -84,7 +84,7 @@ export class GroupQueries {
     };
   }
 
-  /** The error code of each group. Groups without an error are deleted together with their offsets. */
+  /** Returns an error code for each group. Groups without an error are deleted with their offsets. */
   delete(groupIds: readonly string[]): GroupResult<ReadonlyMap<string, number>> {
     const { groups, logger } = this.#context;
     const records: GroupRecord[] = [];
@@ -105,7 +105,7 @@ export class GroupQueries {
       logger.info(
         `The following groups were deleted: ${deleted.join(', ')}. A total of ${offsetCount} offsets were removed.`,
       );
-    // Groups with many offsets do not fit into one batch. The tombstone of a group follows those of its offsets.
+    // A group with many offsets may not fit in one batch. Its own tombstone follows those of its offsets.
     return { ...answer(results, records), isAtomic: false };
   }
 }

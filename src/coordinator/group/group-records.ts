@@ -1,7 +1,7 @@
 /**
- * The records of `__consumer_offsets` as this coordinator writes and reads them. A key begins with its type, a value
- * with its version, two bytes each. Offsets are written as OffsetCommitValue 4 (1 with an expire timestamp) and groups
- * as GroupMetadataValue 3, as Kafka does from metadata.version 4.3 on; every version can be read.
+ * Encodes and decodes the records of `__consumer_offsets`. A key starts with a two-byte type and a value with a
+ * two-byte version. Offsets are written as OffsetCommitValue 4 (1 with an expire timestamp) and groups as
+ * GroupMetadataValue 3, as Kafka does from metadata.version 4.3 on. All versions can be read.
  */
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { int16At, setInt16At } from '../../protocol/batch/batch.ts';
@@ -104,8 +104,8 @@ function encodeInRow({ type, key, value }: RecordRow, record: { readonly value: 
 }
 
 /**
- * Kafka takes a member whose record lacks the tagged field classicMemberMetadata for one of the classic protocol, so that
- * null has to be written: one field, with tag 0, one byte long, which is 0.
+ * Kafka treats a member whose record lacks the tagged field classicMemberMetadata as a classic member, so null must be
+ * written explicitly: one tagged field, tag 0, length 1, value 0.
  */
 function withoutClassicMetadata(value: Buffer): Buffer {
   return Buffer.concat([value.subarray(0, -1), Buffer.from([1, 0, 1, 0])]);
@@ -123,7 +123,7 @@ function encodeOffset(value: OffsetAndMetadata): Buffer {
   });
 }
 
-/** `prefix` is the type of a key, the version of a value. */
+/** `prefix` is the type for a key and the version for a value. */
 function versioned<Out, In>(message: Message<Out, In>, prefix: number, version: number, value: NoInfer<In>): Buffer {
   const body = encodeMessage(message, version, value);
   const bytes = Buffer.allocUnsafe(2 + body.length);
@@ -132,7 +132,7 @@ function versioned<Out, In>(message: Message<Out, In>, prefix: number, version: 
   return bytes;
 }
 
-/** Returns null for unknown kinds of records. Throws a ProtocolError when the bytes are no record of Kafka. */
+/** Returns null for unknown record types. Throws a ProtocolError if the bytes are not a valid record. */
 export function decodeRecord(key: Uint8Array, value: Uint8Array | null): GroupRecord | null {
   const type = int16At(key, 0);
   switch (type) {

@@ -109,7 +109,10 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
     this.#shareSessions.onLoaded();
   }
 
-  /** Groups that are subscribed to a changed topic compare their topics with the metadata at the next heartbeat. */
+  /**
+   * Marks groups that subscribe to a changed topic, so that they compare their topics with the metadata on the next
+   * heartbeat.
+   */
   onMetadataUpdate({ topics, deletedTopics }: MetadataDelta, image: MetadataImage): void {
     if ([...topics.values()].some(({ before }) => before === null))
       this.#progress.expressions.onNewTopics(image.offset);
@@ -125,7 +128,7 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
     this.#classicGroups.onUnloaded();
   }
 
-  /** A commit to an unknown group creates a classic group with that id, without members and protocol. */
+  /** A commit to an unknown group creates a classic group with that id, with no members and no protocol. */
   #replayOffset(offset: number, producerId: number, record: OffsetCommitRecord): void {
     const { groups, offsets, clock } = this.context;
     if (record.value !== null && groups.get(record.group) === undefined) {

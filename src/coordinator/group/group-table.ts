@@ -1,4 +1,4 @@
-/** The groups of one coordinator partition, of every kind, by their id. */
+/** The groups of one coordinator partition, of all types, by id. */
 import { type Timeline, TimelineMap, type View } from '../timeline.ts';
 import { ClassicGroup } from './classic/classic-group.ts';
 import type { Group } from './group.ts';
@@ -14,7 +14,7 @@ export class GroupTable {
     return this.#groups.get(groupId, view);
   }
 
-  /** Undefined when there is no group, or a group of another kind. */
+  /** Returns undefined if the group does not exist or is of another type. */
   classic(groupId: string, view: View = 'latest'): ClassicGroup | undefined {
     const group = this.#groups.get(groupId, view);
     return group instanceof ClassicGroup ? group : undefined;

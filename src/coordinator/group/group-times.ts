@@ -1,6 +1,6 @@
 /**
- * How long members may be silent, how often they send heartbeats, and how far assignments lie apart: the broker's settings
- * for a kind of group, which single groups may have of their own (`kts configs --entity-type groups`).
+ * Session timeout, heartbeat interval and assignment interval: the broker's settings for a group type, which individual
+ * groups can override (`kts configs --entity-type groups`).
  */
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { ConfigResourceType, configsOf, type MetadataImage } from '../../metadata/image.ts';
@@ -8,7 +8,7 @@ import { ConfigResourceType, configsOf, type MetadataImage } from '../../metadat
 export interface GroupTimes {
   readonly sessionTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
-  /** The shortest time between two assignments of a group. */
+  /** The minimum time between two assignments of a group. */
   readonly assignmentIntervalMs: number;
 }
 
@@ -21,7 +21,7 @@ export interface GroupTimesConfig extends GroupTimes {
   readonly maxAssignmentIntervalMs: number;
 }
 
-/** The beginning of the keys, which are alike for all kinds of groups. */
+/** The group type as it appears in config keys, which are otherwise the same for all types. */
 export type TimedGroup = 'consumer' | 'share' | 'streams';
 
 export function groupTimesConfig(config: BrokerConfig, kind: TimedGroup): GroupTimesConfig {
@@ -50,7 +50,7 @@ export const DEFAULT_GROUP_TIMES: GroupTimesConfig = {
   maxAssignmentIntervalMs: 15_000,
 };
 
-/** A group's own settings, within the bounds that the broker has by now. */
+/** Returns a group's settings, with its overrides clamped to the broker's current bounds. */
 export function timesOf(
   image: MetadataImage,
   { groupId, type }: { readonly groupId: string; readonly type: TimedGroup },
@@ -85,9 +85,9 @@ export function timesOf(
 }
 
 /**
- * Assignments of a group have a least distance in time, so that many members can join with few of them. The clock of the
- * broker that made the last one may have been ahead. Kafka's coordinator waits until its own clock gets there, and the
- * partitions of members that are gone are not read until then; this one does not wait.
+ * Assignments are computed at most once per interval, so that many joins share a few assignments. The clock of the
+ * broker that computed the last one may have been ahead. Kafka's coordinator then waits for its own clock to catch up,
+ * leaving departed members' partitions unread; kts does not wait.
  */
 export function mayAssign({ assignmentIntervalMs }: GroupTimes, lastMs: number, nowMs: number): boolean {
   return lastMs === 0 || nowMs < lastMs || nowMs >= lastMs + assignmentIntervalMs;

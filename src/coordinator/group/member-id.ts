@@ -1,4 +1,4 @@
-/** Member ids that the coordinator creates: the client's id, followed by a random UUID in its usual text form. */
+/** Generates a member id: the client id followed by a random UUID in its canonical text form. */
 import type { Random } from '../../runtime/runtime.ts';
 
 export function newMemberId(prefix: string, random: Random): string {

@@ -1,31 +1,33 @@
 /**
- * The order in which assignors get the members of a group: who gets one partition or task more depends on it, and kts must
- * find what Kafka finds. Kafka fills a HashMap with the members that the group has, as they come out of its TimelineHashMap, and
- * then with new ones. Members that share a bucket of the HashMap stay in this order.
+ * Reproduces the order in which Kafka passes members to assignors, which decides who gets an extra partition or task.
+ * Kafka fills a HashMap with the existing members, in the iteration order of its TimelineHashMap, and then with the new
+ * ones. Members that share a HashMap bucket stay in that order.
  */
 import { inSetOrder, javaHashCode } from '../../base/java/order.ts';
 
-/** Kafka's secondary hash, after Knuth: the highest bits of the product choose the slot. */
+/** Kafka's secondary hash, from Knuth: the top bits of the product select the slot. */
 const MULTIPLIER = -7_046_029_254_386_353_131n;
 const LOAD_FACTOR = 0.75;
 
-/** The members that a group has in its log, with the size of the table that Kafka keeps them in. It only grows. */
+/** A group's members as recorded in the log, plus the size of Kafka's hash table for them, which only grows. */
 export class MemberTable<M> extends Map<string, M> {
   #bits = 1;
 
   override set(memberId: string, member: M): this {
-    // Kafka makes room for one more also where a member only changes.
+    // Kafka reserves room for one more entry even when a member is only updated.
     if ((this.size + 1) * LOAD_FACTOR > 2 ** this.#bits) this.#bits++;
     return super.set(memberId, member);
   }
 
-  /** Which members come first; of those in one slot the newest does. */
+  /** Returns the member's slot, which determines iteration order. Within a slot, the newest member comes first. */
   slotOf(memberId: string): number {
     return Number(BigInt.asUintN(64, BigInt(javaHashCode(memberId)) * MULTIPLIER) >> BigInt(64 - this.#bits));
   }
 }
 
-/** `isAdded`: Kafka has put a new member into the group by now, as it does in share groups. */
+/**
+ * `isAdded` means that Kafka has already added the new member to the group at this point, as it does for share groups.
+ */
 export function inMemberOrder<M extends { readonly memberId: string }>(
   members: ReadonlyMap<string, M>,
   former: MemberTable<unknown>,

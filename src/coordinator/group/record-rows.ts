@@ -1,4 +1,4 @@
-/** The records of one kind of group in `__consumer_offsets`: a row for each, with the type that its key begins with. */
+/** A table of one group type's records in `__consumer_offsets`, with one row per record type. */
 import { decodeMessage } from '../../protocol/codec.ts';
 import type { Message } from '../../protocol/schema.ts';
 
@@ -8,7 +8,7 @@ export interface RecordRow {
   readonly value: Message;
 }
 
-/** A null value deletes what the key names. */
+/** A null value is a tombstone for the key. */
 export interface OfGroup<Kind extends string, Value> {
   readonly kind: Kind;
   readonly groupId: string;
@@ -43,12 +43,12 @@ export class RecordRows<GroupRecord extends OfGroup<string, unknown>> {
     return this.#rows[kind];
   }
 
-  /** Null when the type is not one of these. The bytes of key and value begin behind their first two. */
+  /** Returns null if the type is not in this table. The key and value are decoded after their two-byte prefix. */
   decode(type: number, key: Uint8Array, value: Uint8Array | null): GroupRecord | null {
     const kind = this.#kinds.get(type);
     if (kind === undefined) return null;
     const messages = this.#rows[kind];
-    // The bytes belong to the log, and some records keep a part of them.
+    // Copy the value: the bytes belong to the log, and some records retain part of them.
     const own = value === null ? null : Buffer.from(value);
     return {
       kind,

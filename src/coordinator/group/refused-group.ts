@@ -1,4 +1,4 @@
-/** A consumer or share group that is not described, in the answers that describe groups. */
+/** The error entry for a consumer or share group in a describe response. */
 export interface RefusedGroup {
   readonly errorCode: number;
   readonly errorMessage: string | null;

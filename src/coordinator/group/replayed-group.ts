@@ -1,12 +1,12 @@
-/** What the replay of all groups has in common whose partitions the broker assigns. */
+/** Replay helpers shared by consumer, share and streams groups. */
 import { assert } from '../../base/assert.ts';
 import { ClassicGroup } from './classic/classic-group.ts';
 import type { Group } from './group.ts';
 import type { GroupTable } from './group-table.ts';
 
 /**
- * The group that a record belongs to, made where it is not there yet. A tombstone of an unknown group is left over by the cleaning
- * of the log, and makes none.
+ * Returns the group that a record belongs to, creating it if necessary. A tombstone for an unknown group is left over
+ * from compaction and creates nothing.
  */
 export function replayedGroup<Kind extends Group>(
   groups: GroupTable,
@@ -18,7 +18,7 @@ export function replayedGroup<Kind extends Group>(
   if (existing instanceof Kind) return existing;
   if (value === null) return undefined;
   const group = new Kind(groupId);
-  // Offsets that stand before the group's own records have made a classic group of it.
+  // Offsets that precede the group's own records have already created an empty classic group.
   const isFree = existing === undefined || (existing instanceof ClassicGroup && existing.memberCount === 0);
   assert(isFree, `records of the ${group.type} group ${groupId} follow those of a ${existing?.type} group`);
   groups.put(groupId, group, offset);

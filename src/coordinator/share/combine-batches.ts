@@ -1,12 +1,12 @@
 /**
- * Joins state batches, which may overlap, into the fewest that do not (Kafka's PersisterStateBatchCombiner). Where two
- * overlap, the one with the higher delivery count is the newer one; with equal counts it is the one with the later state.
+ * Merges overlapping state batches into the fewest non-overlapping ones (Kafka's PersisterStateBatchCombiner). Where
+ * two overlap, the one with the higher delivery count wins; with equal counts, the later state wins.
  */
 import type { ShareStateBatch } from './persister.ts';
 
 /**
- * Adds batches to `known`, which was combined before: only the part that they touch is looked at. Batches below `startOffset`
- * are dropped, unless that is -1.
+ * Adds batches to `known`, which is already combined, so only the affected part is processed. Batches below
+ * `startOffset` are dropped, unless it is -1.
  */
 export function combineBatches(
   known: readonly ShareStateBatch[],
@@ -19,21 +19,21 @@ export function combineBatches(
   if (changes.length === 0) return kept;
   const firstOffset = changes.reduce((first, batch) => Math.min(first, batch.firstOffset), Number.POSITIVE_INFINITY);
   const lastOffset = changes.reduce((last, batch) => Math.max(last, batch.lastOffset), 0);
-  // Batches beside the change may become one with it.
+  // Adjacent batches may merge with the change.
   const from = indexAt(kept, firstOffset - 1);
   let to = from;
   while (to < kept.length && (kept[to] as ShareStateBatch).firstOffset <= lastOffset + 1) to++;
   return kept.slice(0, from).concat(joined(kept.slice(from, to).concat(changes)), kept.slice(to));
 }
 
-/** Nothing where the batch ends before the start offset, or before it begins. */
+/** Trims a batch to the start offset. Returns nothing if it ends before that offset or is empty. */
 function cut(batch: ShareStateBatch, startOffset: number): ShareStateBatch[] {
   const firstOffset = Math.max(batch.firstOffset, startOffset);
   if (batch.lastOffset < firstOffset) return [];
   return [firstOffset === batch.firstOffset ? batch : { ...batch, firstOffset }];
 }
 
-/** The index of the first batch that ends at the offset or behind it. */
+/** Returns the index of the first batch that ends at or after the offset. */
 function indexAt(batches: readonly ShareStateBatch[], offset: number): number {
   let [low, high] = [0, batches.length];
   while (low < high) {
@@ -45,7 +45,7 @@ function indexAt(batches: readonly ShareStateBatch[], offset: number): number {
 }
 
 function joined(batches: ShareStateBatch[]): ShareStateBatch[] {
-  // The next batch is at the end, from where it is taken at no cost.
+  // Sort in descending order, so that the next batch can be popped from the end.
   const waiting = batches.sort((a, b) => b.firstOffset - a.firstOffset);
   const result: ShareStateBatch[] = [];
   for (let first = waiting.pop(); first !== undefined; first = waiting.pop()) {
@@ -60,12 +60,12 @@ function joined(batches: ShareStateBatch[]): ShareStateBatch[] {
   return result;
 }
 
-/** Positive when `a` is the newer state of a record. */
+/** Returns a positive number if `a` is the newer state. */
 function age(a: ShareStateBatch, b: ShareStateBatch): number {
   return a.deliveryCount - b.deliveryCount || a.deliveryState - b.deliveryState;
 }
 
-/** Two batches that overlap, as parts that do not. `second` begins no earlier than `first`. */
+/** Splits two overlapping batches into non-overlapping parts. `second` starts no earlier than `first`. */
 function resolved(first: ShareStateBatch, second: ShareStateBatch): ShareStateBatch[] {
   const rest = { ...second, firstOffset: first.lastOffset + 1 };
   if (age(second, first) <= 0) return rest.firstOffset <= rest.lastOffset ? [first, rest] : [first];
@@ -75,7 +75,7 @@ function resolved(first: ShareStateBatch, second: ShareStateBatch): ShareStateBa
   return parts;
 }
 
-/** Keeps the order of `waiting`, whose last batch is the next one. */
+/** Inserts a batch into `waiting`, which is in descending order. */
 function insert(waiting: ShareStateBatch[], batch: ShareStateBatch): void {
   let at = waiting.length;
   while (at > 0 && (waiting[at - 1] as ShareStateBatch).firstOffset < batch.firstOffset) at--;

@@ -1,7 +1,7 @@
 /**
- * How far a share group has come in each partition. The share coordinator keeps it, on whichever broker it is. The group
- * coordinator and the leaders of the partitions reach it through this interface, one partition at a time; what is asked
- * for in one turn goes out together.
+ * The interface to a share group's persisted progress in each partition. The share coordinator stores it, on this or
+ * another broker. The group coordinator and the partition leaders call it one partition at a time; calls made in the
+ * same event-loop turn are sent together.
  */
 import { isUuid, type Uuid } from '../../base/uuid.ts';
 
@@ -11,7 +11,10 @@ export interface SharePartitionKey {
   readonly partition: number;
 }
 
-/** Kafka's text of the key, which FindCoordinator takes and which chooses the partition of `__share_group_state`. */
+/**
+ * Returns Kafka's text form of the key, which FindCoordinator takes and which selects the partition of
+ * `__share_group_state`.
+ */
 export function sharePartitionName({ groupId, topicId, partition }: SharePartitionKey): string {
   return `${groupId}:${topicId}:${partition}`;
 }
@@ -32,14 +35,14 @@ export interface ShareStateBatch {
 
 export interface SharePartitionState {
   readonly stateEpoch: number;
-  /** -1 when it has not been decided yet. */
+  /** -1 if it has not been determined yet. */
   readonly startOffset: number;
   readonly stateBatches: readonly ShareStateBatch[];
 }
 
 export interface ShareStateChange extends SharePartitionState {
   readonly leaderEpoch: number;
-  /** How many records behind the start offset are finished already. */
+  /** The number of records after the start offset that are already complete. */
   readonly deliveryCompleteCount: number;
 }
 

@@ -1,10 +1,10 @@
-/** The broker's settings that the share coordinator depends on, read at each use. */
+/** The broker settings that the share coordinator depends on, read on each use. */
 import type { BrokerConfig } from '../../config/broker-config.ts';
 
 export interface ShareCoordinatorConfig {
   /** share.coordinator.snapshot.update.records.per.snapshot */
   readonly updatesPerSnapshot: number;
-  /** share.coordinator.write.timeout.ms: how long an answer waits for its record to be committed. */
+  /** share.coordinator.write.timeout.ms: how long a response waits for its record to be committed. */
   readonly writeTimeoutMs: number;
   /** share.coordinator.state.topic.compression.codec */
   readonly compressionCodec: number;

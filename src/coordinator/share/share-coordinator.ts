@@ -1,6 +1,6 @@
 /**
- * The share coordinator of a broker: it keeps the state of the share partitions that belong to the partitions of
- * `__share_group_state` that this broker leads. While it leads none, it has no timer.
+ * A broker's share coordinator. It stores the state of the share partitions that map to the partitions of
+ * `__share_group_state` led by this broker. Its timers run only while it leads at least one.
  */
 import { Histogram } from '../../base/histogram.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
@@ -26,7 +26,7 @@ import { SHARE_RECORD_SERDE, type ShareRecord } from './share-records.ts';
 import { type ShareResult, ShareShard } from './share-shard.ts';
 
 export interface ShareCoordinatorOptions extends CoordinatorOptions {
-  /** Read at each use. */
+  /** Read on each use. */
   readonly config: () => ShareCoordinatorConfig;
 }
 
@@ -36,7 +36,7 @@ export class ShareCoordinator implements Coordinator, SharePersister {
   readonly #options: ShareCoordinatorOptions;
   readonly #logger: Logger;
   readonly #runtime: CoordinatorRuntime<ShareShard, ShareRecord>;
-  /** How long writes take until they are committed. */
+  /** How long writes take to commit. */
   readonly writeTimes = new Histogram();
   readonly #led = new Set<number>();
   readonly #timers = new Map<string, TimerHandle>();

@@ -1,4 +1,4 @@
-/** The state of a share partition: how its records build it up, and which snapshots and updates requests lead to. */
+/** A share partition's state: how it is rebuilt from records, and which snapshots and updates requests produce. */
 import type { ShareSnapshotValue, ShareUpdateValue } from '../../protocol/records/share.ts';
 import { combineBatches } from './combine-batches.ts';
 import type { SharePartitionKey, SharePartitionState, ShareStateChange } from './persister.ts';
@@ -6,12 +6,12 @@ import type { ShareRecord } from './share-records.ts';
 
 export interface KnownSharePartition {
   readonly key: SharePartitionKey;
-  /** What a snapshot would hold now. */
+  /** The state that a snapshot would contain now. */
   readonly state: ShareSnapshotValue;
   /** The highest epochs since the state was last deleted. Requests with lower ones are fenced. */
   readonly leaderEpoch: number;
   readonly stateEpoch: number;
-  /** The updates since the last snapshot that their number had brought about. */
+  /** The number of updates since the last snapshot that was triggered by the update count. */
   readonly updateCount: number;
   /** The offset of the last snapshot: all older records of the share partition are redundant. */
   readonly snapshotOffset: number;
@@ -22,7 +22,7 @@ export interface ReplayContext {
   readonly updatesPerSnapshot: number;
 }
 
-/** Null after a tombstone. */
+/** Returns the state after replaying a record, or null after a tombstone. */
 export function replayed(
   before: KnownSharePartition | undefined,
   record: ShareRecord,
@@ -37,7 +37,7 @@ export function replayed(
     state: snapshot,
     leaderEpoch: Math.max(before?.leaderEpoch ?? snapshot.leaderEpoch, snapshot.leaderEpoch),
     stateEpoch: Math.max(before?.stateEpoch ?? snapshot.stateEpoch, snapshot.stateEpoch),
-    // As in Kafka, snapshots that had other reasons do not postpone the next one.
+    // As in Kafka, snapshots written for other reasons do not reset the count.
     updateCount: updateCount >= context.updatesPerSnapshot ? 0 : updateCount,
     snapshotOffset: context.offset,
   };
@@ -50,7 +50,7 @@ function withUpdate(
   offset: number,
 ): KnownSharePartition {
   if (before === undefined) {
-    // The log begins behind the snapshot, as after a loss of its first segment.
+    // The log starts after the snapshot, for example because its first segment was lost.
     const state = { ...update, stateEpoch: 0, createTimestamp: 0, writeTimestamp: 0 };
     return { key, state, leaderEpoch: update.leaderEpoch, stateEpoch: 0, updateCount: 1, snapshotOffset: offset };
   }
@@ -90,7 +90,7 @@ export function initialSnapshot(
   };
 }
 
-/** The record of a write. `change.leaderEpoch` is the one that the record has. */
+/** Builds the record for a write. The record uses `change.leaderEpoch`. */
 export function changeRecord(
   { key, state, updateCount }: KnownSharePartition,
   change: ShareStateChange,
@@ -117,7 +117,7 @@ export function changeRecord(
 
 type Progress = Pick<ShareStateChange, 'startOffset' | 'deliveryCompleteCount'>;
 
-/** The start offset never goes back, and the count of complete deliveries belongs to it. */
+/** The start offset never decreases, and the delivery complete count is relative to it. */
 function furthest(state: Progress, { startOffset, deliveryCompleteCount }: Progress): Progress {
   if (startOffset > state.startOffset) return { startOffset, deliveryCompleteCount };
   return {

@@ -1,6 +1,6 @@
 /**
- * The records of `__share_group_state`. A snapshot has the whole state of a share partition, and an update what has changed
- * since. A key begins with its type, a value with its version, two bytes each.
+ * The records of `__share_group_state`. A snapshot holds a share partition's whole state, and an update holds the
+ * changes since. A key starts with a two-byte type and a value with a two-byte version.
  */
 import { int16At, setInt16At } from '../../protocol/batch/batch.ts';
 import { decodeMessage, encodeMessage } from '../../protocol/codec.ts';
@@ -47,7 +47,7 @@ function prefixed(prefix: number, body: Buffer): Buffer {
   return bytes;
 }
 
-/** Returns null for unknown kinds of records. Throws a ProtocolError when the bytes are no record of Kafka. */
+/** Returns null for unknown record types. Throws a ProtocolError if the bytes are not a valid record. */
 export function decodeRecord(key: Uint8Array, value: Uint8Array | null): ShareRecord | null {
   const kind = int16At(key, 0);
   if (kind === SNAPSHOT) {

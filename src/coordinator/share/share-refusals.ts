@@ -1,4 +1,4 @@
-/** Why the share coordinator refuses a request, in Kafka's words. */
+/** The share coordinator's validation errors, with Kafka's messages. */
 import type { MetadataImage } from '../../metadata/image.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';

@@ -1,6 +1,6 @@
 /**
- * The share partitions that one partition of `__share_group_state` keeps: the operations on them and the replay of their
- * records (Kafka's ShareCoordinatorShard). An operation that is refused answers with the error and writes nothing.
+ * The share partitions stored in one partition of `__share_group_state`: their operations and the replay of their
+ * records (Kafka's ShareCoordinatorShard). A rejected operation returns its error and writes nothing.
  */
 import type { MetadataDelta } from '../../metadata/delta.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
@@ -40,11 +40,11 @@ export class ShareShard implements CoordinatorShard<ShareRecord> {
   }
 
   onLoaded(): void {
-    // Everything that is known came with the records.
+    // Nothing to do: all state comes from the records.
   }
 
   onUnloaded(): void {
-    // No timer and no request belongs to the shard.
+    // Nothing to do: the shard has no timers or waiting requests.
   }
 
   onMetadataUpdate({ deletedTopics }: MetadataDelta): void {
@@ -66,7 +66,7 @@ export class ShareShard implements CoordinatorShard<ShareRecord> {
     return wrote([{ key, snapshot: initialSnapshot(known, state, this.#nowMs) }], undefined);
   }
 
-  /** The state, which is written first when a new leader asks for it: the former one is fenced from then on. */
+  /** Returns the state. For a new leader it first writes the new epoch, which fences the previous leader. */
   read(key: SharePartitionKey, leaderEpoch: number): ShareResult<SharePartitionState> {
     const invalid = invalidNumbers(key, { leaderEpoch });
     if (invalid !== null) return wrote([], invalid);
@@ -88,7 +88,7 @@ export class ShareShard implements CoordinatorShard<ShareRecord> {
     if (known === undefined) return wrote([], uninitialized('Write'));
     const refusal = fenced(known, change) ?? this.#unknown(key);
     if (refusal !== null) return wrote([], refusal);
-    // Only a read takes over a higher leader epoch.
+    // Only a read adopts a higher leader epoch.
     return wrote([this.#changeRecord(known, { ...change, leaderEpoch: known.state.leaderEpoch })], undefined);
   }
 
@@ -108,9 +108,10 @@ export class ShareShard implements CoordinatorShard<ShareRecord> {
   }
 
   /**
-   * Writes snapshots of share partitions that have had none for long, so that the records before them become redundant. Where
-   * nothing but such snapshots was written since the last time, none is needed. Share partitions whose topic was deleted while
-   * they had no coordinator are forgotten: they are so old that the metadata of their topic would be here.
+   * Writes snapshots for share partitions that have not had one for a long time, so that earlier records become
+   * redundant. Nothing is needed if only such snapshots were written since the last run. Cold share partitions whose
+   * topic is unknown are deleted: the topic must have been removed while they had no coordinator, because its metadata
+   * would have arrived by now.
    */
   snapshotColdPartitions(): ShareResult<void> {
     const known = this.#latest();
@@ -126,7 +127,7 @@ export class ShareShard implements CoordinatorShard<ShareRecord> {
     return wrote([...forgotten.map(tombstone), ...snapshots], undefined);
   }
 
-  /** The first offset that a load needs. Everything is committed before it, and nothing before it is read again. */
+  /** Returns the first offset that a load needs. Everything before it is committed and will not be read again. */
   firstNeededOffset(): number {
     let first = this.#context.timeline.committedOffset + 1;
     for (const { snapshotOffset } of this.#partitions.committed()) first = Math.min(first, snapshotOffset);
@@ -146,7 +147,7 @@ export class ShareShard implements CoordinatorShard<ShareRecord> {
     return unknownPartition(this.#context.image(), key);
   }
 
-  /** Every share partition as operations see it. */
+  /** Returns every share partition in its latest state. */
   #latest(): KnownSharePartition[] {
     const held = [...this.#partitions.held()];
     return held.filter((known) => this.#known(known.key) === known);
@@ -161,7 +162,7 @@ function tombstone({ key }: Pick<KnownSharePartition, 'key'>): ShareRecord {
   return { key, snapshot: null };
 }
 
-/** Records that each stand for themselves. An answer without records still waits for all that was written before. */
+/** Builds a result whose records are independent. A response without records still waits for all earlier writes. */
 function wrote<Answer>(records: readonly ShareRecord[], response: Answer): CoordinatorResult<ShareRecord, Answer> {
   return { records, response, replay: true, isAtomic: false };
 }

@@ -1,12 +1,12 @@
 /**
- * What the coordinator answers to a request, before anything is written. Decisions are pure: they see the committed
- * state of a transactional id, and whether a transition of it is under way.
+ * The coordinator's decision on a request, made before anything is written. Decisions are pure: they depend only on a
+ * transactional id's committed state and on whether a transition is in progress.
  */
 import { NO_PRODUCER_ID } from '../../protocol/batch/batch.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { NO_PRODUCER_EPOCH, type TransactionMetadata } from './transaction-metadata.ts';
 
-/** A producer id with its epoch, or an error code without them. */
+/** Either a producer id and epoch, or an error code. */
 export interface ProducerAnswer {
   readonly errorCode: number;
   readonly producerId: number;
@@ -14,25 +14,25 @@ export interface ProducerAnswer {
 }
 
 export interface Decision {
-  /** The state to be written; null when nothing changes. */
+  /** The state to write, or null if nothing changes. */
   readonly next: TransactionMetadata | null;
   readonly answer: ProducerAnswer;
 }
 
-/** The epochs are used up: the decision is made again with a fresh producer id. */
+/** The epochs are exhausted, so the decision must be repeated with a new producer id. */
 export const NEEDS_PRODUCER_ID = 'needs a producer id';
 
 export interface KnownTransaction {
-  /** The committed state; undefined when the id is unknown. */
+  /** The committed state, or undefined if the id is unknown. */
   readonly metadata: TransactionMetadata | undefined;
-  /** A transition is written but not committed, or the transaction is being ended. */
+  /** A transition is written but not yet committed, or the transaction is being completed. */
   readonly isPending: boolean;
 }
 
-/** What a decision takes from its surroundings. */
+/** The external inputs of a decision. */
 export interface DecisionContext {
   readonly nowMs: number;
-  /** A fresh producer id; null unless the decision has asked for one. */
+  /** A new producer id, or null unless the decision has requested one. */
   readonly freshProducerId: number | null;
 }
 

@@ -1,6 +1,6 @@
 /**
- * EndTxn, and the aborts that the coordinator decides by itself. Since KIP-890 (version 2) each end bumps the epoch, and
- * a request with the epoch before the current one is a retry.
+ * EndTxn, and aborts initiated by the coordinator. Since KIP-890 (version 2), every end bumps the epoch, and a request
+ * with the previous epoch is a retry.
  */
 import { NO_PRODUCER_ID } from '../../protocol/batch/batch.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -27,7 +27,7 @@ export interface EndTransactionRequest {
   readonly producerId: number;
   readonly producerEpoch: number;
   readonly isCommit: boolean;
-  /** The level of `transaction.version` that the client speaks: 2 from EndTxn 5 on, else 0. */
+  /** The client's `transaction.version`: 2 from EndTxn version 5 on, otherwise 0. */
   readonly clientTransactionVersion: number;
 }
 
@@ -54,7 +54,7 @@ function decidePlainEnd({ metadata, isPending }: Existing, request: EndTransacti
     const ending = { isCommit, clientTransactionVersion: 0, nextProducerId: NO_PRODUCER_ID, nowMs };
     return { next: prepared(metadata, ending), answer: errorAnswer(ErrorCode.NONE) };
   }
-  // The same request once more is answered the same.
+  // A retry of the same request gets the same response.
   if (metadata.state === outcome(isCommit)) return { next: null, answer: producerAnswer(metadata) };
   return refused(ErrorCode.INVALID_TXN_STATE);
 }
@@ -62,8 +62,8 @@ function decidePlainEnd({ metadata, isPending }: Existing, request: EndTransacti
 function decideBumpingEnd({ metadata, isPending }: Existing, request: EndTransactionRequest, context: DecisionContext) {
   const { producerId, producerEpoch, isCommit } = request;
   const { state } = metadata;
-  // While the epochs of an id are used up, the next id is known to the client but not yet current. So the transition
-  // has to finish before ids and epochs can be compared.
+  // When an id's epochs are exhausted, the client learns the next id before it becomes current. The transition must
+  // therefore finish before ids and epochs can be compared.
   if (isPending) return refused(ErrorCode.CONCURRENT_TRANSACTIONS);
   const isRetryOfRotation =
     metadata.previousProducerId === producerId && isEpochExhausted(producerEpoch) && metadata.producerEpoch === 0;
@@ -75,7 +75,7 @@ function decideBumpingEnd({ metadata, isPending }: Existing, request: EndTransac
     const isSame = state === outcome(isCommit);
     return isSame ? { next: null, answer: producerAnswer(metadata) } : refused(ErrorCode.INVALID_TXN_STATE);
   }
-  // A client that has sent nothing may abort, so that the epoch is bumped all the same.
+  // A client that has sent nothing may still abort, which bumps the epoch.
   if (state !== 'Ongoing' && isCommit) return refused(ErrorCode.INVALID_TXN_STATE);
   return end(metadata, request, context);
 }
@@ -97,8 +97,8 @@ function end(
 }
 
 /**
- * The abort of an open transaction that its producer has not asked for: another producer takes over, or the time is
- * over. The state that is returned has a higher epoch than the producer knows.
+ * Aborts an open transaction without its producer's request, because another producer is taking over or it has timed
+ * out. The returned state has a higher epoch than the producer's.
  */
 export function decideFence(
   metadata: TransactionMetadata,

@@ -1,6 +1,6 @@
 /**
- * InitProducerId with a transactional id (KIP-98, KIP-360): the caller becomes the only producer of the id. An open
- * transaction is aborted first, and the caller asks again when that is done.
+ * InitProducerId with a transactional id (KIP-98, KIP-360): the caller becomes the id's only producer. An open
+ * transaction is aborted first, and the caller retries once that is done.
  */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
@@ -24,7 +24,7 @@ import {
 export interface InitProducerIdRequest {
   readonly transactionalId: string;
   readonly timeoutMs: number;
-  /** The identity of a producer that continues after an error; null for a new producer. */
+  /** The id and epoch of a producer that is recovering from an error, or null for a new producer. */
   readonly expected: { readonly producerId: number; readonly producerEpoch: number } | null;
   readonly enableTwoPhaseCommit: boolean;
   readonly keepPreparedTransaction: boolean;
@@ -53,8 +53,8 @@ export function decideInit(
 }
 
 /**
- * The producer id has to be the current one, or the one before it when its epochs were used up: that is the retry of a
- * request whose answer was lost. A new transactional id has no epoch yet, and accepts every producer.
+ * The producer id must be the current one, or the previous one if its epochs were exhausted, which indicates a retry
+ * after a lost response. A new transactional id has no epoch yet and accepts any producer.
  */
 function isExpected(
   current: TransactionMetadata,
@@ -66,7 +66,7 @@ function isExpected(
 
 type Identity = Pick<Initialization, 'producerId' | 'producerEpoch' | 'lastProducerEpoch'>;
 
-/** Null when the expected epoch is neither the current one nor the one before it. */
+/** Returns null if the expected epoch is neither the current nor the previous one. */
 function nextIdentity(
   current: TransactionMetadata,
   expectedEpoch: number | null,
@@ -82,6 +82,6 @@ function nextIdentity(
     if (freshProducerId === null) return NEEDS_PRODUCER_ID;
     return { producerId: freshProducerId, producerEpoch: 0, lastProducerEpoch: remembered };
   }
-  // A retry of the call that has bumped the epoch. A new producer would have forgotten the last epoch.
+  // This is a retry of the call that bumped the epoch. A new producer would have cleared the last epoch.
   return expectedEpoch === lastProducerEpoch ? { producerId, producerEpoch, lastProducerEpoch } : null;
 }

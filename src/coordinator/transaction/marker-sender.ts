@@ -1,26 +1,29 @@
-/** What the transaction coordinator needs of the broker: markers in the partitions of a transaction. */
+/** The broker services that the transaction coordinator needs: writing markers and allocating producer ids. */
 import type { TransactionMarker } from '../../protocol/batch/control-batch.ts';
 import type { TopicPartitions } from './transaction-metadata.ts';
 
 /** The marker that ends a producer's transaction in a partition. */
 export interface EndMarker extends Omit<TransactionMarker, 'timestampMs'> {
-  /** The level of `transaction.version` at which the transaction has ended. */
+  /** The `transaction.version` with which the transaction ended. */
   readonly transactionVersion: number;
 }
 
 export interface PartitionMarkerResult {
   readonly topic: string;
   readonly partition: number;
-  /** NONE also for a partition that does not exist any more: it needs no marker. */
+  /** Also NONE for a partition that no longer exists, because it needs no marker. */
   readonly errorCode: number;
 }
 
 export interface MarkerSender {
-  /** Writes the marker once into each partition, wherever it is led. Resolves with one answer for each; never rejects. */
+  /**
+   * Writes the marker once to each partition, local or remote. Resolves with one result per partition and never
+   * rejects.
+   */
   send(marker: EndMarker, partitions: TopicPartitions): Promise<readonly PartitionMarkerResult[]>;
 }
 
-/** Fresh producer ids. Rejects with a KafkaError that clients retry while none can be obtained. */
+/** A source of new producer ids. Rejects with a retriable KafkaError while none can be obtained. */
 export interface ProducerIdSource {
   next(): Promise<number>;
 }

@@ -1,9 +1,9 @@
 /**
- * Brings transactions to their end once the decision is committed: a marker into every partition, then the record that
- * the transaction is complete. A marker is sent again until the partition's leader has answered.
+ * Completes transactions once their decision is committed: writes a marker to every partition, then the completion
+ * record. Each marker is resent until the partition's leader acknowledges it.
  *
- * Invariant: the completing record is written only when no partition lacks the marker. After a restart or a move the next
- * coordinator starts anew with all partitions of the record; a second marker changes nothing.
+ * Invariant: the completion record is written only after every partition has the marker. After a restart or a move, the
+ * next coordinator starts over with all partitions; a duplicate marker is harmless.
  */
 import { AssertionFailure } from '../../base/assert.ts';
 import { type Backoff, backoffMs } from '../../base/backoff.ts';
@@ -20,7 +20,7 @@ const BACKOFF: Backoff = { firstMs: 20, maxMs: 1_000 };
 interface Ending {
   readonly transactionalId: string;
   readonly metadata: TransactionMetadata;
-  /** The partitions that have not answered yet. */
+  /** The partitions that have not acknowledged the marker yet. */
   remaining: TopicPartitions;
   failures: number;
 }
@@ -28,7 +28,7 @@ interface Ending {
 export interface CompletionOptions {
   readonly context: ShardContext<TransactionRecord>;
   readonly markers: MarkerSender;
-  /** The operation that writes the completing record. */
+  /** The operation that writes the completion record. */
   readonly complete: (transactionalId: string) => CoordinatorResult<TransactionRecord, void>;
 }
 
@@ -41,17 +41,17 @@ export class TransactionCompletion {
     this.#options = options;
   }
 
-  /** The partitions of an ending transaction that still lack the marker. */
+  /** Returns the partitions of a completing transaction that still lack the marker. */
   remaining(transactionalId: string): TopicPartitions | undefined {
     return this.#endings.get(transactionalId)?.remaining;
   }
 
-  /** A partition has not taken the marker at the first attempt. */
+  /** Reports whether the first attempt to write the markers failed for any partition. */
   isRetrying(transactionalId: string): boolean {
     return (this.#endings.get(transactionalId)?.failures ?? 0) > 0;
   }
 
-  /** `metadata` is the committed decision. */
+  /** Starts completing a transaction. `metadata` is the committed decision. */
   start(transactionalId: string, metadata: TransactionMetadata): void {
     const ending = { transactionalId, metadata, remaining: metadata.partitions, failures: 0 };
     this.#endings.set(transactionalId, ending);
@@ -80,9 +80,10 @@ export class TransactionCompletion {
 
   async #attempt(ending: Ending): Promise<void> {
     const { context, markers, complete } = this.#options;
-    // The commit of the decision is still being applied when it starts this.
+    // Yield first: this is called while the decision's commit is still being applied.
     await null;
-    // A record whose commit took too long was committed after all, and the next transaction may be ending already.
+    // A completion record that timed out may have been committed after all, and the next transaction may already be
+    // ending.
     if (this.#endings.get(ending.transactionalId) !== ending) return;
     if (ending.remaining.size > 0) {
       const answers = await markers.send(this.#marker(ending.metadata), ending.remaining);
@@ -132,8 +133,8 @@ export class TransactionCompletion {
 }
 
 /**
- * With INVALID_PRODUCER_EPOCH the partition knows a later epoch of the producer, so it has ended this transaction already.
- * The other two come from logs in an old format, which hold no transactions.
+ * INVALID_PRODUCER_EPOCH means that the partition has a later producer epoch, so it has already ended this transaction.
+ * The other two errors come from logs in an old format, which hold no transactions.
  */
 function isDone(errorCode: number): boolean {
   return (

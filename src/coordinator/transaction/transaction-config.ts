@@ -1,4 +1,4 @@
-/** The broker's settings that transactions depend on, read at each use so that a dynamic change takes effect. */
+/** The broker settings that transactions depend on. They are read on each use, so that dynamic changes take effect. */
 import type { BrokerConfig } from '../../config/broker-config.ts';
 
 export interface TransactionCoordinatorConfig {
@@ -12,7 +12,7 @@ export interface TransactionCoordinatorConfig {
   readonly expirationIntervalMs: number;
   /** transaction.two.phase.commit.enable */
   readonly isTwoPhaseCommitEnabled: boolean;
-  /** request.timeout.ms: how long an answer waits for its record to be committed. */
+  /** request.timeout.ms: how long a response waits for its record to be committed. */
   readonly commitTimeoutMs: number;
 }
 

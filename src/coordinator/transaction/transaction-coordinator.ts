@@ -1,6 +1,6 @@
 /**
- * The transaction coordinator of a broker: it keeps the transactional ids of the partitions of `__transaction_state` that
- * this broker leads. Each method answers one API; errors are error codes within the answers.
+ * A broker's transaction coordinator. It manages the transactional ids in the partitions of `__transaction_state` that
+ * this broker leads. Each method serves one API and returns errors as error codes.
  */
 import { AssertionFailure } from '../../base/assert.ts';
 import type { Histogram } from '../../base/histogram.ts';
@@ -28,13 +28,13 @@ import {
 import { TRANSACTION_RECORD_SERDE, type TransactionRecord } from './transaction-records.ts';
 import { type PartitionsRequest, type ProducerResult, TransactionShard } from './transaction-shard.ts';
 
-/** No longer than the shortest pause of a client that is told CONCURRENT_TRANSACTIONS. */
+/** No longer than a client's shortest backoff after CONCURRENT_TRANSACTIONS. */
 const TRANSITION_WAIT_MS = 20;
 
 export interface TransactionCoordinatorOptions
   extends CoordinatorOptions,
     Pick<CoordinatorServices, 'markers' | 'producerIds'> {
-  /** Read at each use. */
+  /** Read on each use. */
   readonly config: () => TransactionCoordinatorConfig;
 }
 
@@ -93,7 +93,7 @@ export class TransactionCoordinator implements Coordinator {
     this.#logger.info('Shutdown complete.');
   }
 
-  // Requests of clients.
+  // Client requests.
 
   /** InitProducerId with a transactional id. */
   async initProducerId(request: InitProducerIdRequest): Promise<ProducerAnswer> {
@@ -117,8 +117,9 @@ export class TransactionCoordinator implements Coordinator {
   }
 
   /**
-   * Adds partitions to the producer's transaction, which begins with the first one. Resolves with the error code for all of
-   * them. `clientTransactionVersion` is 2 when the broker of a partition asks (AddPartitionsToTxn 4 and later), else 0.
+   * Adds partitions to the producer's transaction, which starts with the first one. Resolves with one error code for
+   * all of them. `clientTransactionVersion` is 2 if a partition's broker sent the request (AddPartitionsToTxn 4 and
+   * later), otherwise 0.
    */
   async addPartitions(request: PartitionsRequest, clientTransactionVersion: number): Promise<number> {
     const refusal = this.#refusal(request.transactionalId);
@@ -132,7 +133,10 @@ export class TransactionCoordinator implements Coordinator {
     }
   }
 
-  /** Whether partitions belong to the producer's open transaction: returns the error code of a partition. */
+  /**
+   * Checks whether partitions belong to the producer's open transaction. Returns a function that gives each one's error
+   * code.
+   */
   verifyPartitions(request: PartitionsRequest): (topic: string, partition: number) => number {
     const refusal = this.#refusal(request.transactionalId);
     if (refusal !== ErrorCode.NONE) return () => refusal;
@@ -146,7 +150,7 @@ export class TransactionCoordinator implements Coordinator {
     }
   }
 
-  /** Resolves once the decision is committed. The markers follow. */
+  /** Resolves once the decision is committed. The markers are written afterwards. */
   async endTransaction(request: EndTransactionRequest): Promise<ProducerAnswer> {
     const refusal = this.#refusal(request.transactionalId);
     if (refusal !== ErrorCode.NONE) return errorAnswer(refusal);
@@ -167,7 +171,7 @@ export class TransactionCoordinator implements Coordinator {
     }
   }
 
-  /** The transactional ids of all partitions that this broker leads. Throws a KafkaError while one is being loaded. */
+  /** Lists the transactional ids of all partitions that this broker leads. Throws a KafkaError while any is loading. */
   list(filter: TransactionFilter): ListedTransaction[] {
     if (!this.#isActive) throw new KafkaError(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'The coordinator is not available.');
     return this.#runtime.readAll((shard) => shard.queries.list(filter)).flat();
@@ -184,13 +188,13 @@ export class TransactionCoordinator implements Coordinator {
     const refusal = this.#refusal(transactionalId);
     if (refusal !== ErrorCode.NONE) return refusal;
     if (enableTwoPhaseCommit && !isTwoPhaseCommitEnabled) return ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
-    // Kafka 4.4 has the field of KIP-939, but not yet what it asks for.
+    // Kafka 4.4 has this KIP-939 field but does not implement it yet.
     if (keepPreparedTransaction) return ErrorCode.UNSUPPORTED_VERSION;
     const isPossible = enableTwoPhaseCommit || (timeoutMs > 0 && timeoutMs <= maxTimeoutMs);
     return isPossible ? ErrorCode.NONE : ErrorCode.INVALID_TRANSACTION_TIMEOUT;
   }
 
-  /** Repeats what is refused because of a transition under way, while that is likely to be over soon. */
+  /** Retries an operation that was rejected because of a transition in progress, if that is likely to finish soon. */
   async #whenFree<Answer>(
     transactionalId: string,
     attempt: () => Promise<Answer>,
@@ -215,7 +219,7 @@ export class TransactionCoordinator implements Coordinator {
     }
   }
 
-  /** Runs the operation a second time with a fresh producer id if it needs one. */
+  /** Runs the operation, and runs it again with a new producer id if it needs one. */
   async #writeProducer(
     transactionalId: string,
     operation: (shard: TransactionShard, freshProducerId: number | null) => ProducerResult,
@@ -262,7 +266,10 @@ export class TransactionCoordinator implements Coordinator {
     this.#options.onBug(error);
   };
 
-  /** The error code for a thrown error. Unexpected errors are logged. A failed assert is a bug and is thrown on. */
+  /**
+   * Returns the error code for a thrown error. Unexpected errors are logged. A failed assertion is a bug and is
+   * rethrown.
+   */
   #codeOf(operation: string, error: unknown): number {
     if (error instanceof AssertionFailure) throw error;
     if (error instanceof KafkaError) return error.code;

@@ -1,13 +1,13 @@
 /**
- * The state of one transactional id, and the transitions between states as pure functions (KIP-98, KIP-360, KIP-890).
- * Every transition makes a new object, which is written to `__transaction_state` as one record.
+ * The state of one transactional id, with its transitions as pure functions (KIP-98, KIP-360, KIP-890). Each transition
+ * creates a new object, which is written to `__transaction_state` as one record.
  *
- * Invariant: an epoch is only handed to a client while a higher one is left for fencing it.
+ * Invariant: an epoch is given to a client only if a higher one remains for fencing it.
  */
 import { assert } from '../../base/assert.ts';
 import { NO_PRODUCER_ID } from '../../protocol/batch/batch.ts';
 
-/** In the order of their ids in records. Kafka writes neither of the last two. */
+/** In the order of their ids in records. Kafka never writes the last two. */
 export const TRANSACTION_STATES = [
   'Empty',
   'Ongoing',
@@ -20,30 +20,32 @@ export const TRANSACTION_STATES = [
 ] as const;
 export type TransactionState = (typeof TRANSACTION_STATES)[number];
 
-/** The partitions of each topic. */
+/** Partitions by topic. */
 export type TopicPartitions = ReadonlyMap<string, ReadonlySet<number>>;
 export const NO_PARTITIONS: TopicPartitions = new Map();
 
 export const NO_PRODUCER_EPOCH = -1;
 const MAX_EPOCH = 32_767;
-/** From this level of `transaction.version` on, each end of a transaction bumps the epoch (KIP-890). */
+/** From this level of `transaction.version` on, the end of each transaction bumps the epoch (KIP-890). */
 export const EPOCH_BUMP_VERSION = 2;
-/** The timeout of a transaction that only its own coordinator ends (KIP-939). It never times out. */
+/**
+ * The timeout value of a two-phase transaction (KIP-939), which only its external coordinator ends. It never times out.
+ */
 export const TWO_PHASE_TIMEOUT_MS = 2_147_483_647;
 
 export interface TransactionMetadata {
   readonly producerId: number;
-  /** The producer id before the last transition. It tells a retry of the request that has changed the id. */
+  /** The producer id before the last transition. It identifies a retry of the request that changed the id. */
   readonly previousProducerId: number;
-  /** The id that takes over once the transaction has ended, because the epochs of the current one are used up. */
+  /** The producer id to use after the transaction ends, because the current id's epochs are exhausted. */
   readonly nextProducerId: number;
   readonly producerEpoch: number;
-  /** The epoch before the last bump. It is not written to the log, so a retry is not recognized by another coordinator. */
+  /** The epoch before the last bump. It is not written to the log, so another coordinator cannot recognize a retry. */
   readonly lastProducerEpoch: number;
   readonly timeoutMs: number;
   readonly state: TransactionState;
   readonly partitions: TopicPartitions;
-  /** When the first partition was added; -1 without a transaction. */
+  /** When the first partition was added, or -1 if there is no transaction. */
   readonly startTimestampMs: number;
   readonly lastUpdateTimestampMs: number;
   /** The level of `transaction.version` that the client used for the last transition. */
@@ -72,12 +74,12 @@ export function isEnding({ state }: TransactionMetadata): boolean {
   return state === 'PrepareCommit' || state === 'PrepareAbort';
 }
 
-/** The last epoch is kept for fencing the producer. */
+/** The last epoch is reserved for fencing the producer. */
 export function isEpochExhausted(epoch: number): boolean {
   return epoch >= MAX_EPOCH - 1;
 }
 
-/** A transactional id that is seen for the first time. It has no epoch yet. */
+/** Returns the state of a new transactional id, which has no epoch yet. */
 export function newTransactionalId(producerId: number): TransactionMetadata {
   return {
     producerId,
@@ -102,7 +104,7 @@ export interface Initialization {
   readonly nowMs: number;
 }
 
-/** InitProducerId: the earlier producer is fenced by the new epoch or id. */
+/** The InitProducerId transition: the new epoch or id fences the previous producer. */
 export function initialized(from: TransactionMetadata, { nowMs, ...change }: Initialization): TransactionMetadata {
   return transition(from, {
     ...change,
@@ -132,14 +134,14 @@ export function withPartitions(from: TransactionMetadata, added: PartitionsAdded
 export interface Ending {
   readonly isCommit: boolean;
   readonly clientTransactionVersion: number;
-  /** The producer id that follows when the epochs are used up, else NO_PRODUCER_ID. */
+  /** The next producer id if the epochs are exhausted, otherwise NO_PRODUCER_ID. */
   readonly nextProducerId: number;
   readonly nowMs: number;
 }
 
 /**
- * The decision to commit or abort. It cannot be taken back once it is committed. With version 2 it bumps the epoch, so
- * that no late record of the ended transaction can open the next one.
+ * The decision to commit or abort, which is final once committed. With version 2 it bumps the epoch, so that a late
+ * record from the ended transaction cannot open the next one.
  */
 export function prepared(from: TransactionMetadata, ending: Ending): TransactionMetadata {
   const { isCommit, clientTransactionVersion, nextProducerId, nowMs } = ending;
@@ -155,14 +157,14 @@ export function prepared(from: TransactionMetadata, ending: Ending): Transaction
   });
 }
 
-/** The coordinator aborts a transaction of its own accord: its producer is fenced by a higher epoch. */
+/** An abort initiated by the coordinator, which fences the producer with a higher epoch. */
 export function fenced(from: TransactionMetadata, ending: Omit<Ending, 'isCommit'>): TransactionMetadata {
   if (ending.clientTransactionVersion >= EPOCH_BUMP_VERSION) return prepared(from, { ...ending, isCommit: false });
   const bumped = { ...from, producerEpoch: nextEpoch(from), lastProducerEpoch: NO_PRODUCER_EPOCH };
   return prepared(bumped, { ...ending, isCommit: false });
 }
 
-/** Every partition has the marker. */
+/** The transition after every partition has the marker. */
 export function completed(from: TransactionMetadata, nowMs: number): TransactionMetadata {
   return transition(from, {
     ...successor(from),
@@ -173,7 +175,7 @@ export function completed(from: TransactionMetadata, nowMs: number): Transaction
   });
 }
 
-/** The producer id and epoch with which the client continues after the transaction. */
+/** Returns the producer id and epoch that the client uses after the transaction. */
 export function successor(ending: TransactionMetadata): Pick<TransactionMetadata, 'producerId' | 'producerEpoch'> {
   const rotates = ending.clientTransactionVersion >= EPOCH_BUMP_VERSION && ending.nextProducerId !== NO_PRODUCER_ID;
   return rotates

@@ -1,4 +1,4 @@
-/** What clients are told of transactions (KIP-664): committed states only. */
+/** Transaction queries for clients (KIP-664). They see only committed state. */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { Clock } from '../../runtime/runtime.ts';
 import type { TransactionCompletion } from './transaction-completion.ts';
@@ -18,11 +18,11 @@ export interface DescribedTransaction {
 }
 
 export interface TransactionFilter {
-  /** Names of states; empty for all. */
+  /** State names. An empty set matches all states. */
   readonly states: ReadonlySet<string>;
-  /** Empty for all. */
+  /** An empty set matches all producers. */
   readonly producerIds: ReadonlySet<number>;
-  /** Only transactions that have run for longer; below 0 for all. */
+  /** Matches only transactions that have run for longer than this. A negative value matches all. */
   readonly durationMs: number;
   readonly matchesId: (transactionalId: string) => boolean;
 }
@@ -45,8 +45,8 @@ export class TransactionQueries {
   }
 
   /**
-   * Whether partitions belong to the producer's open transaction. Returns the error code of a partition. Writes under way
-   * are not looked at, because the append of the records checks once more.
+   * Checks whether partitions belong to the producer's open transaction. Returns a function that gives each one's error
+   * code. Pending writes are ignored, because the append checks again.
    */
   verify(request: PartitionsRequest): (topic: string, partition: number) => number {
     const { transactionalId, producerId, producerEpoch } = request;

@@ -1,6 +1,6 @@
 /**
- * The records of `__transaction_state`. A key begins with its type, a value with its version, two bytes each. Values are
- * written in version 0 until `transaction.version` is 1, as Kafka does, because its older releases read nothing else.
+ * The records of `__transaction_state`. A key starts with a two-byte type and a value with a two-byte version. As in
+ * Kafka, values use version 0 until `transaction.version` is 1, because older releases can read nothing else.
  */
 import { assert } from '../../base/assert.ts';
 import { int16At, setInt16At } from '../../protocol/batch/batch.ts';
@@ -26,7 +26,7 @@ export interface TransactionRecord {
   readonly transactionalId: string;
   /** Null for a tombstone: the transactional id has expired. */
   readonly metadata: TransactionMetadata | null;
-  /** The version in which the value is written; it has no meaning for a record that was read. */
+  /** The version in which to write the value. It is not used for records that were read. */
   readonly valueVersion: number;
 }
 

@@ -1,4 +1,6 @@
-/** The transactional ids of one partition of `__transaction_state`: the operations on them and the replay of its records. */
+/**
+ * The transactional ids of one partition of `__transaction_state`: their operations and the replay of their records.
+ */
 import { TRANSACTION_VERSION } from '../../metadata/features.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { CoordinatorResult, CoordinatorShard, ShardContext } from '../coordinator-shard.ts';
@@ -29,7 +31,7 @@ export interface PartitionsRequest {
   readonly partitions: TopicPartitions;
 }
 
-/** Null: the operation needs a fresh producer id and has changed nothing. */
+/** A null response means that the operation needs a new producer id and has changed nothing. */
 export type ProducerResult = CoordinatorResult<TransactionRecord, ProducerAnswer | null>;
 
 export class TransactionShard implements CoordinatorShard<TransactionRecord> {
@@ -60,7 +62,7 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
     this.#table.set(transactionalId, metadata, offset);
   }
 
-  /** Decisions that the former coordinator has not carried out are carried out now. */
+  /** Completes transactions that the previous coordinator decided but did not finish. */
   onLoaded(): void {
     for (const [transactionalId, metadata] of this.#table.committed()) {
       if (isEnding(metadata)) this.#completion.start(transactionalId, metadata);
@@ -72,7 +74,7 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
     this.#waiters.wakeAll();
   }
 
-  /** Resolves when the transition that is under way is over, or after `maxMs`. Null when it may take long. */
+  /** Resolves when the transition in progress ends, or after `maxMs`. Returns null if it may take long. */
   whenFree(transactionalId: string, maxMs: number): Promise<void> | null {
     if (!this.#known(transactionalId).isPending) return Promise.resolve();
     return this.#completion.isRetrying(transactionalId) ? null : this.#waiters.wait(transactionalId, maxMs);
@@ -90,14 +92,14 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
     return this.#carryOut(transactionalId, decideEnd(this.#known(transactionalId), request, context));
   }
 
-  /** Returns the error code for all partitions. */
+  /** Returns one error code for all partitions. */
   addPartitions(
     request: PartitionsRequest,
     clientTransactionVersion: number,
   ): CoordinatorResult<TransactionRecord, number> {
     const { transactionalId, producerId, producerEpoch, partitions } = request;
     const { metadata, isPending } = this.#known(transactionalId);
-    // A transition may be changing the producer id, so it has to finish before ids can be compared.
+    // A transition may be changing the producer id, so it must finish before ids can be compared.
     if (isPending) return unchanged(ErrorCode.CONCURRENT_TRANSACTIONS);
     if (metadata === undefined || metadata.producerId !== producerId) {
       return unchanged(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
@@ -108,7 +110,7 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
     return { ...unchanged(ErrorCode.NONE), records: [this.#record(transactionalId, next)] };
   }
 
-  /** Aborts the transaction if its time is still over. */
+  /** Aborts the transaction if it is still timed out. */
   abortTimedOut(transactionalId: string, freshProducerId: number | null): ProducerResult {
     const { metadata, isPending } = this.#known(transactionalId);
     if (metadata === undefined || isPending || !this.#isTimedOut(metadata)) {
@@ -129,7 +131,7 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
     return ids;
   }
 
-  /** Removes transactional ids that no producer has used for so long, with one tombstone each. */
+  /** Writes a tombstone for each transactional id that has been idle for longer than the expiration time. */
   expire(): CoordinatorResult<TransactionRecord, void> {
     const records: TransactionRecord[] = [];
     const usedBeforeMs = this.#nowMs - this.#config().idExpirationMs;

@@ -1,6 +1,6 @@
 /**
- * The transactional ids of one coordinator partition. Decisions and clients see the committed state. A write that is not
- * committed yet only blocks the next one (Kafka's pending transition).
+ * The transactional ids of one coordinator partition. Decisions and clients see the committed state. An uncommitted
+ * write only blocks the next one (Kafka's pending transition).
  */
 import { PendingWrites, type Timeline, type TimelineState } from '../timeline.ts';
 import type { TransactionMetadata } from './transaction-metadata.ts';
@@ -11,7 +11,7 @@ export class TransactionTable implements TimelineState {
   readonly #committed = new Map<string, TransactionMetadata>();
   readonly #pending = new PendingWrites<TransactionMetadata | null>();
 
-  /** `onCommitted` is called for each write that was not committed at once, in the order of the log. */
+  /** `onCommitted` is called, in log order, for each write that was not committed immediately. */
   constructor(timeline: Timeline, onCommitted: (transactionalId: string, metadata: TransactionMetadata) => void) {
     this.#timeline = timeline;
     this.#onCommitted = onCommitted;

@@ -1,6 +1,6 @@
 /**
- * Requests that have come while a transition of their transactional id was under way. They are tried again as soon as it
- * is committed: a refusal would cost the client a pause of 20 ms and more, and most transitions take less than one.
+ * Requests that arrived during a transition of their transactional id. They are retried as soon as it commits, because
+ * an error would cost the client a backoff of 20 ms or more, and most transitions take less than 1 ms.
  */
 import { Deadline, type DeadlineQueue } from '../deadlines.ts';
 
@@ -31,7 +31,7 @@ export class TransitionWaiters {
     });
   }
 
-  /** The transition is over. */
+  /** Wakes the requests waiting for the id's transition. */
   wake(transactionalId: string): void {
     const waiting = this.#waiting.get(transactionalId);
     if (waiting === undefined) return;

@@ -1,10 +1,9 @@
 /**
- * A classic group: its members, its generation, and their state (KIP-62, KIP-345, KIP-394). This class has only the
- * data and the rules within one group; rebalance.ts and the operations beside it decide when something happens and what
- * is written.
+ * A classic group: its members, generation and state (KIP-62, KIP-345, KIP-394). This class holds only the data and
+ * rules of one group. rebalance.ts and the neighbouring operations decide when transitions happen and what is written.
  *
- * As in Kafka, members and state change before their record is written: the record of a generation is written when its
- * leader has sent the assignment, and the group is Stable only once that is committed.
+ * As in Kafka, members and state change before their record is written. A generation's record is written when its
+ * leader sends the assignment, and the group becomes Stable only once that record is committed.
  */
 
 import { assert } from '../../../base/assert.ts';
@@ -42,7 +41,7 @@ export interface LoadedGroup {
   readonly protocolType: string | null;
   readonly protocolName: string | null;
   readonly leaderId: string | null;
-  /** -1 when the record's version has no such field. */
+  /** -1 if the record's version has no such field. */
   readonly stateTimestampMs: number;
 }
 
@@ -51,27 +50,25 @@ export class ClassicGroup implements Group {
   readonly type = 'classic';
   #state: ClassicGroupState;
   #previousState: ClassicGroupState = 'Dead';
-  /** On the wall clock; -1 when unknown. */
+  /** Wall-clock time, or -1 if unknown. */
   stateTimestampMs: number;
   generationId = 0;
   protocolType: string | null = null;
   protocolName: string | null = null;
   leaderId: string | null = null;
-  /** Null when the group's protocol does not name topics, or could not be read. */
+  /** Null if the group's protocol does not list topics or could not be parsed. */
   subscribedTopics: ReadonlySet<string> | null = null;
-  /** A member has joined while the first rebalance was being delayed. */
+  /** A member joined during the initial rebalance delay. */
   newMemberAdded = false;
   readonly #members = new Map<string, ClassicMember>();
-  /** The member ids of static members, by their group.instance.id. */
+  /** The member ids of static members, by group.instance.id. */
   readonly #staticMembers = new Map<string, string>();
-  /**
-   * Ids that were given to members which have not joined with them yet, with the session until when they are reserved.
-   */
+  /** Member ids that were handed out but not yet used to join, each with the deadline of its reservation. */
   readonly #pendingJoin = new Map<string, Deadline>();
   /** Members that have not sent SyncGroup in this generation. */
   readonly pendingSync = new Set<string>();
   #awaitingJoinCount = 0;
-  /** The number of members that support each protocol, by the protocol's name. */
+  /** The number of members that support each protocol, by protocol name. */
   readonly #protocolSupport = new Map<string, number>();
   joinTimer: Deadline | null = null;
   syncTimer: Deadline | null = null;
@@ -119,7 +116,7 @@ export class ClassicGroup implements Group {
     return this.#members.size === this.#awaitingJoinCount && this.#pendingJoin.size === 0;
   }
 
-  /** Whether the members are consumers, which name the topics that they subscribe to. */
+  /** Whether the members use the consumer protocol type, whose metadata lists their subscribed topics. */
   get isConsumerGroup(): boolean {
     return this.protocolType === CONSUMER_PROTOCOL_TYPE;
   }
@@ -160,7 +157,7 @@ export class ClassicGroup implements Group {
     return this.leaderId === memberId;
   }
 
-  /** The longest that a member of this group may take to rejoin. */
+  /** The largest rebalance timeout of any member. */
   get rebalanceTimeoutMs(): number {
     let longest = 0;
     for (const member of this.#members.values()) longest = Math.max(longest, member.rebalanceTimeoutMs);
@@ -182,7 +179,7 @@ export class ClassicGroup implements Group {
     this.#pendingJoin.delete(member.memberId);
   }
 
-  /** Removes a member, or a reserved member id. The caller answers waiting requests and stops the timers. */
+  /** Removes a member or a reserved member id. The caller completes waiting requests and stops the timers. */
   remove(memberId: string): void {
     const member = this.#members.get(memberId);
     if (member !== undefined) {
@@ -196,7 +193,7 @@ export class ClassicGroup implements Group {
     this.pendingSync.delete(memberId);
   }
 
-  /** Updates a member that joins again. `respond` waits for the next generation; null when no request waits. */
+  /** Updates a rejoining member. `respond` is called at the next generation, and is null if no request is waiting. */
   updateMember(
     member: ClassicMember,
     update: Pick<ClassicMember, 'protocols' | 'rebalanceTimeoutMs' | 'sessionTimeoutMs'>,
@@ -231,7 +228,7 @@ export class ClassicGroup implements Group {
     this.#pendingJoin.set(memberId, session);
   }
 
-  /** The session of a reserved member id, with which its member has not joined yet. */
+  /** Returns the session of a reserved member id whose member has not joined yet. */
   pendingJoinSession(memberId: string): Deadline | undefined {
     return this.#pendingJoin.get(memberId);
   }
@@ -240,12 +237,12 @@ export class ClassicGroup implements Group {
     return this.#pendingJoin.values();
   }
 
-  /** The members that are not part of the next generation, because they have not rejoined. */
+  /** Returns the members that have not rejoined for the next generation. */
   notYetRejoined(): ClassicMember[] {
     return [...this.#members.values()].filter((member) => member.awaitingJoin === null);
   }
 
-  /** NONE, or the error code that refuses a request with this member id. */
+  /** Returns NONE, or the error code for a request with this member id. */
   memberError(memberId: string, groupInstanceId: string | null): number {
     if (groupInstanceId !== null) {
       const existing = this.#staticMembers.get(groupInstanceId);
@@ -255,20 +252,20 @@ export class ClassicGroup implements Group {
     return this.hasMember(memberId) ? ErrorCode.NONE : ErrorCode.UNKNOWN_MEMBER_ID;
   }
 
-  // What every kind of group answers
+  // The Group interface
 
   commitError(committer: Committer): number {
     const { generationId, memberId, groupInstanceId, isTransactional = false } = committer;
     if (this.#state === 'Dead') return ErrorCode.COORDINATOR_NOT_AVAILABLE;
-    // A client outside of the group may commit only while the group has no members.
+    // A non-member may commit only while the group is empty.
     if (generationId < 0 && this.#state === 'Empty') return ErrorCode.NONE;
-    // Transactional producers before Kafka 2.5 do not tell their member, and committed while the group had members.
+    // Transactional producers before Kafka 2.5 send no member id, yet commit while the group has members.
     if (generationId < 0 && memberId === UNKNOWN_MEMBER_ID && groupInstanceId === null)
       return isTransactional ? ErrorCode.NONE : ErrorCode.UNKNOWN_MEMBER_ID;
     const errorCode = this.memberError(memberId, groupInstanceId);
     if (errorCode !== ErrorCode.NONE) return errorCode;
     if (!isCurrent(this, { memberId, generationId })) return ErrorCode.ILLEGAL_GENERATION;
-    // The member knows this generation from JoinGroup but has not synced, so that it does not own its partitions yet.
+    // The member learned this generation from JoinGroup but has not synced, so it does not own its partitions yet.
     const isRefused = this.#state === 'CompletingRebalance' && !isTransactional;
     return isRefused ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
   }
@@ -301,7 +298,7 @@ export class ClassicGroup implements Group {
 
   // Waiting requests
 
-  /** Returns false when no JoinGroup of the member was waiting. */
+  /** Completes the member's waiting JoinGroup. Returns false if there was none. */
   answerJoin(member: ClassicMember, result: JoinResult): boolean {
     const respond = member.awaitingJoin;
     if (respond === null) return false;
@@ -311,7 +308,7 @@ export class ClassicGroup implements Group {
     return true;
   }
 
-  /** Returns false when no SyncGroup of the member was waiting. */
+  /** Completes the member's waiting SyncGroup. Returns false if there was none. */
   answerSync(member: ClassicMember, result: SyncResult): boolean {
     const respond = member.awaitingSync;
     if (respond === null) return false;
@@ -322,7 +319,7 @@ export class ClassicGroup implements Group {
 
   // Protocols
 
-  /** A member that names a protocol twice supports it once. */
+  /** A protocol that a member lists twice is counted once. */
   #countProtocols(member: ClassicMember, by: 1 | -1): void {
     for (const name of new Set(member.protocols.map((protocol) => protocol.name))) {
       const count = (this.#protocolSupport.get(name) ?? 0) + by;
@@ -331,7 +328,7 @@ export class ClassicGroup implements Group {
     }
   }
 
-  /** Whether a member with these protocols may join: every other member must support one of them. */
+  /** Reports whether a member with these protocols may join: at least one must be supported by all other members. */
   supportsProtocols(protocolType: string, protocols: readonly MemberProtocol[]): boolean {
     if (this.#state === 'Empty') return protocolType !== '' && protocols.length > 0;
     return (
@@ -340,7 +337,7 @@ export class ClassicGroup implements Group {
     );
   }
 
-  /** The protocol with the most votes among those that all members support. */
+  /** Returns the protocol with the most votes among those that all members support. */
   selectProtocol(): string {
     const candidates = new Set<string>();
     for (const [name, count] of this.#protocolSupport) if (count === this.#members.size) candidates.add(name);
@@ -351,7 +348,7 @@ export class ClassicGroup implements Group {
       votes.set(vote, (votes.get(vote) ?? 0) + 1);
     }
     let selected: string | undefined;
-    // Of protocols with as many votes Kafka takes the first in the order of its hash table.
+    // Kafka breaks ties by the iteration order of its hash table.
     for (const [name, count] of inSetOrder([...votes], ([each]) => each)) {
       if (selected === undefined || count > (votes.get(selected) as number)) selected = name;
     }
@@ -361,7 +358,7 @@ export class ClassicGroup implements Group {
 
   // Generations
 
-  /** Returns false when the group has members but none of them has rejoined. */
+  /** Ensures that the leader is a member that has rejoined. Returns false if no member has. */
   electJoinedLeader(): boolean {
     if (this.leaderId === null) return false;
     if (this.#members.get(this.leaderId)?.awaitingJoin != null) return true;
@@ -371,7 +368,7 @@ export class ClassicGroup implements Group {
     return true;
   }
 
-  /** The members in the order in which Kafka looks for a new leader, which is that of its hash table. */
+  /** Returns the members in the order in which Kafka picks a new leader, which is its hash table order. */
   #successors(): ClassicMember[] {
     return inSetOrder([...this.#members.values()], ({ memberId }) => memberId);
   }
@@ -390,7 +387,7 @@ export class ClassicGroup implements Group {
     this.subscribedTopics = subscribedTopics(this.protocolType, this.protocolName, [...this.#members.values()]);
   }
 
-  /** When the subscriptions are unknown, every topic of a consumer group counts as subscribed. */
+  /** If the subscriptions are unknown, a consumer group counts as subscribed to every topic. */
   isSubscribedTo(topic: string): boolean {
     return this.subscribedTopics === null ? this.isConsumerGroup : this.subscribedTopics.has(topic);
   }
@@ -404,7 +401,7 @@ export class ClassicGroup implements Group {
     }));
   }
 
-  /** The answer to a member's JoinGroup in the current generation. The leader gets the metadata of all members. */
+  /** Builds a member's JoinGroup response for the current generation. The leader gets every member's metadata. */
   joinResult(memberId: string, members: readonly JoinedMember[] = []): JoinResult {
     return {
       ...joinError(ErrorCode.NONE, memberId),
@@ -416,7 +413,7 @@ export class ClassicGroup implements Group {
     };
   }
 
-  /** The value of this generation's record, with the assignment given by member id. */
+  /** Builds this generation's record value, using `assignmentOf` for each member's assignment. */
   metadataValue(assignmentOf: (member: ClassicMember) => Uint8Array): GroupMetadataValue {
     return {
       protocolType: this.protocolType ?? '',
@@ -442,7 +439,7 @@ function joinMetadataMissing(member: ClassicMember): never {
   assert(false, `member ${member.memberId} has no metadata for the group's protocol`);
 }
 
-/** Whether the member has its partitions by this generation. */
+/** Reports whether the member's partitions were assigned in this generation. */
 export function isCurrent(
   group: ClassicGroup,
   { memberId, generationId }: Pick<Committer, 'memberId' | 'generationId'>,

@@ -1,4 +1,4 @@
-/** Replays the records of classic groups, and handles these groups when their partition is loaded or unloaded. */
+/** Replays the records of classic groups, and handles the loading and unloading of their partition. */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { GroupContext } from '../group-context.ts';
 import type { GroupMetadataRecord, GroupMetadataValue } from '../group-records.ts';
@@ -42,7 +42,10 @@ export class ClassicGroups {
     }
   }
 
-  /** A consumer group has become classic. Where its members must join, they do with all protocols that they support. */
+  /**
+   * Called when a consumer group has been downgraded to classic. If a rebalance is needed, members rejoin with all
+   * their protocols.
+   */
   onDowngraded(groupId: string, mustRebalance: boolean): void {
     const group = this.#context.groups.classic(groupId);
     if (group === undefined) return;
@@ -52,7 +55,7 @@ export class ClassicGroups {
     this.#context.submit('classic-group-rebalance', () => this.#rebalance.prepare(group, reason));
   }
 
-  /** Answers waiting requests so that their members look for another coordinator. */
+  /** Fails waiting requests, so that their members look for the new coordinator. */
   onUnloaded(): void {
     for (const group of this.#context.groups.all()) {
       if (!(group instanceof ClassicGroup)) continue;
@@ -66,7 +69,7 @@ export class ClassicGroups {
   }
 }
 
-/** A group as its record describes it: with the members of its last generation, or without members. */
+/** Builds a group from its record, either empty or with the members of its last generation. */
 function loadGroup(groupId: string, value: GroupMetadataValue): ClassicGroup {
   const group = new ClassicGroup(groupId, 0, {
     state: value.members.length === 0 ? 'Empty' : 'Stable',

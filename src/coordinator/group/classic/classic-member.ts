@@ -1,13 +1,13 @@
-/** One member of a classic group, with its requests that wait for an answer. */
+/** One member of a classic group, with its waiting requests. */
 import type { Deadline } from '../../deadlines.ts';
 
 export interface MemberProtocol {
   readonly name: string;
-  /** A copy that belongs to the member. */
+  /** A copy owned by the member. */
   readonly metadata: Uint8Array;
 }
 
-/** The answer to a JoinGroup, independent of the request's version. */
+/** A JoinGroup response, independent of the request version. */
 export interface JoinResult {
   readonly errorCode: number;
   readonly memberId: string;
@@ -78,14 +78,14 @@ export class ClassicMember {
   sessionTimeoutMs: number;
   protocols: readonly MemberProtocol[];
   assignment: Uint8Array;
-  /** The member has joined for the first time and has not been told of a generation yet. */
+  /** The member has joined for the first time and has not yet received a generation. */
   isNew = false;
   awaitingJoin: Respond<JoinResult> | null = null;
   awaitingSync: Respond<SyncResult> | null = null;
   session: Deadline | null = null;
   /**
-   * The member's generation in the consumer group that this group was before; null once the next generation begins.
-   * Until then the member has its partitions, and does not know another generation.
+   * The member's generation before the group was downgraded from a consumer group, or null once the next generation
+   * begins. Until then the member keeps its partitions and knows no other generation.
    */
   formerGeneration: number | null = null;
 
@@ -105,7 +105,7 @@ export class ClassicMember {
     return this.groupInstanceId !== null;
   }
 
-  /** A member whose request waits here is alive without heartbeats, unless it has never had a generation. */
+  /** A member with a waiting request counts as alive without heartbeats, unless it has never had a generation. */
   get isHeardOf(): boolean {
     return !this.isNew && (this.awaitingJoin !== null || this.awaitingSync !== null);
   }
@@ -114,12 +114,12 @@ export class ClassicMember {
     return this.protocols.some((protocol) => protocol.name === protocolName);
   }
 
-  /** The subscription under a protocol; undefined when the member does not support it. */
+  /** Returns the member's metadata for a protocol, or undefined if the member does not support it. */
   metadata(protocolName: string): Uint8Array | undefined {
     return this.protocols.find((protocol) => protocol.name === protocolName)?.metadata;
   }
 
-  /** Whether the protocols are the same, in the same order and with the same metadata. */
+  /** Reports whether the protocols are the same, in the same order and with the same metadata. */
   matches(protocols: readonly MemberProtocol[]): boolean {
     return (
       protocols.length === this.protocols.length &&
@@ -130,7 +130,7 @@ export class ClassicMember {
     );
   }
 
-  /** The member's first choice among the candidates. */
+  /** Returns the member's first choice among the candidates. */
   vote(candidates: ReadonlySet<string>): string | undefined {
     return this.protocols.find((protocol) => candidates.has(protocol.name))?.name;
   }

@@ -1,6 +1,7 @@
 /**
- * Reads subscriptions and assignments in the consumers' own protocol, so that offsets of other topics can expire, and no
- * partition stays without a reader. They are read at version 0, with which every later version begins.
+ * Parses subscriptions and assignments in the embedded consumer protocol, so that offsets of unsubscribed topics can
+ * expire and unassigned partitions can be detected. They are parsed as version 0, which is a prefix of every later
+ * version.
  */
 import type { MetadataImage } from '../../../metadata/image.ts';
 import { int16At } from '../../../protocol/batch/batch.ts';
@@ -18,7 +19,8 @@ export const CONSUMER_PROTOCOL_TYPE = 'consumer';
 const NO_TOPICS: ReadonlySet<string> = new Set();
 
 /**
- * Null when the group does not consist of consumers, has no protocol yet, or has a subscription that cannot be read.
+ * Returns null if the group is not a group of consumers, has no protocol yet, or has a subscription that cannot be
+ * parsed.
  */
 export function subscribedTopics(
   protocolType: string | null,
@@ -52,11 +54,13 @@ function read<T>(message: Message<T, unknown>, bytes: Uint8Array | undefined): T
   }
 }
 
-/** Whether no member has some partition of a subscribed topic. False where the assignment cannot be read. */
+/**
+ * Reports whether any partition of a subscribed topic is unassigned. Returns false if an assignment cannot be parsed.
+ */
 export function leavesPartitionsOut({ topics }: MetadataImage, group: ClassicGroup): boolean {
   const assigned = new Set<string>();
   for (const { assignment } of group.members()) {
-    // A member without partitions may have no bytes.
+    // A member without partitions may have an empty assignment.
     const own = assignment.length === 0 ? [] : read(consumerProtocolAssignment, assignment)?.assignedPartitions;
     if (own === undefined) return false;
     for (const { topic, partitions } of own) for (const partition of partitions) assigned.add(`${topic}-${partition}`);

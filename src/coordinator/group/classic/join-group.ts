@@ -1,6 +1,6 @@
 /**
- * JoinGroup: decides whether a member may join a classic group, under which id, and whether a rebalance begins. The
- * answer is given through `respond`, at once or when the generation begins.
+ * JoinGroup: decides whether a member may join a classic group, under which id, and whether a rebalance starts. The
+ * response is passed to `respond`, either immediately or when the generation begins.
  */
 import { assert } from '../../../base/assert.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -29,7 +29,7 @@ export interface JoinRequest {
   readonly memberId: string;
   readonly groupInstanceId: string | null;
   readonly protocolType: string;
-  /** Copies, because they outlive the request's frame. */
+  /** Copied, because they outlive the request's frame. */
   readonly protocols: readonly MemberProtocol[];
   readonly sessionTimeoutMs: number;
   readonly rebalanceTimeoutMs: number;
@@ -37,12 +37,13 @@ export interface JoinRequest {
 }
 
 /**
- * From this version on a dynamic member gets its id before it counts as a member (KIP-394), so that a retry does not
- * leave a member behind.
+ * From this version on, a dynamic member gets its id before it counts as a member (KIP-394), so that a retry does not
+ * leave a stale member.
  */
 const MEMBER_ID_REQUIRED_FROM = 4;
 /**
- * From this version on a leader is told when the group keeps its assignment, and need not compute it again (KIP-814).
+ * From this version on, a leader can be told that the group keeps its assignment and that it need not compute one
+ * (KIP-814).
  */
 const SKIP_ASSIGNMENT_FROM = 9;
 
@@ -67,7 +68,7 @@ export class JoinGroup {
     const { groupId, memberId } = request;
     const holder = groups.get(groupId);
     const existing = groups.classic(groupId);
-    // As in Kafka, a classic group takes over the id of a consumer or streams group without members.
+    // As in Kafka, a classic group can take over the id of an empty consumer or streams group.
     const isReplaceable = holder?.type === 'consumer' || holder?.type === 'streams';
     const isFree = holder === undefined || (isReplaceable && holder.deleteError() === ErrorCode.NONE);
     if (existing === undefined && !isFree) {
@@ -85,7 +86,7 @@ export class JoinGroup {
     return this.#writeNewGroup(group, respond, holder?.tombstones() ?? []);
   }
 
-  /** Writes a new group without members, so that it exists for other requests and its id is taken. */
+  /** Writes a record for a new, empty group, so that other requests see it and its id is taken. */
   #writeNewGroup(group: ClassicGroup, respond: Respond<JoinResult>, before: GroupRecord[]): GroupResult {
     const { groupId, stateTimestampMs } = group;
     const value = {
@@ -132,8 +133,8 @@ export class JoinGroup {
   }
 
   /**
-   * Whether one more member fits into the group. During a rebalance only members that have rejoined count, so that the
-   * last ones are refused when the limit was lowered.
+   * Reports whether the group has room for the member. During a rebalance only rejoined members count, so the last to
+   * rejoin are rejected if the limit was lowered.
    */
   #hasRoomFor(group: ClassicGroup, memberId: string): boolean {
     const { maxSize } = this.#context.config;
@@ -176,7 +177,7 @@ export class JoinGroup {
     const { group, request, respond } = join;
     const { memberId } = request;
     if (group.pendingJoinSession(memberId) !== undefined) {
-      // A member id that was given to a dynamic member cannot belong to a static one.
+      // A member id that was reserved for a dynamic member cannot be used by a static one.
       if (request.groupInstanceId === null) return this.#addPending(join);
       respond(joinError(ErrorCode.UNKNOWN_MEMBER_ID, memberId));
       return NOTHING;
@@ -192,13 +193,11 @@ export class JoinGroup {
         return this.#rejoin(join, member, `Member ${memberId} is joining group during PreparingRebalance`);
       case 'CompletingRebalance':
         if (!member.matches(request.protocols)) return this.#rejoin(join, member, metadataChanged(join));
-        // The member has not received the answer to its JoinGroup. The generation that it joined is still the current
-        // one.
+        // The member missed its JoinGroup response. The generation that it joined is still current.
         respond(group.joinResult(memberId, group.isLeader(memberId) ? group.joinedMembers() : []));
         return NOTHING;
       case 'Stable':
-        // A leader that joins again asks for a new assignment, because the topics have changed although its metadata
-        // has not.
+        // A leader rejoins to trigger a new assignment, for example because topics changed while its metadata did not.
         if (group.isLeader(memberId)) {
           return this.#rejoin(join, member, `Leader ${memberId} re-joining group during Stable`);
         }
@@ -248,7 +247,9 @@ export class JoinGroup {
     return this.#rebalance.prepareOrComplete(group, withClientReason(reason, request));
   }
 
-  /** A static member has restarted: it takes over the place and the assignment of the member with its instance id. */
+  /**
+   * Handles a restarted static member, which replaces the member with the same instance id and inherits its assignment.
+   */
   #replaceStatic(join: Join, oldMemberId: string, memberId: string): GroupResult {
     const { group, request } = join;
     const old = group.member(oldMemberId);
@@ -266,7 +267,8 @@ export class JoinGroup {
             `${request.groupInstanceId} joined with change of protocol`;
           return this.#rebalance.prepareOrComplete(group, withClientReason(reason, request));
         }
-        // The leader that comes back would take the partitions as they are now for those that it has assigned.
+        // A returning leader would assume that its assignment covers the current partitions, so rebalance if it does
+        // not.
         if (group.isLeader(memberId) && leavesPartitionsOut(this.#context.image(), group)) {
           const reason = `Leader ${memberId} comes back, and its assignment leaves out partitions of subscribed topics`;
           return this.#rebalance.prepareOrComplete(group, withClientReason(reason, request));
@@ -295,7 +297,7 @@ export class JoinGroup {
     return member;
   }
 
-  /** Without a rebalance the new member id is written, and the answer is the current generation. */
+  /** Persists the new member id without a rebalance, and responds with the current generation. */
   #keepAssignment(join: Join, member: ClassicMember, former: Former): GroupResult {
     const { group, requester, respond } = join;
     const { logger } = this.#context;
@@ -311,7 +313,7 @@ export class JoinGroup {
       replay: false,
       isAtomic: true,
       onSettled: (errorCode) => {
-        // A generation that has begun meanwhile has answered the member, and told it its new id.
+        // A generation that began in the meantime has already sent the member its response and new id.
         if (member.awaitingJoin !== respond) return;
         if (errorCode !== ErrorCode.NONE) {
           logger.warn(
@@ -338,7 +340,7 @@ export class JoinGroup {
   }
 }
 
-/** The metadata of a static member before it was replaced. */
+/** A static member's state before it was replaced. */
 interface Former {
   readonly oldMemberId: string;
   readonly leaderBefore: string | null;
@@ -346,8 +348,8 @@ interface Former {
 }
 
 /**
- * Leaders with older clients cannot be told to keep the assignment. They are told the former member id of the leader,
- * which is not theirs, so that they act as followers.
+ * Older clients cannot be told to skip the assignment. They get the leader's previous member id, which is not their
+ * own, so that they act as followers.
  */
 function keptResult(group: ClassicGroup, member: ClassicMember, requester: Requester, former: Former): JoinResult {
   const { memberId } = member;

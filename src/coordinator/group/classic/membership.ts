@@ -1,4 +1,4 @@
-/** SyncGroup, Heartbeat and LeaveGroup: the requests of a member between two rebalances. */
+/** SyncGroup, Heartbeat and LeaveGroup: a member's requests between two rebalances. */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { coordinatorError } from '../../coordinator-error.ts';
 import { answer, type GroupContext, type GroupResult, NOTHING } from '../group-context.ts';
@@ -13,7 +13,7 @@ export interface SyncRequest {
   readonly groupInstanceId: string | null;
   readonly protocolType: string | null;
   readonly protocolName: string | null;
-  /** The leader's assignments by member id. They are copies, because they outlive the request's frame. */
+  /** The leader's assignments by member id. Copied, because they outlive the request's frame. */
   readonly assignments: ReadonlyMap<string, Uint8Array>;
 }
 
@@ -83,7 +83,7 @@ export class Membership {
       replay: false,
       isAtomic: true,
       onSettled: (errorCode) => {
-        // If a member has joined or left in the meantime, this generation is over already.
+        // If a member joined or left in the meantime, this generation has already ended.
         if (group.state !== 'CompletingRebalance' || group.generationId !== generationId) return;
         if (errorCode !== ErrorCode.NONE) {
           this.#failAssignment(group, request.memberId, coordinatorError(errorCode));
@@ -100,7 +100,7 @@ export class Membership {
     const { protocolType, protocolName } = group;
     for (const member of group.members()) {
       const result = { errorCode: ErrorCode.NONE, protocolType, protocolName, assignment: member.assignment };
-      // A member's session does not expire while its request waits here. It starts again now.
+      // A member's session does not expire while its request waits, so restart it now.
       if (group.answerSync(member, result)) this.#rebalance.keepAlive(group, member);
     }
   }
@@ -129,7 +129,7 @@ export class Membership {
     return answer(mustJoin ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE);
   }
 
-  /** In an unknown group every member is unknown. */
+  /** If the group is unknown, every member gets UNKNOWN_MEMBER_ID. */
   leave(groupId: string, leaving: readonly LeavingMember[]): GroupResult<readonly LeftMember[]> {
     const group = this.#context.groups.classic(groupId);
     const left = leaving.map((member) => {
@@ -190,7 +190,7 @@ function syncRefusal(group: ClassicGroup, request: SyncRequest): number {
   return group.state === 'PreparingRebalance' ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
 }
 
-/** Old clients leave the field out, which is no contradiction. */
+/** Old clients omit the field, which does not count as a mismatch. */
 function differs(asked: string | null, actual: string | null): boolean {
   return asked !== null && actual !== null && asked !== actual;
 }

@@ -1,8 +1,8 @@
 /**
- * Leads a classic group from one generation to the next: all members join (JoinGroup answers wait), the generation
- * begins, and all members sync (SyncGroup answers wait for the leader's assignment). Sessions that expire, and members
- * that do not join or sync in time, end this early. Timers hold the group itself and do nothing once another group has
- * its id.
+ * Moves a classic group from one generation to the next: all members join (their JoinGroup responses wait), the
+ * generation begins, and all members sync (their SyncGroup responses wait for the leader's assignment). An expired
+ * session, or a member that does not join or sync in time, ends a phase early. Timers reference the group object and do
+ * nothing once another group has taken its id.
  */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { Deadline } from '../../deadlines.ts';
@@ -10,7 +10,7 @@ import { type GroupContext, type GroupResult, NOTHING } from '../group-context.t
 import type { ClassicGroup } from './classic-group.ts';
 import { type ClassicMember, EMPTY_ASSIGNMENT, joinError, syncError } from './classic-member.ts';
 
-/** Static members hear of a rebalance with their next heartbeat, whatever time they allow for it. */
+/** Static members learn of a rebalance only from their next heartbeat, however short their rebalance timeout is. */
 const LEAST_WAIT_MS = 1_000;
 
 export class Rebalance {
@@ -20,7 +20,7 @@ export class Rebalance {
     this.#context = context;
   }
 
-  /** Begins a rebalance where the state allows it. Otherwise completes the running one, if all members have joined. */
+  /** Starts a rebalance if the state allows it. Otherwise completes the current one, if all members have joined. */
   prepareOrComplete(group: ClassicGroup, reason: string): GroupResult {
     return group.canRebalance ? this.prepare(group, reason) : this.completeIfJoined(group);
   }
@@ -48,7 +48,7 @@ export class Rebalance {
   }
 
   /**
-   * The first rebalance waits for its full delay, even when all members have joined, because more members may be
+   * The initial rebalance waits for its full delay even if all members have joined, because more members may be
    * starting.
    */
   completeIfJoined(group: ClassicGroup): GroupResult {
@@ -59,7 +59,8 @@ export class Rebalance {
 
   /**
    * Begins the next generation with the members that have joined. Dynamic members that have not are removed; static
-   * ones stay until their session ends. Without any member the group becomes empty, which is written to the log.
+   * ones stay until their session expires. If no members remain, the group becomes empty and that is written to the
+   * log.
    */
   completeJoin(group: ClassicGroup): GroupResult {
     const { clock, logger } = this.#context;
@@ -92,14 +93,14 @@ export class Rebalance {
     this.#context.deadlines.schedule(member.session, timeoutMs);
   }
 
-  /** Reserves a member id for as long as its session would last. */
+  /** Reserves a member id for the length of its session timeout. */
   awaitMember(group: ClassicGroup, memberId: string, timeoutMs: number): void {
     const session = new Deadline(() => this.#expire(group, memberId));
     group.addPendingJoin(memberId, session);
     this.#context.deadlines.schedule(session, timeoutMs);
   }
 
-  /** Answers a member's requests and removes it. The caller decides how the group continues. */
+  /** Fails a member's waiting requests and removes it. The caller decides what happens to the group. */
   removeMember(group: ClassicGroup, member: ClassicMember): void {
     group.answerJoin(member, joinError(ErrorCode.UNKNOWN_MEMBER_ID));
     group.answerSync(member, syncError(ErrorCode.UNKNOWN_MEMBER_ID));
@@ -111,13 +112,13 @@ export class Rebalance {
     group.remove(memberId);
   }
 
-  /** The member has synced. After the last one the group no longer waits for any member. */
+  /** Records that the member has synced, and stops the sync timer after the last one. */
   noteSynced(group: ClassicGroup, memberId: string): void {
     group.pendingSync.delete(memberId);
     if (group.pendingSync.size === 0) this.#stop(group.syncTimer);
   }
 
-  /** Clears all assignments and answers the SyncGroups that wait. */
+  /** Clears all assignments and fails the waiting SyncGroup requests. */
   resetAssignment(group: ClassicGroup, errorCode: number): void {
     for (const member of group.members()) {
       member.assignment = EMPTY_ASSIGNMENT;
@@ -125,7 +126,7 @@ export class Rebalance {
     }
   }
 
-  /** Stops the timers of a group that is removed. */
+  /** Stops the timers of a group that is being removed. */
   forget(group: ClassicGroup): void {
     this.#stop(group.joinTimer);
     this.#stop(group.syncTimer);
@@ -133,7 +134,7 @@ export class Rebalance {
     for (const session of group.pendingJoinSessions()) this.#stop(session);
   }
 
-  /** Tells every member of the new generation, and waits for their SyncGroups. */
+  /** Sends the new generation to every member and starts waiting for their SyncGroup requests. */
   #announce(group: ClassicGroup): void {
     const joined = group.joinedMembers();
     for (const member of group.members()) {
@@ -169,7 +170,7 @@ export class Rebalance {
 
   #completeInitial(group: ClassicGroup, delayMs: number, remainingMs: number): GroupResult {
     const { initialRebalanceDelayMs, gatheringMs } = this.#context.config;
-    // A member that was told its id is about to join with it.
+    // A member that has been given its id is about to join with it.
     const isExpecting = group.pendingJoinCount > 0 && delayMs < gatheringMs;
     if ((!group.newMemberAdded && !isExpecting) || remainingMs === 0) return this.completeJoin(group);
     group.newMemberAdded = false;
@@ -193,7 +194,7 @@ export class Rebalance {
       return this.#completeIfRebalancing(group);
     }
     const member = group.member(memberId);
-    // A member whose request waits here is alive. Its session starts again with the answer.
+    // A member with a waiting request is alive. Its session restarts with the response.
     if (member === undefined || member.isHeardOf) return NOTHING;
     logger.info(`Member ${memberId} in group ${group.groupId} has failed, removing it from the group.`);
     this.removeMember(group, member);

@@ -1,4 +1,7 @@
-/** Partitions of topics by the topic's id: what a member is to have, and what it has, with the epoch of each partition. */
+/**
+ * Partition sets keyed by topic id: a member's target assignment, and its current assignment with an epoch per
+ * partition.
+ */
 import type { Uuid } from '../../../base/uuid.ts';
 
 export type Assignment = ReadonlyMap<Uuid, ReadonlySet<number>>;
@@ -33,7 +36,7 @@ export function withEpochs(assigned: AssignedPartitions): TopicPartitionsWithEpo
   }));
 }
 
-/** Records of Kafka before 4.3 have no epochs; the member's own stands for them. */
+/** Records written by Kafka before 4.3 have no partition epochs, so the member epoch is used instead. */
 export function fromRecord(topics: readonly TopicPartitionsWithEpochs[], memberEpoch: number): AssignedPartitions {
   const fallback = Math.max(memberEpoch, 0);
   return new Map(
@@ -44,7 +47,7 @@ export function fromRecord(topics: readonly TopicPartitionsWithEpochs[], memberE
   );
 }
 
-/** Whether both name the same partitions. */
+/** Reports whether both contain the same partitions. */
 export function sameAssignment(a: Assignment, b: Assignment): boolean {
   if (a === b) return true;
   if (a.size !== b.size) return false;
@@ -55,7 +58,7 @@ export function sameAssignment(a: Assignment, b: Assignment): boolean {
   return true;
 }
 
-/** Whether both name the same partitions with the same epochs. */
+/** Reports whether both contain the same partitions with the same epochs. */
 export function sameAssigned(a: AssignedPartitions, b: AssignedPartitions): boolean {
   if (a === b) return true;
   if (a.size !== b.size) return false;

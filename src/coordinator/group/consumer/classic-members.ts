@@ -1,6 +1,6 @@
 /**
- * Members of the classic protocol in a consumer group: JoinGroup, SyncGroup, Heartbeat and LeaveGroup, with the member's
- * epoch as its generation. The broker assigns, so that no member is ever told to lead.
+ * Serves classic-protocol members of a consumer group: JoinGroup, SyncGroup, Heartbeat and LeaveGroup, with the member
+ * epoch as the generation. The broker computes assignments, so no member is ever made leader.
  */
 import { randomUuid } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -32,7 +32,7 @@ import { mayDowngrade, type NextGeneration } from './migration.ts';
 import type { Progress } from './progress.ts';
 import { membersWith } from './subscriptions.ts';
 
-/** From this version on a dynamic member gets its id before it counts as a member (KIP-394). */
+/** From this version on, a dynamic member gets its id before it counts as a member (KIP-394). */
 const MEMBER_ID_REQUIRED_FROM = 4;
 
 export class ClassicMembers {
@@ -48,7 +48,7 @@ export class ClassicMembers {
     this.#members = new Members(context);
   }
 
-  /** Whether this is a consumer group with members; without any, a classic group may take its id. */
+  /** Reports whether this is a non-empty consumer group. A classic group may take over the id of an empty one. */
   serves(groupId: string): boolean {
     const group = this.#context.groups.get(groupId);
     return group instanceof ConsumerGroup && group.latest.members.size > 0;
@@ -90,9 +90,9 @@ export class ClassicMembers {
     return {
       ...answer(undefined, records),
       onWritten: () => {
-        // It is a member from now on, also where the commit takes so long that the client is told of a failure and goes.
+        // Start the session now: the member has joined even if the commit times out and the client gives up.
         this.#fencing.keepAlive(groupId, member);
-        // Where nothing has changed for the members they keep their partitions, and their generation.
+        // If nothing changed for the members, they keep their partitions and their generation.
         const mustRebalance = group.latest.epoch > assignmentEpoch;
         const downgrade = () => this.#downgrade(groupId, { generationId, mustRebalance });
         if (isLast) this.#context.submit('consumer-group-downgrade', downgrade);
@@ -107,18 +107,19 @@ export class ClassicMembers {
     };
   }
 
-  /** The member may have taken the place of the last one with the consumer protocol. */
+  /** Downgrades the group if this member has replaced the last one that used the consumer protocol. */
   #downgrade(groupId: string, next: NextGeneration): GroupResult {
     const group = this.#context.groups.get(groupId);
     if (!(group instanceof ConsumerGroup) || !mayDowngrade(this.#context, group, group.latest.members)) return NOTHING;
     const { members, assignmentEpoch } = group.latest;
-    // A classic group moves no partitions between rebalances: what a member still waits for would be read by none.
+    // A classic group moves no partitions between rebalances, so partitions that a member still waits for would go
+    // unread.
     const isSettled = [...members.values()].every((member) => isReconciledTo(member, assignmentEpoch));
     const mustRebalance = next.mustRebalance || !isSettled;
     return { ...answer(undefined), ...this.#fencing.downgrade(group, members, { ...next, mustRebalance }) };
   }
 
-  /** The members of the classic protocol must have one of their own protocols in common. */
+  /** All classic members must have at least one protocol in common. */
   #checkProtocols(group: ConsumerGroup, request: JoinRequest): void {
     const { protocolType, protocols } = request;
     const others = [...group.latest.members.values()].filter(usesClassicProtocol);
@@ -159,8 +160,8 @@ export class ClassicMembers {
     const group = this.#group(groupId);
     const member = this.#require(group, request);
     this.#fencing.keepAlive(groupId, member);
-    // A new assignment comes with the next heartbeat of the consumer protocol. Without such members somebody has to join,
-    // and a static one that is away sends none.
+    // A new assignment is computed on the next consumer-protocol heartbeat. If no such member is active (an absent
+    // static member sends none), a classic member has to rejoin instead.
     const bringsAssignment = [...group.latest.members.values()].every(
       (one) => usesClassicProtocol(one) || one.epoch === STATIC_LEAVE_EPOCH,
     );
@@ -199,7 +200,7 @@ export class ClassicMembers {
     throw new KafkaError(ErrorCode.ILLEGAL_GENERATION, message);
   }
 
-  /** An administrator names static members by their instance id alone, whatever their protocol is. */
+  /** An administrator identifies static members by instance id alone, whichever protocol they use. */
   #leaving(group: ConsumerGroup, leaving: LeavingMember): ConsumerMember {
     const { memberId, groupInstanceId } = leaving;
     if (memberId !== UNKNOWN_MEMBER_ID || groupInstanceId === null) return this.#find(group, leaving);
@@ -248,7 +249,7 @@ function joined(
   };
 }
 
-/** Whether a partition of the member's target still belongs to another member. */
+/** Reports whether any partition in the member's target is still owned by another member. */
 function waitsForOthers(group: ConsumerGroup, { memberId, assigned }: ConsumerMember): boolean {
   for (const [topicId, partitions] of group.latest.targets.get(memberId) ?? []) {
     for (const partition of partitions)

@@ -1,4 +1,4 @@
-/** The broker's settings of consumer groups. */
+/** The broker's settings for consumer groups. */
 import { assignorNames } from '../../../config/assignors.ts';
 import type { BrokerConfig } from '../../../config/broker-config.ts';
 import { DEFAULT_GROUP_TIMES, type GroupTimesConfig, groupTimesConfig } from '../group-times.ts';

@@ -1,4 +1,4 @@
-/** ConsumerGroupDescribe: the committed state of groups, their members, and what these have and are to have. */
+/** ConsumerGroupDescribe: the committed state of groups, with their members' current and target assignments. */
 import type { Uuid } from '../../../base/uuid.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -46,14 +46,14 @@ function describeMember(image: MetadataImage, member: ConsumerMember, target: As
   return {
     ...{ memberId, instanceId, rackId, memberEpoch: epoch, clientId, clientHost },
     ...{ subscribedTopicNames, subscribedTopicRegex },
-    // Partitions that the member was asked to give up are its own until it has done so.
+    // A member owns partitions pending revocation until it has revoked them.
     assignment: { topicPartitions: namedTopics(image, [assigned, pendingRevocation]) },
     targetAssignment: { topicPartitions: namedTopics(image, [target]) },
     memberType: usesClassicProtocol(member) ? MemberType.CLASSIC : MemberType.CONSUMER,
   };
 }
 
-/** Deleted topics are left out. */
+/** Deleted topics are omitted. */
 function namedTopics(image: MetadataImage, parts: readonly (Assignment | AssignedPartitions)[]): DescribedTopic[] {
   const topics = new Map<Uuid, { topicId: Uuid; topicName: string; partitions: number[] }>();
   for (const [topicId, partitions] of parts.flatMap((part) => [...part])) {

@@ -1,8 +1,8 @@
 /**
- * A group of the consumer protocol (KIP-848): its epoch, its target assignment, and the members on their way to it. The
- * state exists twice. Operations see the latest, clients the one that is committed; both change by the same replays.
+ * A consumer group (KIP-848): its epoch, its target assignment, and the members converging on it. There are two copies
+ * of the state, updated by the same replays: operations see the latest, and clients see the committed one.
  *
- * Invariant: a partition is assigned to one member at most, or is pending its revocation.
+ * Invariant: a partition is assigned to, or pending revocation from, at most one member.
  */
 import type { Uuid } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -21,21 +21,21 @@ export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable
 export interface ConsumerGroupData {
   epoch: number;
   metadataHash: bigint;
-  /** When the last epoch was written, on the wall clock. Kept in the latest state only. */
+  /** The wall-clock time at which the last epoch was written. Kept only in the latest state. */
   epochTimestampMs: number;
-  /** The epoch of the target assignment; -1 when there is none. */
+  /** The epoch of the target assignment, or -1 if there is none. */
   assignmentEpoch: number;
   assignmentTimestampMs: number;
   readonly members: MemberTable<ConsumerMember>;
   readonly targets: Map<string, Assignment>;
   /** The topics that match each regular expression. */
   readonly expressions: Map<string, ConsumerGroupRegularExpressionValue>;
-  /** The topics of all members, once they were asked for; null after a change. */
+  /** Cached union of all members' topics. Null after a change. */
   topics: ReadonlySet<string> | null;
 }
 
 const newData = (): ConsumerGroupData => ({
-  // The first target assignment needs an epoch above that of no assignment.
+  // The first target assignment needs a higher epoch than the initial, empty one.
   epoch: 1,
   metadataHash: 0n,
   epochTimestampMs: 0,
@@ -56,11 +56,11 @@ export class ConsumerGroup implements Group {
   readonly protocolType = CONSUMER_PROTOCOL_TYPE;
   readonly latest: ConsumerGroupData = newData();
   readonly committed: ConsumerGroupData = newData();
-  /** Kafka before 4.1 has written the metadata of partitions, which the next change deletes. */
+  /** The log has a partition metadata record from Kafka before 4.1, which the next change deletes. */
   hasPartitionMetadata = false;
-  /** The epoch for which the topics were last compared with the metadata; -1 when they have to be compared again. */
+  /** The epoch at which the topics were last compared with the metadata, or -1 if they must be compared again. */
   comparedEpoch = -1;
-  /** The member that has each partition, by the topic's id. */
+  /** The owner of each partition, by topic id. */
   readonly #owners = new Map<Uuid, Map<number, string>>();
   readonly #staticMembers = new Map<string, string>();
 
@@ -68,7 +68,7 @@ export class ConsumerGroup implements Group {
     this.groupId = groupId;
   }
 
-  /** The committed state, as ListGroups names it. */
+  /** The committed state, as reported by ListGroups. */
   get state(): ConsumerGroupState {
     return stateOf(this.committed);
   }
@@ -84,7 +84,7 @@ export class ConsumerGroup implements Group {
     return memberId === undefined ? undefined : this.latest.members.get(memberId);
   }
 
-  /** The target of a member, or of the static member whose place it takes. */
+  /** Returns the target assignment of a member, or of the static member that it replaces. */
   targetOf({ memberId, subscription }: ConsumerMember): Assignment | undefined {
     const { instanceId } = subscription;
     const id = instanceId === null ? memberId : this.#staticMembers.get(instanceId);
@@ -95,7 +95,7 @@ export class ConsumerGroup implements Group {
     return this.#owners.get(topicId)?.has(partition) === true;
   }
 
-  /** Keeps the indexes in step with a member that is added, changed or, with null, removed. */
+  /** Updates the indexes for a member that is added, changed or (with null) removed. */
   index(memberId: string, former: ConsumerMember | undefined, member: ConsumerMember | null): void {
     if (former !== undefined) this.#release(former);
     if (member !== null) this.#own(member);
@@ -109,7 +109,8 @@ export class ConsumerGroup implements Group {
     for (const [topicId, partitions] of [...assigned, ...pendingRevocation]) {
       const owners = this.#owners.get(topicId);
       for (const partition of partitions.keys()) {
-        // A log that was cleaned while it was loaded may tell of the next owner before the former one gives up.
+        // A log that was compacted while loading may assign the partition to its next owner before the previous one
+        // releases it.
         if (owners?.get(partition) === memberId) owners.delete(partition);
       }
       if (owners?.size === 0) this.#owners.delete(topicId);
@@ -127,12 +128,12 @@ export class ConsumerGroup implements Group {
     }
   }
 
-  // What every kind of group answers
+  // The Group interface
 
   commitError(committer: Committer): number {
     const { memberId, groupInstanceId, generationId, isTransactional = false, apiVersion } = committer;
     if (generationId < 0 && this.latest.members.size === 0) return ErrorCode.NONE;
-    // Transactional producers before Kafka 2.5 do not tell their member.
+    // Transactional producers before Kafka 2.5 send no member id.
     if (isTransactional && generationId === -1 && memberId === '' && groupInstanceId === null) return ErrorCode.NONE;
     const member = this.latest.members.get(memberId);
     if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
@@ -144,7 +145,7 @@ export class ConsumerGroup implements Group {
     return isClassic ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.STALE_MEMBER_EPOCH;
   }
 
-  /** Members tell who they are when they ask for committed offsets, and learn in this way that their epoch is over. */
+  /** Members identify themselves when they fetch committed offsets, and so learn when their epoch is stale. */
   fetchError({ memberId, memberEpoch }: FetchingMember, view: View): number {
     if (memberId === null && memberEpoch < 0) return ErrorCode.NONE;
     const member = this[view].members.get(memberId ?? '');
@@ -161,14 +162,16 @@ export class ConsumerGroup implements Group {
     return this.latest.members.size === 0 ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP;
   }
 
-  /** Asked for each changed topic of the cluster. */
+  /** Called for every changed topic in the cluster, so the result is cached. */
   isSubscribedTo(topic: string): boolean {
     const { latest } = this;
     latest.topics ??= topicsOfAll(latest, latest.members);
     return latest.topics.has(topic);
   }
 
-  /** The offsets of a group without members are kept from when the last one left, which has brought its last epoch. */
+  /**
+   * An empty group's offsets are retained from the time its last member left, which is when its last epoch was written.
+   */
   retentionStart(): (offset: CommittedOffset) => number {
     const emptySinceMs = this.latest.members.size === 0 ? this.latest.epochTimestampMs : 0;
     return (offset) => Math.max(offset.commitTimestampMs, emptySinceMs);
@@ -191,7 +194,7 @@ export class ConsumerGroup implements Group {
   }
 }
 
-/** A member may still commit with an epoch of before, for partitions that it has had since then. */
+/** A member may commit with an older epoch for partitions that it has owned since that epoch. */
 function hadThen({ assigned, pendingRevocation }: ConsumerMember, { generationId, topics = [] }: Committer): boolean {
   return topics.every(({ topicId, partitions }) =>
     partitions.every(({ partitionIndex }) => {
@@ -208,7 +211,7 @@ export function stateOf({ members, epoch, assignmentEpoch }: ConsumerGroupData):
   return 'Stable';
 }
 
-/** The names of the topics that a member is subscribed to, by name or by its regular expression. */
+/** Returns the names of the topics that a member subscribes to, by name or by regex. */
 export function topicsOf(
   { expressions }: Pick<ConsumerGroupData, 'expressions'>,
   { subscription }: ConsumerMember,

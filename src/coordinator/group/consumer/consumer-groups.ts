@@ -1,4 +1,4 @@
-/** The requests of consumer groups (KIP-848), as the handlers of a broker ask them. */
+/** The entry point for the broker's consumer group handlers (KIP-848). */
 
 import type { ConsumerGroupHeartbeatRequest } from '../../../protocol/messages/consumer-group-heartbeat.ts';
 import type { GroupContext, GroupResult, Requester } from '../group-context.ts';
@@ -9,7 +9,7 @@ import { checkHeartbeat } from './heartbeat-checks.ts';
 import type { TopicPatterns } from './topic-patterns.ts';
 
 export interface ConsumerGroupsOptions {
-  /** Runs an operation where the group belongs. Rejects with a KafkaError. */
+  /** Runs an operation on the group's shard. Rejects with a KafkaError. */
   readonly write: <Response>(
     groupId: string,
     operation: (heartbeats: ConsumerHeartbeat) => GroupResult<Response>,
@@ -30,7 +30,7 @@ export class ConsumerGroups {
     this.#options = options;
   }
 
-  /** Throws a KafkaError when the heartbeat is refused. */
+  /** Throws a KafkaError if the heartbeat is rejected. */
   async heartbeat(requester: Requester, request: ConsumerGroupHeartbeatRequest): Promise<HeartbeatAnswer> {
     const { write, patterns, assignors } = this.#options;
     checkHeartbeat(request, requester.apiVersion, assignors());

@@ -1,6 +1,6 @@
 /**
- * ConsumerGroupHeartbeat: the only request of a member between joining and leaving (KIP-848). It tells what the member
- * wants and has, and is answered with the member's epoch and, when that has changed, its partitions.
+ * ConsumerGroupHeartbeat: the only request that a member sends between joining and leaving (KIP-848). It carries the
+ * member's subscription and owned partitions. The response has the member's epoch and, if it changed, its assignment.
  */
 import { randomUuid } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -29,7 +29,7 @@ import { upgraded } from './migration.ts';
 import type { Progress } from './progress.ts';
 import { membersWith } from './subscriptions.ts';
 
-/** Members that wait for partitions come again soon. Kafka's would hear of them after a whole heartbeat interval. */
+/** Members that are waiting for partitions get a short heartbeat interval. In Kafka they wait for a full interval. */
 const UNSETTLED_INTERVAL_MS = 500;
 
 export type HeartbeatAnswer = Pick<
@@ -63,7 +63,7 @@ export class ConsumerHeartbeat {
     const group = this.#group(groupId, isJoining, records);
     checkSize(this.#context, group, request);
     const { random } = this.#context;
-    // Members that speak version 0 join without an id, and learn theirs from the answer.
+    // Members that use version 0 join without an id and learn it from the response.
     const memberId = request.memberId || randomUuid((size) => random.bytes(size));
     const caller = { memberId, instanceId, epoch: memberEpoch, owned, isJoining };
     const former = this.#members.find(group, caller, records);
@@ -89,7 +89,7 @@ export class ConsumerHeartbeat {
     );
   }
 
-  /** An empty classic group gives its id away, with its offsets. */
+  /** An empty classic group is converted to a consumer group and keeps its offsets. */
   #group(groupId: string, isJoining: boolean, records: GroupRecord[]): ConsumerGroup {
     const group = this.#context.groups.get(groupId);
     if (group instanceof ConsumerGroup) return group;
@@ -128,7 +128,7 @@ function notConsumer(groupId: string): string {
   return `Group ${groupId} is not a consumer group.`;
 }
 
-/** A static member that will come back keeps its partitions. */
+/** A static member that leaves temporarily keeps its partitions. */
 function away(member: ConsumerMember): ConsumerMember {
   const assigned = new Map(
     Array.from(member.assigned, ([topicId, partitions]) => [
@@ -143,7 +143,7 @@ function hasSubscription(request: ConsumerGroupHeartbeatRequest): boolean {
   return request.subscribedTopicNames !== null || request.subscribedTopicRegex !== null;
 }
 
-/** The member with what the heartbeat tells. Null, or -1, leaves a field as it is. */
+/** Returns the member updated from the heartbeat. Null, or -1, leaves a field unchanged. */
 function updated(
   member: ConsumerMember,
   { clientId, clientHost }: Requester,

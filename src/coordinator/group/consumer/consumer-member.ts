@@ -1,6 +1,6 @@
 /**
- * One member of a consumer group. It is a value: a change makes a new one, which two records of the log describe, its
- * subscription and its current assignment.
+ * One member of a consumer group, as an immutable value. Two log records describe it: its subscription and its current
+ * assignment.
  */
 import type {
   ConsumerGroupCurrentMemberAssignmentValue,
@@ -8,16 +8,18 @@ import type {
 } from '../../../protocol/records/group.ts';
 import { type AssignedPartitions, fromRecord, NO_PARTITIONS, sameAssigned, withEpochs } from './assignment.ts';
 
-/** The numbers are those of Kafka's records. */
+/** The values are those used in Kafka's records. */
 export const MemberState = {
   STABLE: 0,
-  /** The member has to give up partitions before it may enter the next epoch. */
+  /** The member must revoke partitions before it can enter the next epoch. */
   UNREVOKED_PARTITIONS: 1,
-  /** The member waits for partitions that other members still have. */
+  /** The member is waiting for partitions that other members still own. */
   UNRELEASED_PARTITIONS: 2,
 } as const;
 
-/** A member leaves with one of these epochs. A static member that left for a while keeps its place with the second. */
+/**
+ * The epochs with which a member leaves. A static member that leaves temporarily uses the second and keeps its place.
+ */
 export const LEAVE_EPOCH = -1;
 export const STATIC_LEAVE_EPOCH = -2;
 
@@ -26,13 +28,13 @@ export interface CurrentAssignment {
   readonly previousEpoch: number;
   readonly state: number;
   readonly assigned: AssignedPartitions;
-  /** Partitions that the member was asked to give up. */
+  /** Partitions that the member was asked to revoke. */
   readonly pendingRevocation: AssignedPartitions;
 }
 
 export interface ConsumerMember extends CurrentAssignment {
   readonly memberId: string;
-  /** The names of topics are sorted, as in Kafka's records. */
+  /** Topic names are sorted, as in Kafka's records. */
   readonly subscription: ConsumerGroupMemberMetadataValue;
 }
 

@@ -26,7 +26,7 @@ import { type OfGroup, type OfMember, RecordRows, recordRow } from '../record-ro
 
 export type ConsumerRecord =
   | OfGroup<'consumer-epoch', ConsumerGroupMetadataValue>
-  /** Written by Kafka before 4.1, and deleted since. */
+  /** Written by Kafka before 4.1. Later versions only delete it. */
   | OfGroup<'consumer-partition-metadata', ConsumerGroupPartitionMetadataValue>
   | OfMember<'consumer-member', ConsumerGroupMemberMetadataValue>
   | OfGroup<'consumer-target-epoch', ConsumerGroupTargetAssignmentMetadataValue>

@@ -6,7 +6,7 @@ import { ConsumerGroup, type ConsumerGroupData } from './consumer-group.ts';
 import { type ConsumerMember, currentAssignment, LEAVE_EPOCH, newConsumerMember } from './consumer-member.ts';
 import type { ConsumerRecord } from './consumer-records.ts';
 
-/** After such a tombstone the member is gone but for its subscription, whose own tombstone follows. */
+/** A member's state after its assignment tombstone. Only its subscription remains, and that tombstone follows. */
 const LEFT: Omit<ConsumerMember, 'memberId' | 'subscription'> = {
   epoch: LEAVE_EPOCH,
   previousEpoch: LEAVE_EPOCH,
@@ -34,7 +34,7 @@ export class ConsumerReplay {
   }
 }
 
-/** Applies a record to the latest state of a group, and returns the change for its committed state. */
+/** Applies a record to a group's latest state and returns the same change for its committed state. */
 export function replayInto(group: ConsumerGroup, record: ConsumerRecord): Change {
   const change = changeOf(record);
   const memberId = 'memberId' in record && record.kind !== 'consumer-target' ? record.memberId : null;
@@ -76,7 +76,7 @@ function changeOf(record: ConsumerRecord): Change {
       const current = record.value === null ? LEFT : currentAssignment(record.value);
       return ({ members }) => {
         const member = members.get(record.memberId);
-        // Without its subscription, which may follow, a member is made here; a tombstone makes none.
+        // Create the member if its subscription record has not been replayed yet. A tombstone creates nothing.
         if (member !== undefined || record.value !== null)
           members.set(record.memberId, { ...(member ?? newConsumerMember(record.memberId)), ...current });
       };

@@ -1,6 +1,6 @@
 /**
- * The consumers' own protocol within the classic one: subscriptions and assignments with names of topics, which members
- * send and get as bytes.
+ * The consumer protocol embedded in the classic protocol: subscriptions and assignments by topic name, which members
+ * exchange as bytes.
  */
 import type { Uuid } from '../../../base/uuid.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
@@ -29,7 +29,7 @@ function malformed(cause?: Error): KafkaError {
   return new KafkaError(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, 'Malformed embedded consumer protocol.', { cause });
 }
 
-/** Some clients name a version and leave its fields out. What they are subscribed to can be read all the same. */
+/** Some clients declare a version but omit its fields. Their subscribed topics can still be read as version 0. */
 export function readSubscription(
   metadata: Uint8Array,
   version: number = versionOf(metadata),
@@ -43,7 +43,7 @@ export function readSubscription(
   }
 }
 
-/** A member that has not synced has no bytes, and no partitions. */
+/** A member that has not synced has an empty assignment. */
 export function readAssignment(image: MetadataImage, bytes: Uint8Array): TopicPartitions[] {
   if (bytes.length === 0) return [];
   const version = versionOf(bytes);
@@ -54,7 +54,7 @@ export function readAssignment(image: MetadataImage, bytes: Uint8Array): TopicPa
   }
 }
 
-/** Topics that are gone are left out. */
+/** Deleted topics are omitted. */
 export function withIds(
   image: MetadataImage,
   topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[],
@@ -65,7 +65,7 @@ export function withIds(
   });
 }
 
-/** The assignment in the version of the member's subscription. */
+/** Encodes the assignment in the version of the member's subscription. */
 export function writeAssignment(
   image: MetadataImage,
   assigned: AssignedPartitions | Assignment,

@@ -1,7 +1,7 @@
 /**
- * Resolves the regular expressions of a group's members to names of topics. All expressions of a group are resolved
- * together, aside from its operations, and the result becomes records. Topics that the asking member may not know of are
- * left out.
+ * Resolves the regex subscriptions of a group's members to topic names. All of a group's regexes are resolved together,
+ * outside of its operations, and the result is written as records. Topics that the requesting member may not describe
+ * are omitted.
  */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
@@ -10,12 +10,12 @@ import type { GroupRecord } from '../group-records.ts';
 import { ConsumerGroup } from './consumer-group.ts';
 import { expressionsOf, type Members, type Subscriptions } from './subscriptions.ts';
 
-/** The expressions of one group are not resolved more often than this. */
+/** The minimum interval between two resolutions for one group. */
 const LEAST_INTERVAL_MS = 10_000;
 
 interface Resolved {
   readonly topics: ReadonlyMap<string, readonly string[]>;
-  /** The offset of the metadata, by which newer topics are told. */
+  /** The metadata offset that the resolution used, for detecting newer topics. */
   readonly version: number;
   readonly timestampMs: number;
 }
@@ -23,9 +23,9 @@ interface Resolved {
 export class Expressions {
   readonly #context: GroupContext;
   readonly #subscriptions: Subscriptions;
-  /** The groups whose expressions are being resolved. */
+  /** The groups whose regexes are being resolved. */
   readonly #running = new Set<string>();
-  /** The offset of the metadata that has brought the latest new topic. */
+  /** The metadata offset at which the most recent topic was created. */
   #newTopicsVersion: number | null = null;
 
   constructor(context: GroupContext, subscriptions: Subscriptions) {
@@ -37,12 +37,12 @@ export class Expressions {
     this.#newTopicsVersion = version;
   }
 
-  /** Whether members wait for their topics. */
+  /** Reports whether any member's regex is still unresolved. */
   arePending(group: ConsumerGroup, members: Members): boolean {
     return [...expressionsOf(members)].some((expression) => !group.latest.expressions.has(expression));
   }
 
-  /** Begins to resolve the expressions of the group, if they are new or old. */
+  /** Starts resolving the group's regexes if any is new or outdated. */
   refresh(group: ConsumerGroup, members: Members, requester: Requester): void {
     const { clock, config, image, patterns, logger } = this.#context;
     const { groupId, latest } = group;
@@ -50,10 +50,10 @@ export class Expressions {
     if (expressions.length === 0 || this.#running.has(groupId)) return;
     const [last] = latest.expressions.values();
     const nowMs = clock.nowMs();
-    // A time that lies ahead is that of another broker's clock, and tells nothing.
+    // A timestamp in the future came from another broker's clock and cannot be trusted.
     const ageMs = last === undefined || last.timestamp > nowMs ? Number.POSITIVE_INFINITY : nowMs - last.timestamp;
     if (ageMs <= LEAST_INTERVAL_MS) return;
-    // What was loaded from the log may be older than the newest topics.
+    // Resolutions loaded from the log may predate the newest topics.
     this.#newTopicsVersion ??= image().offset;
     const isOutdated =
       last === undefined ||

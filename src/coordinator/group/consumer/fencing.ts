@@ -1,6 +1,6 @@
 /**
- * Removes members: those that leave, whose session has expired, or that did not give up partitions in time. The others
- * get what is left with the group's next epoch.
+ * Removes members that leave, whose session expires, or that fail to revoke partitions in time. Their partitions are
+ * reassigned in the group's next epoch.
  */
 import type { GroupContext, GroupResult } from '../group-context.ts';
 import { NOTHING } from '../group-context.ts';
@@ -19,14 +19,14 @@ export class Fencing {
 
   readonly #onDowngraded: (groupId: string, mustRebalance: boolean) => void;
 
-  /** `onDowngraded` hears of each group that has become classic. */
+  /** `onDowngraded` is called for each group that is downgraded to classic. */
   constructor(context: GroupContext, onDowngraded: (groupId: string, mustRebalance: boolean) => void) {
     this.#context = context;
     this.#onDowngraded = onDowngraded;
     this.timers = new MemberTimers(context.deadlines);
   }
 
-  /** Returns what removes the members, and stops their timers once that is in the log. */
+  /** Returns the records that remove the members, and stops their timers once the records are in the log. */
   remove(group: ConsumerGroup, removed: readonly ConsumerMember[]): Pick<GroupResult, 'records' | 'onWritten'> {
     const { groupId, latest } = group;
     const members = new Map(latest.members);
@@ -51,7 +51,7 @@ export class Fencing {
     for (const { memberId } of members) this.timers.cancelAll(groupId, memberId);
   }
 
-  /** The members that are left go on as a classic group. */
+  /** Converts the remaining members into a classic group. */
   downgrade(
     group: ConsumerGroup,
     left: Members,
@@ -68,7 +68,7 @@ export class Fencing {
     return { records, onWritten };
   }
 
-  /** A member of the classic protocol has to join or sync before its rebalance timeout ends. */
+  /** A classic-protocol member must join or sync within its rebalance timeout. */
   awaitRequest(timer: 'join' | 'sync', groupId: string, { memberId, subscription }: ConsumerMember): void {
     if (timer === 'join' && this.timers.isRunning(timer, groupId, memberId)) return;
     this.timers.schedule(timer, { groupId, memberId }, subscription.rebalanceTimeoutMs, () =>
@@ -85,7 +85,7 @@ export class Fencing {
     this.#startSession({ groupId, memberId }, own ?? this.#sessionTimeoutMs(groupId));
   }
 
-  /** The time that the group gives its members. Those of the classic protocol bring one of their own. */
+  /** Returns the group's session timeout. Classic-protocol members supply their own. */
   #sessionTimeoutMs(groupId: string): number {
     const { config, image } = this.#context;
     return timesOf(image(), { groupId, type: 'consumer' }, config.consumer).sessionTimeoutMs;
@@ -97,7 +97,7 @@ export class Fencing {
     );
   }
 
-  /** The member has to give up partitions before its rebalance timeout ends. */
+  /** The member must revoke its partitions within its rebalance timeout. */
   awaitRevocation(groupId: string, member: ConsumerMember): void {
     const { memberId, epoch, subscription, state } = member;
     if (usesClassicProtocol(member)) return;
@@ -119,7 +119,7 @@ export class Fencing {
     for (const group of this.#context.groups.committed()) {
       if (!(group instanceof ConsumerGroup)) continue;
       for (const member of group.latest.members.values()) {
-        // They all have the same time to find this coordinator, as in Kafka.
+        // As in Kafka, all members get the same time to find this coordinator.
         this.#startSession(
           { groupId: group.groupId, memberId: member.memberId },
           this.#sessionTimeoutMs(group.groupId),
@@ -146,7 +146,7 @@ export class Fencing {
   }
 }
 
-/** Tombstones of the regular expressions that only the removed members had. */
+/** Returns tombstones for the regexes that only the removed members used. */
 function unusedExpressions(
   { groupId }: ConsumerGroup,
   removed: readonly ConsumerMember[],

@@ -1,10 +1,10 @@
-/** Refuses heartbeats that no state of the group could accept. */
+/** Rejects heartbeats that are invalid in every group state. */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { ConsumerGroupHeartbeatRequest } from '../../../protocol/messages/consumer-group-heartbeat.ts';
 import { LEAVE_EPOCH, STATIC_LEAVE_EPOCH } from './consumer-member.ts';
 
-/** From this version on members make up their own id. */
+/** From this version on, members generate their own id. */
 const MEMBER_ID_FROM = 1;
 
 export function checkHeartbeat(

@@ -1,6 +1,6 @@
 /**
- * The timers of members of consumer groups: their session, and the time to give up partitions, to join again or to sync.
- * They are kept by ids, because members are values that come and go with records. What a timer runs looks the member up.
+ * The timers of consumer group members: the session, and the deadlines to revoke partitions, rejoin or sync. They are
+ * keyed by id, because members are immutable values that records replace. A timer's callback looks the member up.
  */
 import { Deadline, type DeadlineQueue } from '../../deadlines.ts';
 
@@ -18,7 +18,7 @@ export class MemberTimers {
     return this.#timers.get(groupId)?.get(keyOf(timer, memberId))?.isRunning === true;
   }
 
-  /** Starts the timer, or starts it again. */
+  /** Starts or restarts the timer. */
   schedule(timer: MemberTimer, { groupId, memberId }: MemberKey, delayMs: number, run: () => void): void {
     let ofGroup = this.#timers.get(groupId);
     if (ofGroup === undefined) {
@@ -58,14 +58,14 @@ export interface MemberKey {
   readonly memberId: string;
 }
 
-/** A member whose time is over. With an epoch it is fenced only while it is still in that. */
+/** A member whose timer has expired. If an epoch is given, the member is fenced only if it is still in that epoch. */
 export interface LateMember extends MemberKey {
   readonly timer: MemberTimer;
   readonly reason: string;
   readonly epoch?: number;
 }
 
-/** A member is fenced again after this time when the log has refused the records. */
+/** Fencing is retried after this delay if the log rejected the records. */
 export const FENCE_AGAIN_MS = 5_000;
 
 function keyOf(timer: MemberTimer, memberId: string): string {

@@ -1,4 +1,4 @@
-/** Finds the member that a heartbeat comes from, or makes it, and refuses members whose epoch or place is gone. */
+/** Finds or creates the member that sent a heartbeat, and rejects members that have been fenced or removed. */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { GroupContext } from '../group-context.ts';
@@ -16,10 +16,10 @@ import {
 export interface Caller {
   readonly memberId: string;
   readonly instanceId: string | null;
-  /** Null for a member of the classic protocol, whose epoch is its generation. */
+  /** Null for a classic-protocol member, whose epoch is its generation. */
   readonly epoch: number | null;
   readonly owned: readonly TopicPartitions[] | null;
-  /** The member joins, for the first time or again. */
+  /** The member is joining or rejoining. */
   readonly isJoining: boolean;
 }
 
@@ -68,7 +68,8 @@ export class Members {
     }
     const isReleased = existing.epoch === STATIC_LEAVE_EPOCH;
     if (caller.epoch !== null && !usesClassicProtocol(existing) && !isReleased) {
-      // Its own place: the answer to its first heartbeat was lost, or it was fenced and begins anew.
+      // The same member is rejoining: it missed the response to its first heartbeat, or was fenced and is starting
+      // over.
       if (existing.memberId === memberId) return existing;
       const message = `${who} cannot join the group because the instance id is owned by member ${existing.memberId}.`;
       this.#log(group, message);
@@ -104,7 +105,7 @@ function replacement(group: ConsumerGroup, former: ConsumerMember, member: Consu
   ];
 }
 
-/** The tombstones of a member. Each of them needs those before it. */
+/** Returns a member's tombstones, in the order in which they must be replayed. */
 export function removal(groupId: string, memberId: string): GroupRecord[] {
   return [
     { kind: 'consumer-assignment', groupId, memberId, value: null },
@@ -133,7 +134,8 @@ export function requireStatic<Member extends { readonly memberId: string }>(
 
 function checkEpoch(member: ConsumerMember, { epoch, owned }: Caller): void {
   if (epoch === null || epoch === 0 || epoch === member.epoch) return;
-  // The answer with the current epoch may have been lost. Then the member has no more than it had before.
+  // The response with the current epoch may have been lost. In that case the member owns no partitions beyond its
+  // assignment.
   if (epoch < member.epoch && epoch === member.previousEpoch && isSubset(owned, member.assigned)) return;
   throw new KafkaError(
     ErrorCode.FENCED_MEMBER_EPOCH,
@@ -157,7 +159,10 @@ interface GroupOfMembers<Member> {
   staticMember(instanceId: string): Member | undefined;
 }
 
-/** The member that a client says to be. Throws a KafkaError when it is none, or another one has its instance id. */
+/**
+ * Returns the member that a client claims to be. Throws a KafkaError if it is unknown or another member has its
+ * instance id.
+ */
 export function requireMember<Member extends { readonly memberId: string }>(
   group: GroupOfMembers<Member>,
   { memberId, instanceId }: Pick<Caller, 'memberId' | 'instanceId'>,

@@ -1,15 +1,15 @@
 /**
- * The hash of the topics that a group is subscribed to: their ids, names, partitions and racks. When it differs from the
- * one that the group has, the group needs a new assignment. It is computed like Kafka's, so that a group that changes to
- * or from Kafka's brokers keeps its assignment.
+ * Hashes the topics that a group subscribes to: their ids, names, partitions and racks. When the hash changes, the
+ * group needs a new assignment. It matches Kafka's hash, so a group that moves to or from a Kafka broker keeps its
+ * assignment.
  */
 import { uuidToBytes } from '../../../base/uuid.ts';
 import { xxh3 } from '../../../base/xxh3.ts';
 import type { MetadataImage, TopicImage } from '../../../metadata/image.ts';
 
-/** The version of this layout, with which the hash begins. */
+/** The layout version, which is the first byte hashed. */
 const LAYOUT = 0;
-/** Any change of a topic makes a new image of it. */
+/** Cached by topic image, because any change to a topic creates a new image. */
 const HASHES = new WeakMap<TopicImage, bigint>();
 
 export function metadataHash(image: MetadataImage, topicNames: Iterable<string>): bigint {

@@ -1,7 +1,7 @@
 /**
- * Groups change their protocol while they run (KIP-848, `group.consumer.migration.policy`): with the first member of the
- * consumer protocol a classic group becomes a consumer group, and with the last one that leaves it is classic again. The
- * others notice a rebalance.
+ * Online migration between group protocols (KIP-848, `group.consumer.migration.policy`). A classic group becomes a
+ * consumer group when the first consumer-protocol member joins, and becomes classic again when the last one leaves. The
+ * other members see a rebalance.
  */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
@@ -17,7 +17,7 @@ import { replayInto } from './consumer-replay.ts';
 import { readAssignment, readSubscription, writeAssignment } from './embedded-protocol.ts';
 import { hashOfTopics, type Members } from './subscriptions.ts';
 
-/** The group with the members of the classic one, as its records describe it. Throws when the group may not change. */
+/** Converts a classic group into a consumer group and adds the records for it. Throws if the upgrade is not allowed. */
 export function upgraded(context: GroupContext, classic: ClassicGroup, records: GroupRecord[]): ConsumerGroup {
   const { config, image, logger } = context;
   const { groupId } = classic;
@@ -59,7 +59,7 @@ export function upgraded(context: GroupContext, classic: ClassicGroup, records: 
   return group;
 }
 
-/** Null where a member's subscription or assignment is not what consumers send. */
+/** Returns null if a member's subscription or assignment is not valid consumer protocol data. */
 function consumerMembers(context: GroupContext, group: ClassicGroup): ConsumerMember[] | null {
   try {
     return Array.from(group.members(), (member) => consumerMember(context, group, member));
@@ -97,7 +97,7 @@ function consumerMember({ image }: GroupContext, group: ClassicGroup, member: Cl
   };
 }
 
-/** Whether only members of the classic protocol are left, and the group may become classic again. */
+/** Reports whether only classic-protocol members remain and the group may be downgraded. */
 export function mayDowngrade({ config, logger }: GroupContext, { groupId }: ConsumerGroup, left: Members): boolean {
   if (left.size === 0 || ![...left.values()].every(usesClassicProtocol)) return false;
   if (config.consumer.canDowngrade && left.size <= config.maxSize) return true;
@@ -106,20 +106,20 @@ export function mayDowngrade({ config, logger }: GroupContext, { groupId }: Cons
   return false;
 }
 
-/** How a group that has become classic goes on. */
+/** How a downgraded group continues. */
 export interface NextGeneration {
   readonly generationId: number;
-  /** The members are asked to join. */
+  /** The members must rejoin. */
   readonly mustRebalance: boolean;
 }
 
 export interface Downgrade {
   readonly records: GroupRecord[];
-  /** Its members have all the protocols that they support. The record has only the selected one. */
+  /** Its members keep all their supported protocols, whereas the record stores only the selected one. */
   readonly classic: ClassicGroup;
 }
 
-/** The classic group of the members that are left. */
+/** Builds a classic group from the remaining members. */
 export function downgraded(
   { image, clock, logger }: GroupContext,
   group: ConsumerGroup,
@@ -142,7 +142,7 @@ export function downgraded(
       ...{ memberId, groupInstanceId: instanceId, clientId, clientHost, rebalanceTimeoutMs, protocols },
       protocolType: CONSUMER_PROTOCOL_TYPE,
       sessionTimeoutMs: classicMemberMetadata?.sessionTimeoutMs ?? 0,
-      // As in Kafka, what the member was to have next.
+      // As in Kafka, the member gets its target assignment.
       assignment: writeAssignment(
         image(),
         group.latest.targets.get(memberId) ?? assigned,

@@ -1,4 +1,4 @@
-/** A thread that compares the names of topics with the regular expressions of consumer groups. */
+/** The worker thread that matches topic names against the regexes of consumer groups. */
 import { answerMainThread } from '../../../runtime/threads.ts';
 import { type Comparison, compareTopics, type Matches } from './topic-patterns.ts';
 

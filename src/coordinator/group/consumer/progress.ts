@@ -1,6 +1,6 @@
 /**
- * What follows from what a member tells, in either protocol: a new epoch of the group, a new target assignment, and the
- * member's next step towards it.
+ * Advances a group in response to a member's request, in either protocol: bumps the group epoch, computes a new target
+ * assignment, and moves the member one step towards it.
  */
 import type { GroupContext } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
@@ -21,10 +21,10 @@ import { reconcile } from './reconcile.ts';
 import { expressionsOf, membersWith, preferredAssignor, Subscriptions, topicIdsOf } from './subscriptions.ts';
 
 interface Advance {
-  /** What the member says that it has; null when it does not tell. */
+  /** The partitions that the member reports owning, or null if it does not report them. */
   readonly owned: readonly TopicPartitions[] | null;
   readonly records: GroupRecord[];
-  /** With this step no member of the consumer protocol is left. */
+  /** After this step, no consumer-protocol member remains. */
   readonly isLast?: boolean;
 }
 
@@ -41,7 +41,7 @@ export class Progress {
     this.expressions = new Expressions(context, this.subscriptions);
   }
 
-  /** The member after a step towards its target. What changes is added to `records`. */
+  /** Returns the member after one step towards its target, and adds the changes to `records`. */
   advance(
     group: ConsumerGroup,
     former: ConsumerMember,
@@ -59,14 +59,14 @@ export class Progress {
     const hasNewExpression = expression !== formerExpression;
     if (hasNewExpression && formerExpression && !expressionsOf(members).has(formerExpression))
       records.push({ kind: 'consumer-regex', groupId, regularExpression: formerExpression, value: null });
-    // A new expression changes the group once its topics are known.
+    // A new regex bumps the group epoch only once it has been resolved.
     const isResolved = hasNewExpression && (!expression || latest.expressions.has(expression));
     const hasNewTopics = hasNewNames || hasNewExpression;
     const mustBump = hasNewNames || isResolved || (hasChanged && this.#hasNewAssignor(group, members));
     let { epoch } = latest;
     if (mustBump || this.subscriptions.isOutdated(group))
       epoch = this.subscriptions.nextEpoch(group, members, { mustBump, records });
-    // The group becomes classic now, and the members of its next generation share the partitions out.
+    // The group is about to be downgraded, and the members of its next generation will assign the partitions.
     if (isLast && latest.assignmentEpoch < epoch) return { member: subscribed, isSettled: false };
     const target = this.subscriptions.target(group, epoch, { member: subscribed, members }, records);
     const isAssigned = target.epoch >= epoch;

@@ -1,8 +1,8 @@
 /**
- * Takes a member one step towards its target assignment (KIP-848): it gives up what others are to have, enters the
- * target's epoch, and gets each partition once its former owner has given it up.
+ * Moves a member one step towards its target assignment (KIP-848): it revokes partitions assigned to others, enters the
+ * target epoch, and receives each new partition once its previous owner has revoked it.
  *
- * Invariant: a partition is assigned only while no other member has it.
+ * Invariant: a partition is assigned only while no other member owns it.
  */
 import type { Uuid } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -13,20 +13,20 @@ import { type ConsumerMember, MemberState } from './consumer-member.ts';
 export interface Target {
   readonly epoch: number;
   readonly assignment: Assignment;
-  /** The member no longer has the subscription for which the assignment was computed. */
+  /** The member's subscription has changed since the assignment was computed. */
   readonly hasSubscriptionChanged: boolean;
   /** The existing topics that the member is subscribed to. */
   readonly subscribedTopicIds: ReadonlySet<Uuid>;
-  /** Whether any member of the group has the partition. */
+  /** Reports whether any member of the group owns the partition. */
   readonly isOwned: (topicId: Uuid, partition: number) => boolean;
-  /** What the member says that it has; null when its heartbeat does not tell. */
+  /** The partitions that the member reports owning, or null if its heartbeat omits them. */
   readonly owned: readonly TopicPartitions[] | null;
 }
 
 const NO_EPOCHS: ReadonlyMap<number, number> = new Map();
 const NO_NUMBERS: ReadonlySet<number> = new Set();
 
-/** Returns the member itself when there is nothing to change. */
+/** Returns the same member object if nothing changes. */
 export function reconcile(member: ConsumerMember, target: Target): ConsumerMember {
   switch (member.state) {
     case MemberState.STABLE:
@@ -38,7 +38,7 @@ export function reconcile(member: ConsumerMember, target: Target): ConsumerMembe
     case MemberState.UNRELEASED_PARTITIONS:
       return nextAssignment(member, target, member.epoch);
     default:
-      // A newer Kafka has written a state that does not exist here. The member begins anew, without partitions.
+      // A newer Kafka wrote a state that kts does not know. The member starts over without partitions.
       if (target.owned === null || target.owned.length > 0) throw unknownState();
       return nextAssignment(member, target, target.epoch);
   }
@@ -51,7 +51,7 @@ function unknownState(): KafkaError {
   );
 }
 
-/** A member that does not tell what it has may still have all of it. */
+/** A member that does not report its partitions may still own all of them. */
 function stillHas(owned: readonly TopicPartitions[] | null, revoked: AssignedPartitions): boolean {
   if (owned === null) return true;
   return owned.some(({ topicId, partitions }) => {
@@ -64,7 +64,7 @@ function enter(member: ConsumerMember, epoch: number): Pick<ConsumerMember, 'epo
   return { epoch, previousEpoch: member.epoch };
 }
 
-/** Takes only the partitions of unsubscribed topics, since the rest of the target has not changed. */
+/** Revokes only the partitions of unsubscribed topics, because the rest of the target is unchanged. */
 function withoutUnsubscribed(member: ConsumerMember, { subscribedTopicIds, owned }: Target): ConsumerMember {
   const assigned = new Map(member.assigned);
   const pendingRevocation = new Map(member.pendingRevocation);
@@ -105,7 +105,7 @@ function nextAssignment(member: ConsumerMember, target: Target, epoch: number): 
   };
 }
 
-/** What the member keeps, what it has to give up, and what is free for it. */
+/** Splits partitions into those that the member keeps, must revoke, and can take now. */
 function compare(member: ConsumerMember, { assignment, subscribedTopicIds, isOwned }: Target) {
   const kept = new Map<Uuid, ReadonlyMap<number, number>>();
   const revoked = new Map<Uuid, ReadonlyMap<number, number>>();
@@ -117,7 +117,7 @@ function compare(member: ConsumerMember, { assignment, subscribedTopicIds, isOwn
     const [stay = [], go = []] = parted([...current], ([partition]) => wanted.has(partition));
     if (stay.length > 0) kept.set(topicId, new Map(stay));
     if (go.length > 0) revoked.set(topicId, new Map(go));
-    // The member itself may still be the owner, of a partition that it was asked to give up.
+    // The owner may be this member itself, if the partition is pending its own revocation.
     const own = member.pendingRevocation.get(topicId) ?? NO_EPOCHS;
     const missing = [...wanted].filter((partition) => !current.has(partition));
     const [free = [], taken = []] = parted(missing, (partition) => own.has(partition) || !isOwned(topicId, partition));

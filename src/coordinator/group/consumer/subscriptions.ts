@@ -1,7 +1,4 @@
-/**
- * What follows from the subscriptions of a group's members: whether the group needs a new epoch, and its new target
- * assignment.
- */
+/** Derives a group's epoch and target assignment from its members' subscriptions. */
 import { inSetOrder } from '../../../base/java/order.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
@@ -22,12 +19,14 @@ const ASSIGNORS: ReadonlyMap<string, Assignor> = new Map([
   ['range', assignRanges],
 ]);
 
-/** Members by their id, as they are or as a change will make them. */
+/** Members by id, either current or as they will be after a change. */
 export type Members = ReadonlyMap<string, ConsumerMember>;
 
-/** The members once this one has joined or changed. It takes the place of the static member with its instance id. */
+/**
+ * Returns the members after this one has joined or changed. It replaces any static member with the same instance id.
+ */
 export function membersWith(group: ConsumerGroup, member: ConsumerMember): Members {
-  // Most heartbeats tell nothing new, and a group may have thousands of members.
+  // Avoid the copy: most heartbeats change nothing, and a group may have thousands of members.
   if (group.latest.members.get(member.memberId) === member) return group.latest.members;
   const members = new Map(group.latest.members);
   const { instanceId } = member.subscription;
@@ -36,7 +35,7 @@ export function membersWith(group: ConsumerGroup, member: ConsumerMember): Membe
   return members.set(member.memberId, member);
 }
 
-/** The existing topics that a member is subscribed to. */
+/** Returns the existing topics that a member subscribes to. */
 export function topicIdsOf(image: MetadataImage, group: ConsumerGroup, member: ConsumerMember): Set<Uuid> {
   return existing(image, topicsOf(group.latest, member));
 }
@@ -50,7 +49,7 @@ function existing(image: MetadataImage, names: Iterable<string>): Set<Uuid> {
   return topicIds;
 }
 
-/** `expressions` are those of the group, unless they are about to change. */
+/** `regexes` defaults to the group's resolved regexes. Pass it if they are about to change. */
 export function hashOfTopics(
   image: MetadataImage,
   group: ConsumerGroup,
@@ -60,7 +59,7 @@ export function hashOfTopics(
   return metadataHash(image, topicsOfAll({ expressions }, members));
 }
 
-/** The regular expressions of the members. */
+/** Returns the regexes that the members subscribe to. */
 export function expressionsOf(members: Members): Set<string> {
   const expressions = new Set<string>();
   for (const { subscription } of members.values())
@@ -88,7 +87,7 @@ export function preferredAssignor(members: Members, assignors: readonly string[]
   return preferred;
 }
 
-/** Members with a regular expression are alike when all have the same one, and no names beside it. */
+/** Regex subscriptions are homogeneous if all members use the same regex and no topic names. */
 function isHomogeneous(members: Members): boolean {
   const [first, ...others] = Array.from(members.values(), ({ subscription }) => subscription);
   if (first === undefined) return true;
@@ -110,12 +109,12 @@ export class Subscriptions {
     this.#context = context;
   }
 
-  /** Whether the topics have to be compared with the metadata once more. */
+  /** Reports whether the topics must be compared with the metadata again. */
   isOutdated(group: ConsumerGroup): boolean {
     return group.comparedEpoch === -1 || group.latest.epoch < group.comparedEpoch;
   }
 
-  /** Whether the group needs a new target assignment, and may have it with the next member that joins. */
+  /** Reports whether the group needs a new target assignment and may compute it when the next member joins. */
   isAssignmentDue(group: ConsumerGroup): boolean {
     const { latest } = group;
     if (!this.#mayAssign(group)) return false;
@@ -126,7 +125,7 @@ export class Subscriptions {
     return hasNewTopics;
   }
 
-  /** Returns the group's epoch: a new one when it must be, or when the topics have changed. */
+  /** Returns the group's epoch, bumped if required or if the topics have changed. */
   nextEpoch(group: ConsumerGroup, members: Members, { mustBump, records, expressions }: Bump): number {
     const { image, logger } = this.#context;
     const { groupId, latest } = group;
@@ -143,8 +142,8 @@ export class Subscriptions {
   }
 
   /**
-   * The target of one member at this epoch of the group. Assignments of a group have a least distance in time, so that
-   * many members can join with few of them; until then the last target stands.
+   * Returns a member's target for this group epoch. Assignments are computed at most once per interval, so that many
+   * joins share a few assignments; until then the previous target applies.
    */
   target(
     group: ConsumerGroup,
@@ -199,7 +198,9 @@ export class Subscriptions {
     return targets;
   }
 
-  /** The topics of members that are alike. Which partitions go to which member depends on this order too. */
+  /**
+   * Returns the topics of a homogeneous group, in Kafka's order, which also affects which member gets which partition.
+   */
   #commonTopicIds({ latest }: ConsumerGroup, [first]: readonly ConsumerMember[]): Set<Uuid> {
     const names = first === undefined ? [] : topicsOf(latest, first);
     return existing(

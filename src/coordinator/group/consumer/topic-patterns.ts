@@ -1,15 +1,15 @@
 /**
- * Regular expressions with which members name their topics. They have the syntax of RE2, as in Kafka, whose matching takes
- * time in proportion to the text. They come from clients, so that a thread of its own works on them, for a limited time.
+ * Matches the regexes with which members subscribe to topics. As in Kafka they use RE2 syntax, which matches in linear
+ * time. Because clients supply them, they run in a worker thread with a time limit.
  */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { Runtime, Thread, TimerHandle, Timers } from '../../../runtime/runtime.ts';
 
 const TIME_LIMIT_MS = 10_000;
-/** The thread ends when it has had nothing to do for so long. */
+/** The worker exits after being idle for this long. */
 const IDLE_MS = 30_000;
-/** So many expressions are remembered to be valid, none of them longer than this. */
+/** Limits on the number and length of the regexes that are cached as valid. */
 const KNOWN_LIMIT = 1_000;
 const KNOWN_LENGTH = 1_000;
 
@@ -21,9 +21,9 @@ export interface Comparison {
 
 export interface Matches {
   readonly id: number;
-  /** The matching topics of each pattern. */
+  /** The matching topics for each pattern. */
   readonly topics: readonly (readonly string[])[];
-  /** Why the first pattern that is wrong cannot be read. */
+  /** The syntax error of the first invalid pattern. */
   readonly error: string | null;
 }
 
@@ -52,10 +52,10 @@ interface Waiting extends Asked {
 
 export class TopicPatterns {
   readonly #timers: Timers;
-  /** Undefined where all work is done in one thread. */
+  /** Undefined if the runtime has no worker threads. */
   readonly #startThread: StartThread | undefined;
   #thread: Promise<Thread> | null = null;
-  /** The thread that has started, until it is stopped. */
+  /** The running worker, until it is stopped. */
   #live: Thread | null = null;
   readonly #waiting = new Map<number, Waiting>();
   #nextId = 0;
@@ -67,7 +67,7 @@ export class TopicPatterns {
     this.#startThread = startThread;
   }
 
-  /** Throws INVALID_REGULAR_EXPRESSION unless the expression can be used. */
+  /** Throws INVALID_REGULAR_EXPRESSION if the regex cannot be used. */
   async check(pattern: string): Promise<void> {
     if (this.#known.has(pattern)) return;
     await this.match([pattern], []);
@@ -76,7 +76,7 @@ export class TopicPatterns {
     this.#known.add(pattern);
   }
 
-  /** The topics that match each pattern as a whole. */
+  /** Returns, for each pattern, the topics whose whole name matches. */
   async match(patterns: readonly string[], topics: readonly string[]): Promise<readonly (readonly string[])[]> {
     const comparison = { id: this.#nextId++, patterns, topics };
     const matches = await (this.#startThread === undefined ? compareTopics(comparison) : this.#ask(comparison));
@@ -107,7 +107,7 @@ export class TopicPatterns {
     thread.post(asked.comparison);
   }
 
-  /** Ends the thread that works on the comparison for too long. What others have asked it is begun anew. */
+  /** Stops a worker that has exceeded the time limit, and resubmits the other pending comparisons. */
   #giveUp({ comparison, reject }: Asked): void {
     this.#waiting.delete(comparison.id);
     reject(invalid(comparison.patterns.join(' '), 'it takes too long'));
@@ -121,7 +121,7 @@ export class TopicPatterns {
   async #start(): Promise<Thread> {
     const thread = await (this.#startThread as StartThread)('coordinator/group/consumer/pattern-worker');
     thread.onMessage((message) => this.#receive(message as Matches));
-    // A thread that was stopped says so later, when the next one may be there.
+    // A stopped worker reports its exit later, possibly after the next one has started.
     thread.onEnd((error) => this.#live === thread && this.#end(error ?? new Error('the thread has ended')));
     this.#live = thread;
     return thread;
@@ -142,7 +142,7 @@ export class TopicPatterns {
     const thread = this.#thread;
     this.#thread = null;
     this.#live = null;
-    // A thread that did not start was told to those who waited for it.
+    // If the worker failed to start, its callers have already received the error.
     thread?.then(
       (each) => each.stop(),
       () => {},

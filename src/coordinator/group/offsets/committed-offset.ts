@@ -1,20 +1,20 @@
-/** The committed offset of a group for one partition of a topic, and its key. */
+/** A group's committed offset for one partition, and its key. */
 import type { Uuid } from '../../../base/uuid.ts';
 
-/** The content of an offset's record. */
+/** The value of an offset record. */
 export interface OffsetAndMetadata {
   readonly offset: number;
   readonly leaderEpoch: number;
   readonly metadata: string;
   readonly commitTimestampMs: number;
-  /** -1 uses the broker's retention. Old clients could ask for another one. */
+  /** -1 means the broker's retention. Old clients could request a different one. */
   readonly expireTimestampMs: number;
-  /** ZERO_UUID when the topic's id is unknown. */
+  /** ZERO_UUID if the topic id is unknown. */
   readonly topicId: Uuid;
 }
 
 export interface CommittedOffset extends OffsetAndMetadata {
-  /** The position of the record in the log, by which transactional and plain commits are ordered. */
+  /** The record's offset in the log, which orders transactional and non-transactional commits. */
   readonly recordOffset: number;
 }
 
@@ -24,7 +24,7 @@ export interface OffsetKey {
   readonly partition: number;
 }
 
-/** A topic's name never holds a slash, so this is unambiguous whatever the group is called. */
+/** A topic name never contains a slash, so the key is unambiguous for any group id. */
 export function offsetKeyText(key: OffsetKey): string {
   return `${key.topic}/${key.partition}/${key.group}`;
 }

@@ -1,6 +1,6 @@
 /**
- * OffsetCommit, OffsetFetch and OffsetDelete: the committed offsets of groups, and the rules for changing them. A group
- * that only commits and never joins (a simple consumer, an administrator's reset) is an empty classic group.
+ * OffsetCommit, OffsetFetch and OffsetDelete: groups' committed offsets and the rules for changing them. A group that
+ * only commits and never joins (a simple consumer, or an administrator's reset) is an empty classic group.
  */
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -14,7 +14,7 @@ import type { CommittedOffset, OffsetAndMetadata, OffsetKey } from './committed-
 
 export interface CommitRequest extends Committer {
   readonly groupId: string;
-  /** -1 uses the broker's retention. */
+  /** -1 means the broker's retention. */
   readonly retentionTimeMs: number;
   readonly topics: readonly CommitTopic[];
 }
@@ -56,10 +56,10 @@ export interface FetchedOffset {
   readonly errorCode: number;
 }
 
-/** The first version that knows this error. Earlier clients get ILLEGAL_GENERATION for an unknown group. */
+/** The first version that supports this error. Older clients get ILLEGAL_GENERATION for an unknown group. */
 const GROUP_ID_NOT_FOUND_FROM = 9;
 
-/** The errors of a commit within a transaction that its clients know: a member that they cannot name is a zombie. */
+/** Maps errors to one that transactional clients understand: a member that cannot be matched is treated as a zombie. */
 const TRANSACTIONAL_ERRORS: ReadonlyMap<number, number> = new Map([
   [ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.ILLEGAL_GENERATION],
   [ErrorCode.STALE_MEMBER_EPOCH, ErrorCode.ILLEGAL_GENERATION],
@@ -79,12 +79,12 @@ export class GroupOffsets {
     this.#keepAlive(request);
     const { retentionTimeMs } = request;
     if (retentionTimeMs === -1) return this.#records(request, -1);
-    // Some clients ask for the largest time that there is, so that the offsets never expire.
+    // Some clients request the maximum retention so that their offsets never expire, so clamp the sum.
     const expireTimestampMs = Math.min(this.#context.clock.nowMs() + retentionTimeMs, Number.MAX_SAFE_INTEGER);
     return this.#records(request, expireTimestampMs);
   }
 
-  /** TxnOffsetCommit. The records belong to the transaction, and take effect with its end marker. */
+  /** TxnOffsetCommit. The records belong to the transaction and take effect with its end marker. */
   commitInTransaction(request: CommitRequest): GroupResult<readonly PartitionsResult[]> {
     const errorCode = this.#commitError({ ...request, isTransactional: true });
     if (errorCode !== ErrorCode.NONE) {
@@ -132,7 +132,7 @@ export class GroupOffsets {
     if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode, `commit to group ${groupId} refused`);
   }
 
-  /** An unknown group is created by the record of its first offset. */
+  /** An unknown group is created by its first offset record. */
   #commitError(request: CommitRequest): number {
     return this.#context.groups.get(request.groupId)?.commitError(request) ?? commitErrorWithoutMembers(request);
   }
@@ -145,7 +145,7 @@ export class GroupOffsets {
       this.#rebalance.keepAlive(group, member);
   }
 
-  /** Throws when the group does not know the member, or knows it in another epoch. */
+  /** Throws if the member is unknown to the group or has a different epoch. */
   checkFetch(groupId: string, member: FetchingMember, requireStable: boolean): void {
     const view: View = requireStable ? 'latest' : 'committed';
     const errorCode = this.#context.groups.get(groupId, view)?.fetchError?.(member, view) ?? ErrorCode.NONE;
@@ -169,15 +169,16 @@ export class GroupOffsets {
   }
 
   /**
-   * The topic was deleted and created again since that commit. A coordinator that was away or had no space then could not delete the
-   * offset. Where the client gives no id, the topic is the one that has the name now.
+   * Reports whether the topic was deleted and recreated since the commit. A coordinator that was offline or out of
+   * space at the time could not delete the offset. If the client gives no topic id, the current topic with that name is
+   * assumed.
    */
   #isOutdated({ topicId }: CommittedOffset, name: string, asked: Uuid): boolean {
     const current = asked === ZERO_UUID ? this.#context.image().topics.byName(name)?.id : asked;
     return current !== undefined && isOtherTopic(topicId, current);
   }
 
-  /** All committed offsets of the group, with topics in the order of their first commit. */
+  /** Returns all of the group's committed offsets, with topics in the order of their first commit. */
   fetchAll(groupId: string, requireStable: boolean): readonly FetchedTopic[] {
     const view: View = requireStable ? 'latest' : 'committed';
     if (this.#context.groups.get(groupId, view) === undefined) return [];
@@ -245,7 +246,7 @@ export class GroupOffsets {
     return offsets.get(key, 'latest') !== undefined || offsets.transactional.isOpen(key);
   }
 
-  /** Tombstones for all committed offsets of the group. */
+  /** Returns tombstones for all of the group's committed offsets. */
   tombstones(groupId: string): GroupRecord[] {
     const { offsets } = this.#context;
     const records: GroupRecord[] = [];

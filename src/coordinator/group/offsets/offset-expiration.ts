@@ -1,9 +1,10 @@
 /**
- * Finds the offsets that are older than offsets.retention.minutes (KIP-211), and the groups that are deleted with them:
- * - in a group without members the time counts from when it became empty (from each commit, if that is unknown);
- * - in a stable consumer group only topics without a subscription expire, and the time counts from their commit;
- * - in a group that never had members the time counts from each commit.
- * An offset that was committed with a retention of its own expires at that time instead.
+ * Finds offsets older than offsets.retention.minutes (KIP-211), and the groups that are deleted with them:
+ * - In an empty group, retention starts when it became empty (or at each commit, if that is unknown).
+ * - In a stable consumer group, only unsubscribed topics expire, and retention starts at their commit.
+ * - In a group that never had members, retention starts at each commit.
+ *
+ * An offset committed with its own retention time expires at that time instead.
  */
 import type { Group } from '../group.ts';
 import type { GroupContext, GroupResult } from '../group-context.ts';
@@ -25,7 +26,7 @@ export function expireOffsets(context: GroupContext): GroupResult {
   return { records, response: undefined, replay: true, isAtomic: false };
 }
 
-/** Adds the tombstones of expired offsets. Returns true when the group has no offsets left. */
+/** Adds tombstones for expired offsets. Returns true if the group has no offsets left. */
 function expireOffsetsOf(context: GroupContext, group: Group, records: GroupRecord[]): boolean {
   const { offsets, config, clock } = context;
   const { groupId } = group;

@@ -1,6 +1,6 @@
 /**
- * The committed offsets of one coordinator partition, by group, topic and partition. Offsets that are appended but not
- * committed are visible to operations only. Offsets of open transactions are kept separately until their marker is
+ * The committed offsets of one coordinator partition, by group, topic and partition. Offsets whose records are not yet
+ * committed are visible only to operations. Offsets of open transactions are kept separately until their marker is
  * replayed.
  */
 
@@ -39,7 +39,7 @@ export class OffsetStore implements TimelineState {
     this.#pending.commit(offset, (_text, { key, value }) => this.#apply(key, value));
   }
 
-  /** Ends the transaction of a producer: its offsets become plain ones, unless there is a newer commit. */
+  /** Ends a producer's transaction. On commit its offsets take effect, unless a newer commit exists. */
   endTransaction(offset: number, producerId: number, isCommit: boolean): void {
     for (const [key, value] of this.transactional.end(producerId)) {
       if (!isCommit) continue;
@@ -56,7 +56,7 @@ export class OffsetStore implements TimelineState {
     return this.#committed.get(key.group)?.get(key.topic)?.get(key.partition);
   }
 
-  /** All offsets of a group; empty when it has none. The view must be read at once. */
+  /** Returns all offsets of a group, possibly none. The result may be a live view and must be read immediately. */
   ofGroup(group: string, view: View): OffsetsByTopic {
     const committed = this.#committed.get(group);
     if (view === 'committed' || this.#pending.isEmpty) return committed ?? NONE;

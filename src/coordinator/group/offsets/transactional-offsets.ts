@@ -1,7 +1,6 @@
 /**
- * Offsets that were committed within open transactions. They take effect only when the transaction's end marker is
- * replayed. Until then a fetch that requires stable offsets is answered that they are unstable, and the group does not
- * expire.
+ * Offsets committed within open transactions. They take effect only when the transaction's end marker is replayed.
+ * Until then, a fetch that requires stable offsets reports them as unstable, and the group does not expire.
  */
 import { type CommittedOffset, type OffsetKey, offsetKeyText } from './committed-offset.ts';
 
@@ -30,7 +29,7 @@ export class TransactionalOffsets {
     return this.#keysByGroup.get(group)?.values() ?? [];
   }
 
-  /** Every pending commit; a key comes once for each producer that has committed it. */
+  /** Yields every pending commit. A key appears once for each producer that committed it. */
   *all(): Iterable<readonly [OffsetKey, CommittedOffset]> {
     for (const offsets of this.#byProducer.values()) {
       for (const { key, value } of offsets.values()) yield [key, value];
@@ -44,7 +43,7 @@ export class TransactionalOffsets {
     this.#close(key, text);
   }
 
-  /** Removes and returns what the producer's transaction has committed. */
+  /** Removes and returns the offsets committed in the producer's transaction. */
   end(producerId: number): Array<[OffsetKey, CommittedOffset]> {
     const ended: Array<[OffsetKey, CommittedOffset]> = [];
     for (const [text, { key, value }] of this.#byProducer.get(producerId) ?? []) {

@@ -1,4 +1,4 @@
-/** Asks the share coordinator about many partitions at once, and keeps what came of each. */
+/** Calls the share coordinator for many partitions concurrently and collects each result or error. */
 import type { Uuid } from '../../../base/uuid.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { Assignment } from '../consumer/assignment.ts';
@@ -8,7 +8,7 @@ export interface AskedPartitions<Answer> {
   readonly errors: ReadonlyMap<Uuid, ReadonlyMap<number, KafkaError>>;
 }
 
-/** Errors other than a KafkaError are thrown. */
+/** Errors other than KafkaError are rethrown. */
 export async function askPartitions<Answer>(
   partitions: Assignment,
   ask: (topicId: Uuid, partition: number) => Promise<Answer>,
@@ -35,7 +35,7 @@ function put<V>(topics: Map<Uuid, Map<number, V>>, topicId: Uuid, partition: num
   topics.set(topicId, (topics.get(topicId) ?? new Map<number, V>()).set(partition, value));
 }
 
-/** The partitions without their answers. */
+/** Returns just the partitions, without their results. */
 export function partitionsOf(topics: ReadonlyMap<Uuid, ReadonlyMap<number, unknown>>): Assignment {
   return new Map(Array.from(topics, ([topicId, partitions]) => [topicId, new Set(partitions.keys())]));
 }

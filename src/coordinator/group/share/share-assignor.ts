@@ -1,7 +1,7 @@
 /**
- * The assignor of share groups, which Kafka calls `simple`. Where members outnumber the partitions, as many members share
- * each partition as it takes to give every member the same number, or one more. Members keep what they have as far as that
- * allows.
+ * The share group assignor, which Kafka calls `simple`. If there are more members than partitions, each partition is
+ * shared by enough members that their partition counts differ by at most one. Members keep their partitions where
+ * possible.
  */
 import { JavaHashMap } from '../../../base/java/hash-map.ts';
 import { numbersInSetOrder } from '../../../base/java/order.ts';
@@ -12,9 +12,9 @@ import { hashOfTopic, inTopicOrder } from '../consumer/assignors/topic-order.ts'
 
 export interface ShareAssignorMember {
   readonly memberId: string;
-  /** Existing topics only. Which member gets which partition depends on their order. */
+  /** Existing topics only. Their order affects which member gets which partition. */
   readonly topicIds: ReadonlySet<Uuid>;
-  /** The target assignment so far. */
+  /** The previous target assignment. */
   readonly assignment: Assignment;
 }
 
@@ -23,14 +23,14 @@ export interface ShareAssignorGroup {
   /** All members are subscribed to the same topics. */
   readonly isHomogeneous: boolean;
   readonly partitionCount: (topicId: Uuid) => number;
-  /** Partitions without a state at the share coordinator are not assigned. */
+  /** Partitions without state at the share coordinator are not assigned. */
   readonly isAssignable: (topicId: Uuid, partition: number) => boolean;
 }
 
 /** Returns the new target assignment by member id. */
 export function assignShares(group: ShareAssignorGroup): ReadonlyMap<string, Assignment> {
   const topicIds = new Set(group.members.flatMap((member) => [...member.topicIds]));
-  // Members with the same topics get as many partitions of all topics together, others as many of each topic.
+  // With identical subscriptions, all topics are balanced together. Otherwise each topic is balanced separately.
   const parts = group.isHomogeneous ? [[...topicIds]] : inTopicOrder(topicIds).map((topicId) => [topicId]);
   const drafts = group.members.map(({ assignment }) => new Draft(assignment));
   for (const part of parts) new Distribution(new Pool(group, part), drafts).run();
@@ -44,18 +44,18 @@ export function assignShares(group: ShareAssignorGroup): ReadonlyMap<string, Ass
 
 type Item = readonly [Uuid, number];
 
-/** Partitions that are shared out together, each with a number of its own, and the members that share them. */
+/** A set of partitions that are distributed together, each identified by an index, and the members that share them. */
 class Pool {
   readonly partitions: Item[] = [];
-  /** The numbers of the partitions that may be assigned. */
+  /** The indexes of the partitions that may be assigned. */
   readonly assignable: number[] = [];
-  /** The indexes of the members that are subscribed to the topics. */
+  /** The indexes of the members that subscribe to the topics. */
   readonly members: readonly number[];
-  /** What each member has so far. */
+  /** Each member's previous partitions. */
   readonly former: readonly (readonly number[])[];
   readonly #numbers = new Map<string, number>();
   readonly #hashes: number[] = [];
-  /** Kafka keeps partitions of one topic by their numbers, and else by topic and number. */
+  /** Kafka hashes the partitions of a single topic by number, and otherwise by topic and number. */
   readonly #isOfOneTopic: boolean;
 
   constructor({ members, isHomogeneous, partitionCount, isAssignable }: ShareAssignorGroup, topicIds: readonly Uuid[]) {
@@ -89,14 +89,14 @@ class Pool {
 type JavaSet = JavaHashMap<number, true>;
 const itself = (number: number): number => number;
 
-/** Gives each partition of a pool to as many members as every other one, and each member as many as every other one. */
+/** Distributes a pool evenly, both in members per partition and in partitions per member. */
 class Distribution {
   readonly #pool: Pool;
-  /** The target of each member, which follows what is given and taken. */
+  /** Each member's target, updated as partitions are added and removed. */
   readonly #drafts: readonly Draft[];
-  /** How many members share a partition. */
+  /** The number of members that share a partition. */
   readonly #sharing: number;
-  /** How many partitions each member is to have. */
+  /** The target partition count for each member. */
   readonly #quotas = new Map<number, number>();
   readonly #byPartition: JavaHashMap<number, JavaSet>;
   readonly #byMember: JavaHashMap<number, JavaSet>;
@@ -163,7 +163,7 @@ class Distribution {
     }
   }
 
-  /** The members that have too few take turns, partition by partition, and pass over those that they have. */
+  /** Assigns each partition round-robin to members below their quota, skipping members that already have it. */
   #fill(): void {
     const unfilled = this.#pool.members.filter((member) => this.#itemsOf(member).size < this.#quotaOf(member));
     let turn = 0;

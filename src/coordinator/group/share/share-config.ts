@@ -1,10 +1,10 @@
-/** The broker's settings of share groups that the group coordinator heeds. */
+/** The broker's share group settings that the group coordinator uses. */
 import type { BrokerConfig } from '../../../config/broker-config.ts';
 import { DEFAULT_GROUP_TIMES, type GroupTimesConfig, groupTimesConfig } from '../group-times.ts';
 
 export interface ShareGroupConfig extends GroupTimesConfig {
   readonly maxSize: number;
-  /** So long the share coordinator has to make the state of new partitions, before it is asked once more. */
+  /** How long the share coordinator has to initialize new partitions before the request is retried. */
   readonly initializeRetryIntervalMs: number;
 }
 

@@ -1,4 +1,4 @@
-/** ShareGroupDescribe: the committed state of groups, their members, and what these have. */
+/** ShareGroupDescribe: the committed state of groups, with their members and assignments. */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ShareGroupDescribeResponse } from '../../../protocol/messages/share-group-describe.ts';
 import type { GroupContext } from '../group-context.ts';
@@ -30,7 +30,7 @@ export function describeShareGroup({ groups, image }: GroupContext, groupId: str
       memberEpoch: epoch,
       ...subscription,
       assignment: {
-        // Deleted topics are left out.
+        // Deleted topics are omitted.
         topicPartitions: topicPartitionsValue(assigned).flatMap(({ topicId, partitions }) => {
           const topicName = topics.byId(topicId)?.name;
           return topicName === undefined ? [] : [{ topicId, topicName, partitions }];

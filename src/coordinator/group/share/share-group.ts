@@ -1,7 +1,7 @@
 /**
- * A share group (KIP-932): its epoch, its members, and the partitions that they share. A partition may belong to many
- * members, so that each takes its next assignment at once. The state exists twice: operations see the latest, clients the
- * one that is committed; both change by the same replays.
+ * A share group (KIP-932): its epoch, its members and the partitions that they share. A partition can have many
+ * members, so each member takes its new assignment immediately. There are two copies of the state, updated by the same
+ * replays: operations see the latest, and clients see the committed one.
  */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { Assignment } from '../consumer/assignment.ts';
@@ -14,18 +14,18 @@ import { NO_SHARE_PARTITIONS, type SharePartitions } from './share-partitions.ts
 export interface ShareGroupData {
   epoch: number;
   metadataHash: bigint;
-  /** The epoch of the target assignment; -1 when there is none. */
+  /** The epoch of the target assignment, or -1 if there is none. */
   assignmentEpoch: number;
   assignmentTimestampMs: number;
   readonly members: MemberTable<ShareMember>;
   readonly targets: Map<string, Assignment>;
   partitions: SharePartitions;
-  /** The topics of all members, once they were asked for; null after a change. */
+  /** Cached union of all members' topics. Null after a change. */
   topics: ReadonlySet<string> | null;
 }
 
 const newData = (): ShareGroupData => ({
-  // The first target assignment needs an epoch above that of no assignment.
+  // The first target assignment needs a higher epoch than the initial, empty one.
   epoch: 1,
   metadataHash: 0n,
   assignmentEpoch: 1,
@@ -42,16 +42,16 @@ export class ShareGroup implements Group {
   readonly protocolType = 'share';
   readonly latest: ShareGroupData = newData();
   readonly committed: ShareGroupData = newData();
-  /** The epoch for which the topics were last compared with the metadata; -1 when they have to be compared again. */
+  /** The epoch at which the topics were last compared with the metadata, or -1 if they must be compared again. */
   comparedEpoch = -1;
-  /** The share coordinator's answer about new partitions keeps the group; it has no committed offsets. */
+  /** A share group has no committed offsets here, and must remain to record the share coordinator's results. */
   readonly endsWithItsOffsets = false;
 
   constructor(groupId: string) {
     this.groupId = groupId;
   }
 
-  /** The committed state, as ListGroups names it. */
+  /** The committed state, as reported by ListGroups. */
   get state(): 'Empty' | 'Stable' {
     return this.committed.members.size === 0 ? 'Empty' : 'Stable';
   }
@@ -64,7 +64,7 @@ export class ShareGroup implements Group {
     return ErrorCode.GROUP_ID_NOT_FOUND;
   }
 
-  /** An administrator may have begun to alter its offsets while those that it had were being deleted. */
+  /** An administrator may have started altering the group's offsets while its previous ones were being deleted. */
   deleteError(): number {
     const { members, partitions } = this.latest;
     return members.size === 0 && partitions.initializing.size === 0 ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP;
@@ -77,7 +77,7 @@ export class ShareGroup implements Group {
     return latest.topics;
   }
 
-  /** Asked for each changed topic of the cluster. */
+  /** Called for every changed topic in the cluster, so the result is cached. */
   isSubscribedTo(topic: string): boolean {
     return this.topics.has(topic);
   }

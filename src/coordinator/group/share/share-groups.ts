@@ -1,6 +1,6 @@
 /**
- * What the group coordinator does for share groups beyond its own log: it asks the share coordinator to make, tell and
- * delete the state of their partitions, and writes down how that went.
+ * The group coordinator's share group work outside of its own log: it asks the share coordinator to initialize,
+ * summarize and delete partition state, and records the outcome.
  */
 
 import { AssertionFailure } from '../../../base/assert.ts';
@@ -16,7 +16,7 @@ import { checkShareHeartbeat, type ShareHeartbeatAnswer } from './share-heartbea
 import { ShareOffsets, type ShareOffsetsOptions } from './share-offsets.ts';
 
 export interface ShareGroupsOptions extends ShareOffsetsOptions {
-  /** Asks the shard of a group about committed state. Throws a KafkaError. */
+  /** Queries the committed state of the group's shard. Throws a KafkaError. */
   readonly read: <Response>(groupId: string, query: (context: GroupContext) => Response) => Response;
   readonly describe: (
     groupIds: readonly string[],
@@ -36,7 +36,9 @@ export class ShareGroups {
     this.offsets = new ShareOffsets(options);
   }
 
-  /** Throws a KafkaError when the heartbeat is refused. The state of new partitions is made behind the answer. */
+  /**
+   * Throws a KafkaError if the heartbeat is rejected. New partitions are initialized after the response is returned.
+   */
   async heartbeat(requester: Requester, request: ShareGroupHeartbeatRequest): Promise<ShareHeartbeatAnswer> {
     checkShareHeartbeat(request);
     const { groupId } = request;
@@ -51,7 +53,7 @@ export class ShareGroups {
     return this.#options.describe(groupIds, describeShareGroup, refusedGroup);
   }
 
-  /** The partitions that have a state; none when there is no such group. Throws a KafkaError. */
+  /** Returns the initialized partitions, or none if the group does not exist. Throws a KafkaError. */
   partitionsOf(groupId: string): Assignment {
     return this.#options.read(groupId, ({ groups }) => {
       const group = groups.get(groupId, 'committed');

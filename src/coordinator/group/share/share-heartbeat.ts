@@ -1,6 +1,6 @@
 /**
- * ShareGroupHeartbeat: the only request of a member between joining and leaving (KIP-932). It tells which topics the member
- * wants, and is answered with the member's epoch and, when they have changed, its partitions.
+ * ShareGroupHeartbeat: the only request that a member sends between joining and leaving (KIP-932). It carries the
+ * member's subscription. The response has the member's epoch and, if it changed, its assignment.
  */
 
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -29,7 +29,7 @@ import {
 import type { ShareSessions } from './share-sessions.ts';
 import { existingTopics, type ShareTarget, ShareTargets } from './share-targets.ts';
 
-/** Members that wait for partitions come again soon. Kafka's would hear of them after a whole heartbeat interval. */
+/** Members that are waiting for partitions get a short heartbeat interval. In Kafka they wait for a full interval. */
 const UNSETTLED_INTERVAL_MS = 100;
 
 export type ShareHeartbeatAnswer = Pick<
@@ -39,7 +39,7 @@ export type ShareHeartbeatAnswer = Pick<
 
 export interface ShareHeartbeatResult {
   readonly answer: ShareHeartbeatAnswer;
-  /** The partitions whose state the share coordinator has to make now, at this epoch of the group. */
+  /** The partitions that the share coordinator must now initialize, at the group epoch below. */
   readonly initialize: Assignment;
   readonly epoch: number;
 }
@@ -66,7 +66,7 @@ export class ShareHeartbeat {
     const group = this.#group(request);
     const former = this.#member(group, request);
     const subscribed = updated(former, requester, request);
-    // Most heartbeats tell nothing new.
+    // Most heartbeats change nothing.
     const isKnown = sameSubscription(former.subscription, subscribed.subscription) && former.epoch > 0;
     const members = isKnown ? group.latest.members : new Map(group.latest.members).set(subscribed.memberId, subscribed);
     const records: GroupRecord[] = [];
@@ -91,7 +91,7 @@ export class ShareHeartbeat {
     return initialize.size === 0 ? result : { ...result, onWritten: () => this.#initialization.onBegun(group.groupId) };
   }
 
-  /** Groups of other kinds keep their ids, also when they are empty. */
+  /** Groups of other types keep their ids, even when they are empty. */
   #group({ groupId, memberEpoch }: ShareGroupHeartbeatRequest): ShareGroup {
     const group = this.#context.groups.get(groupId);
     if (group instanceof ShareGroup) return group;
@@ -116,7 +116,7 @@ export class ShareHeartbeat {
     return member;
   }
 
-  /** The member in the group's epoch, with its partitions. What changes is added to `records`. */
+  /** Moves the member to the group's epoch and assignment, and adds the changes to `records`. */
   #advance(
     group: ShareGroup,
     change: { former: ShareMember; subscribed: ShareMember; members: ReadonlyMap<string, ShareMember> },
@@ -136,7 +136,7 @@ export class ShareHeartbeat {
     return { member, epoch };
   }
 
-  /** Partitions are shared: a member takes what it is to have at once, and gives up the rest. */
+  /** Partitions are shared, so a member takes its target assignment immediately and drops everything else. */
   #reconciled(member: ShareMember, target: ShareTarget, hasNewEpoch: boolean): ShareMember {
     if (member.epoch === target.epoch && !hasNewEpoch) return member;
     const subscribed = existingTopics(this.#context.image(), member.subscription.subscribedTopicNames);
@@ -161,7 +161,7 @@ export function notShareGroup(groupId: string, exists: boolean): KafkaError {
   return new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND, message);
 }
 
-/** The answer with the current epoch may have been lost: then the member comes with the one before. */
+/** The response with the current epoch may have been lost, in which case the member sends its previous epoch. */
 function checkEpoch({ epoch, previousEpoch }: ShareMember, received: number): void {
   if (received === epoch || (received < epoch && received === previousEpoch)) return;
   const [size, rest] =
@@ -175,7 +175,7 @@ function checkEpoch({ epoch, previousEpoch }: ShareMember, received: number): vo
   );
 }
 
-/** The member with what the heartbeat tells. Null leaves a field as it is. */
+/** Returns the member updated from the heartbeat. Null leaves a field unchanged. */
 function updated(
   member: ShareMember,
   { clientId, clientHost }: Requester,
@@ -186,7 +186,7 @@ function updated(
   return { ...member, subscription: { rackId: rackId ?? former.rackId, clientId, clientHost, subscribedTopicNames } };
 }
 
-/** Refuses heartbeats that no state of the group could accept. */
+/** Rejects heartbeats that are invalid in every group state. */
 export function checkShareHeartbeat(request: ShareGroupHeartbeatRequest): void {
   const { groupId, memberId, memberEpoch, rackId, subscribedTopicNames } = request;
   refuseIf(memberId === '', "MemberId can't be empty.");

@@ -1,7 +1,7 @@
 /**
- * Notes which partitions of a share group get their state at the share coordinator, before it is asked and after it has
- * answered. The group coordinator asks; what it was told while it coordinated the group is all that is known here, so that
- * another broker which takes over the group asks once more.
+ * Records which partitions of a share group are being initialized at the share coordinator, before the request and
+ * after its response. Attempts are tracked only in memory, so a broker that takes over the group sends the request
+ * again.
  */
 import { type Assignment, NO_ASSIGNMENT } from '../consumer/assignment.ts';
 import { type GroupContext, type GroupResult, NOTHING } from '../group-context.ts';
@@ -11,26 +11,26 @@ import { ShareGroup } from './share-group.ts';
 import { beginInitializing, difference, endInitializing, sharePartitionsValue } from './share-partitions.ts';
 
 interface Attempt {
-  /** The partitions are not asked for again before this time. */
+  /** Initialization is not retried before this time. */
   readonly untilMs: number;
   readonly isUnderWay: boolean;
 }
 
 export class ShareInitialization {
   readonly #context: GroupContext;
-  /** The last attempt of each group that has partitions without a state. */
+  /** The last attempt for each group that has uninitialized partitions. */
   readonly #attempts = new Map<string, Attempt>();
 
   constructor(context: GroupContext) {
     this.#context = context;
   }
 
-  /** Whether the share coordinator is expected to answer soon. */
+  /** Reports whether a request to the share coordinator is in flight. */
   isUnderWay(groupId: string): boolean {
     return this.#attempts.get(groupId)?.isUnderWay === true;
   }
 
-  /** Returns the partitions that the share coordinator has to be asked for now, which are written down first. */
+  /** Returns the partitions to initialize now, and adds the record that must be written first. */
   begin(group: ShareGroup, topicNames: Iterable<string>, records: GroupRecord[]): Assignment {
     const { clock, image } = this.#context;
     const { groupId, latest } = group;
@@ -46,7 +46,7 @@ export class ShareInitialization {
     return added;
   }
 
-  /** What `begin` has returned is in the log. */
+  /** Called once the record from `begin` is in the log. */
   onBegun(groupId: string): void {
     const { clock, config } = this.#context;
     this.#attempts.set(groupId, {
@@ -55,7 +55,7 @@ export class ShareInitialization {
     });
   }
 
-  /** The share coordinator has made the state of some partitions, and has failed with others. */
+  /** Records which partitions the share coordinator has initialized and which have failed. */
   end(groupId: string, done: Assignment, failed: Assignment): GroupResult {
     const { clock, config, groups, image } = this.#context;
     const group = groups.get(groupId);
@@ -72,7 +72,7 @@ export class ShareInitialization {
     return { ...NOTHING, replay: true, records: [{ kind: 'share-partitions', groupId, value }] };
   }
 
-  /** Looked for with every heartbeat, and seldom found. */
+  /** Finds uninitialized partitions. Runs on every heartbeat and rarely finds any. */
   #missing(topicNames: Iterable<string>, initialized: Assignment): Assignment {
     const { topics } = this.#context.image();
     const incomplete = new Map<string, ReadonlySet<number>>();

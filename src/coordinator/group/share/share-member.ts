@@ -1,6 +1,6 @@
 /**
- * One member of a share group. It is a value: a change makes a new one, which two records of the log describe, its
- * subscription and its current assignment.
+ * One member of a share group, as an immutable value. Two log records describe it: its subscription and its current
+ * assignment.
  */
 import type { Uuid } from '../../../base/uuid.ts';
 import type {
@@ -15,7 +15,7 @@ import {
   toTopicPartitions,
 } from '../consumer/assignment.ts';
 
-/** A member leaves with this epoch. */
+/** The epoch with which a member leaves. */
 export const LEAVE_EPOCH = -1;
 
 export interface ShareAssignment {
@@ -26,7 +26,7 @@ export interface ShareAssignment {
 
 export interface ShareMember extends ShareAssignment {
   readonly memberId: string;
-  /** The names of topics are sorted, as in Kafka's records. */
+  /** Topic names are sorted, as in Kafka's records. */
   readonly subscription: ShareGroupMemberMetadataValue;
 }
 
@@ -54,7 +54,7 @@ export function sameShareAssignment(a: ShareAssignment, b: ShareAssignment): boo
   return a.epoch === b.epoch && a.previousEpoch === b.previousEpoch && sameAssignment(a.assigned, b.assigned);
 }
 
-/** The state in the record is Kafka's STABLE: partitions are shared, so that no member waits for another. */
+/** The record's state is always Kafka's STABLE: partitions are shared, so no member waits for another. */
 export function shareAssignmentValue(member: ShareAssignment): ShareGroupCurrentMemberAssignmentValue {
   return {
     memberEpoch: member.epoch,
@@ -72,7 +72,7 @@ export function shareAssignment(value: ShareGroupCurrentMemberAssignmentValue): 
   };
 }
 
-/** The form of records and answers, whose arrays belong to them. */
+/** Converts an assignment to the form used in records and responses, with copied arrays. */
 export function topicPartitionsValue(assignment: Assignment): { topicId: Uuid; partitions: number[] }[] {
   return toTopicPartitions(assignment).map(({ topicId, partitions }) => ({ topicId, partitions: [...partitions] }));
 }

@@ -1,6 +1,6 @@
 /**
- * What an administrator changes about the offsets of a share group without members. The share coordinator keeps the offsets;
- * here it is noted which partitions are about to get or lose theirs, before and after it is asked.
+ * Administrative changes to the offsets of an empty share group. The share coordinator stores the offsets; this class
+ * records which partitions are being initialized or deleted, before and after it is called.
  */
 import type { Uuid } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -29,18 +29,21 @@ export class ShareOffsetChanges {
     this.#initialization = initialization;
   }
 
-  /** Returns the group's epoch, which fences states that were written before. A group that does not exist is made. */
+  /** Returns the group epoch, which fences earlier state. Creates the group if it does not exist. */
   beginAltering(groupId: string, partitions: Assignment): GroupResult<number> {
     const existing = this.#context.groups.get(groupId);
     const group = existing === undefined ? new ShareGroup(groupId) : this.#empty(groupId);
     const changed = beginInitializing(group.latest.partitions, partitions);
     if (partitions.size === 0) return answer(group.latest.epoch);
     const result = answer(group.latest.epoch, this.#records(group, changed));
-    // A member that joins meanwhile would have the same partitions initialized, without the new offsets.
+    // Otherwise a member that joins in the meantime would initialize the same partitions without the new offsets.
     return { ...result, onWritten: () => this.#initialization.onBegun(groupId) };
   }
 
-  /** Returns the partitions of these topics that have a state; of a topic whose deletion was begun before, all of them. */
+  /**
+   * Returns the initialized partitions of these topics, or all partitions of a topic whose deletion had already
+   * started.
+   */
   beginDeletingOffsets(groupId: string, topicIds: readonly Uuid[]): GroupResult<Assignment> {
     const group = this.#empty(groupId);
     const { partitions } = group.latest;
@@ -56,7 +59,7 @@ export class ShareOffsetChanges {
     return answer(deleted, this.#records(group, { ...partitions, initialized: left, deleting }));
   }
 
-  /** The share coordinator has deleted the state of these topics. */
+  /** Records that the share coordinator has deleted the state of these topics. */
   endDeletingOffsets(groupId: string, topicIds: ReadonlySet<Uuid>): GroupResult {
     const group = this.#context.groups.get(groupId);
     if (!(group instanceof ShareGroup)) return answer(undefined);
@@ -68,8 +71,8 @@ export class ShareOffsetChanges {
   }
 
   /**
-   * The first step of DeleteGroups. Returns the partitions of each share group without members that have a state. Groups of
-   * other kinds, and those that will be refused, are left out.
+   * The first step of DeleteGroups. Returns the partitions with state for each empty share group. Groups of other
+   * types, and groups whose deletion will be rejected, are omitted.
    */
   beginDeletingGroups(groupIds: readonly string[]): GroupResult<ReadonlyMap<string, Assignment>> {
     const records: GroupRecord[] = [];
@@ -82,14 +85,14 @@ export class ShareOffsetChanges {
       const begun = new Map([...partitions.deleting].map((topicId) => [topicId, this.#all(topicId)]));
       const left = union(union(partitions.initialized, partitions.initializing), begun);
       if (left.size === 0) continue;
-      // The group may have moved while a topic was deleted. Such a topic has no state any more that could be asked for.
+      // The group may have moved here while a topic was being deleted. Such a topic has no state left to delete.
       states.set(groupId, new Map([...left].filter(([topicId]) => topics.byId(topicId) !== undefined)));
       records.push(...this.#records(group, beginDeleting(partitions, new Set(left.keys()))));
     }
     return { ...answer(states, records), isAtomic: false };
   }
 
-  /** The share coordinator hears by itself that topics are gone. */
+  /** The share coordinator learns of deleted topics by itself, so only the group's record changes. */
   onTopicsDeleted(topicIds: ReadonlySet<Uuid>): GroupResult {
     const records: GroupRecord[] = [];
     for (const group of this.#context.groups.all()) {

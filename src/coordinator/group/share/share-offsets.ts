@@ -1,6 +1,6 @@
 /**
- * The offsets from which a share group goes on, and how many records it has before it: told, altered and deleted. Topics
- * are named by their ids, and exist.
+ * Describes, alters and deletes a share group's start offsets, and computes its lag. Topics are given by id and are
+ * known to exist.
  */
 import type { Uuid } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -12,7 +12,7 @@ import type { GroupShard } from '../group-shard.ts';
 import { type AskedPartitions, askPartitions, partitionsOf } from './ask-partitions.ts';
 import { StateTurns } from './state-turns.ts';
 
-/** Where nothing is known, the start offset and the lag are -1. */
+/** The start offset and the lag are -1 if unknown. */
 export interface ShareOffset {
   readonly startOffset: number;
   readonly leaderEpoch: number;
@@ -20,13 +20,13 @@ export interface ShareOffset {
 }
 
 export interface ShareOffsetsOptions {
-  /** Runs an operation on the shard of a group. Rejects with a KafkaError. */
+  /** Runs an operation on the group's shard. Rejects with a KafkaError. */
   readonly write: <Response>(
     groupId: string,
     operation: (shard: GroupShard) => GroupResult<Response>,
   ) => Promise<Response>;
   readonly persister: SharePersister;
-  /** The offset behind the last committed record. Rejects with a KafkaError. */
+  /** Resolves with the partition's high watermark, or rejects with a KafkaError. */
   readonly endOffsetOf: (topicId: Uuid, partition: number) => Promise<number>;
 }
 
@@ -40,7 +40,7 @@ export class ShareOffsets {
     this.#options = options;
   }
 
-  /** A partition without a state has no error, but one whose end is not known has. */
+  /** A partition without state is not an error, but one whose end offset is unavailable is. */
   describe(groupId: string, partitions: Assignment): Promise<AskedPartitions<ShareOffset>> {
     return askPartitions(partitions, (topicId, partition) => this.#describe({ groupId, topicId, partition }));
   }
@@ -58,7 +58,7 @@ export class ShareOffsets {
     return { startOffset, leaderEpoch, lag: endOffset - startOffset - deliveryCompleteCount };
   }
 
-  /** Throws a KafkaError when the group as a whole is refused: it must have no members. */
+  /** Throws a KafkaError if the whole request is rejected, for example because the group is not empty. */
   async alter(
     groupId: string,
     offsets: ReadonlyMap<Uuid, ReadonlyMap<number, number>>,
@@ -77,8 +77,8 @@ export class ShareOffsets {
   }
 
   /**
-   * Returns the error code of each topic that has offsets to delete. Throws a KafkaError when the group as a whole is
-   * refused.
+   * Returns an error code for each topic that has offsets to delete. Throws a KafkaError if the whole request is
+   * rejected.
    */
   async delete(groupId: string, topicIds: readonly Uuid[]): Promise<ReadonlyMap<Uuid, number>> {
     const { write } = this.#options;
@@ -89,7 +89,9 @@ export class ShareOffsets {
     return new Map(Array.from(partitions.keys(), (topicId) => [topicId, errors.get(topicId) ?? ErrorCode.NONE]));
   }
 
-  /** Deletes all offsets of groups that are about to be deleted. Returns the error codes of those that must stay. */
+  /**
+   * Deletes all offsets of groups that are about to be deleted. Returns error codes for the groups that must be kept.
+   */
   async deleteAll(states: ReadonlyMap<string, Assignment>): Promise<ReadonlyMap<string, number>> {
     const failed = new Map<string, number>();
     await Promise.all(
@@ -101,7 +103,7 @@ export class ShareOffsets {
     return failed;
   }
 
-  /** Asks the share coordinator to make the state of these partitions. */
+  /** Asks the share coordinator to initialize these partitions. */
   make(
     groupId: string,
     partitions: Assignment,
@@ -114,7 +116,7 @@ export class ShareOffsets {
     );
   }
 
-  /** Returns an error code of each topic that has one. */
+  /** Returns one error code for each topic that failed. */
   async #deleteStates(groupId: string, partitions: Assignment): Promise<ReadonlyMap<Uuid, number>> {
     const { errors } = await this.#turns.delete(groupId, () =>
       askPartitions(partitions, (topicId, partition) =>

@@ -1,7 +1,7 @@
 /**
- * Which partitions of a share group have a state at the share coordinator. A partition is written down as initializing
- * before the share coordinator is asked, and a topic as deleting, so that what is under way when this broker goes is not
- * forgotten. Members get initialized partitions only.
+ * Tracks which partitions of a share group have state at the share coordinator. A partition is recorded as
+ * initializing, or a topic as deleting, before the share coordinator is called, so that work in progress survives a
+ * broker failure. Members are assigned only initialized partitions.
  */
 import type { Uuid } from '../../../base/uuid.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
@@ -12,7 +12,7 @@ export interface SharePartitions {
   readonly initializing: Assignment;
   readonly initialized: Assignment;
   readonly deleting: ReadonlySet<Uuid>;
-  /** Records have the names of the topics beside their ids. */
+  /** Records store topic names alongside ids. */
   readonly names: ReadonlyMap<Uuid, string>;
 }
 
@@ -65,7 +65,7 @@ export function union(a: Assignment, b: Assignment): Assignment {
   return result;
 }
 
-/** Topics of which nothing is left are left out. */
+/** Topics with no remaining partitions are omitted. */
 export function difference(a: Assignment, b: Assignment): Assignment {
   const result = new Map(a);
   for (const [topicId, numbers] of b) {
@@ -105,7 +105,7 @@ export function beginDeleting(partitions: SharePartitions, topicIds: ReadonlySet
   };
 }
 
-/** The topics, or their state, are gone. */
+/** Removes topics that have been deleted, or whose state has. */
 export function forget(partitions: SharePartitions, topicIds: ReadonlySet<Uuid>): SharePartitions {
   return {
     ...partitions,

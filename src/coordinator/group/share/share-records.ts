@@ -27,7 +27,7 @@ export type ShareRecord =
   | OfGroup<'share-target-epoch', ShareGroupTargetAssignmentMetadataValue>
   | OfMember<'share-target', ShareGroupTargetAssignmentMemberValue>
   | OfMember<'share-assignment', ShareGroupCurrentMemberAssignmentValue>
-  /** The partitions that have a state at the share coordinator, or are about to get or lose it. */
+  /** The partitions that have state at the share coordinator, or are being initialized or deleted. */
   | OfGroup<'share-partitions', ShareGroupStatePartitionMetadataValue>;
 
 export const SHARE_RECORDS = new RecordRows<ShareRecord>({

@@ -7,7 +7,7 @@ import { LEAVE_EPOCH, newShareMember, type ShareAssignment, shareAssignment } fr
 import { sharePartitions } from './share-partitions.ts';
 import type { ShareRecord } from './share-records.ts';
 
-/** After such a tombstone the member is gone but for its subscription, whose own tombstone follows. */
+/** A member's state after its assignment tombstone. Only its subscription remains, and that tombstone follows. */
 const LEFT: ShareAssignment = { epoch: LEAVE_EPOCH, previousEpoch: LEAVE_EPOCH, assigned: NO_ASSIGNMENT };
 
 export class ShareReplay {
@@ -59,7 +59,7 @@ function changeOf(record: ShareRecord): (data: ShareGroupData) => void {
       const assignment = record.value === null ? LEFT : shareAssignment(record.value);
       return ({ members }) => {
         const member = members.get(record.memberId);
-        // Without its subscription, which may follow, a member is made here; a tombstone makes none.
+        // Create the member if its subscription record has not been replayed yet. A tombstone creates nothing.
         if (member !== undefined || record.value !== null)
           members.set(record.memberId, { ...(member ?? newShareMember(record.memberId)), ...assignment });
       };

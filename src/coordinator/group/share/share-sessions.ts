@@ -1,4 +1,4 @@
-/** Removes members of share groups: those that leave, and those whose session has expired. */
+/** Removes share group members that leave or whose session expires. */
 
 import { FENCE_AGAIN_MS, type MemberKey, MemberTimers } from '../consumer/member-timers.ts';
 import { metadataHash } from '../consumer/metadata-hash.ts';
@@ -31,7 +31,7 @@ export class ShareSessions {
     }
   }
 
-  /** Returns what removes the member, and ends its session once that is in the log. */
+  /** Returns the records that remove the member, and ends its session once they are in the log. */
   remove({ groupId, latest }: ShareGroup, memberId: string): Pick<GroupResult, 'records' | 'onWritten'> {
     const members = new Map(latest.members);
     members.delete(memberId);

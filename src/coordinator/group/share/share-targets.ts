@@ -1,4 +1,4 @@
-/** Which partitions the members of a share group are to have, and when the group needs a new epoch for that. */
+/** Computes a share group's target assignment and decides when the group needs a new epoch. */
 import { inSetOrder } from '../../../base/java/order.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
@@ -13,7 +13,7 @@ import { type ShareGroup, topicsOfAll } from './share-group.ts';
 import { type ShareMember, sameTopics, topicPartitionsValue } from './share-member.ts';
 import { union } from './share-partitions.ts';
 
-/** Members by their id, as they are or as a change will make them. */
+/** Members by id, either current or as they will be after a change. */
 export type ShareMembers = ReadonlyMap<string, ShareMember>;
 
 export interface ShareTarget {
@@ -23,14 +23,14 @@ export interface ShareTarget {
 
 export class ShareTargets {
   readonly #context: GroupContext;
-  /** The initialized partitions for which each group got its last assignment. The log may have refused that. */
+  /** The initialized partitions that each group's last assignment used. The log may have rejected that assignment. */
   readonly #offered = new WeakMap<ShareGroup, { readonly initialized: Assignment; readonly epoch: number }>();
 
   constructor(context: GroupContext) {
     this.#context = context;
   }
 
-  /** Whether partitions of subscribed topics have been initialized since the last assignment. */
+  /** Reports whether partitions of subscribed topics have been initialized since the last assignment. */
   #hasNewPartitions(group: ShareGroup): boolean {
     const { members, partitions, targets, epoch, assignmentEpoch } = group.latest;
     const { initialized } = partitions;
@@ -46,7 +46,7 @@ export class ShareTargets {
     });
   }
 
-  /** Returns the group's epoch: a new one when the topics of a member, their partitions or the metadata have changed. */
+  /** Returns the group's epoch, bumped if a subscription, the initialized partitions or the metadata have changed. */
   nextEpoch(
     group: ShareGroup,
     members: ShareMembers,
@@ -69,8 +69,9 @@ export class ShareTargets {
   }
 
   /**
-   * The target of one member at this epoch of the group. Assignments have a least distance in time, so that many members
-   * can join with few of them; until then the last target stands. An assignment of nothing is not waited for.
+   * Returns a member's target for this group epoch. Assignments are computed at most once per interval, so that many
+   * joins share a few assignments; until then the previous target applies. An empty assignment is replaced without
+   * waiting.
    */
   target(
     group: ShareGroup,

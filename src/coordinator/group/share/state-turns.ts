@@ -1,12 +1,12 @@
 /**
- * The order in which the states of share groups are made and deleted. Both are tried again while the share coordinator is
- * away. So a deletion waits for all that was asked for before it, or it would leave behind what is made late; and states are
- * made once the deletions before them have ended, which would take them away.
+ * Orders the initialization and deletion of share group state, both of which are retried while the share coordinator is
+ * unavailable. A deletion waits for all earlier operations, or a late initialization would survive it. An
+ * initialization waits for earlier deletions, which would otherwise remove it.
  */
 interface Turns {
   /** The last deletion. */
   readonly deletion: Promise<unknown>;
-  /** Everything that was asked for so far. */
+  /** Settles after every operation queued so far. */
   readonly all: Promise<unknown>;
 }
 

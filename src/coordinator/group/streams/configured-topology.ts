@@ -1,6 +1,6 @@
 /**
- * What a topology becomes with the topics that exist: how many partitions its internal topics need, how many tasks each
- * subtopology has, and what is missing or does not fit.
+ * Resolves a topology against the existing topics: the partition counts of its internal topics, the task count of each
+ * subtopology, and any missing or mismatched topics.
  */
 import { inSetOrder } from '../../../base/java/order.ts';
 import { JavaPriorityQueue } from '../../../base/java/priority-queue.ts';
@@ -30,14 +30,14 @@ export interface ConfiguredSubtopology extends Subtopology {
 }
 
 export interface ConfiguredTopology {
-  /** With the partition counts of their internal topics, sorted by id. Null when they could not be found out. */
+  /** Sorted by id, with the partition counts of their internal topics. Null if those could not be determined. */
   readonly subtopologies: readonly ConfiguredSubtopology[] | null;
   readonly missingTopics: readonly InternalTopic[];
-  /** The reason why there can be no tasks yet. */
+  /** The reason why no tasks can be assigned yet. */
   readonly problem: StatusAnswer | null;
 }
 
-/** The partitions of a topic; undefined when it does not exist. */
+/** Returns a topic's partition count, or undefined if it does not exist. */
 export type PartitionCount = (topic: string) => number | undefined;
 
 export function configureTopology(topology: Topology, existing: PartitionCount): ConfiguredTopology {
@@ -64,7 +64,7 @@ export function configureTopology(topology: Topology, existing: PartitionCount):
   return { subtopologies, missingTopics, problem };
 }
 
-/** The first names, and how many there are more. */
+/** Lists the first few names and the number of remaining ones. */
 function inShort(names: readonly string[]): string {
   const more = names.length - 3;
   return names.slice(0, 3).join(', ') + (more > 0 ? ` and ${more} additional topics` : '');
@@ -75,12 +75,12 @@ function invalidTopology(message: string): KafkaError {
 }
 
 interface RepartitionTopics {
-  /** Whether the application has fixed the number of partitions, by the name of the topic. */
+  /** Whether the application has fixed the partition count, by topic name. */
   readonly isFixed: ReadonlyMap<string, boolean>;
   readonly fixedCounts: ReadonlySet<number>;
 }
 
-/** When a subtopology's sinks are looked at. */
+/** The position at which a subtopology's sink topics are evaluated. */
 interface Turn {
   readonly round: number;
   readonly index: number;
@@ -102,7 +102,7 @@ class PartitionCounts {
     return count;
   }
 
-  /** Returns what topics do not have the same number of partitions though they must; null when all is well. */
+  /** Decides the partition counts. Returns a message if copartitioned topics have different counts, otherwise null. */
   decide(): string | null {
     this.#decideRepartitionTopics();
     const mismatch = this.#enforceCopartitioning();
@@ -120,7 +120,10 @@ class PartitionCounts {
     throw invalidTopology(`No source topics found for subtopology ${subtopology.subtopologyId}`);
   }
 
-  /** A repartition topic has as many partitions as the largest input of what writes it, unless the application says how many. */
+  /**
+   * A repartition topic gets as many partitions as its writer's largest input, unless the application specifies a
+   * count.
+   */
   #decideRepartitionTopics(): void {
     const { subtopologies } = this.#topology;
     const decided = this.#decided;
@@ -140,8 +143,9 @@ class PartitionCounts {
   }
 
   /**
-   * Kafka goes round the subtopologies until all is decided, and takes the inputs that are known when it comes by. Here each
-   * one has a turn at the same place in that order, and only one, so that a client's topology cannot keep the broker busy.
+   * Kafka loops over the subtopologies until everything is decided, using the inputs known at each visit. Here each
+   * subtopology is visited only once, at the same position in that order, so that a client's topology cannot keep the
+   * broker busy.
    */
   #decideSinkTopics(): void {
     const { subtopologies } = this.#topology;
@@ -170,7 +174,7 @@ class PartitionCounts {
     }
   }
 
-  /** Of the inputs whose partitions are known by now. */
+  /** Returns the largest partition count among the inputs known so far. */
   #largestInput(subtopology: Subtopology | undefined): number | undefined {
     let largest: number | undefined;
     const note = (count: number | undefined) => {
@@ -201,7 +205,7 @@ class PartitionCounts {
   #copartition(group: ReadonlySet<string>, { isFixed, fixedCounts }: RepartitionTopics): string | null {
     const repartitioned = [...group].filter((name) => isFixed.has(name));
     const given = [...group].filter((name) => !isFixed.has(name));
-    // The topics that decide: those that exist for other reasons, else those whose number the application has fixed.
+    // The count comes from the non-repartition topics or, if there are none, from the counts fixed by the application.
     const counts = given.length > 0 ? new Set(given.map((name) => this.#of(name))) : fixedCounts;
     if (counts.size > 1) {
       const listed = (given.length > 0 ? given : repartitioned).sort().map((name) => `${name}=${this.#of(name)}`);
@@ -220,7 +224,7 @@ class PartitionCounts {
     return null;
   }
 
-  /** An internal topic that exists may have another number of partitions than the application needs. */
+  /** Reports an existing internal topic whose partition count differs from what the application needs. */
   mismatch(): string | null {
     for (const topic of topicsOf(this.#topology)) {
       const [expected, found] = [this.#decided.get(topic), this.#existing(topic)];
@@ -243,7 +247,7 @@ class PartitionCounts {
   }
 }
 
-/** Refuses tasks that the topology does not have. */
+/** Rejects tasks that do not exist in the topology. */
 export function checkTasks({ subtopologies }: ConfiguredTopology, told: readonly TaskIds[]): void {
   if (told.length === 0) return;
   const taskCounts = new Map(subtopologies?.map(({ subtopologyId, taskCount }) => [subtopologyId, taskCount]));

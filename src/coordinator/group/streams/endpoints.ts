@@ -1,4 +1,4 @@
-/** Where the state of each partition can be asked for: the addresses that members have told, with the topics of their tasks. */
+/** Maps members' interactive query endpoints to the topic partitions of their tasks. */
 import type { MetadataImage } from '../../../metadata/image.ts';
 import type { StreamsGroupHeartbeatResponse } from '../../../protocol/messages/streams-group-heartbeat.ts';
 import type { Assignment } from '../consumer/assignment.ts';
@@ -27,7 +27,7 @@ export function endpointPartitions(
   });
 }
 
-/** Not every input of a subtopology has as many partitions as there are tasks. */
+/** An input of a subtopology may have fewer partitions than there are tasks. */
 function partitionsOf(
   image: MetadataImage,
   { subtopologies }: Topology,

@@ -1,11 +1,14 @@
-/** What a member of a streams group tells of itself, and which of it needs a new assignment. */
+/** Updates a streams member's metadata and decides which changes require a new assignment. */
 import { isDeepStrictEqual } from 'node:util';
 import type { StreamsGroupHeartbeatRequest } from '../../../protocol/messages/streams-group-heartbeat.ts';
 import type { StreamsGroupMemberMetadataValue } from '../../../protocol/records/streams-group.ts';
 import type { Requester } from '../group-context.ts';
 import type { StreamsMember } from './streams-member.ts';
 
-/** The member with what the heartbeat tells: itself when that is nothing new. Null, or -1, leaves a field as it is. */
+/**
+ * Returns the member updated from the heartbeat, or the same object if nothing changed. Null, or -1, leaves a field
+ * unchanged.
+ */
 export function withMetadata(
   member: StreamsMember,
   { clientId, clientHost }: Requester,
@@ -21,14 +24,14 @@ export function withMetadata(
     rebalanceTimeoutMs: rebalanceTimeoutMs === -1 ? former.rebalanceTimeoutMs : rebalanceTimeoutMs,
     topologyEpoch: request.topology?.epoch ?? former.topologyEpoch,
     processId: request.processId ?? former.processId,
-    // An application that begins anew may have given its address up.
+    // A rejoining application may no longer have an endpoint.
     userEndpoint: memberEpoch === 0 ? userEndpoint : (userEndpoint ?? former.userEndpoint),
     clientTags: request.clientTags?.toSorted((a, b) => (a.key < b.key ? -1 : 1)) ?? former.clientTags,
   };
   return isDeepStrictEqual(metadata, former) ? member : { ...member, metadata };
 }
 
-/** A static member that comes back with another address only is no reason to move tasks. */
+/** A static member that returns with only a different endpoint does not require moving tasks. */
 export function mustReassign({ metadata: former }: StreamsMember, { metadata }: StreamsMember): boolean {
   if (metadata.instanceId === null) return true;
   const partOf = ({ topologyEpoch, rackId, clientTags, processId }: StreamsGroupMemberMetadataValue) => {

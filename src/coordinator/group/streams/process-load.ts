@@ -1,4 +1,4 @@
-/** A process of an application while its tasks are being assigned: its members, and how much each has to do. */
+/** One application process during task assignment: its members and their load. */
 import { inSetOrder } from '../../../base/java/order.ts';
 import { JavaPriorityQueue } from '../../../base/java/priority-queue.ts';
 import { type TaskId, type Tasks, TaskTable } from './tasks.ts';
@@ -13,14 +13,14 @@ export class ProcessLoad {
   readonly #members = new Map<string, Load>();
   readonly #tasks = new TaskTable();
   #taskCount = 0;
-  /** The members by their load. Tasks that are given to a certain member put it out of order. */
+  /** The members ordered by load. Assigning a task to a specific member invalidates the queue. */
   #queue: JavaPriorityQueue<Load> | null = null;
 
   addMember(memberId: string): void {
     this.#members.set(memberId, { memberId, tasks: new TaskTable(), count: 0 });
   }
 
-  /** Tasks for each member. */
+  /** The average number of tasks per member. */
   get load(): number {
     return this.#taskCount / this.#members.size;
   }
@@ -29,12 +29,12 @@ export class ProcessLoad {
     return this.#members.get(memberId)?.count ?? 0;
   }
 
-  /** Whether a member has the task, in whatever role. */
+  /** Reports whether any member has the task, in any role. */
   has(task: TaskId): boolean {
     return this.#tasks.has('active', task);
   }
 
-  /** Returns how many tasks the member has by now. */
+  /** Assigns the task and returns the member's new task count. */
   assign(memberId: string, role: 'active' | 'standby', task: TaskId): number {
     this.#queue = null;
     return this.#add(this.#members.get(memberId) as Load, role, task);

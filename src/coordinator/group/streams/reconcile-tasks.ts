@@ -1,6 +1,7 @@
 /**
- * Takes a member one step towards its target (KIP-1071): it gives up what others are to have, enters the target's epoch, and
- * gets each task once nothing stands in its way. A standby that is to run its task keeps the state until it does.
+ * Moves a member one step towards its target (KIP-1071): it revokes tasks assigned to others, enters the target epoch,
+ * and receives each new task once it is free. A standby that is being promoted keeps its state until the task becomes
+ * active.
  *
  * Invariant: an active task is assigned only while no other member has it, and a process never has a task twice.
  */
@@ -23,13 +24,13 @@ import {
 export interface TaskTarget {
   readonly epoch: number;
   readonly tasks: Tasks;
-  /** What the members of the group have, this one included. */
+  /** The tasks of all members of the group, including this one. */
   readonly owners: TaskOwners;
-  /** What the member says that it has; null when its heartbeat does not tell. */
+  /** The tasks that the member reports owning, or null if its heartbeat omits them. */
   readonly owned: Tasks | null;
 }
 
-/** Returns the member itself when there is nothing to change. */
+/** Returns the same member object if nothing changes. */
 export function reconcileTasks(member: StreamsMember, target: TaskTarget): StreamsMember {
   switch (member.state) {
     case MemberState.STABLE:
@@ -39,7 +40,7 @@ export function reconcileTasks(member: StreamsMember, target: TaskTarget): Strea
     case MemberState.UNRELEASED_TASKS:
       return nextStep(member, target, member.epoch);
     default:
-      // A newer Kafka has written a state that does not exist here. The member begins anew, without tasks.
+      // A newer Kafka wrote a state that kts does not know. The member starts over without tasks.
       if (target.owned === null || ROLES.some((role) => target.owned?.[role].size !== 0)) throw unknownState();
       return nextStep(member, target, target.epoch);
   }
@@ -52,7 +53,7 @@ function unknownState(): KafkaError {
   );
 }
 
-/** A member that does not tell what it has may still have all of it. */
+/** A member that does not report its tasks may still own all of them. */
 function stillHas(owned: Tasks | null, revoked: CurrentTasks['assigned']): boolean {
   if (owned === null) return true;
   return ROLES.some((role) => [...tasksIn(owned[role])].some((task) => hasTask(revoked[role], task)));
@@ -79,10 +80,10 @@ function nextStep(member: StreamsMember, target: TaskTarget, epoch: number): Str
   };
 }
 
-/** The two roles in which a member has the state of a task without running it. */
+/** The two roles in which a member keeps a task's state without running it. */
 const REPLICAS = ['standby', 'warmup'] as const;
 
-/** What the member keeps, what it has to give up, and what is free for it. */
+/** Splits tasks into those that the member keeps, must revoke, and can take now. */
 class Step {
   readonly kept = new TaskTable();
   readonly revoked = new TaskTable();
@@ -105,7 +106,7 @@ class Step {
     }
   }
 
-  /** A task that the member has in another role changes it at once, since nothing has to be copied. */
+  /** A task that the member already has in another role changes role immediately, because no state has to be copied. */
   changeRoles(): void {
     this.#convert('active', 'standby');
     for (const task of this.#convert('standby', 'warmup')) this.revoked.remove('standby', task);
@@ -119,7 +120,7 @@ class Step {
     return converted;
   }
 
-  /** A replica that is to run its task stays a replica until it may. */
+  /** A replica that is being promoted stays a replica until it can become active. */
   keepState(mustRevoke: boolean): void {
     for (const role of REPLICAS) {
       for (const task of this.#promoted(role))

@@ -1,11 +1,14 @@
-/** What a heartbeat of a streams group is told beside its tasks: what keeps the application from working, or should end it. */
+/**
+ * The statuses in a streams heartbeat response: conditions that keep the application from running or should shut it
+ * down.
+ */
 import type { Requester } from '../group-context.ts';
 import { Status, type StatusAnswer } from './configured-topology.ts';
 import type { StreamsSettings } from './streams-config.ts';
 import type { StreamsGroup } from './streams-group.ts';
 import type { StreamsMember } from './streams-member.ts';
 
-/** The first version of the request whose clients know of tags. */
+/** The first request version that supports client tags. */
 const TAGS_FROM = 1;
 
 export function staleTopology({ latest }: StreamsGroup, { metadata }: StreamsMember): StatusAnswer | null {

@@ -1,6 +1,7 @@
 /**
- * Kafka's assignor `sticky`: tasks stay with the member that has them, else go to one that has their state, else to the
- * process that has the least to do. Standbys come after all active tasks, and never into a process that has the task.
+ * Kafka's `sticky` assignor: a task stays with its current owner, otherwise goes to a member that has its state,
+ * otherwise to the least loaded process. Standbys are assigned after all active tasks, and never to a process that
+ * already has the task.
  */
 import { ComputedMap, inSetOrder } from '../../../base/java/order.ts';
 import { JavaPriorityQueue } from '../../../base/java/priority-queue.ts';
@@ -11,28 +12,28 @@ import { hasTask, type TaskId, type Tasks, tasksIn } from './tasks.ts';
 export interface AssignorMember {
   readonly memberId: string;
   readonly processId: string;
-  /** What the member has by now. */
+  /** The member's current tasks. */
   readonly active: AssignedPartitions;
   readonly standby: AssignedPartitions;
-  /** How far the member is with the state on its disk, as far as it has told. */
+  /** The offsets of the member's local state, as far as it has reported them. */
   readonly offsets: ReadonlyMap<string, ReadonlyMap<number, number>>;
 }
 
 export interface AssignorSubtopology {
   readonly subtopologyId: string;
   readonly taskCount: number;
-  /** Only tasks with a state have standbys. */
+  /** Only stateful tasks have standbys. */
   readonly isStateful: boolean;
 }
 
 export interface AssignorGroup {
   readonly members: readonly AssignorMember[];
-  /** Sorted by their ids. */
+  /** Sorted by id. */
   readonly subtopologies: readonly AssignorSubtopology[];
   readonly standbyReplicas: number;
 }
 
-/** What each member may get at most, while tasks and members with room are left. */
+/** The maximum tasks per member, based on the remaining tasks and the members that still have room. */
 class Quota {
   #tasks: number;
   #members: number;
@@ -44,7 +45,7 @@ class Quota {
     this.perMember = this.#share();
   }
 
-  /** A member has this many tasks now. With its full share it leaves the others theirs. */
+  /** Records a member's new task count. Once it reaches its quota, the quota is recomputed for the other members. */
   note(count: number): void {
     if (count !== this.perMember) return;
     this.#members--;
@@ -59,7 +60,7 @@ class Quota {
 
 interface Holder {
   readonly memberId: string;
-  /** The process of the member. */
+  /** The member's process. */
   readonly home: ProcessLoad;
 }
 
@@ -78,7 +79,7 @@ const byLoad = (a: ProcessLoad, b: ProcessLoad): number => a.load - b.load;
 
 export interface TaskAssignment {
   readonly tasks: Map<string, Tasks>;
-  /** Standbys for which there are too few processes. */
+  /** The number of standbys left unassigned because there are too few processes. */
   readonly missingStandbys: number;
 }
 
@@ -92,7 +93,7 @@ class StickyAssignment {
   readonly #standbyReplicas: number;
   readonly #processes: ComputedMap<ProcessLoad>;
   readonly #formerOwners = new Map<string, Holder>();
-  /** Members with the state of a task, the best first. */
+  /** The members that have each task's state, best first. */
   readonly #withState = new Map<string, readonly Holder[]>();
   readonly #activeQuota: Quota;
   readonly #totalQuota: Quota;
@@ -110,7 +111,7 @@ class StickyAssignment {
     this.#look(inSetOrder(members, ({ memberId }) => memberId));
   }
 
-  /** Who has had what. */
+  /** Indexes the members' previous tasks and state. */
   #look(members: readonly AssignorMember[]): void {
     const candidates = new Map<string, Candidate[]>();
     const propose = (task: TaskId, candidate: Candidate) => {
@@ -185,7 +186,7 @@ class StickyAssignment {
     this.#totalQuota.note(count);
   }
 
-  /** A later one is better only when its process and the member itself both have less to do. */
+  /** A later candidate is better only if both its process and the member itself have less load. */
   #leastLoadedWithState(task: TaskId, isFree: (home: ProcessLoad) => boolean): Holder | undefined {
     let best: Holder | undefined;
     for (const holder of this.#withState.get(keyOf(task)) ?? []) {
@@ -214,7 +215,7 @@ class StickyAssignment {
     }
   }
 
-  /** Gives the standby to a member that has had the task, as the one that ran it or as a standby. */
+  /** Assigns the standby to a member that previously had the task, as active or standby. */
   #keepStandby(task: TaskId): boolean {
     const hasRoom = ({ memberId, home }: Holder) => home.taskCountOf(memberId) < this.#totalQuota.perMember;
     const isFree = (home: ProcessLoad) => !home.has(task);
@@ -226,7 +227,7 @@ class StickyAssignment {
     return true;
   }
 
-  /** Returns false when every process has the task already. */
+  /** Returns false if every process already has the task. */
   #placeStandby(queue: JavaPriorityQueue<ProcessLoad>, task: TaskId): boolean {
     const passed: ProcessLoad[] = [];
     let home = queue.poll();

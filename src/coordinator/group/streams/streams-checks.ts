@@ -1,4 +1,4 @@
-/** Refuses heartbeats that no state of a streams group could accept. */
+/** Rejects streams heartbeats that are invalid in every group state. */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { StreamsGroupHeartbeatRequest } from '../../../protocol/messages/streams-group-heartbeat.ts';

@@ -1,4 +1,4 @@
-/** The settings of streams groups: those of the broker, and those of single groups. */
+/** Streams group settings, from the broker and from individual groups. */
 import { assignorNames } from '../../../config/assignors.ts';
 import type { BrokerConfig } from '../../../config/broker-config.ts';
 import { TOPOLOGY_DESCRIPTIONS } from '../../../config/keys/kts-keys.ts';
@@ -6,14 +6,14 @@ import { ConfigResourceType, configsOf, type MetadataImage } from '../../../meta
 import { DEFAULT_GROUP_TIMES, type GroupTimesConfig, groupTimesConfig } from '../group-times.ts';
 
 export interface StreamsSettings {
-  /** How many further members keep the state of each task. */
+  /** The number of additional members that keep each task's state. */
   readonly standbyReplicas: number;
   /** How long an empty group waits for more members before its first assignment. */
   readonly initialRebalanceDelayMs: number;
-  /** How often members tell how far they are with the state of their tasks. */
+  /** How often members report the offsets of their tasks' state. */
   readonly taskOffsetIntervalMs: number;
   readonly acceptableRecoveryLag: number;
-  /** Tags that clients are to have, over whose values standbys are to be spread. */
+  /** The client tags that clients must set, across whose values standbys should be spread. */
   readonly rackAwareTags: readonly string[];
 }
 
@@ -56,7 +56,7 @@ export const DEFAULT_STREAMS_GROUP_CONFIG: StreamsGroupConfig = {
   keepsTopologyDescriptions: false,
 };
 
-/** A group's own settings, within the bounds that the broker has by now. */
+/** Returns a group's settings, with its overrides clamped to the broker's current bounds. */
 export function streamsSettingsOf(image: MetadataImage, groupId: string, config: StreamsGroupConfig): StreamsSettings {
   const own = configsOf(image, ConfigResourceType.GROUP, groupId);
   if (own.size === 0) return config;
@@ -80,7 +80,10 @@ export function streamsSettingsOf(image: MetadataImage, groupId: string, config:
   };
 }
 
-/** The settings with which an assignment is made, as the group's record keeps them: other ones need a new assignment. */
+/**
+ * Returns the settings that affect assignment, as stored in the group's record. Changing them requires a new
+ * assignment.
+ */
 export function assignmentConfigs({
   standbyReplicas,
   rackAwareTags,

@@ -1,4 +1,6 @@
-/** StreamsGroupDescribe: the committed state of groups, their topology, their members, and what these have and are to have. */
+/**
+ * StreamsGroupDescribe: the committed state of groups, with their topology and their members' current and target tasks.
+ */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { StreamsGroupDescribeResponse } from '../../../protocol/messages/streams-group-describe.ts';
 import type { GroupContext } from '../group-context.ts';
@@ -13,7 +15,7 @@ export type DescribedStreamsGroup = Omit<StreamsGroupDescribeResponse['groups'][
 type DescribedMember = DescribedStreamsGroup['members'][number];
 type DescribedTopology = NonNullable<DescribedStreamsGroup['topology']>;
 
-/** What `topologyDescriptionStatus` says. */
+/** The values of `topologyDescriptionStatus`. */
 export const DescriptionStatus = { NOT_REQUESTED: 0, NOT_STORED: 1, AVAILABLE: 3 } as const;
 
 const NO_DESCRIPTION = { topologyDescription: null, topologyDescriptionStatus: DescriptionStatus.NOT_REQUESTED };
@@ -55,7 +57,7 @@ export function describeStreamsGroup({ groups, config, image }: GroupContext, gr
   };
 }
 
-/** With the partitions of internal topics, once all topics exist. */
+/** Includes the partition counts of internal topics once all topics exist. */
 function describeTopology(topology: Topology, partitionsOf: (topic: string) => number | undefined): DescribedTopology {
   const isComplete = [...topicsOf(topology)].every((topic) => partitionsOf(topic) !== undefined);
   const configured = isComplete ? configureTopology(topology, partitionsOf) : null;

@@ -1,4 +1,4 @@
-/** The epoch of a streams group, which rises when its members, topics or settings have changed. */
+/** The epoch of a streams group, which is bumped when its members, topics or settings change. */
 import { isDeepStrictEqual } from 'node:util';
 import type { GroupContext } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
@@ -11,7 +11,7 @@ export interface EpochNews {
   readonly topology: Topology;
   readonly configured: KnownTopology;
   readonly settings: StreamsSettings;
-  /** A member has joined, or tells something by which tasks are assigned. */
+  /** A member has joined, or has changed metadata that affects assignment. */
   readonly isNew: boolean;
 }
 

@@ -1,7 +1,7 @@
 /**
- * A group of Kafka Streams (KIP-1071): the topology of its application, its epoch, its target assignment, and the members on
- * their way to it. The state exists twice. Operations see the latest, clients the one that is committed; both change by the
- * same replays. What only members tell again and again is kept once, and no record has it.
+ * A Kafka Streams group (KIP-1071): the application's topology, the group epoch, the target assignment, and the members
+ * converging on it. There are two copies of the state, updated by the same replays: operations see the latest, and
+ * clients see the committed one. Data that members report repeatedly is kept once, in memory only.
  */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { StreamsGroupMetadataValue } from '../../../protocol/records/streams-group.ts';
@@ -19,9 +19,9 @@ export type StreamsGroupState = 'Empty' | 'NotReady' | 'Assigning' | 'Reconcilin
 
 export interface StreamsGroupData {
   metadata: StreamsGroupMetadataValue;
-  /** When the last epoch was written, on the wall clock. Kept in the latest state only. */
+  /** The wall-clock time at which the last epoch was written. Kept only in the latest state. */
   epochTimestampMs: number;
-  /** The epoch of the target assignment; -1 when there is none. */
+  /** The epoch of the target assignment, or -1 if there is none. */
   assignmentEpoch: number;
   assignmentTimestampMs: number;
   topology: Topology | null;
@@ -57,18 +57,18 @@ export class StreamsGroup implements Group {
   readonly protocolType = 'streams';
   readonly latest: StreamsGroupData = newData();
   readonly committed: StreamsGroupData = newData();
-  /** What members have told of the state on their disks. */
+  /** The state offsets that members have reported. */
   readonly taskOffsets = new Map<string, TaskOffsets>();
-  /** The member that has asked for the end of the whole application. */
+  /** The member that requested a shutdown of the whole application. */
   shutdownBy: string | null = null;
-  /** Rises when an address for queries changes, or the tasks behind it. */
+  /** Incremented when a query endpoint, or its set of tasks, changes. */
   endpointEpoch = 0;
 
   constructor(groupId: string) {
     this.groupId = groupId;
   }
 
-  /** The committed state, as ListGroups names it. */
+  /** The committed state, as reported by ListGroups. */
   get state(): StreamsGroupState {
     return stateOf(this.committed);
   }
@@ -81,18 +81,18 @@ export class StreamsGroup implements Group {
     return [...this.latest.members.values()].find(({ metadata }) => metadata.instanceId === instanceId);
   }
 
-  /** Forgets what was told by members that are gone. */
+  /** Drops the data reported by a member that has left. */
   forget(memberId: string): void {
     this.taskOffsets.delete(memberId);
     if (this.latest.members.size === 0) this.shutdownBy = null;
   }
 
-  // What every kind of group answers
+  // The Group interface
 
   commitError(committer: Committer): number {
     const { memberId, groupInstanceId, generationId, isTransactional = false, apiVersion } = committer;
     if (generationId < 0 && this.latest.members.size === 0) return ErrorCode.NONE;
-    // Transactional producers before Kafka 2.5 do not tell their member.
+    // Transactional producers before Kafka 2.5 send no member id.
     if (isTransactional && generationId === -1 && memberId === '' && groupInstanceId === null) return ErrorCode.NONE;
     const member = this.latest.members.get(memberId);
     if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
@@ -104,7 +104,7 @@ export class StreamsGroup implements Group {
       : ErrorCode.STALE_MEMBER_EPOCH;
   }
 
-  /** A member may still commit with an epoch of before, for tasks that it has had since then. */
+  /** A member may commit with an older epoch for tasks that it has owned since that epoch. */
   #hadThen({ assigned, pendingRevocation }: StreamsMember, { generationId, topics = [] }: Committer): boolean {
     const { topology } = this.latest;
     return topics.every(({ name, partitions }) => {
@@ -119,7 +119,7 @@ export class StreamsGroup implements Group {
     });
   }
 
-  /** Members tell who they are when they ask for committed offsets, and learn in this way that their epoch is over. */
+  /** Members identify themselves when they fetch committed offsets, and so learn when their epoch is stale. */
   fetchError({ memberId, memberEpoch }: FetchingMember, view: View): number {
     if (memberId === null && memberEpoch < 0) return ErrorCode.NONE;
     const member = this[view].members.get(memberId ?? '');
@@ -140,7 +140,9 @@ export class StreamsGroup implements Group {
     return members.size > 0 && topology !== null && readerOf(topology, topic) !== undefined;
   }
 
-  /** The offsets of a group without members are kept from when the last one left, which has brought its last epoch. */
+  /**
+   * An empty group's offsets are retained from the time its last member left, which is when its last epoch was written.
+   */
   retentionStart(): (offset: CommittedOffset) => number {
     const emptySinceMs = this.latest.members.size === 0 ? this.latest.epochTimestampMs : 0;
     return (offset) => Math.max(offset.commitTimestampMs, emptySinceMs);

@@ -1,4 +1,4 @@
-/** The requests of streams groups, as the handlers of a broker ask them. */
+/** The entry point for the broker's streams group handlers. */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { StreamsGroupHeartbeatRequest } from '../../../protocol/messages/streams-group-heartbeat.ts';
@@ -17,23 +17,23 @@ import type { StreamsHeartbeat, StreamsHeartbeatAnswer } from './streams-heartbe
 import type { Topology } from './topology.ts';
 import type { TopologyDescriptions } from './topology-descriptions.ts';
 
-/** The first version of the heartbeat whose clients can be asked to describe their topology. */
+/** The first heartbeat version in which clients can be asked for their topology description. */
 const DESCRIPTIONS_FROM = 1;
 
 export interface StreamsGroupsOptions {
-  /** Runs an operation where the group belongs. Rejects with a KafkaError. */
+  /** Runs an operation on the group's shard. Rejects with a KafkaError. */
   readonly write: <Response>(
     groupId: string,
     operation: (heartbeats: StreamsHeartbeat) => GroupResult<Response>,
   ) => Promise<Response>;
-  /** Looks at the state of the group. Throws a KafkaError. */
+  /** Queries the group's state. Throws a KafkaError. */
   readonly read: <Answer>(groupId: string, query: (context: GroupContext) => Answer) => Answer;
   readonly describe: (
     groupIds: readonly string[],
     describe: (context: GroupContext, groupId: string) => DescribedStreamsGroup,
     refuse: typeof refusedStreamsGroup,
   ) => DescribedStreamsGroup[];
-  /** Null unless the broker is configured to keep them. */
+  /** Null unless the broker is configured to store topology descriptions. */
   readonly descriptions: TopologyDescriptions | null;
 }
 
@@ -44,7 +44,7 @@ export class StreamsGroups {
     this.#options = options;
   }
 
-  /** The heartbeat of a member (KIP-1071). Throws a KafkaError when it is refused. */
+  /** Handles a member's heartbeat (KIP-1071). Throws a KafkaError if it is rejected. */
   async heartbeat(requester: Requester, request: StreamsGroupHeartbeatRequest): Promise<StreamsHeartbeatAnswer> {
     checkStreamsHeartbeat(request);
     const { groupId } = request;
@@ -78,7 +78,7 @@ export class StreamsGroups {
     };
   }
 
-  /** A member describes the topology of its application. Throws a KafkaError when that is refused. */
+  /** Stores the topology description that a member sends. Throws a KafkaError if it is rejected. */
   tellTopology(request: StreamsGroupTopologyDescriptionUpdateRequest): void {
     const { descriptions } = this.#options;
     if (descriptions === null) {

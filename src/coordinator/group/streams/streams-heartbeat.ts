@@ -1,7 +1,7 @@
 /**
- * StreamsGroupHeartbeat: the only request of a member of a streams group between joining and leaving (KIP-1071). It tells the
- * application's topology, and what the member has. It is answered with the member's epoch, its tasks when they have changed,
- * and what keeps the application from working.
+ * StreamsGroupHeartbeat: the only request that a streams member sends between joining and leaving (KIP-1071). It
+ * carries the application's topology and the member's owned tasks. The response has the member's epoch, its tasks if
+ * they changed, and any statuses that keep the application from running.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -43,18 +43,18 @@ import { type InternalTopic, sameTopology, type Topology } from './topology.ts';
 import { TopologyCache } from './topology-cache.ts';
 
 /**
- * Members that wait for tasks or topics come again soon, and those that wait for the first assignment when it is made.
- * Kafka's would hear of them after a whole heartbeat interval.
+ * Members that are waiting for tasks or topics get a short heartbeat interval, and those waiting for the first
+ * assignment return when it is due. In Kafka they wait for a full interval.
  */
 const UNSETTLED_INTERVAL_MS = 500;
 
 export interface StreamsHeartbeatAnswer {
   readonly response: Omit<StreamsGroupHeartbeatResponse, 'throttleTimeMs' | 'errorCode' | 'errorMessage'>;
-  /** Internal topics that the application needs, and that do not exist yet. */
+  /** Internal topics that the application needs and that do not exist yet. */
   readonly missingTopics: readonly InternalTopic[];
-  /** The interval for a member whose topics cannot be created: each answer is a line in its log. */
+  /** The normal interval, used if the topics cannot be created, because the client logs every such response. */
   readonly settledIntervalMs: number;
-  /** The topology that the member has in common with its group; null when it leaves, or has an older one. */
+  /** The topology that the member shares with its group. Null if the member is leaving or has an older topology. */
   readonly topology: Topology | null;
 }
 
@@ -135,7 +135,7 @@ export class StreamsHeartbeat {
     return answer(result, records);
   }
 
-  /** An empty classic group gives its id away, with its offsets. */
+  /** An empty classic group is converted to a streams group and keeps its offsets. */
   #group(groupId: string, isJoining: boolean, records: GroupRecord[]): StreamsGroup {
     const group = this.#context.groups.get(groupId);
     if (group instanceof StreamsGroup) return group;
@@ -150,7 +150,7 @@ export class StreamsHeartbeat {
     throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND, message);
   }
 
-  /** The topology of the group, which its first member brings. Others must have the same. */
+  /** Returns the group's topology, which its first member supplies. Other members must have the same one. */
   #topology(
     { groupId, latest }: StreamsGroup,
     request: StreamsGroupHeartbeatRequest,
@@ -215,7 +215,7 @@ export class StreamsHeartbeat {
     if (isNew || (userEndpoint !== null && !sameTasks(former.assigned, member.assigned))) group.endpointEpoch++;
     const { endpointEpoch, groupId } = group;
     return {
-      // A group that does not exist yet forgets the epoch.
+      // A group that does not exist yet will not keep the epoch, so report 0.
       endpointInformationEpoch: this.#context.groups.get(groupId) === group ? endpointEpoch : 0,
       partitionsByUserEndpoint:
         endpointEpoch === endpointInformationEpoch

@@ -1,6 +1,6 @@
 /**
- * One member of a streams group: a thread of an application. It is a value: a change makes a new one, which two records of
- * the log describe, what the member has told of itself and its tasks.
+ * One member of a streams group, that is, one application thread, as an immutable value. Two log records describe it:
+ * its metadata and its tasks.
  */
 import type {
   StreamsGroupCurrentMemberAssignmentValue,
@@ -16,12 +16,12 @@ import {
   toTaskIdsWithEpochs,
 } from './tasks.ts';
 
-/** The numbers are those of Kafka's records. */
+/** The values are those used in Kafka's records. */
 export const MemberState = {
   STABLE: 1,
-  /** The member has to give up tasks before it may enter the next epoch. */
+  /** The member must revoke tasks before it can enter the next epoch. */
   UNREVOKED_TASKS: 2,
-  /** The member waits for tasks that other members still have. */
+  /** The member is waiting for tasks that other members still own. */
   UNRELEASED_TASKS: 3,
 } as const;
 
@@ -30,7 +30,7 @@ export interface CurrentTasks {
   readonly previousEpoch: number;
   readonly state: number;
   readonly assigned: AssignedTasks;
-  /** Tasks that the member was asked to give up. */
+  /** Tasks that the member was asked to revoke. */
   readonly pendingRevocation: AssignedTasks;
 }
 
@@ -113,7 +113,7 @@ export function sameCurrentTasks(a: CurrentTasks, b: CurrentTasks): boolean {
   );
 }
 
-/** A static member that will come back keeps its tasks. */
+/** A static member that leaves temporarily keeps its tasks. */
 export function away(member: StreamsMember): StreamsMember {
   const active = new Map(
     Array.from(member.assigned.active, ([id, partitions]) => [id, new Map([...partitions.keys()].map((p) => [p, 0]))]),

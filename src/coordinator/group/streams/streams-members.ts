@@ -1,4 +1,4 @@
-/** Finds the member of a streams group that a heartbeat comes from, or makes it, and refuses members whose epoch or place is gone. */
+/** Finds or creates the streams member that sent a heartbeat, and rejects members that have been fenced or removed. */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { StreamsGroupHeartbeatRequest } from '../../../protocol/messages/streams-group-heartbeat.ts';
@@ -12,7 +12,7 @@ import { fromTaskIds, hasTask, NO_TARGET, ROLES, type Tasks, tasksIn, toTaskIds 
 
 export interface FoundMember {
   readonly member: StreamsMember;
-  /** The static member whose place this one takes. */
+  /** The static member that this one replaces. */
   readonly replaced?: StreamsMember;
 }
 
@@ -28,7 +28,7 @@ export function checkSize(
   throw new KafkaError(ErrorCode.GROUP_MAX_SIZE_REACHED, message);
 }
 
-/** Null when the heartbeat does not tell what the member has. */
+/** Returns null if the heartbeat omits the member's tasks. */
 export function ownedTasks({ activeTasks, standbyTasks, warmupTasks }: StreamsGroupHeartbeatRequest): Tasks | null {
   if (activeTasks === null || standbyTasks === null || warmupTasks === null) return null;
   return { active: fromTaskIds(activeTasks), standby: fromTaskIds(standbyTasks), warmup: fromTaskIds(warmupTasks) };
@@ -55,7 +55,7 @@ export function findMember(
     return { member: group.latest.members.get(memberId) ?? newStreamsMember(memberId) };
   }
   if (existing.epoch !== STATIC_LEAVE_EPOCH) {
-    // Its own place: the answer to its first heartbeat was lost, or it was fenced and begins anew.
+    // The same member is rejoining: it missed the response to its first heartbeat, or was fenced and is starting over.
     if (existing.memberId === memberId) return { member: existing };
     const message = `Static member ${memberId} with instance id ${instanceId} cannot join the group because the instance id is owned by`;
     throw new KafkaError(ErrorCode.UNRELEASED_INSTANCE_ID, `${message} ${existing.memberId} member.`);
@@ -85,7 +85,7 @@ export function targetValue(target: Tasks = NO_TARGET) {
   };
 }
 
-/** The tombstones of a member. Each of them needs those before it. */
+/** Returns a member's tombstones, in the order in which they must be replayed. */
 export function removal(groupId: string, memberId: string): GroupRecord[] {
   return [
     { kind: 'streams-assignment', groupId, memberId, value: null },
@@ -97,7 +97,8 @@ export function removal(groupId: string, memberId: string): GroupRecord[] {
 function checkEpoch(member: StreamsMember, request: StreamsGroupHeartbeatRequest): void {
   const { memberEpoch } = request;
   if (memberEpoch === member.epoch) return;
-  // The answer with the current epoch may have been lost. Then the member has no more than it had before.
+  // The response with the current epoch may have been lost. In that case the member owns no tasks beyond its
+  // assignment.
   if (memberEpoch < member.epoch && memberEpoch === member.previousEpoch && hasNoMore(ownedTasks(request), member))
     return;
   throw new KafkaError(
@@ -107,7 +108,10 @@ function checkEpoch(member: StreamsMember, request: StreamsGroupHeartbeatRequest
   );
 }
 
-/** The answer with the member's tasks may have been lost. Then the member tells that it has fewer. */
+/**
+ * Reports whether the member owns fewer tasks than assigned, which means that the response with them may have been
+ * lost.
+ */
 export function lacksTasks({ assigned }: StreamsMember, request: StreamsGroupHeartbeatRequest): boolean {
   const owned = ownedTasks(request);
   return (

@@ -6,7 +6,7 @@ import { type CurrentTasks, currentTasks, MemberState, newStreamsMember } from '
 import type { StreamsRecord } from './streams-records.ts';
 import { fromTaskIds, NO_TASKS } from './tasks.ts';
 
-/** After such a tombstone the member is gone but for what it has told of itself, whose own tombstone follows. */
+/** A member's state after its assignment tombstone. Only its metadata remains, and that tombstone follows. */
 const LEFT: CurrentTasks = {
   epoch: -1,
   previousEpoch: -1,
@@ -30,7 +30,7 @@ export class StreamsReplay {
     if (record.kind === 'streams-member' && record.value === null) group.forget(record.memberId);
     if (record.kind === 'streams-epoch') group.latest.epochTimestampMs = timestampMs;
     this.#context.changes.apply(offset, () => change(group.committed));
-    // The topology's tombstone comes last, and finds no group any more.
+    // The topology's tombstone comes last, after the group has been removed here.
     if (record.kind === 'streams-epoch' && record.value === null) this.#context.groups.put(group.groupId, null, offset);
   }
 }
@@ -68,7 +68,7 @@ function changeOf(record: StreamsRecord): (data: StreamsGroupData) => void {
       const current = record.value === null ? LEFT : currentTasks(record.value);
       return ({ members }) => {
         const member = members.get(record.memberId);
-        // Without its own description, which may follow, a member is made here; a tombstone makes none.
+        // Create the member if its metadata record has not been replayed yet. A tombstone creates nothing.
         if (member !== undefined || record.value !== null)
           members.set(record.memberId, { ...(member ?? newStreamsMember(record.memberId)), ...current });
       };

@@ -1,6 +1,6 @@
 /**
- * Removes members of streams groups: those that leave, whose session has expired, or that did not give up tasks in time. The
- * others get what is left with the group's next epoch.
+ * Removes streams members that leave, whose session expires, or that fail to revoke tasks in time. Their tasks are
+ * reassigned in the group's next epoch.
  */
 import { FENCE_AGAIN_MS, type LateMember, MemberTimers } from '../consumer/member-timers.ts';
 import { type GroupContext, type GroupResult, NOTHING } from '../group-context.ts';
@@ -19,7 +19,7 @@ export class StreamsSessions {
     this.#timers = new MemberTimers(context.deadlines);
   }
 
-  /** Returns what removes the member, and stops its timers once that is in the log. */
+  /** Returns the records that remove the member, and stops its timers once they are in the log. */
   remove({ groupId, latest }: StreamsGroup, memberId: string): Pick<GroupResult, 'records' | 'onWritten'> {
     const epoch = latest.metadata.epoch + 1;
     const records: GroupRecord[] = [
@@ -43,7 +43,7 @@ export class StreamsSessions {
     );
   }
 
-  /** The member has to give up tasks before its rebalance timeout ends. */
+  /** The member must revoke its tasks within its rebalance timeout. */
   awaitRevocation(groupId: string, { memberId, epoch, state, metadata }: StreamsMember): void {
     if (state !== MemberState.UNREVOKED_TASKS) {
       this.#timers.cancel('rebalance', groupId, memberId);

@@ -1,4 +1,4 @@
-/** The target assignments of streams groups: when a new one is made, and by whom the tasks are to be run. */
+/** Decides when a streams group needs a new target assignment, and computes it. */
 import { Deadline } from '../../deadlines.ts';
 import { answer, type GroupContext, type GroupResult, NOTHING } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
@@ -13,13 +13,16 @@ import { targetValue } from './streams-members.ts';
 import { NO_TARGET, sameTarget, type Tasks } from './tasks.ts';
 import type { TopologyCache } from './topology-cache.ts';
 
-/** The members as a heartbeat will make them, and what they are to have so far. */
+/** The members as they will be after a heartbeat, with their current targets. */
 export interface Lineup {
   readonly members: ReadonlyMap<string, StreamsMember>;
   readonly targets: ReadonlyMap<string, Tasks>;
 }
 
-/** The group once this member has joined or changed. It takes the place, and the target, of a former static member. */
+/**
+ * Returns the members after this one has joined or changed. It replaces a previous static member and inherits its
+ * target.
+ */
 export function lineupWith({ latest }: StreamsGroup, member: StreamsMember, replaced?: StreamsMember): Lineup {
   const members = new Map(latest.members);
   const targets = new Map(latest.targets);
@@ -35,7 +38,7 @@ export function lineupWith({ latest }: StreamsGroup, member: StreamsMember, repl
 export interface GroupTarget {
   readonly epoch: number;
   readonly targets: ReadonlyMap<string, Tasks>;
-  /** Why there is no newer assignment yet. */
+  /** The reason why a newer assignment has not been computed yet. */
   readonly delay: StatusAnswer | null;
 }
 
@@ -47,7 +50,7 @@ const delayedBy = (setting: string): StatusAnswer => ({
 export class StreamsTargets {
   readonly #context: GroupContext;
   readonly #topologies: TopologyCache;
-  /** Groups that wait for more members before their first assignment. */
+  /** Groups that are waiting for more members before their first assignment. */
   readonly #delays = new Map<string, Deadline>();
 
   constructor(context: GroupContext, topologies: TopologyCache) {
@@ -55,7 +58,7 @@ export class StreamsTargets {
     this.#topologies = topologies;
   }
 
-  /** An empty group waits for more members, so that they share their tasks from the start. */
+  /** Delays an empty group's first assignment, so that its members share the tasks from the start. */
   delayFirst({ groupId, latest }: StreamsGroup): void {
     const { config, image, deadlines, submit } = this.#context;
     const delayMs = streamsSettingsOf(image(), groupId, config.streams).initialRebalanceDelayMs;
@@ -68,7 +71,7 @@ export class StreamsTargets {
     deadlines.schedule(deadline, delayMs);
   }
 
-  /** In whole milliseconds, until the first assignment of the group; 0 where nothing delays it. */
+  /** Returns the whole milliseconds until the group's first assignment, or 0 if it is not delayed. */
   delayLeftMs({ groupId }: StreamsGroup): number {
     const delay = this.#delays.get(groupId);
     return delay === undefined ? 0 : Math.ceil(delay.dueMs - this.#context.clock.monotonicMs());
@@ -85,8 +88,8 @@ export class StreamsTargets {
   }
 
   /**
-   * The targets at this epoch of the group. Assignments of a group have a least distance in time, so that many members can
-   * join with few of them; until then the last targets stand.
+   * Returns the targets for this group epoch. Assignments are computed at most once per interval, so that many joins
+   * share a few assignments; until then the previous targets apply.
    */
   target(
     group: StreamsGroup,

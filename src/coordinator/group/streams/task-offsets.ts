@@ -1,4 +1,4 @@
-/** How far members are with the state of their tasks, as their heartbeats tell it. */
+/** The offsets of members' task state, as reported in their heartbeats. */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { StreamsGroupHeartbeatRequest } from '../../../protocol/messages/streams-group-heartbeat.ts';
@@ -14,7 +14,7 @@ export interface TaskOffsets {
 
 const NOTHING: TaskOffsets = { offsets: new Map(), endOffsets: new Map() };
 
-/** What a heartbeat does not tell stays as it was. Returns null when it tells nothing. */
+/** Fields that the heartbeat omits stay unchanged. Returns null if it reports no offsets. */
 export function toldOffsets(
   former: TaskOffsets | undefined,
   { taskOffsets, taskEndOffsets }: StreamsGroupHeartbeatRequest,

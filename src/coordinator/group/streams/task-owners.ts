@@ -1,4 +1,4 @@
-/** The processes that have each task, in which role, with what their members are still to give up. */
+/** Indexes which processes have each task in each role, including tasks pending revocation. */
 import type { StreamsMember } from './streams-member.ts';
 import { hasTask, ROLES, type Role, type TaskId, tasksIn } from './tasks.ts';
 
@@ -25,12 +25,12 @@ export class TaskOwners {
     else processes.add(processId);
   }
 
-  /** Whether the member has to wait for the task in this role. */
+  /** Reports whether the member must wait before taking the task in this role. */
   isTaken(role: Role, task: TaskId, member: StreamsMember): boolean {
     if (role === 'active' && this.#processes.active.has(keyOf(task))) return true;
     return ROLES.some((other) => {
       const isHere = this.#processes[other].get(keyOf(task))?.has(member.metadata.processId) === true;
-      // What the member has itself is no obstacle for another role. Only a task that runs cannot be warmed up beside it.
+      // The member's own task does not block another role, except that an active task cannot also be a warm-up.
       const isOwn = hasTask(member.assigned[other], task) && !(role === 'warmup' && other === 'active');
       return isHere && (other === role || !isOwn);
     });

@@ -1,6 +1,6 @@
 /**
- * The tasks of Kafka Streams: one for each subtopology and partition, by subtopology. A member runs some of them, keeps the
- * state of others as standbys, and prepares the state of those that are to move to it.
+ * Kafka Streams tasks: one per subtopology and partition, grouped by subtopology. A member runs active tasks, keeps the
+ * state of standby tasks, and builds up the state of warm-up tasks that are about to move to it.
  */
 import { type AssignedPartitions, type Assignment, sameAssigned, sameAssignment } from '../consumer/assignment.ts';
 
@@ -8,14 +8,14 @@ export const ROLES = ['active', 'standby', 'warmup'] as const;
 export type Role = (typeof ROLES)[number];
 
 export type Tasks = Readonly<Record<Role, Assignment>>;
-/** Tasks with the member epoch in which each was assigned. Only active tasks have one, the others 0. */
+/** Tasks with the member epoch in which each was assigned. Only active tasks have an epoch; the others have 0. */
 export type AssignedTasks = Readonly<Record<Role, AssignedPartitions>>;
 
 const NONE = new Map<string, never>();
 export const NO_TASKS: AssignedTasks = { active: NONE, standby: NONE, warmup: NONE };
 export const NO_TARGET: Tasks = NO_TASKS as unknown as Tasks;
 
-/** Tasks as requests, answers and records name them. */
+/** Tasks in the form used by requests, responses and records. */
 export interface TaskIds {
   readonly subtopologyId: string;
   readonly partitions: readonly number[];
@@ -52,7 +52,7 @@ export function fromTaskIds(ids: readonly TaskIds[]): Assignment {
   return new Map(ids.map(({ subtopologyId, partitions }) => [subtopologyId, new Set(partitions)]));
 }
 
-/** Without an epoch for each partition the member's own stands for them. */
+/** If the per-partition epochs are missing, the member epoch is used instead. */
 export function fromTaskIdsWithEpochs(ids: readonly TaskIdsWithEpochs[], memberEpoch: number): AssignedPartitions {
   return new Map(
     ids.map(({ subtopologyId, partitions, assignmentEpochs }) => {
@@ -70,7 +70,7 @@ export function sameTarget(a: Tasks, b: Tasks): boolean {
   return ROLES.every((role) => sameAssignment(a[role], b[role]));
 }
 
-/** Tasks that are being collected. */
+/** A mutable set of tasks, by role. */
 export class TaskTable {
   readonly #tasks: Readonly<Record<Role, Map<string, Map<number, number>>>> = {
     active: new Map(),
@@ -102,7 +102,7 @@ export class TaskTable {
     this.#tasks[role].set(subtopologyId, partitions.set(partition, epoch));
   }
 
-  /** Returns whether the task was there. */
+  /** Returns whether the task was present. */
   remove(role: Role, { subtopologyId, partition }: TaskId): boolean {
     const partitions = this.#tasks[role].get(subtopologyId);
     const wasThere = partitions?.delete(partition) === true;
@@ -128,7 +128,7 @@ export function* tasksIn(tasks: ReadonlyMap<string, { keys(): Iterable<number> }
   }
 }
 
-/** The tasks with their epochs. */
+/** Yields the tasks with their epochs. */
 export function* assignedIn(tasks: AssignedPartitions): Iterable<readonly [TaskId, number]> {
   for (const [subtopologyId, partitions] of tasks) {
     for (const [partition, epoch] of partitions) yield [{ subtopologyId, partition }, epoch];

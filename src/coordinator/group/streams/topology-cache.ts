@@ -1,6 +1,6 @@
 /**
- * The topologies of groups with the topics that exist, kept until one of those topics has changed. A topic that has changed
- * has a new image, so that heartbeats only compare references.
+ * Caches each group's configured topology until one of its topics changes. A changed topic has a new image, so
+ * heartbeats only compare references.
  */
 import type { MetadataImage, TopicImage } from '../../../metadata/image.ts';
 import { metadataHash } from '../consumer/metadata-hash.ts';
@@ -9,7 +9,7 @@ import type { StreamsGroup } from './streams-group.ts';
 import { type Topology, topicsOf } from './topology.ts';
 
 export interface KnownTopology extends ConfiguredTopology {
-  /** The hash of the topics, by which the group's record tells whether they have changed. */
+  /** The hash of the topics, stored in the group's record to detect changes. */
   readonly hash: bigint;
 }
 
@@ -22,7 +22,7 @@ interface Entry {
 export class TopologyCache {
   readonly #entries = new WeakMap<StreamsGroup, Entry>();
 
-  /** Throws a KafkaError when no topics could ever satisfy the topology. */
+  /** Throws a KafkaError if no set of topics could satisfy the topology. */
   configure(group: StreamsGroup, topology: Topology, image: MetadataImage): KnownTopology {
     const former = this.#entries.get(group);
     if (

@@ -1,10 +1,10 @@
 /**
- * What applications of Kafka Streams tell of their topologies, for people to look at (KIP-1331). Kafka needs a plugin to keep it.
- * Here the coordinator of a group keeps it in memory, and asks the application again when it does not have it: after a restart, and
- * after another broker was the coordinator.
+ * Stores the human-readable topology descriptions of Kafka Streams applications (KIP-1331). Kafka needs a plugin for
+ * this. In kts the group's coordinator keeps them in memory, and requests them again after a restart or a coordinator
+ * change.
  *
- * A description belongs to the topology of its group as it was replayed: the one of a deleted group is never shown for another
- * group of that name. The bytes of all are bounded; the one that was told first makes room.
+ * A description is tied to the replayed topology object, so a deleted group's description is never shown for a new
+ * group with the same name. The total size is bounded; the oldest description is evicted first.
  */
 import type { Logger } from '../../../base/logger.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -17,18 +17,18 @@ export type TopologyDescription = StreamsGroupTopologyDescriptionUpdateRequest['
 
 const MAX_BYTES = 1024 * 1024;
 const MAX_HELD_BYTES = 32 * MAX_BYTES;
-/** What a group costs of which nothing was told. */
+/** The size charged for a group that has no description. */
 const LEAST_BYTES = 256;
-/** One member is asked at a time. The pauses are Kafka's. */
+/** One member is asked at a time. The backoff values are Kafka's. */
 const FIRST_PAUSE_MS = 30_000;
 const LONGEST_PAUSE_MS = 3_600_000;
 
 interface Entry {
-  /** Held weakly: the topologies of deleted groups do not stay in memory, however large they are. */
+  /** Held weakly, so that the topologies of deleted groups, which may be large, can be freed. */
   readonly topology: WeakRef<Topology>;
   readonly description: TopologyDescription | null;
   readonly bytes: number;
-  /** How often the application was asked. */
+  /** How many times the description has been requested. */
   readonly questions: number;
   readonly nextQuestionAtMs: number;
 }
@@ -49,7 +49,7 @@ export class TopologyDescriptions {
     return entry !== undefined && entry.topology.deref() === topology ? entry.description : null;
   }
 
-  /** Whether the member that sends a heartbeat is to describe the topology. Then no other one is asked for a while. */
+  /** Reports whether this heartbeat should request the description. If so, no other member is asked for a while. */
   ask(groupId: string, topology: Topology): boolean {
     const known = this.#entries.get(groupId);
     const isSame = known?.topology.deref() === topology;
@@ -64,7 +64,7 @@ export class TopologyDescriptions {
     return true;
   }
 
-  /** Throws a KafkaError when it is too large, and asks for it no more. */
+  /** Stores a description. If it is too large, throws a KafkaError and does not request it again. */
   tell(groupId: string, topology: Topology, description: TopologyDescription): void {
     const bytes = LEAST_BYTES + JSON.stringify(description).length;
     const isKept = bytes <= MAX_BYTES;

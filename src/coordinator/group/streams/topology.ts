@@ -6,12 +6,12 @@ export type Topology = StreamsGroupTopologyValue;
 export type Subtopology = Topology['subtopologies'][number];
 export type InternalTopic = Subtopology['stateChangelogTopics'][number];
 
-/** The topics whose partitions a subtopology's tasks are made of. */
+/** Returns the topics whose partitions define a subtopology's tasks. */
 export function inputsOf({ sourceTopics, repartitionSourceTopics }: Subtopology): string[] {
   return [...sourceTopics, ...repartitionSourceTopics.map(({ name }) => name)];
 }
 
-/** All topics that the application needs. */
+/** Returns all topics that the application needs. */
 export function topicsOf({ subtopologies }: Topology): Set<string> {
   return new Set(
     subtopologies.flatMap((subtopology) => [
@@ -21,7 +21,7 @@ export function topicsOf({ subtopologies }: Topology): Set<string> {
   );
 }
 
-/** Everything that is read, written or kept, as requests and descriptions name it. */
+/** Returns every source, sink and changelog topic named in a request or a description. */
 export function namedTopics(
   topology: {
     readonly subtopologies:
@@ -40,12 +40,12 @@ export function namedTopics(
   ]);
 }
 
-/** The subtopology that reads the topic. */
+/** Returns the subtopology that reads the topic. */
 export function readerOf({ subtopologies }: Topology, topic: string): Subtopology | undefined {
   return subtopologies.findLast((subtopology) => inputsOf(subtopology).includes(topic));
 }
 
-/** The order of the subtopologies has no meaning. */
+/** Compares topologies, ignoring the order of their subtopologies. */
 export function sameTopology(a: Topology, b: Topology): boolean {
   const byId = ({ subtopologies }: Topology) => new Map(subtopologies.map((one) => [one.subtopologyId, one]));
   return a.epoch === b.epoch && isDeepStrictEqual(byId(a), byId(b));

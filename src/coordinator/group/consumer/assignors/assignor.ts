@@ -1,4 +1,4 @@
-/** The interface of the assignors on the server, which Kafka calls ConsumerGroupPartitionAssignor. */
+/** The interface of server-side assignors (Kafka's ConsumerGroupPartitionAssignor). */
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { Assignment } from '../assignment.ts';
 
@@ -7,7 +7,7 @@ export interface AssignorMember {
   readonly instanceId: string | null;
   /** Existing topics only. */
   readonly topicIds: ReadonlySet<Uuid>;
-  /** The target assignment so far, which members keep as far as possible. */
+  /** The previous target assignment, which members keep as far as possible. */
   readonly assignment: Assignment;
 }
 
@@ -22,9 +22,9 @@ export interface AssignorGroup {
 export type Assignor = (group: AssignorGroup) => ReadonlyMap<string, Assignment>;
 
 /**
- * A target assignment while it is being computed: the sets of the former one are copied before they change. New topics come
- * first, the newest before the others. Kafka keeps topics that share a bucket of its hash table in this order, and takes the
- * partitions that a member has too many of from the end.
+ * A target assignment under construction. Partition sets from the previous assignment are copied on write. New topics
+ * come first, newest first: Kafka keeps topics that share a hash bucket in this order, and removes a member's excess
+ * partitions from the end.
  */
 export class Draft {
   readonly #former: Map<Uuid, ReadonlySet<number>>;
@@ -47,7 +47,7 @@ export class Draft {
     if (this.take(topicId, partition) === 0) this.removeTopic(topicId);
   }
 
-  /** Returns how many partitions are left. A topic without any keeps its place among the others. */
+  /** Removes a partition and returns how many are left. A topic with none left keeps its position. */
   take(topicId: Uuid, partition: number): number {
     const partitions = this.#copyOf(topicId);
     partitions.delete(partition);

@@ -1,24 +1,24 @@
 /**
- * Walks through the subscribers of one topic from both ends: those with the fewest partitions, which get one more, and
- * those with the most, which give one away. Within each end everybody has the same number, and when all of them have had
- * their turn, the end grows by the neighbours that have this number too.
+ * Iterates over one topic's subscribers from both ends: the least loaded members, which each receive a partition, and
+ * the most loaded, which each give one up. All members within an end have the same load. Once each has had its turn,
+ * the end grows to include the neighbours that now have the same load.
  */
 export class Balancer {
   readonly #members: number[];
   readonly #sizes: readonly number[];
-  /** How much the fullest member has more than the emptiest. */
+  /** The difference in partition count between the most and least loaded members. */
   readonly imbalance: number;
-  /** The members before this index are the ones with the fewest. */
+  /** Members before this index are the least loaded. */
   #leastEnd = 0;
   #leastSize: number;
   #nextLeast = 0;
-  /** The members from this index on are the ones with the most, up to those that have nothing to give. */
+  /** Members from this index on are the most loaded, up to those that have no partition to give. */
   #mostStart: number;
   #mostEnd: number;
   #mostSize: number;
   #nextMost: number;
 
-  /** `sizes` is read as it changes. */
+  /** `sizes` is not copied, so later changes to it are seen. */
   constructor(members: readonly number[], sizes: readonly number[]) {
     const sizeOf = (member: number | undefined) => sizes[member as number] as number;
     this.#members = [...members].sort((a, b) => sizeOf(a) - sizeOf(b) || a - b);
@@ -36,7 +36,7 @@ export class Balancer {
     return this.#mostSize - this.#leastSize <= 1;
   }
 
-  /** The member that gets the next partition. */
+  /** Returns the member that receives the next partition. */
   nextLeastLoaded(): number {
     if (this.#nextLeast >= this.#leastEnd) {
       this.#leastSize++;
@@ -47,7 +47,7 @@ export class Balancer {
     return this.#members[this.#nextLeast++] as number;
   }
 
-  /** The partition that the next member gives away; undefined when no member has one. */
+  /** Returns the partition that the next most loaded member gives up, or undefined if no member has one. */
   nextFromMostLoaded(take: (member: number) => number | undefined): number | undefined {
     for (;;) {
       const member = this.#nextMostLoaded();
@@ -60,7 +60,7 @@ export class Balancer {
 
   #nextMostLoaded(): number | undefined {
     if (this.#nextMost < this.#mostStart) {
-      // When all members of this end had nothing to give, it begins anew with the next ones.
+      // If no member of this end had a partition to give, restart the end with the next members.
       const isEmpty = this.#mostEnd <= this.#mostStart && this.#mostStart > 0;
       this.#mostSize = isEmpty ? this.#sizeAt(this.#mostStart - 1) : this.#mostSize - 1;
       while (this.#mostStart > 0 && this.#sizeAt(this.#mostStart - 1) === this.#mostSize) this.#mostStart--;
@@ -69,7 +69,7 @@ export class Balancer {
     return this.#nextMost < 0 ? undefined : this.#members[this.#nextMost--];
   }
 
-  /** Takes the member out of this end, by exchanging it with the last one. */
+  /** Removes the member from this end by swapping it with the last one. */
   #exclude(index: number): void {
     const last = --this.#mostEnd;
     const member = this.#members[index] as number;

@@ -1,7 +1,7 @@
 /**
- * The range assignor: each member gets a row of neighbouring partitions of every topic that it is subscribed to, and the
- * same numbers of each when the topics are of one size, which joins need. Static members come first, by their instance
- * id, so that they keep their place when they restart.
+ * The range assignor: each member gets a contiguous range of partitions from every topic that it subscribes to. Topics
+ * of equal size get the same ranges, which joins require. Static members come first, ordered by instance id, so that
+ * they keep their position across restarts.
  */
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { AssignorGroup, AssignorMember } from './assignor.ts';
@@ -11,7 +11,7 @@ export function assignRanges({ members, partitionCount }: AssignorGroup): Map<st
   for (const { topicIds } of members) {
     for (const topicId of topicIds) subscribers.set(topicId, (subscribers.get(topicId) ?? 0) + 1);
   }
-  /** The subscribers of each topic that have got their range. */
+  /** The number of each topic's subscribers that already have their range. */
   const served = new Map<Uuid, number>();
   return new Map(
     [...members].sort(byPlace).map(({ memberId, topicIds }) => {
@@ -27,7 +27,7 @@ export function assignRanges({ members, partitionCount }: AssignorGroup): Map<st
   );
 }
 
-/** The first members get one partition more when they cannot all get the same number. */
+/** The first members get one extra partition if the partitions do not divide evenly. */
 function rangeOf(partitions: number, subscribers: number, place: number): Set<number> {
   const least = Math.floor(partitions / subscribers);
   const longer = partitions % subscribers;

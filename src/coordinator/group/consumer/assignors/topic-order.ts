@@ -1,4 +1,4 @@
-/** The order in which Java walks through topic ids in a HashMap, and in which it sorts them: assignments depend on it. */
+/** Reproduces Java's HashMap iteration order and sort order for topic ids, on which assignments depend. */
 import { inHashOrder } from '../../../../base/java/order.ts';
 import { type Uuid, uuidToBytes } from '../../../../base/uuid.ts';
 

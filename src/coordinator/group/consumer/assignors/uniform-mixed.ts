@@ -1,6 +1,6 @@
 /**
- * The uniform assignor for members with different subscriptions. It keeps what is assigned, gives free partitions to the
- * subscribers with the fewest, and then moves partitions from those with the most to those with the fewest, topic by
+ * The uniform assignor for members with different subscriptions. It keeps existing assignments, gives unassigned
+ * partitions to the least loaded subscribers, and then moves partitions from the most to the least loaded, topic by
  * topic, until nothing improves.
  */
 import type { Uuid } from '../../../../base/uuid.ts';
@@ -9,13 +9,13 @@ import { type AssignorGroup, Draft } from './assignor.ts';
 import { Balancer } from './balancer.ts';
 import { compareTopics } from './topic-order.ts';
 
-/** Subscriptions that overlap can take long to settle. Each round about halves the difference that is left. */
+/** Overlapping subscriptions can take long to converge. Each round roughly halves the remaining imbalance. */
 const MAX_ROUNDS = 16;
 const FREE = -1;
 
 interface Topic {
   readonly id: Uuid;
-  /** Indexes of members. */
+  /** Member indexes. */
   readonly subscribers: readonly number[];
   /** The index of the member that each partition is assigned to. */
   readonly owners: number[];
@@ -31,9 +31,9 @@ export function assignUnevenly(group: AssignorGroup): ReadonlyMap<string, Assign
 
 class Drawing {
   readonly drafts: readonly Draft[];
-  /** The number of partitions of each member. */
+  /** Each member's partition count. */
   readonly #sizes: number[];
-  /** Topics with the most partitions for each subscriber come first. */
+  /** Sorted by partitions per subscriber, highest first. */
   readonly topics: readonly Topic[];
 
   constructor({ members, partitionCount }: AssignorGroup) {
@@ -73,7 +73,7 @@ class Drawing {
     let lastChanged: Topic | null = null;
     for (let round = 0; round < MAX_ROUNDS; round++) {
       for (const topic of movable) {
-        // All topics were looked at since this one, and nothing has changed.
+        // Every topic has been checked since this one, and nothing changed.
         if (topic === lastChanged) return;
         const hasMoved = this.#balanceTopic(topic);
         if (hasMoved || lastChanged === null) lastChanged = topic;

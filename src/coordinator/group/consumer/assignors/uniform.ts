@@ -1,6 +1,6 @@
 /**
- * The uniform assignor: every member gets the same number of partitions, or one more, and keeps what it has as far as
- * that allows.
+ * The uniform assignor: members' partition counts differ by at most one, and members keep their partitions where
+ * possible.
  */
 import { numbersInSetOrder } from '../../../../base/java/order.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
@@ -11,7 +11,7 @@ import { assignUnevenly } from './uniform-mixed.ts';
 
 interface Place {
   readonly draft: Draft;
-  /** How many partitions the member lacks. */
+  /** How many more partitions the member needs. */
   readonly room: number;
 }
 
@@ -24,12 +24,12 @@ export function assignUniformly(group: AssignorGroup): ReadonlyMap<string, Assig
   for (const topicId of topicIds) total += partitionCount(topicId);
   const least = Math.floor(total / members.length);
   const free = unassigned(group, topicIds);
-  /** So many members get one partition more than the others. */
+  /** The number of members that get one extra partition. */
   let withMore = total % members.length;
   const places = members.map(({ assignment }, i) => {
     const mayHaveMore = withMore > 0;
     const { draft, room } = trimmed(assignment, topicIds, least + (mayHaveMore ? 1 : 0), free);
-    // A member that has no use for it leaves the additional partition to those behind it, while there are enough.
+    // A member that cannot fill the extra slot from its own partitions leaves it to later members, while enough remain.
     const leaves = mayHaveMore && room > 0 && members.length - i > withMore;
     if (mayHaveMore && !leaves) withMore--;
     return { draft, room: leaves ? room - 1 : room };
@@ -59,7 +59,9 @@ function unassigned({ members, partitionCount }: AssignorGroup, topicIds: Readon
   return free;
 }
 
-/** What a member may keep of its assignment. The rest is added to `free`, if it belongs to a subscribed topic. */
+/**
+ * Returns the part of its assignment that a member may keep. Other partitions of subscribed topics are added to `free`.
+ */
 function trimmed(assignment: Assignment, topicIds: ReadonlySet<Uuid>, quota: number, free: Free): Place {
   const draft = new Draft(assignment);
   let room = quota;
