@@ -11,7 +11,7 @@ import type { Clock, TimerHandle, Timers } from '../runtime/runtime.ts';
 
 const WATCH_INTERVAL_MS = 1_000;
 /** Ordinary timer lateness, which does not justify a scan of all deadlines. */
-const UNNOTICED_LATENESS_MS = 50;
+const TOLERATED_LATENESS_MS = 50;
 /**
  * Lateness that indicates a busy event loop. Timers run before socket reads, so expiry is deferred until pending
  * heartbeats have been read.
@@ -155,9 +155,9 @@ export class DeadlineQueue {
     this.#timer = null;
     if (this.#closed) return;
     const now = this.#clock.monotonicMs();
-    const awayMs = now - this.#wakeAtMs;
-    if (awayMs > UNNOTICED_LATENESS_MS) this.#pushBack(awayMs);
-    if (awayMs < READ_FIRST_MS) this.#expire(now);
+    const pausedMs = now - this.#wakeAtMs;
+    if (pausedMs > TOLERATED_LATENESS_MS) this.#extendAll(pausedMs);
+    if (pausedMs < READ_FIRST_MS) this.#expire(now);
     else this.#timers.soon(() => this.#expire(now));
   }
 
@@ -167,9 +167,10 @@ export class DeadlineQueue {
     if (!this.#closed) this.#arm();
   }
 
-  #pushBack(awayMs: number): void {
+  #extendAll(pausedMs: number): void {
     for (const { dueMs, deadline } of this.#heap) {
-      if (dueMs === deadline.queuedMs && deadline.isRunning && awayMs > deadline.delayMs / 4) deadline.dueMs += awayMs;
+      if (dueMs === deadline.queuedMs && deadline.isRunning && pausedMs > deadline.delayMs / 4)
+        deadline.dueMs += pausedMs;
     }
   }
 

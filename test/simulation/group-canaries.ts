@@ -1,7 +1,7 @@
 /** Planted bugs of the group coordinator, for the checkers of members-ledger.ts. */
 import { ConsumerGroup } from '../../src/coordinator/group/consumer/consumer-group.ts';
 import { assignmentValue } from '../../src/coordinator/group/consumer/consumer-member.ts';
-import { Progress } from '../../src/coordinator/group/consumer/progress.ts';
+import { GroupReconciler } from '../../src/coordinator/group/consumer/group-reconciler.ts';
 import { OffsetStore } from '../../src/coordinator/group/offsets/offset-store.ts';
 import { type Canary, replace } from './planting.ts';
 
@@ -18,9 +18,9 @@ export const GROUP_CANARIES: readonly Canary[] = [
     shape: 'one',
     says: /the epoch of .* went back/,
     plant: () => {
-      const { advance } = Progress.prototype;
-      return replace(Progress.prototype, 'advance', {
-        value(this: Progress, ...[group, former, subscribed, heartbeat]: Parameters<typeof advance>) {
+      const { advance } = GroupReconciler.prototype;
+      return replace(GroupReconciler.prototype, 'advance', {
+        value(this: GroupReconciler, ...[group, former, subscribed, heartbeat]: Parameters<typeof advance>) {
           const step = advance.call(this, group, former, subscribed, heartbeat);
           if (former.epoch < 3 || step.member.epoch === former.epoch) return step;
           const member = { ...step.member, epoch: former.epoch - 1 };

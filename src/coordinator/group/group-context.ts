@@ -11,7 +11,7 @@ export type GroupResult<Response = void> = CoordinatorResult<GroupRecord, Respon
 
 export const NOTHING: GroupResult = { records: [], response: undefined, replay: false, isAtomic: true };
 
-export function answer<Response>(response: Response, records: readonly GroupRecord[] = []): GroupResult<Response> {
+export function groupResult<Response>(response: Response, records: readonly GroupRecord[] = []): GroupResult<Response> {
   return { records, response, replay: true, isAtomic: true };
 }
 

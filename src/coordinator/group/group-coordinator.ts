@@ -25,7 +25,7 @@ import { ConsumerGroups } from './consumer/consumer-groups.ts';
 import { TopicPatterns } from './consumer/topic-patterns.ts';
 import type { FetchingMember } from './group.ts';
 import type { GroupCoordinatorConfig } from './group-config.ts';
-import { answer, type GroupContext, type GroupResult, groupContext, type Requester } from './group-context.ts';
+import { type GroupContext, type GroupResult, groupContext, groupResult, type Requester } from './group-context.ts';
 import type { DescribedGroup, GroupFilter, ListedGroup } from './group-queries.ts';
 import { GROUP_RECORD_SERDE, type GroupRecord } from './group-records.ts';
 import { GroupShard } from './group-shard.ts';
@@ -91,7 +91,7 @@ export class GroupCoordinator implements Coordinator {
       patterns: this.#patterns,
       assignors: () => options.config().consumer.assignors,
     });
-    const read = <Answer>(groupId: string, query: (context: GroupContext) => Answer): Answer => {
+    const read = <Result>(groupId: string, query: (context: GroupContext) => Result): Result => {
       this.#requireActive();
       return this.#runtime.read(options.partitionOf(groupId), ({ context }) => query(context));
     };
@@ -186,8 +186,8 @@ export class GroupCoordinator implements Coordinator {
 
   /** Resolves with the error code. */
   async heartbeat(request: HeartbeatRequest): Promise<number> {
-    const refusal = this.#refusal(request.groupId);
-    if (refusal !== ErrorCode.NONE) return refusal;
+    const rejection = this.#validate(request.groupId);
+    if (rejection !== ErrorCode.NONE) return rejection;
     try {
       return await this.#write(request.groupId, (shard) => membersOf(shard, request.groupId).heartbeat(request));
     } catch (error) {
@@ -198,8 +198,8 @@ export class GroupCoordinator implements Coordinator {
   }
 
   async leaveGroup(groupId: string, members: readonly LeavingMember[]): Promise<LeaveResult> {
-    const refusal = this.#refusal(groupId);
-    if (refusal !== ErrorCode.NONE) return { errorCode: refusal, members: [] };
+    const rejection = this.#validate(groupId);
+    if (rejection !== ErrorCode.NONE) return { errorCode: rejection, members: [] };
     try {
       const left = await this.#write(groupId, (shard) => membersOf(shard, groupId).leave(groupId, members));
       return { errorCode: ErrorCode.NONE, members: left };
@@ -211,15 +211,15 @@ export class GroupCoordinator implements Coordinator {
   #describe<Group>(
     groupIds: readonly string[],
     describe: (context: GroupContext, groupId: string) => Group,
-    refuse: (groupId: string, errorCode: number, errorMessage: string | null) => Group,
+    reject: (groupId: string, errorCode: number, errorMessage: string | null) => Group,
   ): Group[] {
     return groupIds.map((groupId) => {
-      if (groupId === '') return refuse(groupId, ErrorCode.INVALID_GROUP_ID, null);
+      if (groupId === '') return reject(groupId, ErrorCode.INVALID_GROUP_ID, null);
       try {
         this.#requireActive();
         return this.#runtime.read(this.#options.partitionOf(groupId), ({ context }) => describe(context, groupId));
       } catch (error) {
-        return refuse(groupId, this.#codeOf('group-describe', error), null);
+        return reject(groupId, this.#codeOf('group-describe', error), null);
       }
     });
   }
@@ -240,8 +240,8 @@ export class GroupCoordinator implements Coordinator {
     producer: Pick<TransactionalWrite, 'producerId' | 'producerEpoch'>,
     verify: (partition: number) => Promise<VerificationGuard | null>,
   ): Promise<readonly PartitionsResult[]> {
-    const refusal = this.#refusal(request.groupId);
-    if (refusal !== ErrorCode.NONE) throw new KafkaError(refusal, 'the offsets cannot be committed');
+    const rejection = this.#validate(request.groupId);
+    if (rejection !== ErrorCode.NONE) throw new KafkaError(rejection, 'the offsets cannot be committed');
     const partition = this.#options.partitionOf(request.groupId);
     const guard = await verify(partition).catch((error: unknown) => {
       throw error instanceof KafkaError ? asCoordinatorError(error) : error;
@@ -281,7 +281,7 @@ export class GroupCoordinator implements Coordinator {
         : shard.offsets.fetch(groupId, topics, requireStable);
     };
     // Stable offsets include commits in progress, so the response waits for them.
-    if (requireStable) return this.#write(groupId, (shard) => answer(fetch(shard)));
+    if (requireStable) return this.#write(groupId, (shard) => groupResult(fetch(shard)));
     return this.#runtime.read(this.#options.partitionOf(groupId), fetch);
   }
 
@@ -290,8 +290,8 @@ export class GroupCoordinator implements Coordinator {
     groupId: string,
     topics: readonly { readonly name: string; readonly partitions: readonly number[] }[],
   ): Promise<readonly PartitionsResult[]> {
-    const refusal = this.#refusal(groupId);
-    if (refusal !== ErrorCode.NONE) throw new KafkaError(refusal, 'the offsets cannot be deleted');
+    const rejection = this.#validate(groupId);
+    if (rejection !== ErrorCode.NONE) throw new KafkaError(rejection, 'the offsets cannot be deleted');
     return this.#write(groupId, (shard) => shard.offsets.delete(groupId, topics));
   }
 
@@ -357,7 +357,7 @@ export class GroupCoordinator implements Coordinator {
     return this.#runtime.write(this.#options.partitionOf(groupId), operation);
   }
 
-  #refusal(groupId: string): number {
+  #validate(groupId: string): number {
     if (!this.#isActive) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
     return groupId === '' ? ErrorCode.INVALID_GROUP_ID : ErrorCode.NONE;
   }

@@ -2,7 +2,7 @@
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ClassicGroup } from './classic/classic-group.ts';
 import type { ClassicMember } from './classic/classic-member.ts';
-import { answer, type GroupContext, type GroupResult } from './group-context.ts';
+import { type GroupContext, type GroupResult, groupResult } from './group-context.ts';
 import type { GroupRecord } from './group-records.ts';
 import type { GroupOffsets } from './offsets/group-offsets.ts';
 
@@ -55,10 +55,10 @@ export class GroupQueries {
   list(filter: GroupFilter): ListedGroup[] {
     const listed: ListedGroup[] = [];
     for (const { groupId, protocolType, state, type } of this.#context.groups.committed()) {
-      const isAsked =
+      const isRequested =
         (filter.states.size === 0 || filter.states.has(state.toLowerCase())) &&
         (filter.types.size === 0 || filter.types.has(type));
-      if (isAsked) listed.push({ groupId, protocolType: protocolType ?? '', groupState: state, groupType: type });
+      if (isRequested) listed.push({ groupId, protocolType: protocolType ?? '', groupState: state, groupType: type });
     }
     return listed;
   }
@@ -67,9 +67,9 @@ export class GroupQueries {
     const { groups } = this.#context;
     const group = groups.classic(groupId, 'committed');
     if (group !== undefined) return describeGroup(group);
-    const isOfOtherKind = groups.get(groupId, 'committed') !== undefined;
+    const isOtherType = groups.get(groupId, 'committed') !== undefined;
     const isError = apiVersion >= GROUP_ID_NOT_FOUND_FROM;
-    const message = isOfOtherKind ? `Group ${groupId} is not a classic group.` : `Group ${groupId} not found.`;
+    const message = isOtherType ? `Group ${groupId} is not a classic group.` : `Group ${groupId} not found.`;
     // Kafka's tools first try ConsumerGroupDescribe, which returns INVALID_GROUP_ID for an empty id. They may fall back
     // to this API, which must return the same error.
     const errorCode = groupId === '' ? ErrorCode.INVALID_GROUP_ID : ErrorCode.GROUP_ID_NOT_FOUND;
@@ -106,7 +106,7 @@ export class GroupQueries {
         `The following groups were deleted: ${deleted.join(', ')}. A total of ${offsetCount} offsets were removed.`,
       );
     // A group with many offsets may not fit in one batch. Its own tombstone follows those of its offsets.
-    return { ...answer(results, records), isAtomic: false };
+    return { ...groupResult(results, records), isAtomic: false };
   }
 }
 

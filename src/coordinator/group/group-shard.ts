@@ -13,7 +13,7 @@ import { ConsumerHeartbeat } from './consumer/consumer-heartbeat.ts';
 import { CONSUMER_RECORDS } from './consumer/consumer-records.ts';
 import { ConsumerReplay } from './consumer/consumer-replay.ts';
 import { Fencing } from './consumer/fencing.ts';
-import { Progress } from './consumer/progress.ts';
+import { GroupReconciler } from './consumer/group-reconciler.ts';
 import type { GroupContext } from './group-context.ts';
 import { GroupQueries } from './group-queries.ts';
 import type { GroupRecord, OffsetCommitRecord } from './group-records.ts';
@@ -44,7 +44,7 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
   readonly #classicGroups: ClassicGroups;
   readonly #consumerReplay: ConsumerReplay;
   readonly #fencing: Fencing;
-  readonly #progress: Progress;
+  readonly #reconciler: GroupReconciler;
   readonly #streamsReplay: StreamsReplay;
   readonly #streamsSessions: StreamsSessions;
   readonly #shareReplay: ShareReplay;
@@ -62,9 +62,9 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
     this.#fencing = new Fencing(context, (groupId, mustRebalance) =>
       this.#classicGroups.onDowngraded(groupId, mustRebalance),
     );
-    this.#progress = new Progress(context, this.#fencing);
-    this.consumers = new ConsumerHeartbeat(context, this.#fencing, this.#progress);
-    this.classicMembers = new ClassicMembers(context, this.#fencing, this.#progress);
+    this.#reconciler = new GroupReconciler(context, this.#fencing);
+    this.consumers = new ConsumerHeartbeat(context, this.#fencing, this.#reconciler);
+    this.classicMembers = new ClassicMembers(context, this.#fencing, this.#reconciler);
     this.#streamsReplay = new StreamsReplay(context);
     this.#streamsSessions = new StreamsSessions(context);
     this.streams = new StreamsHeartbeat(context, this.#streamsSessions);
@@ -115,7 +115,7 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
    */
   onMetadataUpdate({ topics, deletedTopics }: MetadataDelta, image: MetadataImage): void {
     if ([...topics.values()].some(({ before }) => before === null))
-      this.#progress.expressions.onNewTopics(image.offset);
+      this.#reconciler.regexResolver.onNewTopics(image.offset);
     const names = Array.from([...topics.values(), ...deletedTopics.values()], ({ name }) => name);
     if (names.length === 0) return;
     for (const group of this.context.groups.all()) {

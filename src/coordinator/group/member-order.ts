@@ -30,15 +30,15 @@ export class MemberTable<M> extends Map<string, M> {
  */
 export function inMemberOrder<M extends { readonly memberId: string }>(
   members: ReadonlyMap<string, M>,
-  former: MemberTable<unknown>,
+  previous: MemberTable<unknown>,
   isAdded = false,
 ): M[] {
-  const isKnown = ({ memberId }: M) => isAdded || former.has(memberId);
+  const isKnown = ({ memberId }: M) => isAdded || previous.has(memberId);
   const all = [...members.values()];
   const known = all
     .filter(isKnown)
     .toReversed()
-    .map((member) => ({ member, slot: former.slotOf(member.memberId) }))
+    .map((member) => ({ member, slot: previous.slotOf(member.memberId) }))
     .sort((a, b) => a.slot - b.slot)
     .map(({ member }) => member);
   return inSetOrder([...known, ...all.filter((member) => !isKnown(member))], ({ memberId }) => memberId);

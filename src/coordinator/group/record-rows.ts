@@ -9,13 +9,13 @@ export interface RecordRow {
 }
 
 /** A null value is a tombstone for the key. */
-export interface OfGroup<Kind extends string, Value> {
+export interface GroupKeyedRecord<Kind extends string, Value> {
   readonly kind: Kind;
   readonly groupId: string;
   readonly value: Value | null;
 }
 
-export interface OfMember<Kind extends string, Value> extends OfGroup<Kind, Value> {
+export interface MemberKeyedRecord<Kind extends string, Value> extends GroupKeyedRecord<Kind, Value> {
   readonly memberId: string;
 }
 
@@ -25,7 +25,7 @@ export const recordRow = (type: number, key: unknown, value: unknown): RecordRow
   value: value as Message,
 });
 
-export class RecordRows<GroupRecord extends OfGroup<string, unknown>> {
+export class RecordRows<GroupRecord extends GroupKeyedRecord<string, unknown>> {
   readonly #rows: Readonly<Record<GroupRecord['kind'], RecordRow>>;
   readonly #kinds: ReadonlyMap<number, GroupRecord['kind']>;
 

@@ -61,14 +61,14 @@ function joined(batches: ShareStateBatch[]): ShareStateBatch[] {
 }
 
 /** Returns a positive number if `a` is the newer state. */
-function age(a: ShareStateBatch, b: ShareStateBatch): number {
+function compareAge(a: ShareStateBatch, b: ShareStateBatch): number {
   return a.deliveryCount - b.deliveryCount || a.deliveryState - b.deliveryState;
 }
 
 /** Splits two overlapping batches into non-overlapping parts. `second` starts no earlier than `first`. */
 function resolved(first: ShareStateBatch, second: ShareStateBatch): ShareStateBatch[] {
   const rest = { ...second, firstOffset: first.lastOffset + 1 };
-  if (age(second, first) <= 0) return rest.firstOffset <= rest.lastOffset ? [first, rest] : [first];
+  if (compareAge(second, first) <= 0) return rest.firstOffset <= rest.lastOffset ? [first, rest] : [first];
   const parts = [second];
   if (first.firstOffset < second.firstOffset) parts.push({ ...first, lastOffset: second.firstOffset - 1 });
   if (first.lastOffset > second.lastOffset) parts.push({ ...first, firstOffset: second.lastOffset + 1 });
@@ -84,7 +84,7 @@ function insert(waiting: ShareStateBatch[], batch: ShareStateBatch): void {
 
 function append(result: ShareStateBatch[], batch: ShareStateBatch): void {
   const last = result.at(-1);
-  if (last !== undefined && last.lastOffset + 1 === batch.firstOffset && age(last, batch) === 0) {
+  if (last !== undefined && last.lastOffset + 1 === batch.firstOffset && compareAge(last, batch) === 0) {
     result[result.length - 1] = { ...last, lastOffset: batch.lastOffset };
   } else {
     result.push(batch);

@@ -102,14 +102,14 @@ export class ShareCoordinator implements Coordinator, SharePersister {
     return this.#write(key, (shard) => shard.delete(key));
   }
 
-  async #write<Answer>(key: SharePartitionKey, operation: (shard: ShareShard) => ShareResult<Answer>): Promise<Answer> {
+  async #write<Result>(key: SharePartitionKey, operation: (shard: ShareShard) => ShareResult<Result>): Promise<Result> {
     if (!this.#isActive) {
       throw new KafkaError(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'Share coordinator is not available.');
     }
     const partition = this.#options.partitionOf(sharePartitionName(key));
-    const answer = await this.#runtime.write(partition, operation);
-    if (answer instanceof KafkaError) throw answer;
-    return answer;
+    const response = await this.#runtime.write(partition, operation);
+    if (response instanceof KafkaError) throw response;
+    return response;
   }
 
   #startTimers(): void {

@@ -3,7 +3,9 @@
  * records (Kafka's ShareCoordinatorShard). A rejected operation returns its error and writes nothing.
  */
 import type { MetadataDelta } from '../../metadata/delta.ts';
-import type { KafkaError } from '../../protocol/kafka-error.ts';
+import type { MetadataImage } from '../../metadata/image.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { CoordinatorResult, CoordinatorShard, ShardContext } from '../coordinator-shard.ts';
 import { TimelineMap } from '../timeline.ts';
 import {
@@ -16,11 +18,10 @@ import {
 import type { ShareCoordinatorConfig } from './share-coordinator-config.ts';
 import { changeRecord, initialSnapshot, type KnownSharePartition, replayed } from './share-partition-state.ts';
 import type { ShareRecord } from './share-records.ts';
-import { fenced, invalidNumbers, uninitialized, unknownPartition } from './share-refusals.ts';
 
-export type ShareResult<Answer> = CoordinatorResult<ShareRecord, Answer | KafkaError>;
+export type ShareResult<Result> = CoordinatorResult<ShareRecord, Result | KafkaError>;
 
-const NOTHING_KNOWN: ShareStateSummary = { stateEpoch: 0, leaderEpoch: 0, startOffset: -1, deliveryCompleteCount: -1 };
+const UNKNOWN_STATE: ShareStateSummary = { stateEpoch: 0, leaderEpoch: 0, startOffset: -1, deliveryCompleteCount: -1 };
 
 export class ShareShard implements CoordinatorShard<ShareRecord> {
   readonly #context: ShardContext<ShareRecord>;
@@ -51,7 +52,7 @@ export class ShareShard implements CoordinatorShard<ShareRecord> {
     if (deletedTopics.size === 0) return;
     this.#context.submit('on-topics-deleted', () => {
       const deleted = this.#latest().filter(({ key }) => deletedTopics.has(key.topicId));
-      return wrote(deleted.map(tombstone), undefined);
+      return resultOf(deleted.map(tombstone), undefined);
     });
   }
 
@@ -61,50 +62,50 @@ export class ShareShard implements CoordinatorShard<ShareRecord> {
   ): ShareResult<void> {
     const { stateEpoch } = state;
     const known = this.#known(key);
-    const refusal = invalidNumbers(key, { stateEpoch }) ?? fenced(known, { stateEpoch }) ?? this.#unknown(key);
-    if (refusal !== null) return wrote([], refusal);
-    return wrote([{ key, snapshot: initialSnapshot(known, state, this.#nowMs) }], undefined);
+    const rejection = invalidNumbers(key, { stateEpoch }) ?? fenced(known, { stateEpoch }) ?? this.#unknown(key);
+    if (rejection !== null) return resultOf([], rejection);
+    return resultOf([{ key, snapshot: initialSnapshot(known, state, this.#nowMs) }], undefined);
   }
 
   /** Returns the state. For a new leader it first writes the new epoch, which fences the previous leader. */
   read(key: SharePartitionKey, leaderEpoch: number): ShareResult<SharePartitionState> {
     const invalid = invalidNumbers(key, { leaderEpoch });
-    if (invalid !== null) return wrote([], invalid);
+    if (invalid !== null) return resultOf([], invalid);
     const known = this.#known(key);
-    if (known === undefined) return wrote([], uninitialized('Read'));
-    const refusal = fenced(known, { leaderEpoch }) ?? this.#unknown(key);
-    if (refusal !== null) return wrote([], refusal);
+    if (known === undefined) return resultOf([], uninitialized('Read'));
+    const rejection = fenced(known, { leaderEpoch }) ?? this.#unknown(key);
+    if (rejection !== null) return resultOf([], rejection);
     const { stateEpoch, startOffset, stateBatches, deliveryCompleteCount } = known.state;
-    const answer = { stateEpoch, startOffset, stateBatches };
-    if (known.leaderEpoch === leaderEpoch) return wrote([], answer);
+    const response = { stateEpoch, startOffset, stateBatches };
+    if (known.leaderEpoch === leaderEpoch) return resultOf([], response);
     const change = { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches: [] };
-    return wrote([this.#changeRecord(known, change)], answer);
+    return resultOf([this.#changeRecord(known, change)], response);
   }
 
   write(key: SharePartitionKey, change: ShareStateChange): ShareResult<void> {
     const invalid = invalidNumbers(key, change);
-    if (invalid !== null) return wrote([], invalid);
+    if (invalid !== null) return resultOf([], invalid);
     const known = this.#known(key);
-    if (known === undefined) return wrote([], uninitialized('Write'));
-    const refusal = fenced(known, change) ?? this.#unknown(key);
-    if (refusal !== null) return wrote([], refusal);
+    if (known === undefined) return resultOf([], uninitialized('Write'));
+    const rejection = fenced(known, change) ?? this.#unknown(key);
+    if (rejection !== null) return resultOf([], rejection);
     // Only a read adopts a higher leader epoch.
-    return wrote([this.#changeRecord(known, { ...change, leaderEpoch: known.state.leaderEpoch })], undefined);
+    return resultOf([this.#changeRecord(known, { ...change, leaderEpoch: known.state.leaderEpoch })], undefined);
   }
 
   summarize(key: SharePartitionKey): ShareResult<ShareStateSummary> {
-    const refusal = invalidNumbers(key, {}) ?? this.#unknown(key);
-    if (refusal !== null) return wrote([], refusal);
+    const rejection = invalidNumbers(key, {}) ?? this.#unknown(key);
+    if (rejection !== null) return resultOf([], rejection);
     const known = this.#known(key);
-    if (known === undefined) return wrote([], NOTHING_KNOWN);
+    if (known === undefined) return resultOf([], UNKNOWN_STATE);
     const { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount } = known.state;
-    return wrote([], { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount });
+    return resultOf([], { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount });
   }
 
   delete(key: SharePartitionKey): ShareResult<void> {
-    const refusal = invalidNumbers(key, {}) ?? this.#unknown(key);
-    if (refusal !== null) return wrote([], refusal);
-    return wrote(this.#known(key) === undefined ? [] : [tombstone({ key })], undefined);
+    const rejection = invalidNumbers(key, {}) ?? this.#unknown(key);
+    if (rejection !== null) return resultOf([], rejection);
+    return resultOf(this.#known(key) === undefined ? [] : [tombstone({ key })], undefined);
   }
 
   /**
@@ -124,7 +125,7 @@ export class ShareShard implements CoordinatorShard<ShareRecord> {
     const snapshots = (isQuiet ? [] : cold.filter(hasTopic)).map(({ key, state }) => {
       return { key, snapshot: { ...state, snapshotEpoch: state.snapshotEpoch + 1, writeTimestamp: nowMs } };
     });
-    return wrote([...forgotten.map(tombstone), ...snapshots], undefined);
+    return resultOf([...forgotten.map(tombstone), ...snapshots], undefined);
   }
 
   /** Returns the first offset that a load needs. Everything before it is committed and will not be read again. */
@@ -163,6 +164,48 @@ function tombstone({ key }: Pick<KnownSharePartition, 'key'>): ShareRecord {
 }
 
 /** Builds a result whose records are independent. A response without records still waits for all earlier writes. */
-function wrote<Answer>(records: readonly ShareRecord[], response: Answer): CoordinatorResult<ShareRecord, Answer> {
+function resultOf<Result>(records: readonly ShareRecord[], response: Result): CoordinatorResult<ShareRecord, Result> {
   return { records, response, replay: true, isAtomic: false };
+}
+
+// The share coordinator's validation errors, with Kafka's messages.
+
+type Rejection = KafkaError | null;
+
+interface Epochs {
+  readonly leaderEpoch?: number;
+  readonly stateEpoch?: number;
+}
+
+function invalidNumbers({ partition }: SharePartitionKey, { leaderEpoch = 0, stateEpoch = 0 }: Epochs): Rejection {
+  if (partition < 0) return invalid('The partition id cannot be a negative number.');
+  if (leaderEpoch < 0) return invalid('The leader epoch cannot be a negative number.');
+  return stateEpoch < 0 ? invalid('The state epoch cannot be a negative number.') : null;
+}
+
+function uninitialized(operation: 'Read' | 'Write'): KafkaError {
+  return invalid(`${operation} operation on uninitialized share partition not allowed.`);
+}
+
+function invalid(message: string): KafkaError {
+  return new KafkaError(ErrorCode.INVALID_REQUEST, message);
+}
+
+function fenced(known: KnownSharePartition | undefined, { leaderEpoch, stateEpoch }: Epochs): Rejection {
+  if (known === undefined) return null;
+  if (leaderEpoch !== undefined && leaderEpoch < known.leaderEpoch) {
+    const message = 'The leader epoch in the request is older than the epoch on the broker.';
+    return new KafkaError(ErrorCode.FENCED_LEADER_EPOCH, message);
+  }
+  if (stateEpoch !== undefined && stateEpoch < known.stateEpoch) {
+    const message = 'The coordinator rejected the request because the state epoch did not match.';
+    return new KafkaError(ErrorCode.FENCED_STATE_EPOCH, message);
+  }
+  return null;
+}
+
+function unknownPartition(image: MetadataImage, { topicId, partition }: SharePartitionKey): Rejection {
+  if (image.topics.byId(topicId)?.partitions[partition] !== undefined) return null;
+  const message = 'This server does not host this topic-partition.';
+  return new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message);
 }

@@ -7,7 +7,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { NO_PRODUCER_EPOCH, type TransactionMetadata } from './transaction-metadata.ts';
 
 /** Either a producer id and epoch, or an error code. */
-export interface ProducerAnswer {
+export interface ProducerResponse {
   readonly errorCode: number;
   readonly producerId: number;
   readonly producerEpoch: number;
@@ -16,7 +16,7 @@ export interface ProducerAnswer {
 export interface Decision {
   /** The state to write, or null if nothing changes. */
   readonly next: TransactionMetadata | null;
-  readonly answer: ProducerAnswer;
+  readonly response: ProducerResponse;
 }
 
 /** The epochs are exhausted, so the decision must be repeated with a new producer id. */
@@ -36,17 +36,17 @@ export interface DecisionContext {
   readonly freshProducerId: number | null;
 }
 
-export function refused(errorCode: number): Decision {
-  return { next: null, answer: errorAnswer(errorCode) };
+export function rejected(errorCode: number): Decision {
+  return { next: null, response: errorResponse(errorCode) };
 }
 
-export function errorAnswer(errorCode: number): ProducerAnswer {
+export function errorResponse(errorCode: number): ProducerResponse {
   return { errorCode, producerId: NO_PRODUCER_ID, producerEpoch: NO_PRODUCER_EPOCH };
 }
 
-export function producerAnswer({
+export function producerResponse({
   producerId,
   producerEpoch,
-}: Pick<TransactionMetadata, 'producerId' | 'producerEpoch'>): ProducerAnswer {
+}: Pick<TransactionMetadata, 'producerId' | 'producerEpoch'>): ProducerResponse {
   return { errorCode: ErrorCode.NONE, producerId, producerEpoch };
 }

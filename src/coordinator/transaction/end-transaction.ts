@@ -7,11 +7,11 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
   type Decision,
   type DecisionContext,
-  errorAnswer,
+  errorResponse,
   type KnownTransaction,
   NEEDS_PRODUCER_ID,
-  producerAnswer,
-  refused,
+  producerResponse,
+  rejected,
 } from './decision.ts';
 import {
   EPOCH_BUMP_VERSION,
@@ -37,7 +37,7 @@ export function decideEnd(
   context: DecisionContext,
 ): Decision | typeof NEEDS_PRODUCER_ID {
   const { metadata, isPending } = known;
-  if (metadata === undefined) return refused(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+  if (metadata === undefined) return rejected(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
   return request.clientTransactionVersion >= EPOCH_BUMP_VERSION
     ? decideBumpingEnd({ metadata, isPending }, request, context)
     : decidePlainEnd({ metadata, isPending }, request, context);
@@ -47,16 +47,16 @@ type Existing = KnownTransaction & { readonly metadata: TransactionMetadata };
 
 function decidePlainEnd({ metadata, isPending }: Existing, request: EndTransactionRequest, { nowMs }: DecisionContext) {
   const { producerId, producerEpoch, isCommit } = request;
-  if (metadata.producerId !== producerId) return refused(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
-  if (metadata.producerEpoch !== producerEpoch) return refused(ErrorCode.PRODUCER_FENCED);
-  if (isPending) return refused(ErrorCode.CONCURRENT_TRANSACTIONS);
+  if (metadata.producerId !== producerId) return rejected(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+  if (metadata.producerEpoch !== producerEpoch) return rejected(ErrorCode.PRODUCER_FENCED);
+  if (isPending) return rejected(ErrorCode.CONCURRENT_TRANSACTIONS);
   if (metadata.state === 'Ongoing') {
     const ending = { isCommit, clientTransactionVersion: 0, nextProducerId: NO_PRODUCER_ID, nowMs };
-    return { next: prepared(metadata, ending), answer: errorAnswer(ErrorCode.NONE) };
+    return { next: prepared(metadata, ending), response: errorResponse(ErrorCode.NONE) };
   }
   // A retry of the same request gets the same response.
-  if (metadata.state === outcome(isCommit)) return { next: null, answer: producerAnswer(metadata) };
-  return refused(ErrorCode.INVALID_TXN_STATE);
+  if (metadata.state === outcome(isCommit)) return { next: null, response: producerResponse(metadata) };
+  return rejected(ErrorCode.INVALID_TXN_STATE);
 }
 
 function decideBumpingEnd({ metadata, isPending }: Existing, request: EndTransactionRequest, context: DecisionContext) {
@@ -64,19 +64,19 @@ function decideBumpingEnd({ metadata, isPending }: Existing, request: EndTransac
   const { state } = metadata;
   // When an id's epochs are exhausted, the client learns the next id before it becomes current. The transition must
   // therefore finish before ids and epochs can be compared.
-  if (isPending) return refused(ErrorCode.CONCURRENT_TRANSACTIONS);
+  if (isPending) return rejected(ErrorCode.CONCURRENT_TRANSACTIONS);
   const isRetryOfRotation =
     metadata.previousProducerId === producerId && isEpochExhausted(producerEpoch) && metadata.producerEpoch === 0;
-  if (metadata.producerId !== producerId && !isRetryOfRotation) return refused(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+  if (metadata.producerId !== producerId && !isRetryOfRotation) return rejected(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
   const isComplete = state === 'CompleteCommit' || state === 'CompleteAbort';
   const isRetry = isComplete && (isRetryOfRotation || metadata.producerEpoch === producerEpoch + 1);
-  if (!isRetry && metadata.producerEpoch !== producerEpoch) return refused(ErrorCode.PRODUCER_FENCED);
+  if (!isRetry && metadata.producerEpoch !== producerEpoch) return rejected(ErrorCode.PRODUCER_FENCED);
   if (isRetry) {
     const isSame = state === outcome(isCommit);
-    return isSame ? { next: null, answer: producerAnswer(metadata) } : refused(ErrorCode.INVALID_TXN_STATE);
+    return isSame ? { next: null, response: producerResponse(metadata) } : rejected(ErrorCode.INVALID_TXN_STATE);
   }
   // A client that has sent nothing may still abort, which bumps the epoch.
-  if (state !== 'Ongoing' && isCommit) return refused(ErrorCode.INVALID_TXN_STATE);
+  if (state !== 'Ongoing' && isCommit) return rejected(ErrorCode.INVALID_TXN_STATE);
   return end(metadata, request, context);
 }
 
@@ -93,7 +93,7 @@ function end(
   if (isExhausted && freshProducerId === null) return NEEDS_PRODUCER_ID;
   const nextProducerId = isExhausted ? (freshProducerId as number) : NO_PRODUCER_ID;
   const next = prepared(metadata, { isCommit, clientTransactionVersion, nextProducerId, nowMs });
-  return { next, answer: producerAnswer(successor(next)) };
+  return { next, response: producerResponse(successor(next)) };
 }
 
 /**

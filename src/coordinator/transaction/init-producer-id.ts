@@ -8,8 +8,8 @@ import {
   type DecisionContext,
   type KnownTransaction,
   NEEDS_PRODUCER_ID,
-  producerAnswer,
-  refused,
+  producerResponse,
+  rejected,
 } from './decision.ts';
 import { decideFence } from './end-transaction.ts';
 import {
@@ -35,21 +35,21 @@ export function decideInit(
   request: Pick<InitProducerIdRequest, 'timeoutMs' | 'expected'>,
   context: DecisionContext & { readonly serverVersion: number },
 ): Decision | typeof NEEDS_PRODUCER_ID {
-  if (isPending) return refused(ErrorCode.CONCURRENT_TRANSACTIONS);
+  if (isPending) return rejected(ErrorCode.CONCURRENT_TRANSACTIONS);
   const { freshProducerId } = context;
   if (metadata === undefined && freshProducerId === null) return NEEDS_PRODUCER_ID;
   const current = metadata ?? newTransactionalId(freshProducerId as number);
-  if (request.expected !== null && !isExpected(current, request.expected)) return refused(ErrorCode.PRODUCER_FENCED);
+  if (request.expected !== null && !isExpected(current, request.expected)) return rejected(ErrorCode.PRODUCER_FENCED);
   if (current.state === 'Ongoing') {
     const fence = decideFence(current, context);
-    return fence === NEEDS_PRODUCER_ID ? fence : { ...refused(ErrorCode.CONCURRENT_TRANSACTIONS), next: fence };
+    return fence === NEEDS_PRODUCER_ID ? fence : { ...rejected(ErrorCode.CONCURRENT_TRANSACTIONS), next: fence };
   }
   const expectedEpoch = request.expected?.producerEpoch ?? null;
   const identity = nextIdentity(current, expectedEpoch, freshProducerId);
   if (identity === NEEDS_PRODUCER_ID) return identity;
-  if (identity === null) return refused(ErrorCode.PRODUCER_FENCED);
+  if (identity === null) return rejected(ErrorCode.PRODUCER_FENCED);
   const next = initialized(current, { ...identity, timeoutMs: request.timeoutMs, nowMs: context.nowMs });
-  return { next, answer: producerAnswer(next) };
+  return { next, response: producerResponse(next) };
 }
 
 /**

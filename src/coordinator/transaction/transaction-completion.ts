@@ -86,13 +86,13 @@ export class TransactionCompletion {
     // ending.
     if (this.#endings.get(ending.transactionalId) !== ending) return;
     if (ending.remaining.size > 0) {
-      const answers = await markers.send(this.#marker(ending.metadata), ending.remaining);
+      const results = await markers.send(this.#marker(ending.metadata), ending.remaining);
       if (this.#isClosed) return;
-      if (answers.some(({ errorCode }) => errorCode === ErrorCode.TRANSACTION_COORDINATOR_FENCED)) {
+      if (results.some(({ errorCode }) => errorCode === ErrorCode.TRANSACTION_COORDINATOR_FENCED)) {
         context.logger.warn(`A newer coordinator ends the transaction of ${ending.transactionalId}`);
         return;
       }
-      ending.remaining = this.#unanswered(ending, answers);
+      ending.remaining = this.#unacknowledged(ending, results);
     }
     if (ending.remaining.size > 0) {
       this.#retryLater(ending);
@@ -112,9 +112,9 @@ export class TransactionCompletion {
     };
   }
 
-  #unanswered({ transactionalId }: Ending, answers: readonly PartitionMarkerResult[]): TopicPartitions {
+  #unacknowledged({ transactionalId }: Ending, results: readonly PartitionMarkerResult[]): TopicPartitions {
     const remaining = new Map<string, Set<number>>();
-    for (const { topic, partition, errorCode } of answers) {
+    for (const { topic, partition, errorCode } of results) {
       if (isDone(errorCode)) continue;
       this.#options.context.logger.info(
         `Sending ${transactionalId}'s transaction marker for partition ${topic}-${partition} has failed with error ` +

@@ -14,7 +14,7 @@ import type { Coordinator, CoordinatorOptions, CoordinatorServices } from '../co
 import { CoordinatorRuntime } from '../coordinator-runtime.ts';
 import { withPrefix } from '../log-prefix.ts';
 import type { PartitionLoader } from '../partition-writer.ts';
-import { errorAnswer, type ProducerAnswer } from './decision.ts';
+import { errorResponse, type ProducerResponse } from './decision.ts';
 import type { EndTransactionRequest } from './end-transaction.ts';
 import type { InitProducerIdRequest } from './init-producer-id.ts';
 import type { TransactionCoordinatorConfig } from './transaction-config.ts';
@@ -96,24 +96,24 @@ export class TransactionCoordinator implements Coordinator {
   // Client requests.
 
   /** InitProducerId with a transactional id. */
-  async initProducerId(request: InitProducerIdRequest): Promise<ProducerAnswer> {
-    const refusal = this.#refusalOfInit(request);
-    if (refusal !== ErrorCode.NONE) return errorAnswer(refusal);
+  async initProducerId(request: InitProducerIdRequest): Promise<ProducerResponse> {
+    const rejection = this.#validateInit(request);
+    if (rejection !== ErrorCode.NONE) return errorResponse(rejection);
     const { transactionalId } = request;
     const timeoutMs = request.enableTwoPhaseCommit ? TWO_PHASE_TIMEOUT_MS : request.timeoutMs;
     const initialize = () =>
       this.#writeProducer(transactionalId, (shard, freshProducerId) =>
         shard.initProducerId({ ...request, timeoutMs }, freshProducerId),
       );
-    const answer = await this.#whenFree(transactionalId, initialize, ({ errorCode }) => errorCode);
-    if (answer.errorCode === ErrorCode.NONE) {
-      const { producerId, producerEpoch } = answer;
+    const response = await this.#whenFree(transactionalId, initialize, ({ errorCode }) => errorCode);
+    if (response.errorCode === ErrorCode.NONE) {
+      const { producerId, producerEpoch } = response;
       this.#logger.info(
         `Initialized transactionalId ${transactionalId} with producerId ${producerId} and producer epoch ` +
           `${producerEpoch} on partition __transaction_state-${this.#options.partitionOf(transactionalId)}`,
       );
     }
-    return answer;
+    return response;
   }
 
   /**
@@ -122,8 +122,8 @@ export class TransactionCoordinator implements Coordinator {
    * later), otherwise 0.
    */
   async addPartitions(request: PartitionsRequest, clientTransactionVersion: number): Promise<number> {
-    const refusal = this.#refusal(request.transactionalId);
-    if (refusal !== ErrorCode.NONE) return refusal;
+    const rejection = this.#validate(request.transactionalId);
+    if (rejection !== ErrorCode.NONE) return rejection;
     const partition = this.#options.partitionOf(request.transactionalId);
     const add = () => this.#runtime.write(partition, (shard) => shard.addPartitions(request, clientTransactionVersion));
     try {
@@ -138,8 +138,8 @@ export class TransactionCoordinator implements Coordinator {
    * code.
    */
   verifyPartitions(request: PartitionsRequest): (topic: string, partition: number) => number {
-    const refusal = this.#refusal(request.transactionalId);
-    if (refusal !== ErrorCode.NONE) return () => refusal;
+    const rejection = this.#validate(request.transactionalId);
+    if (rejection !== ErrorCode.NONE) return () => rejection;
     try {
       return this.#runtime.read(this.#options.partitionOf(request.transactionalId), (shard) =>
         shard.queries.verify(request),
@@ -151,17 +151,17 @@ export class TransactionCoordinator implements Coordinator {
   }
 
   /** Resolves once the decision is committed. The markers are written afterwards. */
-  async endTransaction(request: EndTransactionRequest): Promise<ProducerAnswer> {
-    const refusal = this.#refusal(request.transactionalId);
-    if (refusal !== ErrorCode.NONE) return errorAnswer(refusal);
+  async endTransaction(request: EndTransactionRequest): Promise<ProducerResponse> {
+    const rejection = this.#validate(request.transactionalId);
+    if (rejection !== ErrorCode.NONE) return errorResponse(rejection);
     const end = () =>
       this.#writeProducer(request.transactionalId, (shard, freshProducerId) => shard.end(request, freshProducerId));
     return this.#whenFree(request.transactionalId, end, ({ errorCode }) => errorCode);
   }
 
   describe(transactionalId: string): DescribedTransaction {
-    const refusal = this.#refusal(transactionalId);
-    if (refusal !== ErrorCode.NONE) return notDescribed(transactionalId, refusal);
+    const rejection = this.#validate(transactionalId);
+    if (rejection !== ErrorCode.NONE) return notDescribed(transactionalId, rejection);
     try {
       return this.#runtime.read(this.#options.partitionOf(transactionalId), (shard) =>
         shard.queries.describe(transactionalId),
@@ -177,16 +177,16 @@ export class TransactionCoordinator implements Coordinator {
     return this.#runtime.readAll((shard) => shard.queries.list(filter)).flat();
   }
 
-  #refusal(transactionalId: string): number {
+  #validate(transactionalId: string): number {
     if (!this.#isActive) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
     return transactionalId === '' ? ErrorCode.INVALID_REQUEST : ErrorCode.NONE;
   }
 
-  #refusalOfInit(request: InitProducerIdRequest): number {
+  #validateInit(request: InitProducerIdRequest): number {
     const { transactionalId, timeoutMs, enableTwoPhaseCommit, keepPreparedTransaction } = request;
     const { maxTimeoutMs, isTwoPhaseCommitEnabled } = this.#options.config();
-    const refusal = this.#refusal(transactionalId);
-    if (refusal !== ErrorCode.NONE) return refusal;
+    const rejection = this.#validate(transactionalId);
+    if (rejection !== ErrorCode.NONE) return rejection;
     if (enableTwoPhaseCommit && !isTwoPhaseCommitEnabled) return ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
     // Kafka 4.4 has this KIP-939 field but does not implement it yet.
     if (keepPreparedTransaction) return ErrorCode.UNSUPPORTED_VERSION;
@@ -195,26 +195,26 @@ export class TransactionCoordinator implements Coordinator {
   }
 
   /** Retries an operation that was rejected because of a transition in progress, if that is likely to finish soon. */
-  async #whenFree<Answer>(
+  async #whenFree<Result>(
     transactionalId: string,
-    attempt: () => Promise<Answer>,
-    codeOf: (answer: Answer) => number,
-  ): Promise<Answer> {
+    attempt: () => Promise<Result>,
+    codeOf: (response: Result) => number,
+  ): Promise<Result> {
     const { clock, partitionOf } = this.#options;
     const giveUpAtMs = clock.monotonicMs() + TRANSITION_WAIT_MS;
     for (;;) {
-      const answer = await attempt();
+      const response = await attempt();
       const leftMs = giveUpAtMs - clock.monotonicMs();
-      if (codeOf(answer) !== ErrorCode.CONCURRENT_TRANSACTIONS || leftMs <= 0) return answer;
+      if (codeOf(response) !== ErrorCode.CONCURRENT_TRANSACTIONS || leftMs <= 0) return response;
       try {
         const free = this.#runtime.read(partitionOf(transactionalId), (shard) =>
           shard.whenFree(transactionalId, leftMs),
         );
-        if (free === null) return answer;
+        if (free === null) return response;
         await free;
       } catch (error) {
         this.#codeOf('wait-for-transition', error);
-        return answer;
+        return response;
       }
     }
   }
@@ -223,16 +223,16 @@ export class TransactionCoordinator implements Coordinator {
   async #writeProducer(
     transactionalId: string,
     operation: (shard: TransactionShard, freshProducerId: number | null) => ProducerResult,
-  ): Promise<ProducerAnswer> {
+  ): Promise<ProducerResponse> {
     const partition = this.#options.partitionOf(transactionalId);
     try {
-      const answer = await this.#runtime.write(partition, (shard) => operation(shard, null));
-      if (answer !== null) return answer;
+      const response = await this.#runtime.write(partition, (shard) => operation(shard, null));
+      if (response !== null) return response;
       const freshProducerId = await this.#options.producerIds.next();
       const second = await this.#runtime.write(partition, (shard) => operation(shard, freshProducerId));
-      return second ?? errorAnswer(ErrorCode.CONCURRENT_TRANSACTIONS);
+      return second ?? errorResponse(ErrorCode.CONCURRENT_TRANSACTIONS);
     } catch (error) {
-      return errorAnswer(this.#codeOf('transaction', error));
+      return errorResponse(this.#codeOf('transaction', error));
     }
   }
 

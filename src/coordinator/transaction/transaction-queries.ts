@@ -51,8 +51,8 @@ export class TransactionQueries {
   verify(request: PartitionsRequest): (topic: string, partition: number) => number {
     const { transactionalId, producerId, producerEpoch } = request;
     const metadata = this.#table.get(transactionalId);
-    const refusal = refusalOf(metadata, producerId, producerEpoch);
-    if (refusal !== ErrorCode.NONE) return () => refusal;
+    const rejection = validateProducer(metadata, producerId, producerEpoch);
+    if (rejection !== ErrorCode.NONE) return () => rejection;
     return (topic, partition) =>
       metadata?.partitions.get(topic)?.has(partition) ? ErrorCode.NONE : ErrorCode.TRANSACTION_ABORTABLE;
   }
@@ -87,7 +87,11 @@ export class TransactionQueries {
   }
 }
 
-function refusalOf(metadata: TransactionMetadata | undefined, producerId: number, producerEpoch: number): number {
+function validateProducer(
+  metadata: TransactionMetadata | undefined,
+  producerId: number,
+  producerEpoch: number,
+): number {
   if (metadata === undefined || metadata.producerId !== producerId) return ErrorCode.INVALID_PRODUCER_ID_MAPPING;
   if (metadata.producerEpoch !== producerEpoch) return ErrorCode.PRODUCER_FENCED;
   const isBeingEnded = metadata.state === 'PrepareCommit' || metadata.state === 'PrepareAbort';

@@ -4,7 +4,8 @@
 import { TRANSACTION_VERSION } from '../../metadata/features.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { CoordinatorResult, CoordinatorShard, ShardContext } from '../coordinator-shard.ts';
-import { type Decision, type KnownTransaction, NEEDS_PRODUCER_ID, type ProducerAnswer } from './decision.ts';
+import { Deadline, type DeadlineQueue } from '../deadlines.ts';
+import { type Decision, type KnownTransaction, NEEDS_PRODUCER_ID, type ProducerResponse } from './decision.ts';
 import { decideEnd, decideFence, type EndTransactionRequest } from './end-transaction.ts';
 import { decideInit, type InitProducerIdRequest } from './init-producer-id.ts';
 import type { MarkerSender } from './marker-sender.ts';
@@ -22,7 +23,6 @@ import {
 import { TransactionQueries } from './transaction-queries.ts';
 import type { TransactionRecord } from './transaction-records.ts';
 import { TransactionTable } from './transaction-table.ts';
-import { TransitionWaiters } from './transition-waiters.ts';
 
 export interface PartitionsRequest {
   readonly transactionalId: string;
@@ -32,7 +32,7 @@ export interface PartitionsRequest {
 }
 
 /** A null response means that the operation needs a new producer id and has changed nothing. */
-export type ProducerResult = CoordinatorResult<TransactionRecord, ProducerAnswer | null>;
+export type ProducerResult = CoordinatorResult<TransactionRecord, ProducerResponse | null>;
 
 export class TransactionShard implements CoordinatorShard<TransactionRecord> {
   readonly queries: TransactionQueries;
@@ -83,13 +83,13 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
   initProducerId(request: InitProducerIdRequest, freshProducerId: number | null): ProducerResult {
     const { transactionalId } = request;
     const context = { nowMs: this.#nowMs, freshProducerId, serverVersion: this.#serverVersion };
-    return this.#carryOut(transactionalId, decideInit(this.#known(transactionalId), request, context));
+    return this.#applyDecision(transactionalId, decideInit(this.#known(transactionalId), request, context));
   }
 
   end(request: EndTransactionRequest, freshProducerId: number | null): ProducerResult {
     const { transactionalId } = request;
     const context = { nowMs: this.#nowMs, freshProducerId };
-    return this.#carryOut(transactionalId, decideEnd(this.#known(transactionalId), request, context));
+    return this.#applyDecision(transactionalId, decideEnd(this.#known(transactionalId), request, context));
   }
 
   /** Returns one error code for all partitions. */
@@ -119,8 +119,8 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
     const context = { nowMs: this.#nowMs, freshProducerId, serverVersion: this.#serverVersion };
     const next = decideFence(metadata, context);
     if (next === NEEDS_PRODUCER_ID) return unchanged(null);
-    const answer = { errorCode: ErrorCode.NONE, producerId: next.producerId, producerEpoch: next.producerEpoch };
-    return this.#carryOut(transactionalId, { next, answer });
+    const response = { errorCode: ErrorCode.NONE, producerId: next.producerId, producerEpoch: next.producerEpoch };
+    return this.#applyDecision(transactionalId, { next, response });
   }
 
   timedOut(): string[] {
@@ -150,10 +150,10 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
     return { ...unchanged(undefined), records };
   }
 
-  #carryOut(transactionalId: string, decision: Decision | typeof NEEDS_PRODUCER_ID): ProducerResult {
+  #applyDecision(transactionalId: string, decision: Decision | typeof NEEDS_PRODUCER_ID): ProducerResult {
     if (decision === NEEDS_PRODUCER_ID) return unchanged(null);
-    const { next, answer } = decision;
-    return { ...unchanged(answer), records: next === null ? [] : [this.#record(transactionalId, next)] };
+    const { next, response } = decision;
+    return { ...unchanged(response), records: next === null ? [] : [this.#record(transactionalId, next)] };
   }
 
   #known(transactionalId: string): KnownTransaction {
@@ -181,4 +181,47 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
 
 function unchanged<Response>(response: Response): CoordinatorResult<TransactionRecord, Response> {
   return { records: [], response, replay: true, isAtomic: true, isCommitted: true };
+}
+
+// Requests that arrived during a transition of their transactional id. They are retried as soon as it commits, because
+// an error would cost the client a backoff of 20 ms or more, and most transitions take less than 1 ms.
+
+class TransitionWaiters {
+  readonly #deadlines: DeadlineQueue;
+  readonly #waiting = new Map<string, Set<() => void>>();
+
+  constructor(deadlines: DeadlineQueue) {
+    this.#deadlines = deadlines;
+  }
+
+  /** Resolves after `maxMs` at the latest. */
+  wait(transactionalId: string, maxMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      const waiting = this.#waiting.get(transactionalId) ?? new Set();
+      this.#waiting.set(transactionalId, waiting);
+      const deadline = new Deadline(() => {
+        waiting.delete(settle);
+        if (waiting.size === 0 && this.#waiting.get(transactionalId) === waiting) this.#waiting.delete(transactionalId);
+        resolve();
+      });
+      const settle = () => {
+        this.#deadlines.cancel(deadline);
+        resolve();
+      };
+      waiting.add(settle);
+      this.#deadlines.schedule(deadline, maxMs);
+    });
+  }
+
+  /** Wakes the requests waiting for the id's transition. */
+  wake(transactionalId: string): void {
+    const waiting = this.#waiting.get(transactionalId);
+    if (waiting === undefined) return;
+    this.#waiting.delete(transactionalId);
+    for (const settle of waiting) settle();
+  }
+
+  wakeAll(): void {
+    for (const transactionalId of [...this.#waiting.keys()]) this.wake(transactionalId);
+  }
 }

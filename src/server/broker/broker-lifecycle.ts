@@ -16,7 +16,7 @@ import type { Decoded, Encodable } from '../../protocol/schema.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
 
 type Registration = Encodable<typeof brokerRegistrationRequest>;
-type HeartbeatAnswer = Decoded<typeof brokerHeartbeatResponse>;
+type HeartbeatResult = Decoded<typeof brokerHeartbeatResponse>;
 
 export interface BrokerLifecycleOptions {
   readonly runtime: Runtime;
@@ -255,7 +255,7 @@ export class BrokerLifecycle {
   }
 
   /** Returns null when the controller has not answered or is no longer the active one; the caller tries again. */
-  async #heartbeat(wantShutDown: boolean): Promise<HeartbeatAnswer | null> {
+  async #heartbeat(wantShutDown: boolean): Promise<HeartbeatResult | null> {
     const { registration, logger } = this.#options;
     // A heartbeat that waits for another controller must not arrive after the one that asks for the release.
     const isWanted = (): boolean => wantShutDown || !this.#isLeaving;
@@ -278,7 +278,7 @@ export class BrokerLifecycle {
     }
   }
 
-  #sendHeartbeat(wantShutDown: boolean, isWanted: () => boolean): Promise<HeartbeatAnswer> {
+  #sendHeartbeat(wantShutDown: boolean, isWanted: () => boolean): Promise<HeartbeatResult> {
     const { channel, registration, appliedOffset, offlineLogDirs, cordonedLogDirs, metadataVersion } = this.#options;
     // Controllers of Kafka before 4.3 have no place for it.
     const isSilent = this.#wantFence || metadataVersion() < MV.cordonedDirs;

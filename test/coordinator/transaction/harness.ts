@@ -5,7 +5,7 @@
 import { SILENT_LOGGER } from '../../../src/base/logger.ts';
 import { partitionFor } from '../../../src/coordinator/partition-for.ts';
 import { buildRecordBatch } from '../../../src/coordinator/record-batches.ts';
-import type { ProducerAnswer } from '../../../src/coordinator/transaction/decision.ts';
+import type { ProducerResponse } from '../../../src/coordinator/transaction/decision.ts';
 import type {
   EndMarker,
   MarkerSender,
@@ -151,7 +151,7 @@ interface Expected {
 export async function init(
   { coordinator }: Harness,
   options: { expected?: Expected; timeoutMs?: number; id?: string; twoPhase?: boolean; keep?: boolean } = {},
-): Promise<ProducerAnswer> {
+): Promise<ProducerResponse> {
   return coordinator.initProducerId({
     transactionalId: options.id ?? ID,
     timeoutMs: options.timeoutMs ?? 60_000,
@@ -177,7 +177,7 @@ export function end(
   { producerId, producerEpoch }: Expected,
   isCommit: boolean,
   version = 2,
-): Promise<ProducerAnswer> {
+): Promise<ProducerResponse> {
   return coordinator.endTransaction({
     transactionalId: ID,
     producerId,

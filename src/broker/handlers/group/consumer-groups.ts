@@ -1,5 +1,5 @@
 /** ConsumerGroupHeartbeat and ConsumerGroupDescribe: consumer groups with broker-side assignment (KIP-848). */
-import { refusedGroup } from '../../../coordinator/group/refused-group.ts';
+import { rejectedGroup } from '../../../coordinator/group/rejected-group.ts';
 import { GROUP_VERSION } from '../../../metadata/features.ts';
 import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -56,7 +56,7 @@ export function consumerGroupDescribeRow(deps: GroupHandlerDeps): ApiRow {
       requireFeature(deps, GROUP_VERSION, 'Consumer groups');
       const groups = describeAllowedGroups(deps, context, request, {
         describe: (groupIds) => deps.coordinator.consumers.describe(groupIds),
-        refuse: refusedGroup,
+        reject: rejectedGroup,
         topicsOf: ({ members }) =>
           members
             .flatMap(({ assignment, targetAssignment }) => [
@@ -69,7 +69,7 @@ export function consumerGroupDescribeRow(deps: GroupHandlerDeps): ApiRow {
     },
     errorResponse: ({ groupIds }, errorCode, errorMessage) => ({
       throttleTimeMs: 0,
-      groups: groupIds.map((groupId) => refusedGroup(groupId, errorCode, errorMessage)),
+      groups: groupIds.map((groupId) => rejectedGroup(groupId, errorCode, errorMessage)),
     }),
   });
 }

@@ -17,7 +17,7 @@ interface DescribedGroup {
 /** How to describe one type of group. */
 export interface GroupDescription<Group extends DescribedGroup> {
   readonly describe: (groupIds: readonly string[]) => readonly Group[];
-  readonly refuse: (groupId: string, errorCode: number, errorMessage: string | null) => Group;
+  readonly reject: (groupId: string, errorCode: number, errorMessage: string | null) => Group;
   /** Returns the topics in the members' current and target assignments. */
   readonly topicsOf: (group: Group) => readonly string[];
 }
@@ -31,7 +31,7 @@ export function describeAllowedGroups<Group extends DescribedGroup>(
   { authorization }: Pick<GroupHandlerDeps, 'authorization'>,
   context: RequestContext,
   { groupIds, includeAuthorizedOperations }: DescribeRequest,
-  { describe, refuse: reject, topicsOf }: GroupDescription<Group>,
+  { describe, reject, topicsOf }: GroupDescription<Group>,
 ): (Group & { readonly authorizedOperations: number })[] {
   const { GROUP } = ResourceType;
   const allowed = authorization.filterByAuthorized(context, Operation.DESCRIBE, GROUP, groupIds, (id) => id);

@@ -104,13 +104,13 @@ async function describeTopics(
     const topic = existing.byName(name);
     if (topic !== undefined && described.has(name)) known.set(topic.id, partitions);
   }
-  const { answers, errors } = await coordinator.shares.offsets.describe(groupId, known);
+  const { successes, errors } = await coordinator.shares.offsets.describe(groupId, known);
   return requested
     .filter(({ name }) => topics !== null || described.has(name))
     .map(({ name, partitions }) => {
       const topicId = described.has(name) ? (existing.byName(name)?.id ?? ZERO_UUID) : ZERO_UUID;
       const describePartition = (partitionIndex: number): DescribedPartition => {
-        const offset = answers.get(topicId)?.get(partitionIndex) ?? NO_SHARE_OFFSET;
+        const offset = successes.get(topicId)?.get(partitionIndex) ?? NO_SHARE_OFFSET;
         const error = errors.get(topicId)?.get(partitionIndex);
         if (!described.has(name)) return { partitionIndex, ...offset, ...NOT_ALLOWED };
         return { partitionIndex, ...offset, ...(error === undefined ? NO_ERROR : errorFieldsOf(error)) };

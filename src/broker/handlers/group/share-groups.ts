@@ -1,5 +1,5 @@
 /** ShareGroupHeartbeat and ShareGroupDescribe: groups whose members share partitions (KIP-932). */
-import { refusedGroup } from '../../../coordinator/group/refused-group.ts';
+import { rejectedGroup } from '../../../coordinator/group/rejected-group.ts';
 import { SHARE_VERSION } from '../../../metadata/features.ts';
 import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -45,7 +45,7 @@ export function shareGroupDescribeRow(deps: GroupHandlerDeps): ApiRow {
       requireFeature(deps, SHARE_VERSION, 'Share groups');
       const groups = describeAllowedGroups(deps, context, request, {
         describe: (groupIds) => deps.coordinator.shares.describe(groupIds),
-        refuse: refusedGroup,
+        reject: rejectedGroup,
         topicsOf: ({ members }) =>
           members.flatMap(({ assignment }) => assignment.topicPartitions.map(({ topicName }) => topicName)),
       });
@@ -53,7 +53,7 @@ export function shareGroupDescribeRow(deps: GroupHandlerDeps): ApiRow {
     },
     errorResponse: ({ groupIds }, errorCode, errorMessage) => ({
       throttleTimeMs: 0,
-      groups: groupIds.map((groupId) => refusedGroup(groupId, errorCode, errorMessage)),
+      groups: groupIds.map((groupId) => rejectedGroup(groupId, errorCode, errorMessage)),
     }),
   });
 }

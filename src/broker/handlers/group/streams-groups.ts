@@ -4,8 +4,8 @@
  */
 
 import { Status } from '../../../coordinator/group/streams/configured-topology.ts';
-import { refusedStreamsGroup } from '../../../coordinator/group/streams/streams-description.ts';
-import type { StreamsHeartbeatAnswer } from '../../../coordinator/group/streams/streams-heartbeat.ts';
+import { rejectedStreamsGroup } from '../../../coordinator/group/streams/streams-description.ts';
+import type { StreamsHeartbeatResult } from '../../../coordinator/group/streams/streams-heartbeat.ts';
 import { type InternalTopic, namedTopics } from '../../../coordinator/group/streams/topology.ts';
 import type { TopologyDescription } from '../../../coordinator/group/streams/topology-descriptions.ts';
 import { isInternalTopic } from '../../../coordinator/internal-topics.ts';
@@ -86,8 +86,8 @@ function checkNames(topics: readonly string[]): void {
 function withCreation(
   deps: GroupHandlerDeps,
   context: RequestContext,
-  { response, missingTopics, settledIntervalMs }: StreamsHeartbeatAnswer,
-): StreamsHeartbeatAnswer['response'] {
+  { response, missingTopics, settledIntervalMs }: StreamsHeartbeatResult,
+): StreamsHeartbeatResult['response'] {
   if (missingTopics.length === 0) return response;
   const rejected = unauthorizedTopics(deps, context, missingTopics);
   const detail =
@@ -140,7 +140,7 @@ function describeRow(deps: GroupHandlerDeps): ApiRow {
       requireFeature(deps, STREAMS_VERSION, GROUPS);
       const groups = describeAllowedGroups(deps, context, request, {
         describe: (groupIds) => deps.coordinator.streams.describe(groupIds, request.includeTopologyDescription),
-        refuse: refusedStreamsGroup,
+        reject: rejectedStreamsGroup,
         topicsOf: ({ topology, topologyDescription }) => [
           ...namedTopics(topology),
           ...describedTopics(topologyDescription),
@@ -150,7 +150,7 @@ function describeRow(deps: GroupHandlerDeps): ApiRow {
     },
     errorResponse: ({ groupIds }, errorCode, errorMessage) => ({
       throttleTimeMs: 0,
-      groups: groupIds.map((groupId) => refusedStreamsGroup(groupId, errorCode, errorMessage)),
+      groups: groupIds.map((groupId) => rejectedStreamsGroup(groupId, errorCode, errorMessage)),
     }),
   });
 }
@@ -172,7 +172,7 @@ function topologyDescriptionRow(deps: GroupHandlerDeps): ApiRow {
     handle: (request, context) => {
       requireFeature(deps, STREAMS_VERSION, GROUPS);
       authorizeGroup(deps, context, 'READ', request.groupId);
-      deps.coordinator.streams.tellTopology(request);
+      deps.coordinator.streams.updateTopologyDescription(request);
       return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, errorMessage: null };
     },
     errorResponse: (_request, errorCode, errorMessage) => {

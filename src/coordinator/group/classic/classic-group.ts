@@ -266,8 +266,8 @@ export class ClassicGroup implements Group {
     if (errorCode !== ErrorCode.NONE) return errorCode;
     if (!isCurrent(this, { memberId, generationId })) return ErrorCode.ILLEGAL_GENERATION;
     // The member learned this generation from JoinGroup but has not synced, so it does not own its partitions yet.
-    const isRefused = this.#state === 'CompletingRebalance' && !isTransactional;
-    return isRefused ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
+    const isRejected = this.#state === 'CompletingRebalance' && !isTransactional;
+    return isRejected ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
   }
 
   offsetDeleteError(): number {
@@ -299,7 +299,7 @@ export class ClassicGroup implements Group {
   // Waiting requests
 
   /** Completes the member's waiting JoinGroup. Returns false if there was none. */
-  answerJoin(member: ClassicMember, result: JoinResult): boolean {
+  respondToJoin(member: ClassicMember, result: JoinResult): boolean {
     const respond = member.awaitingJoin;
     if (respond === null) return false;
     member.awaitingJoin = null;
@@ -309,7 +309,7 @@ export class ClassicGroup implements Group {
   }
 
   /** Completes the member's waiting SyncGroup. Returns false if there was none. */
-  answerSync(member: ClassicMember, result: SyncResult): boolean {
+  respondToSync(member: ClassicMember, result: SyncResult): boolean {
     const respond = member.awaitingSync;
     if (respond === null) return false;
     member.awaitingSync = null;
@@ -375,7 +375,7 @@ export class ClassicGroup implements Group {
 
   startNextGeneration(nowMs: number): void {
     this.generationId++;
-    for (const member of this.#members.values()) member.formerGeneration = null;
+    for (const member of this.#members.values()) member.previousGeneration = null;
     const isEmpty = this.#members.size === 0;
     this.protocolName = isEmpty ? null : this.selectProtocol();
     this.updateSubscribedTopics();
@@ -444,5 +444,5 @@ export function isCurrent(
   group: ClassicGroup,
   { memberId, generationId }: Pick<Committer, 'memberId' | 'generationId'>,
 ): boolean {
-  return generationId === group.generationId || generationId === group.member(memberId)?.formerGeneration;
+  return generationId === group.generationId || generationId === group.member(memberId)?.previousGeneration;
 }

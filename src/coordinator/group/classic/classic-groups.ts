@@ -61,8 +61,8 @@ export class ClassicGroups {
       if (!(group instanceof ClassicGroup)) continue;
       this.#rebalance.forget(group);
       for (const member of group.members()) {
-        group.answerJoin(member, joinError(ErrorCode.NOT_COORDINATOR, member.memberId));
-        group.answerSync(member, syncError(ErrorCode.NOT_COORDINATOR));
+        group.respondToJoin(member, joinError(ErrorCode.NOT_COORDINATOR, member.memberId));
+        group.respondToSync(member, syncError(ErrorCode.NOT_COORDINATOR));
       }
       group.transitionTo('Dead', this.#context.clock.nowMs());
     }

@@ -87,7 +87,7 @@ export class ClassicMember {
    * The member's generation before the group was downgraded from a consumer group, or null once the next generation
    * begins. Until then the member keeps its partitions and knows no other generation.
    */
-  formerGeneration: number | null = null;
+  previousGeneration: number | null = null;
 
   constructor(details: MemberDetails) {
     this.memberId = details.memberId;
@@ -106,7 +106,7 @@ export class ClassicMember {
   }
 
   /** A member with a waiting request counts as alive without heartbeats, unless it has never had a generation. */
-  get isHeardOf(): boolean {
+  get isAwaitingResponse(): boolean {
     return !this.isNew && (this.awaitingJoin !== null || this.awaitingSync !== null);
   }
 

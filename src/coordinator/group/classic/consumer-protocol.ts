@@ -57,7 +57,7 @@ function read<T>(message: Message<T, unknown>, bytes: Uint8Array | undefined): T
 /**
  * Reports whether any partition of a subscribed topic is unassigned. Returns false if an assignment cannot be parsed.
  */
-export function leavesPartitionsOut({ topics }: MetadataImage, group: ClassicGroup): boolean {
+export function hasUnassignedPartitions({ topics }: MetadataImage, group: ClassicGroup): boolean {
   const assigned = new Set<string>();
   for (const { assignment } of group.members()) {
     // A member without partitions may have an empty assignment.

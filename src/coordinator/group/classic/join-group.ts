@@ -4,11 +4,11 @@
  */
 import { assert } from '../../../base/assert.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { Random } from '../../../runtime/runtime.ts';
 import { coordinatorError } from '../../coordinator-error.ts';
 import { NEW_MEMBER_JOIN_TIMEOUT_MS } from '../group-config.ts';
 import { type GroupContext, type GroupResult, NOTHING, type Requester } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
-import { newMemberId } from '../member-id.ts';
 import { ClassicGroup } from './classic-group.ts';
 import {
   ClassicMember,
@@ -21,7 +21,7 @@ import {
   syncError,
   UNKNOWN_MEMBER_ID,
 } from './classic-member.ts';
-import { leavesPartitionsOut } from './consumer-protocol.ts';
+import { hasUnassignedPartitions } from './consumer-protocol.ts';
 import type { Rebalance } from './rebalance.ts';
 
 export interface JoinRequest {
@@ -255,7 +255,7 @@ export class JoinGroup {
     const old = group.member(oldMemberId);
     assert(old !== undefined, 'a static member is a member');
     this.#fence(group, old);
-    const member = this.#takePlace(group, old, memberId);
+    const member = this.#replaceMember(group, old, memberId);
     const before = { ...pick(member) };
     const leaderBefore = group.isLeader(memberId) ? oldMemberId : group.leaderId;
     group.updateMember(member, request, join.respond);
@@ -269,7 +269,7 @@ export class JoinGroup {
         }
         // A returning leader would assume that its assignment covers the current partitions, so rebalance if it does
         // not.
-        if (group.isLeader(memberId) && leavesPartitionsOut(this.#context.image(), group)) {
+        if (group.isLeader(memberId) && hasUnassignedPartitions(this.#context.image(), group)) {
           const reason = `Leader ${memberId} comes back, and its assignment leaves out partitions of subscribed topics`;
           return this.#rebalance.prepareOrComplete(group, withClientReason(reason, request));
         }
@@ -285,11 +285,11 @@ export class JoinGroup {
   }
 
   #fence(group: ClassicGroup, member: ClassicMember): void {
-    group.answerJoin(member, joinError(ErrorCode.FENCED_INSTANCE_ID, member.memberId));
-    group.answerSync(member, syncError(ErrorCode.FENCED_INSTANCE_ID));
+    group.respondToJoin(member, joinError(ErrorCode.FENCED_INSTANCE_ID, member.memberId));
+    group.respondToSync(member, syncError(ErrorCode.FENCED_INSTANCE_ID));
   }
 
-  #takePlace(group: ClassicGroup, old: ClassicMember, memberId: string): ClassicMember {
+  #replaceMember(group: ClassicGroup, old: ClassicMember, memberId: string): ClassicMember {
     const member = new ClassicMember({ ...details(old), memberId });
     group.replaceStatic(old, member);
     if (old.session !== null) this.#context.deadlines.cancel(old.session);
@@ -298,7 +298,7 @@ export class JoinGroup {
   }
 
   /** Persists the new member id without a rebalance, and responds with the current generation. */
-  #keepAssignment(join: Join, member: ClassicMember, former: Former): GroupResult {
+  #keepAssignment(join: Join, member: ClassicMember, previous: PreviousMember): GroupResult {
     const { group, requester, respond } = join;
     const { logger } = this.#context;
     logger.info(
@@ -318,30 +318,30 @@ export class JoinGroup {
         if (errorCode !== ErrorCode.NONE) {
           logger.warn(
             `Failed to persist metadata for group ${group.groupId} static member ${member.memberId}: error ` +
-              `${errorCode}. Reverting to old member id ${former.oldMemberId}.`,
+              `${errorCode}. Reverting to old member id ${previous.oldMemberId}.`,
           );
-          this.#restore(group, member, former);
+          this.#restore(group, member, previous);
           respond({
             ...group.joinResult(UNKNOWN_MEMBER_ID),
-            leader: former.leaderBefore ?? NO_LEADER,
+            leader: previous.leaderBefore ?? NO_LEADER,
             errorCode: coordinatorError(errorCode),
           });
           return;
         }
-        group.answerJoin(member, keptResult(group, member, requester, former));
+        group.respondToJoin(member, keptResult(group, member, requester, previous));
       },
     };
   }
 
-  #restore(group: ClassicGroup, member: ClassicMember, former: Former): void {
+  #restore(group: ClassicGroup, member: ClassicMember, previous: PreviousMember): void {
     if (group.member(member.memberId) !== member) return;
-    group.updateMember(member, former.before, null);
-    this.#takePlace(group, member, former.oldMemberId);
+    group.updateMember(member, previous.before, null);
+    this.#replaceMember(group, member, previous.oldMemberId);
   }
 }
 
 /** A static member's state before it was replaced. */
-interface Former {
+interface PreviousMember {
   readonly oldMemberId: string;
   readonly leaderBefore: string | null;
   readonly before: Pick<ClassicMember, 'protocols' | 'rebalanceTimeoutMs' | 'sessionTimeoutMs'>;
@@ -351,16 +351,21 @@ interface Former {
  * Older clients cannot be told to skip the assignment. They get the leader's previous member id, which is not their
  * own, so that they act as followers.
  */
-function keptResult(group: ClassicGroup, member: ClassicMember, requester: Requester, former: Former): JoinResult {
+function keptResult(
+  group: ClassicGroup,
+  member: ClassicMember,
+  requester: Requester,
+  previous: PreviousMember,
+): JoinResult {
   const { memberId } = member;
   if (requester.apiVersion < SKIP_ASSIGNMENT_FROM) {
-    return { ...group.joinResult(memberId), leader: former.leaderBefore ?? NO_LEADER };
+    return { ...group.joinResult(memberId), leader: previous.leaderBefore ?? NO_LEADER };
   }
   const isLeader = group.isLeader(memberId);
   return { ...group.joinResult(memberId, isLeader ? group.joinedMembers() : []), skipAssignment: isLeader };
 }
 
-function pick({ protocols, rebalanceTimeoutMs, sessionTimeoutMs }: ClassicMember): Former['before'] {
+function pick({ protocols, rebalanceTimeoutMs, sessionTimeoutMs }: ClassicMember): PreviousMember['before'] {
   return { protocols, rebalanceTimeoutMs, sessionTimeoutMs };
 }
 
@@ -375,4 +380,15 @@ function metadataChanged({ group, request }: Join): string {
 
 function withClientReason(reason: string, request: JoinRequest): string {
   return `${reason}; client reason: ${request.reason || 'not provided'}`;
+}
+
+// Generates a member id: the client id followed by a random UUID in its canonical text form.
+
+function newMemberId(prefix: string, random: Random): string {
+  const bytes = Buffer.from(random.bytes(16));
+  bytes[6] = ((bytes[6] as number) & 0x0f) | 0x40;
+  bytes[8] = ((bytes[8] as number) & 0x3f) | 0x80;
+  const hex = bytes.toString('hex');
+  const uuid = [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join('-');
+  return `${prefix}-${uuid}`;
 }

@@ -1,7 +1,7 @@
 /** SyncGroup, Heartbeat and LeaveGroup: a member's requests between two rebalances. */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { coordinatorError } from '../../coordinator-error.ts';
-import { answer, type GroupContext, type GroupResult, NOTHING } from '../group-context.ts';
+import { type GroupContext, type GroupResult, groupResult, NOTHING } from '../group-context.ts';
 import { type ClassicGroup, isCurrent } from './classic-group.ts';
 import { EMPTY_ASSIGNMENT, type Respond, type SyncResult, syncError, UNKNOWN_MEMBER_ID } from './classic-member.ts';
 import type { Rebalance } from './rebalance.ts';
@@ -47,13 +47,13 @@ export class Membership {
 
   sync(request: SyncRequest, respond: Respond<SyncResult>): GroupResult {
     const group = this.#context.groups.classic(request.groupId);
-    const errorCode = group === undefined ? ErrorCode.UNKNOWN_MEMBER_ID : syncRefusal(group, request);
+    const errorCode = group === undefined ? ErrorCode.UNKNOWN_MEMBER_ID : syncErrorCode(group, request);
     const member = group?.member(request.memberId);
     if (group === undefined || member === undefined || errorCode !== ErrorCode.NONE) {
       respond(syncError(errorCode));
       return NOTHING;
     }
-    this.#rebalance.noteSynced(group, member.memberId);
+    this.#rebalance.markSynced(group, member.memberId);
     if (group.state === 'Stable') {
       respond({
         errorCode: ErrorCode.NONE,
@@ -101,7 +101,7 @@ export class Membership {
     for (const member of group.members()) {
       const result = { errorCode: ErrorCode.NONE, protocolType, protocolName, assignment: member.assignment };
       // A member's session does not expire while its request waits, so restart it now.
-      if (group.answerSync(member, result)) this.#rebalance.keepAlive(group, member);
+      if (group.respondToSync(member, result)) this.#rebalance.keepAlive(group, member);
     }
   }
 
@@ -118,15 +118,15 @@ export class Membership {
 
   heartbeat(request: HeartbeatRequest): GroupResult<number> {
     const group = this.#context.groups.classic(request.groupId);
-    if (group === undefined) return answer(ErrorCode.UNKNOWN_MEMBER_ID);
-    if (group.state === 'Dead') return answer(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    if (group === undefined) return groupResult(ErrorCode.UNKNOWN_MEMBER_ID);
+    if (group.state === 'Dead') return groupResult(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     const errorCode = group.memberError(request.memberId, request.groupInstanceId);
     const member = group.member(request.memberId);
-    if (errorCode !== ErrorCode.NONE || member === undefined) return answer(errorCode);
-    if (!isCurrent(group, request)) return answer(ErrorCode.ILLEGAL_GENERATION);
+    if (errorCode !== ErrorCode.NONE || member === undefined) return groupResult(errorCode);
+    if (!isCurrent(group, request)) return groupResult(ErrorCode.ILLEGAL_GENERATION);
     this.#rebalance.keepAlive(group, member);
     const mustJoin = group.state === 'PreparingRebalance' || request.generationId !== group.generationId;
-    return answer(mustJoin ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE);
+    return groupResult(mustJoin ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE);
   }
 
   /** If the group is unknown, every member gets UNKNOWN_MEMBER_ID. */
@@ -138,7 +138,7 @@ export class Membership {
       return { memberId, groupInstanceId, errorCode };
     });
     const gone = left.filter(({ errorCode }) => errorCode === ErrorCode.NONE).map(({ memberId }) => memberId);
-    if (group === undefined || gone.length === 0) return answer(left);
+    if (group === undefined || gone.length === 0) return groupResult(left);
     return { ...this.#afterLeaving(group, gone), response: left };
   }
 
@@ -177,7 +177,7 @@ export class Membership {
   }
 }
 
-function syncRefusal(group: ClassicGroup, request: SyncRequest): number {
+function syncErrorCode(group: ClassicGroup, request: SyncRequest): number {
   if (group.state === 'Empty') return ErrorCode.UNKNOWN_MEMBER_ID;
   if (group.state === 'Dead') return ErrorCode.COORDINATOR_NOT_AVAILABLE;
   const errorCode = group.memberError(request.memberId, request.groupInstanceId);
@@ -191,6 +191,6 @@ function syncRefusal(group: ClassicGroup, request: SyncRequest): number {
 }
 
 /** Old clients omit the field, which does not count as a mismatch. */
-function differs(asked: string | null, actual: string | null): boolean {
-  return asked !== null && actual !== null && asked !== actual;
+function differs(requested: string | null, actual: string | null): boolean {
+  return requested !== null && actual !== null && requested !== actual;
 }

@@ -11,7 +11,7 @@ import type { ClassicGroup } from './classic-group.ts';
 import { type ClassicMember, EMPTY_ASSIGNMENT, joinError, syncError } from './classic-member.ts';
 
 /** Static members learn of a rebalance only from their next heartbeat, however short their rebalance timeout is. */
-const LEAST_WAIT_MS = 1_000;
+const MIN_WAIT_MS = 1_000;
 
 export class Rebalance {
   readonly #context: GroupContext;
@@ -75,7 +75,7 @@ export class Rebalance {
     if (group.state === 'Dead') return NOTHING;
     if (!group.electJoinedLeader() && group.memberCount > 0) {
       logger.error(`Group ${group.groupId} could not complete rebalance because no members rejoined.`);
-      this.#awaitJoins(group, Math.max(group.rebalanceTimeoutMs, LEAST_WAIT_MS), () => this.completeJoin(group));
+      this.#awaitJoins(group, Math.max(group.rebalanceTimeoutMs, MIN_WAIT_MS), () => this.completeJoin(group));
       return NOTHING;
     }
     group.startNextGeneration(clock.nowMs());
@@ -102,8 +102,8 @@ export class Rebalance {
 
   /** Fails a member's waiting requests and removes it. The caller decides what happens to the group. */
   removeMember(group: ClassicGroup, member: ClassicMember): void {
-    group.answerJoin(member, joinError(ErrorCode.UNKNOWN_MEMBER_ID));
-    group.answerSync(member, syncError(ErrorCode.UNKNOWN_MEMBER_ID));
+    group.respondToJoin(member, joinError(ErrorCode.UNKNOWN_MEMBER_ID));
+    group.respondToSync(member, syncError(ErrorCode.UNKNOWN_MEMBER_ID));
     this.#drop(group, member);
   }
 
@@ -113,7 +113,7 @@ export class Rebalance {
   }
 
   /** Records that the member has synced, and stops the sync timer after the last one. */
-  noteSynced(group: ClassicGroup, memberId: string): void {
+  markSynced(group: ClassicGroup, memberId: string): void {
     group.pendingSync.delete(memberId);
     if (group.pendingSync.size === 0) this.#stop(group.syncTimer);
   }
@@ -122,7 +122,7 @@ export class Rebalance {
   resetAssignment(group: ClassicGroup, errorCode: number): void {
     for (const member of group.members()) {
       member.assignment = EMPTY_ASSIGNMENT;
-      if (group.answerSync(member, syncError(errorCode))) this.keepAlive(group, member);
+      if (group.respondToSync(member, syncError(errorCode))) this.keepAlive(group, member);
     }
   }
 
@@ -138,7 +138,7 @@ export class Rebalance {
   #announce(group: ClassicGroup): void {
     const joined = group.joinedMembers();
     for (const member of group.members()) {
-      group.answerJoin(member, group.joinResult(member.memberId, group.isLeader(member.memberId) ? joined : []));
+      group.respondToJoin(member, group.joinResult(member.memberId, group.isLeader(member.memberId) ? joined : []));
       this.keepAlive(group, member);
       member.isNew = false;
       group.pendingSync.add(member.memberId);
@@ -195,7 +195,7 @@ export class Rebalance {
     }
     const member = group.member(memberId);
     // A member with a waiting request is alive. Its session restarts with the response.
-    if (member === undefined || member.isHeardOf) return NOTHING;
+    if (member === undefined || member.isAwaitingResponse) return NOTHING;
     logger.info(`Member ${memberId} in group ${group.groupId} has failed, removing it from the group.`);
     this.removeMember(group, member);
     if (group.state === 'Stable' || group.state === 'CompletingRebalance') {

@@ -15,7 +15,7 @@ import {
 import { CONSUMER_PROTOCOL_TYPE } from '../classic/consumer-protocol.ts';
 import type { JoinRequest } from '../classic/join-group.ts';
 import type { HeartbeatRequest, LeavingMember, LeftMember, SyncRequest } from '../classic/membership.ts';
-import { answer, type GroupContext, type GroupResult, NOTHING, type Requester } from '../group-context.ts';
+import { type GroupContext, type GroupResult, groupResult, NOTHING, type Requester } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
 import { ConsumerGroup } from './consumer-group.ts';
 import {
@@ -27,9 +27,9 @@ import {
 } from './consumer-member.ts';
 import { readSubscription, withIds, writeAssignment } from './embedded-protocol.ts';
 import type { Fencing } from './fencing.ts';
+import type { GroupReconciler } from './group-reconciler.ts';
 import { checkSize, Members, requireStatic, unknownMember } from './members.ts';
 import { mayDowngrade, type NextGeneration } from './migration.ts';
-import type { Progress } from './progress.ts';
 import { membersWith } from './subscriptions.ts';
 
 /** From this version on, a dynamic member gets its id before it counts as a member (KIP-394). */
@@ -38,13 +38,13 @@ const MEMBER_ID_REQUIRED_FROM = 4;
 export class ClassicMembers {
   readonly #context: GroupContext;
   readonly #fencing: Fencing;
-  readonly #progress: Progress;
+  readonly #reconciler: GroupReconciler;
   readonly #members: Members;
 
-  constructor(context: GroupContext, fencing: Fencing, progress: Progress) {
+  constructor(context: GroupContext, fencing: Fencing, reconciler: GroupReconciler) {
     this.#context = context;
     this.#fencing = fencing;
-    this.#progress = progress;
+    this.#reconciler = reconciler;
     this.#members = new Members(context);
   }
 
@@ -77,10 +77,10 @@ export class ClassicMembers {
     const records: GroupRecord[] = [];
     const isJoining = instanceId === null || isUnknown;
     const { epoch: generationId, assignmentEpoch } = group.latest;
-    const former = this.#members.find(group, { memberId, instanceId, epoch: null, owned, isJoining }, records);
-    const subscribed = joined(former, requester, request);
+    const previous = this.#members.find(group, { memberId, instanceId, epoch: null, owned, isJoining }, records);
+    const subscribed = joined(previous, requester, request);
     const isLast = mayDowngrade(this.#context, group, membersWith(group, subscribed));
-    const { member } = this.#progress.advance(group, former, subscribed, { owned, records, isLast });
+    const { member } = this.#reconciler.advance(group, previous, subscribed, { owned, records, isLast });
     const result: JoinResult = {
       ...joinError(ErrorCode.NONE, memberId),
       generationId: member.epoch,
@@ -88,7 +88,7 @@ export class ClassicMembers {
       protocolName: request.protocols[0]?.name ?? null,
     };
     return {
-      ...answer(undefined, records),
+      ...groupResult(undefined, records),
       onWritten: () => {
         // Start the session now: the member has joined even if the commit times out and the client gives up.
         this.#fencing.keepAlive(groupId, member);
@@ -116,7 +116,7 @@ export class ClassicMembers {
     // unread.
     const isSettled = [...members.values()].every((member) => isReconciledTo(member, assignmentEpoch));
     const mustRebalance = next.mustRebalance || !isSettled;
-    return { ...answer(undefined), ...this.#fencing.downgrade(group, members, { ...next, mustRebalance }) };
+    return { ...groupResult(undefined), ...this.#fencing.downgrade(group, members, { ...next, mustRebalance }) };
   }
 
   /** All classic members must have at least one protocol in common. */
@@ -167,12 +167,12 @@ export class ClassicMembers {
     );
     const mustRejoin =
       member.epoch < group.latest.assignmentEpoch ||
-      (bringsAssignment && this.#progress.subscriptions.isAssignmentDue(group)) ||
+      (bringsAssignment && this.#reconciler.subscriptions.isAssignmentDue(group)) ||
       member.state === MemberState.UNREVOKED_PARTITIONS ||
       (member.state === MemberState.UNRELEASED_PARTITIONS && !waitsForOthers(group, member));
-    if (!mustRejoin) return answer(ErrorCode.NONE);
+    if (!mustRejoin) return groupResult(ErrorCode.NONE);
     this.#fencing.awaitRequest('join', groupId, member);
-    return answer(ErrorCode.REBALANCE_IN_PROGRESS);
+    return groupResult(ErrorCode.REBALANCE_IN_PROGRESS);
   }
 
   leave(groupId: string, leaving: readonly LeavingMember[]): GroupResult<readonly LeftMember[]> {
@@ -189,7 +189,7 @@ export class ClassicMembers {
         return { memberId, groupInstanceId, errorCode: error.code };
       }
     });
-    return gone.size === 0 ? answer(left) : { ...answer(left), ...this.#fencing.remove(group, [...gone]) };
+    return gone.size === 0 ? groupResult(left) : { ...groupResult(left), ...this.#fencing.remove(group, [...gone]) };
   }
 
   #require(group: ConsumerGroup, request: HeartbeatRequest): ConsumerMember {

@@ -1,9 +1,9 @@
 /** The broker's settings for consumer groups. */
 import { assignorNames } from '../../../config/assignors.ts';
 import type { BrokerConfig } from '../../../config/broker-config.ts';
-import { DEFAULT_GROUP_TIMES, type GroupTimesConfig, groupTimesConfig } from '../group-times.ts';
+import { DEFAULT_GROUP_TIMEOUTS, type GroupTimeoutsConfig, groupTimeoutsConfig } from '../group-timeouts.ts';
 
-export interface ConsumerGroupConfig extends GroupTimesConfig {
+export interface ConsumerGroupConfig extends GroupTimeoutsConfig {
   readonly maxSize: number;
   /** The first one is the default. */
   readonly assignors: readonly string[];
@@ -15,7 +15,7 @@ export interface ConsumerGroupConfig extends GroupTimesConfig {
 export function consumerGroupConfig(config: BrokerConfig): ConsumerGroupConfig {
   const policy = config['group.consumer.migration.policy'].toLowerCase();
   return {
-    ...groupTimesConfig(config, 'consumer'),
+    ...groupTimeoutsConfig(config, 'consumer'),
     maxSize: config['group.consumer.max.size'],
     assignors: assignorNames('consumer', config['group.consumer.assignors']),
     canUpgrade: policy === 'upgrade' || policy === 'bidirectional',
@@ -25,7 +25,7 @@ export function consumerGroupConfig(config: BrokerConfig): ConsumerGroupConfig {
 }
 
 export const DEFAULT_CONSUMER_GROUP_CONFIG: ConsumerGroupConfig = {
-  ...DEFAULT_GROUP_TIMES,
+  ...DEFAULT_GROUP_TIMEOUTS,
   maxSize: 2_147_483_647,
   assignors: ['uniform', 'range'],
   canUpgrade: true,

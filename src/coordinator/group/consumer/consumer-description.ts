@@ -4,7 +4,7 @@ import type { MetadataImage } from '../../../metadata/image.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ConsumerGroupDescribeResponse } from '../../../protocol/messages/consumer-group-describe.ts';
 import type { GroupContext } from '../group-context.ts';
-import { refusedGroup } from '../refused-group.ts';
+import { rejectedGroup } from '../rejected-group.ts';
 import { type AssignedPartitions, type Assignment, NO_ASSIGNMENT } from './assignment.ts';
 import { ConsumerGroup, stateOf } from './consumer-group.ts';
 import { type ConsumerMember, usesClassicProtocol } from './consumer-member.ts';
@@ -23,7 +23,7 @@ export function describeConsumerGroup(
   const group = groups.get(groupId, 'committed');
   if (!(group instanceof ConsumerGroup)) {
     const message = `Group ${groupId} ${group === undefined ? 'not found' : 'is not a consumer group'}.`;
-    return refusedGroup(groupId, ErrorCode.GROUP_ID_NOT_FOUND, message);
+    return rejectedGroup(groupId, ErrorCode.GROUP_ID_NOT_FOUND, message);
   }
   const { committed } = group;
   return {

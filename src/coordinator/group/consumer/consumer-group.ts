@@ -29,7 +29,7 @@ export interface ConsumerGroupData {
   readonly members: MemberTable<ConsumerMember>;
   readonly targets: Map<string, Assignment>;
   /** The topics that match each regular expression. */
-  readonly expressions: Map<string, ConsumerGroupRegularExpressionValue>;
+  readonly regexes: Map<string, ConsumerGroupRegularExpressionValue>;
   /** Cached union of all members' topics. Null after a change. */
   topics: ReadonlySet<string> | null;
 }
@@ -43,7 +43,7 @@ const newData = (): ConsumerGroupData => ({
   assignmentTimestampMs: 0,
   members: new MemberTable(),
   targets: new Map(),
-  expressions: new Map(),
+  regexes: new Map(),
   topics: null,
 });
 
@@ -96,10 +96,10 @@ export class ConsumerGroup implements Group {
   }
 
   /** Updates the indexes for a member that is added, changed or (with null) removed. */
-  index(memberId: string, former: ConsumerMember | undefined, member: ConsumerMember | null): void {
-    if (former !== undefined) this.#release(former);
+  index(memberId: string, previous: ConsumerMember | undefined, member: ConsumerMember | null): void {
+    if (previous !== undefined) this.#release(previous);
     if (member !== null) this.#own(member);
-    const [before, instanceId] = [former?.subscription.instanceId ?? null, member?.subscription.instanceId ?? null];
+    const [before, instanceId] = [previous?.subscription.instanceId ?? null, member?.subscription.instanceId ?? null];
     if (before !== null && before !== instanceId && this.#staticMembers.get(before) === memberId)
       this.#staticMembers.delete(before);
     if (instanceId !== null) this.#staticMembers.set(instanceId, memberId);
@@ -140,7 +140,7 @@ export class ConsumerGroup implements Group {
     const isClassic = usesClassicProtocol(member);
     if (!isTransactional && !isClassic && apiVersion !== undefined && apiVersion < MEMBER_EPOCHS_FROM)
       return ErrorCode.UNSUPPORTED_VERSION;
-    if (generationId === member.epoch || (generationId < member.epoch && hadThen(member, committer)))
+    if (generationId === member.epoch || (generationId < member.epoch && ownedSinceEpoch(member, committer)))
       return ErrorCode.NONE;
     return isClassic ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.STALE_MEMBER_EPOCH;
   }
@@ -185,7 +185,7 @@ export class ConsumerGroup implements Group {
       ...members.map((memberId) => ({ kind: 'consumer-target' as const, groupId, memberId, value: null })),
       { kind: 'consumer-target-epoch', groupId, value: null },
       ...members.map((memberId) => ({ kind: 'consumer-member' as const, groupId, memberId, value: null })),
-      ...Array.from(latest.expressions.keys(), (regularExpression) => {
+      ...Array.from(latest.regexes.keys(), (regularExpression) => {
         return { kind: 'consumer-regex' as const, groupId, regularExpression, value: null };
       }),
       { kind: 'consumer-partition-metadata', groupId, value: null },
@@ -195,7 +195,10 @@ export class ConsumerGroup implements Group {
 }
 
 /** A member may commit with an older epoch for partitions that it has owned since that epoch. */
-function hadThen({ assigned, pendingRevocation }: ConsumerMember, { generationId, topics = [] }: Committer): boolean {
+function ownedSinceEpoch(
+  { assigned, pendingRevocation }: ConsumerMember,
+  { generationId, topics = [] }: Committer,
+): boolean {
   return topics.every(({ topicId, partitions }) =>
     partitions.every(({ partitionIndex }) => {
       const epoch = assigned.get(topicId)?.get(partitionIndex) ?? pendingRevocation.get(topicId)?.get(partitionIndex);
@@ -213,16 +216,16 @@ export function stateOf({ members, epoch, assignmentEpoch }: ConsumerGroupData):
 
 /** Returns the names of the topics that a member subscribes to, by name or by regex. */
 export function topicsOf(
-  { expressions }: Pick<ConsumerGroupData, 'expressions'>,
+  { regexes }: Pick<ConsumerGroupData, 'regexes'>,
   { subscription }: ConsumerMember,
 ): ReadonlySet<string> {
   const { subscribedTopicNames, subscribedTopicRegex } = subscription;
-  const matching = subscribedTopicRegex ? (expressions.get(subscribedTopicRegex)?.topics ?? []) : [];
+  const matching = subscribedTopicRegex ? (regexes.get(subscribedTopicRegex)?.topics ?? []) : [];
   return new Set([...subscribedTopicNames, ...matching]);
 }
 
 export function topicsOfAll(
-  group: Pick<ConsumerGroupData, 'expressions'>,
+  group: Pick<ConsumerGroupData, 'regexes'>,
   members: ReadonlyMap<string, ConsumerMember>,
 ): Set<string> {
   const names = new Set<string>();

@@ -11,9 +11,9 @@ import type {
 } from '../../../protocol/messages/consumer-group-heartbeat.ts';
 import type { ConsumerGroupMemberMetadataValue } from '../../../protocol/records/group.ts';
 import { ClassicGroup } from '../classic/classic-group.ts';
-import { answer, type GroupContext, type GroupResult, type Requester } from '../group-context.ts';
+import { type GroupContext, type GroupResult, groupResult, type Requester } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
-import { timesOf } from '../group-times.ts';
+import { timeoutsOf } from '../group-timeouts.ts';
 import { NO_PARTITIONS, sameAssigned, toTopicPartitions } from './assignment.ts';
 import { ConsumerGroup } from './consumer-group.ts';
 import {
@@ -24,15 +24,15 @@ import {
   sameSubscription,
 } from './consumer-member.ts';
 import type { Fencing } from './fencing.ts';
+import type { GroupReconciler } from './group-reconciler.ts';
 import { checkSize, Members, requireMember } from './members.ts';
 import { upgraded } from './migration.ts';
-import type { Progress } from './progress.ts';
 import { membersWith } from './subscriptions.ts';
 
 /** Members that are waiting for partitions get a short heartbeat interval. In Kafka they wait for a full interval. */
 const UNSETTLED_INTERVAL_MS = 500;
 
-export type HeartbeatAnswer = Pick<
+export type ConsumerHeartbeatResponse = Pick<
   ConsumerGroupHeartbeatResponse,
   'memberId' | 'memberEpoch' | 'heartbeatIntervalMs' | 'assignment'
 >;
@@ -41,22 +41,25 @@ export class ConsumerHeartbeat {
   readonly #context: GroupContext;
   readonly #fencing: Fencing;
   readonly #members: Members;
-  readonly #progress: Progress;
+  readonly #reconciler: GroupReconciler;
 
-  constructor(context: GroupContext, fencing: Fencing, progress: Progress) {
+  constructor(context: GroupContext, fencing: Fencing, reconciler: GroupReconciler) {
     this.#context = context;
     this.#fencing = fencing;
     this.#members = new Members(context);
-    this.#progress = progress;
+    this.#reconciler = reconciler;
   }
 
-  heartbeat(requester: Requester, request: ConsumerGroupHeartbeatRequest): GroupResult<HeartbeatAnswer> {
+  heartbeat(requester: Requester, request: ConsumerGroupHeartbeatRequest): GroupResult<ConsumerHeartbeatResponse> {
     const { memberEpoch } = request;
     const isLeaving = memberEpoch === LEAVE_EPOCH || memberEpoch === STATIC_LEAVE_EPOCH;
-    return isLeaving ? this.#leave(request) : this.#beat(requester, request);
+    return isLeaving ? this.#leave(request) : this.#handleHeartbeat(requester, request);
   }
 
-  #beat(requester: Requester, request: ConsumerGroupHeartbeatRequest): GroupResult<HeartbeatAnswer> {
+  #handleHeartbeat(
+    requester: Requester,
+    request: ConsumerGroupHeartbeatRequest,
+  ): GroupResult<ConsumerHeartbeatResponse> {
     const { groupId, memberEpoch, instanceId, topicPartitions: owned } = request;
     const isJoining = memberEpoch === 0;
     const records: GroupRecord[] = [];
@@ -66,24 +69,24 @@ export class ConsumerHeartbeat {
     // Members that use version 0 join without an id and learn it from the response.
     const memberId = request.memberId || randomUuid((size) => random.bytes(size));
     const caller = { memberId, instanceId, epoch: memberEpoch, owned, isJoining };
-    const former = this.#members.find(group, caller, records);
-    const subscribed = updated(former, requester, request);
-    const { member, isSettled } = this.#progress.advance(group, former, subscribed, { owned, records });
+    const previous = this.#members.find(group, caller, records);
+    const subscribed = updated(previous, requester, request);
+    const { member, isSettled } = this.#reconciler.advance(group, previous, subscribed, { owned, records });
     this.#fencing.keepAlive(groupId, member);
     const members = membersWith(group, subscribed);
-    this.#progress.expressions.refresh(group, members, requester);
-    const intervalMs = timesOf(this.#context.image(), group, this.#context.config.consumer).heartbeatIntervalMs;
+    this.#reconciler.regexResolver.refresh(group, members, requester);
+    const intervalMs = timeoutsOf(this.#context.image(), group, this.#context.config.consumer).heartbeatIntervalMs;
     const isFull = request.rebalanceTimeoutMs !== -1 && hasSubscription(request) && owned !== null;
-    const tells = isJoining || isFull || !sameAssigned(former.assigned, member.assigned);
-    return answer(
+    const includesAssignment = isJoining || isFull || !sameAssigned(previous.assigned, member.assigned);
+    return groupResult(
       {
         memberId: member.memberId,
         memberEpoch: member.epoch,
         heartbeatIntervalMs:
-          isSettled && !this.#progress.expressions.arePending(group, members)
+          isSettled && !this.#reconciler.regexResolver.arePending(group, members)
             ? intervalMs
             : Math.min(intervalMs, UNSETTLED_INTERVAL_MS),
-        assignment: tells ? assignmentOf(member) : null,
+        assignment: includesAssignment ? assignmentOf(member) : null,
       },
       records,
     );
@@ -108,7 +111,7 @@ export class ConsumerHeartbeat {
     throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND, message);
   }
 
-  #leave(request: ConsumerGroupHeartbeatRequest): GroupResult<HeartbeatAnswer> {
+  #leave(request: ConsumerGroupHeartbeatRequest): GroupResult<ConsumerHeartbeatResponse> {
     const { groupId, memberId, memberEpoch, instanceId } = request;
     const group = this.#group(groupId, false, []);
     const response = { memberId, memberEpoch, heartbeatIntervalMs: 0, assignment: null };
@@ -118,9 +121,9 @@ export class ConsumerHeartbeat {
     logger.info(
       `[GroupId ${groupId}] Member ${memberId} ${isTemporary ? 'temporarily left' : 'left'} the consumer group.`,
     );
-    if (!isTemporary) return { ...answer(response), ...this.#fencing.remove(group, [member]) };
-    const value = assignmentValue(away(member));
-    return answer(response, [{ kind: 'consumer-assignment', groupId, memberId, value }]);
+    if (!isTemporary) return { ...groupResult(response), ...this.#fencing.remove(group, [member]) };
+    const value = assignmentValue(asTemporarilyLeft(member));
+    return groupResult(response, [{ kind: 'consumer-assignment', groupId, memberId, value }]);
   }
 }
 
@@ -129,7 +132,7 @@ function notConsumer(groupId: string): string {
 }
 
 /** A static member that leaves temporarily keeps its partitions. */
-function away(member: ConsumerMember): ConsumerMember {
+function asTemporarilyLeft(member: ConsumerMember): ConsumerMember {
   const assigned = new Map(
     Array.from(member.assigned, ([topicId, partitions]) => [
       topicId,
@@ -149,23 +152,23 @@ function updated(
   { clientId, clientHost }: Requester,
   request: ConsumerGroupHeartbeatRequest,
 ): ConsumerMember {
-  const former = member.subscription;
+  const previous = member.subscription;
   const names = request.subscribedTopicNames;
   const subscription: ConsumerGroupMemberMetadataValue = {
-    instanceId: request.instanceId ?? former.instanceId,
-    rackId: request.rackId ?? former.rackId,
+    instanceId: request.instanceId ?? previous.instanceId,
+    rackId: request.rackId ?? previous.rackId,
     clientId,
     clientHost,
-    subscribedTopicNames: names === null ? former.subscribedTopicNames : [...new Set(names)].sort(),
-    subscribedTopicRegex: request.subscribedTopicRegex ?? former.subscribedTopicRegex,
-    rebalanceTimeoutMs: request.rebalanceTimeoutMs === -1 ? former.rebalanceTimeoutMs : request.rebalanceTimeoutMs,
-    serverAssignor: request.serverAssignor ?? former.serverAssignor,
+    subscribedTopicNames: names === null ? previous.subscribedTopicNames : [...new Set(names)].sort(),
+    subscribedTopicRegex: request.subscribedTopicRegex ?? previous.subscribedTopicRegex,
+    rebalanceTimeoutMs: request.rebalanceTimeoutMs === -1 ? previous.rebalanceTimeoutMs : request.rebalanceTimeoutMs,
+    serverAssignor: request.serverAssignor ?? previous.serverAssignor,
     classicMemberMetadata: null,
   };
-  return sameSubscription(former, subscription) ? member : { ...member, subscription };
+  return sameSubscription(previous, subscription) ? member : { ...member, subscription };
 }
 
-function assignmentOf({ assigned }: ConsumerMember): HeartbeatAnswer['assignment'] {
+function assignmentOf({ assigned }: ConsumerMember): ConsumerHeartbeatResponse['assignment'] {
   return {
     topicPartitions: toTopicPartitions(assigned).map(({ topicId, partitions }) => {
       return { topicId, partitions: [...partitions] };

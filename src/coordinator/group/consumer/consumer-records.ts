@@ -22,17 +22,17 @@ import {
   consumerGroupTargetAssignmentMetadataKey,
   consumerGroupTargetAssignmentMetadataValue,
 } from '../../../protocol/records/group.ts';
-import { type OfGroup, type OfMember, RecordRows, recordRow } from '../record-rows.ts';
+import { type GroupKeyedRecord, type MemberKeyedRecord, RecordRows, recordRow } from '../record-rows.ts';
 
 export type ConsumerRecord =
-  | OfGroup<'consumer-epoch', ConsumerGroupMetadataValue>
+  | GroupKeyedRecord<'consumer-epoch', ConsumerGroupMetadataValue>
   /** Written by Kafka before 4.1. Later versions only delete it. */
-  | OfGroup<'consumer-partition-metadata', ConsumerGroupPartitionMetadataValue>
-  | OfMember<'consumer-member', ConsumerGroupMemberMetadataValue>
-  | OfGroup<'consumer-target-epoch', ConsumerGroupTargetAssignmentMetadataValue>
-  | OfMember<'consumer-target', ConsumerGroupTargetAssignmentMemberValue>
-  | OfMember<'consumer-assignment', ConsumerGroupCurrentMemberAssignmentValue>
-  | (OfGroup<'consumer-regex', ConsumerGroupRegularExpressionValue> & { readonly regularExpression: string });
+  | GroupKeyedRecord<'consumer-partition-metadata', ConsumerGroupPartitionMetadataValue>
+  | MemberKeyedRecord<'consumer-member', ConsumerGroupMemberMetadataValue>
+  | GroupKeyedRecord<'consumer-target-epoch', ConsumerGroupTargetAssignmentMetadataValue>
+  | MemberKeyedRecord<'consumer-target', ConsumerGroupTargetAssignmentMemberValue>
+  | MemberKeyedRecord<'consumer-assignment', ConsumerGroupCurrentMemberAssignmentValue>
+  | (GroupKeyedRecord<'consumer-regex', ConsumerGroupRegularExpressionValue> & { readonly regularExpression: string });
 
 export const CONSUMER_RECORDS = new RecordRows<ConsumerRecord>({
   'consumer-epoch': recordRow(3, consumerGroupMetadataKey, consumerGroupMetadataValue),

@@ -38,10 +38,10 @@ export class ConsumerReplay {
 export function replayInto(group: ConsumerGroup, record: ConsumerRecord): Change {
   const change = changeOf(record);
   const memberId = 'memberId' in record && record.kind !== 'consumer-target' ? record.memberId : null;
-  const former = memberId === null ? undefined : group.latest.members.get(memberId);
+  const previous = memberId === null ? undefined : group.latest.members.get(memberId);
   change(group.latest);
   if (record.kind === 'consumer-member' || record.kind === 'consumer-regex') group.latest.topics = null;
-  if (memberId !== null) group.index(memberId, former, group.latest.members.get(memberId) ?? null);
+  if (memberId !== null) group.index(memberId, previous, group.latest.members.get(memberId) ?? null);
   return change;
 }
 
@@ -66,7 +66,7 @@ function changeOf(record: ConsumerRecord): Change {
       return ({ targets }) => putRecord(targets, record.memberId, target);
     }
     case 'consumer-regex':
-      return ({ expressions }) => putRecord(expressions, record.regularExpression, record.value);
+      return ({ regexes }) => putRecord(regexes, record.regularExpression, record.value);
     case 'consumer-member':
       return ({ members }) => {
         const member = members.get(record.memberId) ?? newConsumerMember(record.memberId);

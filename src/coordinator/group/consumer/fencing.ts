@@ -5,10 +5,10 @@
 import type { GroupContext, GroupResult } from '../group-context.ts';
 import { NOTHING } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
-import { timesOf } from '../group-times.ts';
+import { timeoutsOf } from '../group-timeouts.ts';
 import { ConsumerGroup } from './consumer-group.ts';
 import { type ConsumerMember, MemberState, usesClassicProtocol } from './consumer-member.ts';
-import { FENCE_AGAIN_MS, type LateMember, type MemberKey, MemberTimers } from './member-timers.ts';
+import { type ExpiredMember, FENCE_RETRY_MS, type MemberKey, MemberTimers } from './member-timers.ts';
 import { removal } from './members.ts';
 import { downgraded, mayDowngrade, type NextGeneration } from './migration.ts';
 import { hashOfTopics, type Members } from './subscriptions.ts';
@@ -33,7 +33,7 @@ export class Fencing {
     for (const { memberId } of removed) members.delete(memberId);
     if (mayDowngrade(this.#context, group, members)) return this.downgrade(group, members);
     const records = removed.flatMap(({ memberId }) => removal(groupId, memberId));
-    records.push(...unusedExpressions(group, removed, members));
+    records.push(...unusedRegexes(group, removed, members));
     const epoch = latest.epoch + 1;
     const metadataHash = hashOfTopics(this.#context.image(), group, members);
     records.push({ kind: 'consumer-epoch', groupId, value: { epoch, metadataHash } });
@@ -88,7 +88,7 @@ export class Fencing {
   /** Returns the group's session timeout. Classic-protocol members supply their own. */
   #sessionTimeoutMs(groupId: string): number {
     const { config, image } = this.#context;
-    return timesOf(image(), { groupId, type: 'consumer' }, config.consumer).sessionTimeoutMs;
+    return timeoutsOf(image(), { groupId, type: 'consumer' }, config.consumer).sessionTimeoutMs;
   }
 
   #startSession({ groupId, memberId }: MemberKey, timeoutMs: number): void {
@@ -129,12 +129,12 @@ export class Fencing {
     }
   }
 
-  #submit(late: LateMember): void {
-    this.timers.schedule(late.timer, late, FENCE_AGAIN_MS, () => this.#submit(late));
+  #submit(late: ExpiredMember): void {
+    this.timers.schedule(late.timer, late, FENCE_RETRY_MS, () => this.#submit(late));
     this.#context.submit('consumer-group-fencing', () => this.#fence(late));
   }
 
-  #fence({ timer, groupId, memberId, reason, epoch }: LateMember): GroupResult {
+  #fence({ timer, groupId, memberId, reason, epoch }: ExpiredMember): GroupResult {
     const group = this.#context.groups.get(groupId);
     const member = group instanceof ConsumerGroup ? group.latest.members.get(memberId) : undefined;
     if (!(group instanceof ConsumerGroup) || member === undefined || (epoch ?? member.epoch) !== member.epoch) {
@@ -147,7 +147,7 @@ export class Fencing {
 }
 
 /** Returns tombstones for the regexes that only the removed members used. */
-function unusedExpressions(
+function unusedRegexes(
   { groupId }: ConsumerGroup,
   removed: readonly ConsumerMember[],
   members: ReadonlyMap<string, ConsumerMember>,

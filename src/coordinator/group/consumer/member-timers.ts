@@ -59,14 +59,14 @@ export interface MemberKey {
 }
 
 /** A member whose timer has expired. If an epoch is given, the member is fenced only if it is still in that epoch. */
-export interface LateMember extends MemberKey {
+export interface ExpiredMember extends MemberKey {
   readonly timer: MemberTimer;
   readonly reason: string;
   readonly epoch?: number;
 }
 
 /** Fencing is retried after this delay if the log rejected the records. */
-export const FENCE_AGAIN_MS = 5_000;
+export const FENCE_RETRY_MS = 5_000;
 
 function keyOf(timer: MemberTimer, memberId: string): string {
   return `${timer} ${memberId}`;

@@ -90,15 +90,15 @@ function protocolOf({ epoch }: Caller): string {
   return epoch === null ? 'classic protocol' : 'consumer protocol';
 }
 
-function replacement(group: ConsumerGroup, former: ConsumerMember, member: ConsumerMember): GroupRecord[] {
+function replacement(group: ConsumerGroup, previous: ConsumerMember, member: ConsumerMember): GroupRecord[] {
   const { groupId } = group;
   const { memberId } = member;
-  const target = group.latest.targets.get(former.memberId) ?? new Map();
+  const target = group.latest.targets.get(previous.memberId) ?? new Map();
   const topicPartitions = toTopicPartitions(target).map(({ topicId, partitions }) => {
     return { topicId, partitions: [...partitions] };
   });
   return [
-    ...removal(groupId, former.memberId),
+    ...removal(groupId, previous.memberId),
     { kind: 'consumer-member', groupId, memberId, value: member.subscription },
     { kind: 'consumer-target', groupId, memberId, value: { topicPartitions } },
     { kind: 'consumer-assignment', groupId, memberId, value: assignmentValue(member) },

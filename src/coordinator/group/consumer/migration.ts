@@ -21,18 +21,18 @@ import { hashOfTopics, type Members } from './subscriptions.ts';
 export function upgraded(context: GroupContext, classic: ClassicGroup, records: GroupRecord[]): ConsumerGroup {
   const { config, image, logger } = context;
   const { groupId } = classic;
-  const refuse = (reason: string): never => {
+  const reject = (reason: string): never => {
     const message = `Cannot upgrade classic group ${groupId} to consumer group because ${reason}.`;
     logger.info(message);
     throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND, message);
   };
-  if (!config.consumer.canUpgrade) refuse('online upgrade is disabled');
-  if (classic.protocolType !== CONSUMER_PROTOCOL_TYPE) refuse('the group does not use the consumer embedded protocol');
-  if (classic.memberCount > config.consumer.maxSize) refuse('the group size exceeds the consumer group maximum size');
-  const members = consumerMembers(context, classic) ?? refuse('the embedded consumer protocol is malformed');
+  if (!config.consumer.canUpgrade) reject('online upgrade is disabled');
+  if (classic.protocolType !== CONSUMER_PROTOCOL_TYPE) reject('the group does not use the consumer embedded protocol');
+  if (classic.memberCount > config.consumer.maxSize) reject('the group size exceeds the consumer group maximum size');
+  const members = consumerMembers(context, classic) ?? reject('the embedded consumer protocol is malformed');
   for (const member of classic.members()) {
-    classic.answerJoin(member, joinError(ErrorCode.REBALANCE_IN_PROGRESS, member.memberId));
-    classic.answerSync(member, syncError(ErrorCode.REBALANCE_IN_PROGRESS));
+    classic.respondToJoin(member, joinError(ErrorCode.REBALANCE_IN_PROGRESS, member.memberId));
+    classic.respondToSync(member, syncError(ErrorCode.REBALANCE_IN_PROGRESS));
   }
   const group = new ConsumerGroup(groupId);
   const own: GroupRecord[] = [];
@@ -149,7 +149,7 @@ export function downgraded(
         protocols[0]?.metadata ?? Buffer.of(),
       ),
     });
-    if (epoch !== generationId) member.formerGeneration = epoch;
+    if (epoch !== generationId) member.previousGeneration = epoch;
     classic.add(member, null);
   }
   classic.protocolName = classic.selectProtocol();

@@ -2,6 +2,6 @@
 import { answerMainThread } from '../../../runtime/threads.ts';
 import { type Comparison, compareTopics, type Matches } from './topic-patterns.ts';
 
-const tell = answerMainThread<Comparison, Matches>((comparison) => {
-  void compareTopics(comparison).then(tell);
+const reply = answerMainThread<Comparison, Matches>((comparison) => {
+  void compareTopics(comparison).then(reply);
 });

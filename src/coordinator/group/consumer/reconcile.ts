@@ -33,7 +33,7 @@ export function reconcile(member: ConsumerMember, target: Target): ConsumerMembe
       if (member.epoch !== target.epoch) return nextAssignment(member, target, member.epoch);
       return target.hasSubscriptionChanged ? withoutUnsubscribed(member, target) : member;
     case MemberState.UNREVOKED_PARTITIONS:
-      if (!stillHas(target.owned, member.pendingRevocation)) return nextAssignment(member, target, member.epoch);
+      if (!stillOwns(target.owned, member.pendingRevocation)) return nextAssignment(member, target, member.epoch);
       return target.hasSubscriptionChanged ? withoutUnsubscribed(member, target) : member;
     case MemberState.UNRELEASED_PARTITIONS:
       return nextAssignment(member, target, member.epoch);
@@ -52,7 +52,7 @@ function unknownState(): KafkaError {
 }
 
 /** A member that does not report its partitions may still own all of them. */
-function stillHas(owned: readonly TopicPartitions[] | null, revoked: AssignedPartitions): boolean {
+function stillOwns(owned: readonly TopicPartitions[] | null, revoked: AssignedPartitions): boolean {
   if (owned === null) return true;
   return owned.some(({ topicId, partitions }) => {
     const ofTopic = revoked.get(topicId) ?? NO_EPOCHS;
@@ -75,13 +75,13 @@ function withoutUnsubscribed(member: ConsumerMember, { subscribedTopicIds, owned
   }
   if (assigned.size === member.assigned.size) return member;
   const entered = enter(member, member.epoch);
-  if (!stillHas(owned, pendingRevocation)) return { ...member, ...entered, assigned };
+  if (!stillOwns(owned, pendingRevocation)) return { ...member, ...entered, assigned };
   return { ...member, ...entered, state: MemberState.UNREVOKED_PARTITIONS, assigned, pendingRevocation };
 }
 
 function nextAssignment(member: ConsumerMember, target: Target, epoch: number): ConsumerMember {
   const { kept, revoked, added, hasUnreleased } = compare(member, target);
-  if (revoked.size > 0 && stillHas(target.owned, revoked)) {
+  if (revoked.size > 0 && stillOwns(target.owned, revoked)) {
     const entered = enter(member, epoch);
     return {
       ...member,
@@ -114,19 +114,22 @@ function compare(member: ConsumerMember, { assignment, subscribedTopicIds, isOwn
   for (const topicId of new Set([...assignment.keys(), ...member.assigned.keys()])) {
     const wanted = subscribedTopicIds.has(topicId) ? (assignment.get(topicId) ?? NO_NUMBERS) : NO_NUMBERS;
     const current = member.assigned.get(topicId) ?? NO_EPOCHS;
-    const [stay = [], go = []] = parted([...current], ([partition]) => wanted.has(partition));
+    const [stay = [], go = []] = partitionBy([...current], ([partition]) => wanted.has(partition));
     if (stay.length > 0) kept.set(topicId, new Map(stay));
     if (go.length > 0) revoked.set(topicId, new Map(go));
     // The owner may be this member itself, if the partition is pending its own revocation.
     const own = member.pendingRevocation.get(topicId) ?? NO_EPOCHS;
     const missing = [...wanted].filter((partition) => !current.has(partition));
-    const [free = [], taken = []] = parted(missing, (partition) => own.has(partition) || !isOwned(topicId, partition));
+    const [free = [], taken = []] = partitionBy(
+      missing,
+      (partition) => own.has(partition) || !isOwned(topicId, partition),
+    );
     if (free.length > 0) added.set(topicId, free);
     hasUnreleased ||= taken.length > 0;
   }
   return { kept, revoked, added, hasUnreleased };
 }
 
-function parted<T>(items: readonly T[], test: (item: T) => boolean): [T[], T[]] {
+function partitionBy<T>(items: readonly T[], test: (item: T) => boolean): [T[], T[]] {
   return [items.filter(test), items.filter((item) => !test(item))];
 }

@@ -4,7 +4,7 @@ import type { Uuid } from '../../../base/uuid.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
 import type { GroupContext } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
-import { mayAssign, timesOf } from '../group-times.ts';
+import { mayAssign, timeoutsOf } from '../group-timeouts.ts';
 import { inMemberOrder } from '../member-order.ts';
 import { type Assignment, NO_ASSIGNMENT, sameAssignment, toTopicPartitions } from './assignment.ts';
 import type { Assignor } from './assignors/assignor.ts';
@@ -30,8 +30,8 @@ export function membersWith(group: ConsumerGroup, member: ConsumerMember): Membe
   if (group.latest.members.get(member.memberId) === member) return group.latest.members;
   const members = new Map(group.latest.members);
   const { instanceId } = member.subscription;
-  const former = instanceId === null ? undefined : group.staticMember(instanceId);
-  if (former !== undefined) members.delete(former.memberId);
+  const previous = instanceId === null ? undefined : group.staticMember(instanceId);
+  if (previous !== undefined) members.delete(previous.memberId);
   return members.set(member.memberId, member);
 }
 
@@ -54,23 +54,23 @@ export function hashOfTopics(
   image: MetadataImage,
   group: ConsumerGroup,
   members: Members,
-  expressions = group.latest.expressions,
+  regexes = group.latest.regexes,
 ): bigint {
-  return metadataHash(image, topicsOfAll({ expressions }, members));
+  return metadataHash(image, topicsOfAll({ regexes }, members));
 }
 
 /** Returns the regexes that the members subscribe to. */
-export function expressionsOf(members: Members): Set<string> {
-  const expressions = new Set<string>();
+export function regexesOf(members: Members): Set<string> {
+  const regexes = new Set<string>();
   for (const { subscription } of members.values())
-    if (subscription.subscribedTopicRegex) expressions.add(subscription.subscribedTopicRegex);
-  return expressions;
+    if (subscription.subscribedTopicRegex) regexes.add(subscription.subscribedTopicRegex);
+  return regexes;
 }
 
 export interface Bump {
   readonly mustBump: boolean;
   readonly records: GroupRecord[];
-  readonly expressions?: ConsumerGroup['latest']['expressions'];
+  readonly regexes?: ConsumerGroup['latest']['regexes'];
 }
 
 export function preferredAssignor(members: Members, assignors: readonly string[]): string {
@@ -126,10 +126,10 @@ export class Subscriptions {
   }
 
   /** Returns the group's epoch, bumped if required or if the topics have changed. */
-  nextEpoch(group: ConsumerGroup, members: Members, { mustBump, records, expressions }: Bump): number {
+  nextEpoch(group: ConsumerGroup, members: Members, { mustBump, records, regexes }: Bump): number {
     const { image, logger } = this.#context;
     const { groupId, latest } = group;
-    const hash = hashOfTopics(image(), group, members, expressions);
+    const hash = hashOfTopics(image(), group, members, regexes);
     let { epoch } = latest;
     if (mustBump || hash !== latest.metadataHash) {
       epoch++;
@@ -161,14 +161,14 @@ export class Subscriptions {
 
   #mayAssign(group: ConsumerGroup): boolean {
     const { clock, config, image } = this.#context;
-    return mayAssign(timesOf(image(), group, config.consumer), group.latest.assignmentTimestampMs, clock.nowMs());
+    return mayAssign(timeoutsOf(image(), group, config.consumer), group.latest.assignmentTimestampMs, clock.nowMs());
   }
 
   #assign(group: ConsumerGroup, epoch: number, members: Members, records: GroupRecord[]) {
     const { clock, config, image, logger } = this.#context;
     const { groupId, latest } = group;
     const name = preferredAssignor(members, config.consumer.assignors);
-    const formerOf = (member: ConsumerMember) => latest.targets.get(member.memberId) ?? group.targetOf(member);
+    const previousOf = (member: ConsumerMember) => latest.targets.get(member.memberId) ?? group.targetOf(member);
     const startMs = clock.monotonicMs();
     const ordered = inMemberOrder(members, latest.members);
     const topicIds = isHomogeneous(members) ? this.#commonTopicIds(group, ordered) : null;
@@ -177,7 +177,7 @@ export class Subscriptions {
         memberId: member.memberId,
         instanceId: member.subscription.instanceId,
         topicIds: topicIds ?? topicIdsOf(image(), group, member),
-        assignment: formerOf(member) ?? NO_ASSIGNMENT,
+        assignment: previousOf(member) ?? NO_ASSIGNMENT,
       })),
       isHomogeneous: topicIds !== null,
       partitionCount: (topicId) => image().topics.byId(topicId)?.partitions.length ?? 0,
@@ -188,8 +188,8 @@ export class Subscriptions {
     );
     for (const member of ordered) {
       const { memberId } = member;
-      const [former, target] = [formerOf(member), targets.get(memberId) ?? NO_ASSIGNMENT];
-      if (former !== undefined && sameAssignment(former, target)) continue;
+      const [previous, target] = [previousOf(member), targets.get(memberId) ?? NO_ASSIGNMENT];
+      if (previous !== undefined && sameAssignment(previous, target)) continue;
       const value = { topicPartitions: toTopicPartitions(target) as { topicId: Uuid; partitions: number[] }[] };
       records.push({ kind: 'consumer-target', groupId, memberId, value });
     }

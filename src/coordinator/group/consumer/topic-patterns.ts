@@ -40,13 +40,13 @@ export async function compareTopics({ id, patterns, topics }: Comparison): Promi
 
 export type StartThread = NonNullable<Runtime['startThread']>;
 
-interface Asked {
+interface PendingComparison {
   readonly comparison: Comparison;
   readonly resolve: (matches: Matches) => void;
   readonly reject: (error: Error) => void;
 }
 
-interface Waiting extends Asked {
+interface Waiting extends PendingComparison {
   readonly timer: TimerHandle;
 }
 
@@ -79,7 +79,7 @@ export class TopicPatterns {
   /** Returns, for each pattern, the topics whose whole name matches. */
   async match(patterns: readonly string[], topics: readonly string[]): Promise<readonly (readonly string[])[]> {
     const comparison = { id: this.#nextId++, patterns, topics };
-    const matches = await (this.#startThread === undefined ? compareTopics(comparison) : this.#ask(comparison));
+    const matches = await (this.#startThread === undefined ? compareTopics(comparison) : this.#submit(comparison));
     if (matches.error === null) return matches.topics;
     throw invalid(patterns.join(' '), matches.error);
   }
@@ -89,26 +89,26 @@ export class TopicPatterns {
     this.#end(new Error('the coordinator is shut down'));
   }
 
-  #ask(comparison: Comparison): Promise<Matches> {
+  #submit(comparison: Comparison): Promise<Matches> {
     return new Promise((resolve, reject) => {
       this.#post({ comparison, resolve, reject }).catch(reject);
     });
   }
 
-  async #post(asked: Asked): Promise<void> {
+  async #post(pending: PendingComparison): Promise<void> {
     this.#idle?.cancel();
     this.#thread ??= this.#start().catch((error: unknown) => {
       this.#thread = null;
       throw error;
     });
     const thread = await this.#thread;
-    const timer = this.#timers.after(TIME_LIMIT_MS, () => this.#giveUp(asked), { unref: true });
-    this.#waiting.set(asked.comparison.id, { ...asked, timer });
-    thread.post(asked.comparison);
+    const timer = this.#timers.after(TIME_LIMIT_MS, () => this.#onTimeout(pending), { unref: true });
+    this.#waiting.set(pending.comparison.id, { ...pending, timer });
+    thread.post(pending.comparison);
   }
 
   /** Stops a worker that has exceeded the time limit, and resubmits the other pending comparisons. */
-  #giveUp({ comparison, reject }: Asked): void {
+  #onTimeout({ comparison, reject }: PendingComparison): void {
     this.#waiting.delete(comparison.id);
     reject(invalid(comparison.patterns.join(' '), 'it takes too long'));
     const others = [...this.#waiting.values()];

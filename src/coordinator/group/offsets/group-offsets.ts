@@ -8,7 +8,7 @@ import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { View } from '../../timeline.ts';
 import type { Rebalance } from '../classic/rebalance.ts';
 import { type Committer, commitErrorWithoutMembers, type FetchingMember, type Group } from '../group.ts';
-import { answer, type GroupContext, type GroupResult } from '../group-context.ts';
+import { type GroupContext, type GroupResult, groupResult } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
 import type { CommittedOffset, OffsetAndMetadata, OffsetKey } from './committed-offset.ts';
 
@@ -119,7 +119,7 @@ export class GroupOffsets {
         return { partitionIndex, errorCode: ErrorCode.NONE };
       }),
     }));
-    return answer(response, records);
+    return groupResult(response, records);
   }
 
   /** Throws unless the group accepts the commit. */
@@ -173,8 +173,8 @@ export class GroupOffsets {
    * space at the time could not delete the offset. If the client gives no topic id, the current topic with that name is
    * assumed.
    */
-  #isOutdated({ topicId }: CommittedOffset, name: string, asked: Uuid): boolean {
-    const current = asked === ZERO_UUID ? this.#context.image().topics.byName(name)?.id : asked;
+  #isOutdated({ topicId }: CommittedOffset, name: string, requested: Uuid): boolean {
+    const current = requested === ZERO_UUID ? this.#context.image().topics.byName(name)?.id : requested;
     return current !== undefined && isOtherTopic(topicId, current);
   }
 
@@ -230,7 +230,7 @@ export class GroupOffsets {
         partitions: partitions.map((partitionIndex) => ({ partitionIndex, errorCode })),
       };
     });
-    return answer(response, records);
+    return groupResult(response, records);
   }
 
   #deletable(groupId: string): Group {

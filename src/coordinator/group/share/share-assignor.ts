@@ -52,21 +52,21 @@ class Pool {
   /** The indexes of the members that subscribe to the topics. */
   readonly members: readonly number[];
   /** Each member's previous partitions. */
-  readonly former: readonly (readonly number[])[];
+  readonly previous: readonly (readonly number[])[];
   readonly #numbers = new Map<string, number>();
   readonly #hashes: number[] = [];
   /** Kafka hashes the partitions of a single topic by number, and otherwise by topic and number. */
-  readonly #isOfOneTopic: boolean;
+  readonly #isSingleTopic: boolean;
 
   constructor({ members, isHomogeneous, partitionCount, isAssignable }: ShareAssignorGroup, topicIds: readonly Uuid[]) {
     const ofPool = new Set(topicIds);
-    this.#isOfOneTopic = !isHomogeneous;
+    this.#isSingleTopic = !isHomogeneous;
     for (const topicId of topicIds) {
       for (let partition = 0; partition < partitionCount(topicId); partition++)
         if (isAssignable(topicId, partition)) this.assignable.push(this.#numberOf(topicId, partition));
     }
     this.members = [...members.keys()].filter((i) => members[i]?.topicIds.isDisjointFrom(ofPool) === false);
-    this.former = members.map(({ assignment }) =>
+    this.previous = members.map(({ assignment }) =>
       inTopicOrder([...assignment.keys()].filter((topicId) => ofPool.has(topicId))).flatMap((topicId) =>
         numbersInSetOrder([...(assignment.get(topicId) ?? [])]).map((partition) => this.#numberOf(topicId, partition)),
       ),
@@ -81,7 +81,7 @@ class Pool {
     if (known !== undefined) return known;
     const number = this.partitions.push([topicId, partition]) - 1;
     this.#numbers.set(name, number);
-    this.#hashes.push(this.#isOfOneTopic ? partition : (Math.imul(31, hashOfTopic(topicId)) + partition) | 0);
+    this.#hashes.push(this.#isSingleTopic ? partition : (Math.imul(31, hashOfTopic(topicId)) + partition) | 0);
     return number;
   }
 }
@@ -102,7 +102,7 @@ class Distribution {
   readonly #byMember: JavaHashMap<number, JavaSet>;
 
   constructor(pool: Pool, drafts: readonly Draft[]) {
-    const { assignable, members, former, hashOf } = pool;
+    const { assignable, members, previous, hashOf } = pool;
     this.#pool = pool;
     this.#drafts = drafts;
     this.#sharing = assignable.length === 0 ? 0 : Math.ceil(members.length / assignable.length);
@@ -111,7 +111,7 @@ class Distribution {
       this.#quotas.set(member, Math.ceil(quota * (i + 1)) - Math.ceil(quota * i));
     this.#byPartition = new JavaHashMap(hashOf, assignable.length);
     this.#byMember = new JavaHashMap(itself, members.length);
-    for (const [member, items] of former.entries()) for (const item of items) this.#note(member, item);
+    for (const [member, items] of previous.entries()) for (const item of items) this.#note(member, item);
   }
 
   run(): void {

@@ -1,8 +1,8 @@
 /** The broker's share group settings that the group coordinator uses. */
 import type { BrokerConfig } from '../../../config/broker-config.ts';
-import { DEFAULT_GROUP_TIMES, type GroupTimesConfig, groupTimesConfig } from '../group-times.ts';
+import { DEFAULT_GROUP_TIMEOUTS, type GroupTimeoutsConfig, groupTimeoutsConfig } from '../group-timeouts.ts';
 
-export interface ShareGroupConfig extends GroupTimesConfig {
+export interface ShareGroupConfig extends GroupTimeoutsConfig {
   readonly maxSize: number;
   /** How long the share coordinator has to initialize new partitions before the request is retried. */
   readonly initializeRetryIntervalMs: number;
@@ -10,14 +10,14 @@ export interface ShareGroupConfig extends GroupTimesConfig {
 
 export function shareGroupConfig(config: BrokerConfig): ShareGroupConfig {
   return {
-    ...groupTimesConfig(config, 'share'),
+    ...groupTimeoutsConfig(config, 'share'),
     maxSize: config['group.share.max.size'],
     initializeRetryIntervalMs: config['group.share.initialize.retry.interval.ms'],
   };
 }
 
 export const DEFAULT_SHARE_GROUP_CONFIG: ShareGroupConfig = {
-  ...DEFAULT_GROUP_TIMES,
+  ...DEFAULT_GROUP_TIMEOUTS,
   maxSize: 200,
   initializeRetryIntervalMs: 30_000,
 };

@@ -5,14 +5,16 @@
 
 import { AssertionFailure } from '../../../base/assert.ts';
 import { causeText, type Logger } from '../../../base/logger.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { ShareGroupDescribeResponse } from '../../../protocol/messages/share-group-describe.ts';
 import type { ShareGroupHeartbeatRequest } from '../../../protocol/messages/share-group-heartbeat.ts';
 import { type Assignment, NO_ASSIGNMENT } from '../consumer/assignment.ts';
 import type { GroupContext, Requester } from '../group-context.ts';
-import { refusedGroup } from '../refused-group.ts';
-import { partitionsOf } from './ask-partitions.ts';
-import { type DescribedShareGroup, describeShareGroup } from './share-description.ts';
+import { rejectedGroup } from '../rejected-group.ts';
+import { partitionsOf } from './partition-results.ts';
 import { ShareGroup } from './share-group.ts';
-import { checkShareHeartbeat, type ShareHeartbeatAnswer } from './share-heartbeat.ts';
+import { checkShareHeartbeat, notShareGroup, type ShareHeartbeatResponse } from './share-heartbeat.ts';
+import { topicPartitionsValue } from './share-member.ts';
 import { ShareOffsets, type ShareOffsetsOptions } from './share-offsets.ts';
 
 export interface ShareGroupsOptions extends ShareOffsetsOptions {
@@ -21,7 +23,7 @@ export interface ShareGroupsOptions extends ShareOffsetsOptions {
   readonly describe: (
     groupIds: readonly string[],
     describe: (context: GroupContext, groupId: string) => DescribedShareGroup,
-    refuse: typeof refusedGroup,
+    reject: typeof rejectedGroup,
   ) => DescribedShareGroup[];
   readonly logger: Logger;
   readonly onBug: (failure: AssertionFailure) => void;
@@ -39,18 +41,18 @@ export class ShareGroups {
   /**
    * Throws a KafkaError if the heartbeat is rejected. New partitions are initialized after the response is returned.
    */
-  async heartbeat(requester: Requester, request: ShareGroupHeartbeatRequest): Promise<ShareHeartbeatAnswer> {
+  async heartbeat(requester: Requester, request: ShareGroupHeartbeatRequest): Promise<ShareHeartbeatResponse> {
     checkShareHeartbeat(request);
     const { groupId } = request;
-    const { answer, initialize, epoch } = await this.#options.write(groupId, (shard) =>
+    const { response, initialize, epoch } = await this.#options.write(groupId, (shard) =>
       shard.shares.heartbeat(requester, request),
     );
     if (initialize.size > 0) void this.#initialize(groupId, initialize, epoch);
-    return answer;
+    return response;
   }
 
   describe(groupIds: readonly string[]): DescribedShareGroup[] {
-    return this.#options.describe(groupIds, describeShareGroup, refusedGroup);
+    return this.#options.describe(groupIds, describeShareGroup, rejectedGroup);
   }
 
   /** Returns the initialized partitions, or none if the group does not exist. Throws a KafkaError. */
@@ -65,15 +67,50 @@ export class ShareGroups {
     const { write, logger, onBug } = this.#options;
     try {
       const state = { stateEpoch, startOffset: -1 };
-      const { answers, errors } = await this.offsets.make(groupId, partitions, () => state);
+      const { successes, errors } = await this.offsets.initialize(groupId, partitions, () => state);
       const [first] = [...errors.values()].flatMap((ofTopic) => [...ofTopic.values()]);
       if (first !== undefined) logger.warn(`[GroupId ${groupId}] Partitions were not initialized: ${first.message}`);
       await write(groupId, (shard) =>
-        shard.shareInitialization.end(groupId, partitionsOf(answers), partitionsOf(errors)),
+        shard.shareInitialization.end(groupId, partitionsOf(successes), partitionsOf(errors)),
       );
     } catch (error) {
       if (error instanceof AssertionFailure) onBug(error);
       else logger.warn(`[GroupId ${groupId}] The initialized partitions were not written down: ${causeText(error)}`);
     }
   }
+}
+
+// ShareGroupDescribe: the committed state of groups, with their members and assignments.
+
+type DescribedShareGroup = Omit<ShareGroupDescribeResponse['groups'][number], 'authorizedOperations'>;
+
+function describeShareGroup({ groups, image }: GroupContext, groupId: string): DescribedShareGroup {
+  const group = groups.get(groupId, 'committed');
+  if (!(group instanceof ShareGroup)) {
+    const { message } = notShareGroup(groupId, group !== undefined);
+    return rejectedGroup(groupId, ErrorCode.GROUP_ID_NOT_FOUND, message);
+  }
+  const { committed, state } = group;
+  const { topics } = image();
+  return {
+    errorCode: ErrorCode.NONE,
+    errorMessage: null,
+    groupId,
+    groupState: state,
+    groupEpoch: committed.epoch,
+    assignmentEpoch: committed.assignmentEpoch,
+    assignorName: 'simple',
+    members: Array.from(committed.members.values(), ({ memberId, epoch, subscription, assigned }) => ({
+      memberId,
+      memberEpoch: epoch,
+      ...subscription,
+      assignment: {
+        // Deleted topics are omitted.
+        topicPartitions: topicPartitionsValue(assigned).flatMap(({ topicId, partitions }) => {
+          const topicName = topics.byId(topicId)?.name;
+          return topicName === undefined ? [] : [{ topicId, topicName, partitions }];
+        }),
+      },
+    })),
+  };
 }

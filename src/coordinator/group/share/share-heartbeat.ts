@@ -11,9 +11,9 @@ import type {
 } from '../../../protocol/messages/share-group-heartbeat.ts';
 import { type Assignment, NO_ASSIGNMENT, sameAssignment } from '../consumer/assignment.ts';
 import { unknownMember } from '../consumer/members.ts';
-import { answer, type GroupContext, type GroupResult, type Requester } from '../group-context.ts';
+import { type GroupContext, type GroupResult, groupResult, type Requester } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
-import { timesOf } from '../group-times.ts';
+import { timeoutsOf } from '../group-timeouts.ts';
 import { ShareGroup, topicsOfAll } from './share-group.ts';
 import type { ShareInitialization } from './share-initialization.ts';
 import {
@@ -32,13 +32,13 @@ import { existingTopics, type ShareTarget, ShareTargets } from './share-targets.
 /** Members that are waiting for partitions get a short heartbeat interval. In Kafka they wait for a full interval. */
 const UNSETTLED_INTERVAL_MS = 100;
 
-export type ShareHeartbeatAnswer = Pick<
+export type ShareHeartbeatResponse = Pick<
   ShareGroupHeartbeatResponse,
   'memberId' | 'memberEpoch' | 'heartbeatIntervalMs' | 'assignment'
 >;
 
 export interface ShareHeartbeatResult {
-  readonly answer: ShareHeartbeatAnswer;
+  readonly response: ShareHeartbeatResponse;
   /** The partitions that the share coordinator must now initialize, at the group epoch below. */
   readonly initialize: Assignment;
   readonly epoch: number;
@@ -58,36 +58,37 @@ export class ShareHeartbeat {
   }
 
   heartbeat(requester: Requester, request: ShareGroupHeartbeatRequest): GroupResult<ShareHeartbeatResult> {
-    return request.memberEpoch === LEAVE_EPOCH ? this.#leave(request) : this.#beat(requester, request);
+    return request.memberEpoch === LEAVE_EPOCH ? this.#leave(request) : this.#handleHeartbeat(requester, request);
   }
 
-  #beat(requester: Requester, request: ShareGroupHeartbeatRequest): GroupResult<ShareHeartbeatResult> {
+  #handleHeartbeat(requester: Requester, request: ShareGroupHeartbeatRequest): GroupResult<ShareHeartbeatResult> {
     const { config, image } = this.#context;
     const group = this.#group(request);
-    const former = this.#member(group, request);
-    const subscribed = updated(former, requester, request);
+    const previous = this.#member(group, request);
+    const subscribed = updated(previous, requester, request);
     // Most heartbeats change nothing.
-    const isKnown = sameSubscription(former.subscription, subscribed.subscription) && former.epoch > 0;
+    const isKnown = sameSubscription(previous.subscription, subscribed.subscription) && previous.epoch > 0;
     const members = isKnown ? group.latest.members : new Map(group.latest.members).set(subscribed.memberId, subscribed);
     const records: GroupRecord[] = [];
-    const { member, epoch } = this.#advance(group, { former, subscribed, members }, records);
+    const { member, epoch } = this.#advance(group, { previous, subscribed, members }, records);
     this.#sessions.keepAlive(group, member.memberId);
     const initialize = this.#initialization.begin(
       group,
       isKnown ? group.topics : topicsOfAll(members.values()),
       records,
     );
-    const { heartbeatIntervalMs } = timesOf(image(), group, config.share);
+    const { heartbeatIntervalMs } = timeoutsOf(image(), group, config.share);
     const isSettled =
-      member.epoch === epoch && initialize.size === 0 && !this.#initialization.isUnderWay(group.groupId);
-    const tells = request.subscribedTopicNames !== null || !sameAssignment(former.assigned, member.assigned);
+      member.epoch === epoch && initialize.size === 0 && !this.#initialization.isInFlight(group.groupId);
+    const includesAssignment =
+      request.subscribedTopicNames !== null || !sameAssignment(previous.assigned, member.assigned);
     const response = {
       memberId: member.memberId,
       memberEpoch: member.epoch,
       heartbeatIntervalMs: isSettled ? heartbeatIntervalMs : Math.min(heartbeatIntervalMs, UNSETTLED_INTERVAL_MS),
-      assignment: tells ? { topicPartitions: topicPartitionsValue(member.assigned) } : null,
+      assignment: includesAssignment ? { topicPartitions: topicPartitionsValue(member.assigned) } : null,
     };
-    const result = answer({ answer: response, initialize, epoch }, records);
+    const result = groupResult({ response, initialize, epoch }, records);
     return initialize.size === 0 ? result : { ...result, onWritten: () => this.#initialization.onBegun(group.groupId) };
   }
 
@@ -119,15 +120,15 @@ export class ShareHeartbeat {
   /** Moves the member to the group's epoch and assignment, and adds the changes to `records`. */
   #advance(
     group: ShareGroup,
-    change: { former: ShareMember; subscribed: ShareMember; members: ReadonlyMap<string, ShareMember> },
+    change: { previous: ShareMember; subscribed: ShareMember; members: ReadonlyMap<string, ShareMember> },
     records: GroupRecord[],
   ): { readonly member: ShareMember; readonly epoch: number } {
-    const { former, subscribed, members } = change;
+    const { previous, subscribed, members } = change;
     const { groupId, latest } = group;
     const { memberId, subscription } = subscribed;
-    if (!sameSubscription(former.subscription, subscription))
+    if (!sameSubscription(previous.subscription, subscription))
       records.push({ kind: 'share-member', groupId, memberId, value: subscription });
-    const hasNewTopics = !sameTopics(former.subscription, subscription);
+    const hasNewTopics = !sameTopics(previous.subscription, subscription);
     const epoch = this.#targets.nextEpoch(group, members, { hasNewTopics, records });
     const target = this.#targets.target(group, epoch, { member: subscribed, members }, records);
     const member = this.#reconciled(subscribed, target, epoch > latest.epoch);
@@ -151,8 +152,8 @@ export class ShareHeartbeat {
     if (!group.latest.members.has(memberId)) throw unknownMember(group, memberId);
     this.#context.logger.info(`[GroupId ${groupId}] Member ${memberId} left the share group.`);
     const response = { memberId, memberEpoch, heartbeatIntervalMs: 0, assignment: null };
-    const result = { answer: response, initialize: NO_ASSIGNMENT, epoch: memberEpoch };
-    return { ...answer(result), ...this.#sessions.remove(group, memberId) };
+    const result = { response, initialize: NO_ASSIGNMENT, epoch: memberEpoch };
+    return { ...groupResult(result), ...this.#sessions.remove(group, memberId) };
   }
 }
 
@@ -181,21 +182,21 @@ function updated(
   { clientId, clientHost }: Requester,
   { rackId, subscribedTopicNames: names }: ShareGroupHeartbeatRequest,
 ): ShareMember {
-  const former = member.subscription;
-  const subscribedTopicNames = names === null ? former.subscribedTopicNames : [...new Set(names)].sort();
-  return { ...member, subscription: { rackId: rackId ?? former.rackId, clientId, clientHost, subscribedTopicNames } };
+  const previous = member.subscription;
+  const subscribedTopicNames = names === null ? previous.subscribedTopicNames : [...new Set(names)].sort();
+  return { ...member, subscription: { rackId: rackId ?? previous.rackId, clientId, clientHost, subscribedTopicNames } };
 }
 
 /** Rejects heartbeats that are invalid in every group state. */
 export function checkShareHeartbeat(request: ShareGroupHeartbeatRequest): void {
   const { groupId, memberId, memberEpoch, rackId, subscribedTopicNames } = request;
-  refuseIf(memberId === '', "MemberId can't be empty.");
-  refuseIf(groupId === '', "GroupId can't be empty.");
-  refuseIf(rackId === '', "RackId can't be empty.");
-  refuseIf(memberEpoch === 0 && !subscribedTopicNames?.length, 'SubscribedTopicNames must be set in first request.');
-  refuseIf(memberEpoch < LEAVE_EPOCH, 'MemberEpoch is invalid.');
+  rejectIf(memberId === '', "MemberId can't be empty.");
+  rejectIf(groupId === '', "GroupId can't be empty.");
+  rejectIf(rackId === '', "RackId can't be empty.");
+  rejectIf(memberEpoch === 0 && !subscribedTopicNames?.length, 'SubscribedTopicNames must be set in first request.');
+  rejectIf(memberEpoch < LEAVE_EPOCH, 'MemberEpoch is invalid.');
 }
 
-function refuseIf(isWrong: boolean, message: string): void {
-  if (isWrong) throw new KafkaError(ErrorCode.INVALID_REQUEST, message);
+function rejectIf(isInvalid: boolean, message: string): void {
+  if (isInvalid) throw new KafkaError(ErrorCode.INVALID_REQUEST, message);
 }

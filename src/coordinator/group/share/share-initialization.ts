@@ -6,14 +6,14 @@
 import { type Assignment, NO_ASSIGNMENT } from '../consumer/assignment.ts';
 import { type GroupContext, type GroupResult, NOTHING } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
-import { timesOf } from '../group-times.ts';
+import { timeoutsOf } from '../group-timeouts.ts';
 import { ShareGroup } from './share-group.ts';
 import { beginInitializing, difference, endInitializing, sharePartitionsValue } from './share-partitions.ts';
 
 interface Attempt {
   /** Initialization is not retried before this time. */
   readonly untilMs: number;
-  readonly isUnderWay: boolean;
+  readonly isInFlight: boolean;
 }
 
 export class ShareInitialization {
@@ -26,8 +26,8 @@ export class ShareInitialization {
   }
 
   /** Reports whether a request to the share coordinator is in flight. */
-  isUnderWay(groupId: string): boolean {
-    return this.#attempts.get(groupId)?.isUnderWay === true;
+  isInFlight(groupId: string): boolean {
+    return this.#attempts.get(groupId)?.isInFlight === true;
   }
 
   /** Returns the partitions to initialize now, and adds the record that must be written first. */
@@ -37,7 +37,7 @@ export class ShareInitialization {
     const { partitions } = latest;
     const attempt = this.#attempts.get(groupId);
     const mayRepeat = attempt === undefined || clock.monotonicMs() >= attempt.untilMs;
-    if (!mayRepeat && !attempt.isUnderWay) return NO_ASSIGNMENT;
+    if (!mayRepeat && !attempt.isInFlight) return NO_ASSIGNMENT;
     const missing = this.#missing(topicNames, partitions.initialized);
     const added = mayRepeat ? missing : difference(missing, partitions.initializing);
     if (added.size === 0) return NO_ASSIGNMENT;
@@ -51,7 +51,7 @@ export class ShareInitialization {
     const { clock, config } = this.#context;
     this.#attempts.set(groupId, {
       untilMs: clock.monotonicMs() + config.share.initializeRetryIntervalMs,
-      isUnderWay: true,
+      isInFlight: true,
     });
   }
 
@@ -65,8 +65,8 @@ export class ShareInitialization {
     }
     if (failed.size === 0) this.#attempts.delete(groupId);
     else {
-      const { heartbeatIntervalMs } = timesOf(image(), group, config.share);
-      this.#attempts.set(groupId, { untilMs: clock.monotonicMs() + heartbeatIntervalMs, isUnderWay: false });
+      const { heartbeatIntervalMs } = timeoutsOf(image(), group, config.share);
+      this.#attempts.set(groupId, { untilMs: clock.monotonicMs() + heartbeatIntervalMs, isInFlight: false });
     }
     const value = sharePartitionsValue(endInitializing(group.latest.partitions, done, failed), image());
     return { ...NOTHING, replay: true, records: [{ kind: 'share-partitions', groupId, value }] };

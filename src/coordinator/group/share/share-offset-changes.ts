@@ -6,7 +6,7 @@ import type { Uuid } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { Assignment } from '../consumer/assignment.ts';
-import { answer, type GroupContext, type GroupResult } from '../group-context.ts';
+import { type GroupContext, type GroupResult, groupResult } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
 import { ShareGroup } from './share-group.ts';
 import { notShareGroup } from './share-heartbeat.ts';
@@ -34,8 +34,8 @@ export class ShareOffsetChanges {
     const existing = this.#context.groups.get(groupId);
     const group = existing === undefined ? new ShareGroup(groupId) : this.#empty(groupId);
     const changed = beginInitializing(group.latest.partitions, partitions);
-    if (partitions.size === 0) return answer(group.latest.epoch);
-    const result = answer(group.latest.epoch, this.#records(group, changed));
+    if (partitions.size === 0) return groupResult(group.latest.epoch);
+    const result = groupResult(group.latest.epoch, this.#records(group, changed));
     // Otherwise a member that joins in the meantime would initialize the same partitions without the new offsets.
     return { ...result, onWritten: () => this.#initialization.onBegun(groupId) };
   }
@@ -53,18 +53,18 @@ export class ShareOffsetChanges {
         partitions.initialized.get(topicId) ?? (partitions.deleting.has(topicId) ? this.#all(topicId) : undefined);
       if (numbers !== undefined) deleted.set(topicId, numbers);
     }
-    if (deleted.size === 0) return answer(deleted);
+    if (deleted.size === 0) return groupResult(deleted);
     const left = new Map([...partitions.initialized].filter(([topicId]) => !deleted.has(topicId)));
     const deleting = partitions.deleting.union(new Set(deleted.keys()));
-    return answer(deleted, this.#records(group, { ...partitions, initialized: left, deleting }));
+    return groupResult(deleted, this.#records(group, { ...partitions, initialized: left, deleting }));
   }
 
   /** Records that the share coordinator has deleted the state of these topics. */
   endDeletingOffsets(groupId: string, topicIds: ReadonlySet<Uuid>): GroupResult {
     const group = this.#context.groups.get(groupId);
-    if (!(group instanceof ShareGroup)) return answer(undefined);
+    if (!(group instanceof ShareGroup)) return groupResult(undefined);
     const { partitions } = group.latest;
-    return answer(
+    return groupResult(
       undefined,
       this.#records(group, { ...partitions, deleting: partitions.deleting.difference(topicIds) }),
     );
@@ -89,7 +89,7 @@ export class ShareOffsetChanges {
       states.set(groupId, new Map([...left].filter(([topicId]) => topics.byId(topicId) !== undefined)));
       records.push(...this.#records(group, beginDeleting(partitions, new Set(left.keys()))));
     }
-    return { ...answer(states, records), isAtomic: false };
+    return { ...groupResult(states, records), isAtomic: false };
   }
 
   /** The share coordinator learns of deleted topics by itself, so only the group's record changes. */
@@ -105,7 +105,7 @@ export class ShareOffsetChanges {
       ]);
       if (!known.isDisjointFrom(topicIds)) records.push(...this.#records(group, forget(partitions, topicIds)));
     }
-    return { ...answer(undefined, records), isAtomic: false };
+    return { ...groupResult(undefined, records), isAtomic: false };
   }
 
   #all(topicId: Uuid): ReadonlySet<number> {

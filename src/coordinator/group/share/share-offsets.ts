@@ -9,8 +9,7 @@ import type { SharePartitionKey, SharePersister } from '../../share/persister.ts
 import type { Assignment } from '../consumer/assignment.ts';
 import type { GroupResult } from '../group-context.ts';
 import type { GroupShard } from '../group-shard.ts';
-import { type AskedPartitions, askPartitions, partitionsOf } from './ask-partitions.ts';
-import { StateTurns } from './state-turns.ts';
+import { callForPartitions, type PartitionResults, partitionsOf } from './partition-results.ts';
 
 /** The start offset and the lag are -1 if unknown. */
 export interface ShareOffset {
@@ -30,19 +29,19 @@ export interface ShareOffsetsOptions {
   readonly endOffsetOf: (topicId: Uuid, partition: number) => Promise<number>;
 }
 
-const NOTHING_KNOWN: ShareOffset = { startOffset: -1, leaderEpoch: 0, lag: -1 };
+const UNKNOWN_STATE: ShareOffset = { startOffset: -1, leaderEpoch: 0, lag: -1 };
 
 export class ShareOffsets {
   readonly #options: ShareOffsetsOptions;
-  readonly #turns = new StateTurns();
+  readonly #queue = new StateOperationQueue();
 
   constructor(options: ShareOffsetsOptions) {
     this.#options = options;
   }
 
   /** A partition without state is not an error, but one whose end offset is unavailable is. */
-  describe(groupId: string, partitions: Assignment): Promise<AskedPartitions<ShareOffset>> {
-    return askPartitions(partitions, (topicId, partition) => this.#describe({ groupId, topicId, partition }));
+  describe(groupId: string, partitions: Assignment): Promise<PartitionResults<ShareOffset>> {
+    return callForPartitions(partitions, (topicId, partition) => this.#describe({ groupId, topicId, partition }));
   }
 
   async #describe(key: SharePartitionKey): Promise<ShareOffset> {
@@ -51,7 +50,7 @@ export class ShareOffsets {
       if (error instanceof KafkaError) return null;
       throw error;
     });
-    if (summary === null) return NOTHING_KNOWN;
+    if (summary === null) return UNKNOWN_STATE;
     const { startOffset, leaderEpoch, deliveryCompleteCount } = summary;
     if (startOffset === -1 || deliveryCompleteCount === -1) return { startOffset, leaderEpoch, lag: -1 };
     const endOffset = await endOffsetOf(key.topicId, key.partition);
@@ -62,18 +61,18 @@ export class ShareOffsets {
   async alter(
     groupId: string,
     offsets: ReadonlyMap<Uuid, ReadonlyMap<number, number>>,
-  ): Promise<AskedPartitions<void>> {
+  ): Promise<PartitionResults<void>> {
     const { write } = this.#options;
     const partitions = partitionsOf(offsets);
     const stateEpoch = await write(groupId, (shard) => shard.shareOffsets.beginAltering(groupId, partitions));
-    const asked = await this.make(groupId, partitions, (topicId, partition) => {
+    const results = await this.initialize(groupId, partitions, (topicId, partition) => {
       return { stateEpoch, startOffset: offsets.get(topicId)?.get(partition) ?? -1 };
     });
     if (partitions.size > 0)
       await write(groupId, (shard) =>
-        shard.shareInitialization.end(groupId, partitionsOf(asked.answers), partitionsOf(asked.errors)),
+        shard.shareInitialization.end(groupId, partitionsOf(results.successes), partitionsOf(results.errors)),
       );
-    return asked;
+    return results;
   }
 
   /**
@@ -104,13 +103,13 @@ export class ShareOffsets {
   }
 
   /** Asks the share coordinator to initialize these partitions. */
-  make(
+  initialize(
     groupId: string,
     partitions: Assignment,
     stateOf: (topicId: Uuid, partition: number) => Parameters<SharePersister['initialize']>[1],
-  ): Promise<AskedPartitions<void>> {
-    return this.#turns.make(groupId, () =>
-      askPartitions(partitions, (topicId, partition) =>
+  ): Promise<PartitionResults<void>> {
+    return this.#queue.initialize(groupId, () =>
+      callForPartitions(partitions, (topicId, partition) =>
         this.#options.persister.initialize({ groupId, topicId, partition }, stateOf(topicId, partition)),
       ),
     );
@@ -118,13 +117,52 @@ export class ShareOffsets {
 
   /** Returns one error code for each topic that failed. */
   async #deleteStates(groupId: string, partitions: Assignment): Promise<ReadonlyMap<Uuid, number>> {
-    const { errors } = await this.#turns.delete(groupId, () =>
-      askPartitions(partitions, (topicId, partition) =>
+    const { errors } = await this.#queue.delete(groupId, () =>
+      callForPartitions(partitions, (topicId, partition) =>
         this.#options.persister.delete({ groupId, topicId, partition }),
       ),
     );
     return new Map(
       Array.from(errors, ([topicId, ofTopic]) => [topicId, (ofTopic.values().next().value as KafkaError).code]),
     );
+  }
+}
+
+// Orders the initialization and deletion of share group state, both of which are retried while the share coordinator is
+// unavailable. A deletion waits for all earlier operations, or a late initialization would survive it. An
+// initialization waits for earlier deletions, which would otherwise remove it.
+
+interface QueueTail {
+  /** The last deletion. */
+  readonly deletion: Promise<unknown>;
+  /** Settles after every operation queued so far. */
+  readonly all: Promise<unknown>;
+}
+
+const NOTHING: QueueTail = { deletion: Promise.resolve(), all: Promise.resolve() };
+
+class StateOperationQueue {
+  readonly #groups = new Map<string, QueueTail>();
+
+  initialize<Result>(groupId: string, run: () => Promise<Result>): Promise<Result> {
+    const { deletion, all } = this.#groups.get(groupId) ?? NOTHING;
+    const initialized = deletion.then(run);
+    this.#keep(groupId, { deletion, all: Promise.allSettled([all, initialized]) });
+    return initialized;
+  }
+
+  delete<Result>(groupId: string, run: () => Promise<Result>): Promise<Result> {
+    const { all } = this.#groups.get(groupId) ?? NOTHING;
+    const deleted = all.then(run);
+    const deletion = Promise.allSettled([deleted]);
+    this.#keep(groupId, { deletion, all: deletion });
+    return deleted;
+  }
+
+  #keep(groupId: string, tail: QueueTail): void {
+    this.#groups.set(groupId, tail);
+    void tail.all.then(() => {
+      if (this.#groups.get(groupId) === tail) this.#groups.delete(groupId);
+    });
   }
 }

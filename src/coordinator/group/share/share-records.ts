@@ -19,16 +19,16 @@ import {
   shareGroupTargetAssignmentMetadataKey,
   shareGroupTargetAssignmentMetadataValue,
 } from '../../../protocol/records/share-group.ts';
-import { type OfGroup, type OfMember, RecordRows, recordRow } from '../record-rows.ts';
+import { type GroupKeyedRecord, type MemberKeyedRecord, RecordRows, recordRow } from '../record-rows.ts';
 
 export type ShareRecord =
-  | OfMember<'share-member', ShareGroupMemberMetadataValue>
-  | OfGroup<'share-epoch', ShareGroupMetadataValue>
-  | OfGroup<'share-target-epoch', ShareGroupTargetAssignmentMetadataValue>
-  | OfMember<'share-target', ShareGroupTargetAssignmentMemberValue>
-  | OfMember<'share-assignment', ShareGroupCurrentMemberAssignmentValue>
+  | MemberKeyedRecord<'share-member', ShareGroupMemberMetadataValue>
+  | GroupKeyedRecord<'share-epoch', ShareGroupMetadataValue>
+  | GroupKeyedRecord<'share-target-epoch', ShareGroupTargetAssignmentMetadataValue>
+  | MemberKeyedRecord<'share-target', ShareGroupTargetAssignmentMemberValue>
+  | MemberKeyedRecord<'share-assignment', ShareGroupCurrentMemberAssignmentValue>
   /** The partitions that have state at the share coordinator, or are being initialized or deleted. */
-  | OfGroup<'share-partitions', ShareGroupStatePartitionMetadataValue>;
+  | GroupKeyedRecord<'share-partitions', ShareGroupStatePartitionMetadataValue>;
 
 export const SHARE_RECORDS = new RecordRows<ShareRecord>({
   'share-member': recordRow(10, shareGroupMemberMetadataKey, shareGroupMemberMetadataValue),

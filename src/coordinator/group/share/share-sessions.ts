@@ -1,10 +1,10 @@
 /** Removes share group members that leave or whose session expires. */
 
-import { FENCE_AGAIN_MS, type MemberKey, MemberTimers } from '../consumer/member-timers.ts';
+import { FENCE_RETRY_MS, type MemberKey, MemberTimers } from '../consumer/member-timers.ts';
 import { metadataHash } from '../consumer/metadata-hash.ts';
 import { type GroupContext, type GroupResult, NOTHING } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
-import { timesOf } from '../group-times.ts';
+import { timeoutsOf } from '../group-timeouts.ts';
 import { ShareGroup, topicsOfAll } from './share-group.ts';
 
 export class ShareSessions {
@@ -19,7 +19,7 @@ export class ShareSessions {
   /** Starts or extends the member's session. */
   keepAlive(group: ShareGroup, memberId: string): void {
     const { config, image } = this.#context;
-    const { sessionTimeoutMs } = timesOf(image(), group, config.share);
+    const { sessionTimeoutMs } = timeoutsOf(image(), group, config.share);
     this.#expireAfter(sessionTimeoutMs, { groupId: group.groupId, memberId });
   }
 
@@ -55,7 +55,7 @@ export class ShareSessions {
 
   #expireAfter(delayMs: number, member: MemberKey): void {
     this.#timers.schedule('session', member, delayMs, () => {
-      this.#expireAfter(FENCE_AGAIN_MS, member);
+      this.#expireAfter(FENCE_RETRY_MS, member);
       this.#context.submit('share-group-fencing', () => this.#expire(member));
     });
   }

@@ -6,7 +6,7 @@ import { type Assignment, NO_ASSIGNMENT, sameAssignment } from '../consumer/assi
 import { metadataHash } from '../consumer/metadata-hash.ts';
 import type { GroupContext } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
-import { mayAssign, timesOf } from '../group-times.ts';
+import { mayAssign, timeoutsOf } from '../group-timeouts.ts';
 import { inMemberOrder } from '../member-order.ts';
 import { assignShares } from './share-assignor.ts';
 import { type ShareGroup, topicsOfAll } from './share-group.ts';
@@ -91,7 +91,7 @@ export class ShareTargets {
     const { clock, config, image } = this.#context;
     const { assignmentTimestampMs, targets } = group.latest;
     return (
-      mayAssign(timesOf(image(), group, config.share), assignmentTimestampMs, clock.nowMs()) ||
+      mayAssign(timeoutsOf(image(), group, config.share), assignmentTimestampMs, clock.nowMs()) ||
       [...targets.values()].every((assignment) => assignment.size === 0)
     );
   }
@@ -123,8 +123,8 @@ export class ShareTargets {
       `[GroupId ${groupId}] Computed a new target assignment for epoch ${epoch} with 'simple' assignor in ${tookMs}ms.`,
     );
     for (const { memberId } of ordered) {
-      const [former, target] = [latest.targets.get(memberId), targets.get(memberId) ?? NO_ASSIGNMENT];
-      if (former !== undefined && sameAssignment(former, target)) continue;
+      const [previous, target] = [latest.targets.get(memberId), targets.get(memberId) ?? NO_ASSIGNMENT];
+      if (previous !== undefined && sameAssignment(previous, target)) continue;
       const value = { topicPartitions: topicPartitionsValue(target) };
       records.push({ kind: 'share-target', groupId, memberId, value });
     }

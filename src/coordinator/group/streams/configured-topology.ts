@@ -20,7 +20,7 @@ export const Status = {
   MISSING_CLIENT_TAGS: 6,
 } as const;
 
-export interface StatusAnswer {
+export interface HeartbeatStatus {
   readonly statusCode: number;
   readonly statusDetail: string;
 }
@@ -34,14 +34,14 @@ export interface ConfiguredTopology {
   readonly subtopologies: readonly ConfiguredSubtopology[] | null;
   readonly missingTopics: readonly InternalTopic[];
   /** The reason why no tasks can be assigned yet. */
-  readonly problem: StatusAnswer | null;
+  readonly problem: HeartbeatStatus | null;
 }
 
 /** Returns a topic's partition count, or undefined if it does not exist. */
 export type PartitionCount = (topic: string) => number | undefined;
 
 export function configureTopology(topology: Topology, existing: PartitionCount): ConfiguredTopology {
-  const refused = (statusCode: number, statusDetail: string): ConfiguredTopology => ({
+  const rejected = (statusCode: number, statusDetail: string): ConfiguredTopology => ({
     subtopologies: null,
     missingTopics: [],
     problem: { statusCode, statusDetail },
@@ -49,23 +49,23 @@ export function configureTopology(topology: Topology, existing: PartitionCount):
   const sources = new Set(topology.subtopologies.flatMap(({ sourceTopics }) => sourceTopics));
   const missing = [...sources].filter((topic) => existing(topic) === undefined).sort();
   if (missing.length > 0)
-    return refused(Status.MISSING_SOURCE_TOPICS, `Source topics ${inShort(missing)} are missing.`);
+    return rejected(Status.MISSING_SOURCE_TOPICS, `Source topics ${abbreviate(missing)} are missing.`);
   const counts = new PartitionCounts(topology, existing);
   const mismatch = counts.decide() ?? counts.mismatch();
-  if (mismatch !== null) return refused(Status.INCORRECTLY_PARTITIONED_TOPICS, mismatch);
+  if (mismatch !== null) return rejected(Status.INCORRECTLY_PARTITIONED_TOPICS, mismatch);
   const subtopologies = topology.subtopologies
     .map((subtopology) => counts.configured(subtopology))
     .sort((a, b) => (a.subtopologyId < b.subtopologyId ? -1 : 1));
   const internal = subtopologies.flatMap((one) => [...one.repartitionSourceTopics, ...one.stateChangelogTopics]);
   const missingTopics = inSetOrder(internal, ({ name }) => name).filter(({ name }) => existing(name) === undefined);
   const names = missingTopics.map(({ name }) => name);
-  const statusDetail = `Internal topics are missing: ${inShort(names)}`;
+  const statusDetail = `Internal topics are missing: ${abbreviate(names)}`;
   const problem = names.length === 0 ? null : { statusCode: Status.MISSING_INTERNAL_TOPICS, statusDetail };
   return { subtopologies, missingTopics, problem };
 }
 
 /** Lists the first few names and the number of remaining ones. */
-function inShort(names: readonly string[]): string {
+function abbreviate(names: readonly string[]): string {
   const more = names.length - 3;
   return names.slice(0, 3).join(', ') + (more > 0 ? ` and ${more} additional topics` : '');
 }
@@ -248,19 +248,19 @@ class PartitionCounts {
 }
 
 /** Rejects tasks that do not exist in the topology. */
-export function checkTasks({ subtopologies }: ConfiguredTopology, told: readonly TaskIds[]): void {
-  if (told.length === 0) return;
+export function checkTasks({ subtopologies }: ConfiguredTopology, reported: readonly TaskIds[]): void {
+  if (reported.length === 0) return;
   const taskCounts = new Map(subtopologies?.map(({ subtopologyId, taskCount }) => [subtopologyId, taskCount]));
-  for (const { subtopologyId, partitions } of told) {
+  for (const { subtopologyId, partitions } of reported) {
     const taskCount = taskCounts.get(subtopologyId);
-    if (taskCount === undefined) refuse(`Subtopology ${subtopologyId} does not exist in the topology.`);
+    if (taskCount === undefined) reject(`Subtopology ${subtopologyId} does not exist in the topology.`);
     const unknown = partitions.find((partition) => partition < 0 || partition >= (taskCount ?? 0));
     if (unknown === undefined) continue;
     const task = `Task ${unknown} for subtopology ${subtopologyId}`;
-    refuse(`${task} is invalid. Number of tasks for this subtopology: ${taskCount}`);
+    reject(`${task} is invalid. Number of tasks for this subtopology: ${taskCount}`);
   }
 }
 
-function refuse(message: string): never {
+function reject(message: string): never {
   throw new KafkaError(ErrorCode.INVALID_REQUEST, message);
 }

@@ -36,7 +36,7 @@ export function reconcileTasks(member: StreamsMember, target: TaskTarget): Strea
     case MemberState.STABLE:
       return member.epoch === target.epoch ? member : nextStep(member, target, member.epoch);
     case MemberState.UNREVOKED_TASKS:
-      return stillHas(target.owned, member.pendingRevocation) ? member : nextStep(member, target, member.epoch + 1);
+      return stillOwns(target.owned, member.pendingRevocation) ? member : nextStep(member, target, member.epoch + 1);
     case MemberState.UNRELEASED_TASKS:
       return nextStep(member, target, member.epoch);
     default:
@@ -54,7 +54,7 @@ function unknownState(): KafkaError {
 }
 
 /** A member that does not report its tasks may still own all of them. */
-function stillHas(owned: Tasks | null, revoked: CurrentTasks['assigned']): boolean {
+function stillOwns(owned: Tasks | null, revoked: CurrentTasks['assigned']): boolean {
   if (owned === null) return true;
   return ROLES.some((role) => [...tasksIn(owned[role])].some((task) => hasTask(revoked[role], task)));
 }
@@ -62,7 +62,7 @@ function stillHas(owned: Tasks | null, revoked: CurrentTasks['assigned']): boole
 function nextStep(member: StreamsMember, target: TaskTarget, epoch: number): StreamsMember {
   const step = new Step(member, target);
   step.changeRoles();
-  const mustRevoke = !step.revoked.isEmpty && stillHas(target.owned, step.revoked.tasks);
+  const mustRevoke = !step.revoked.isEmpty && stillOwns(target.owned, step.revoked.tasks);
   step.keepState(mustRevoke);
   if (mustRevoke) {
     return {

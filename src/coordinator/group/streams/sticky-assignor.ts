@@ -61,7 +61,7 @@ class Quota {
 interface Holder {
   readonly memberId: string;
   /** The member's process. */
-  readonly home: ProcessLoad;
+  readonly host: ProcessLoad;
 }
 
 interface Candidate extends Holder {
@@ -92,7 +92,7 @@ class StickyAssignment {
   readonly #subtopologies: readonly AssignorSubtopology[];
   readonly #standbyReplicas: number;
   readonly #processes: ComputedMap<ProcessLoad>;
-  readonly #formerOwners = new Map<string, Holder>();
+  readonly #previousOwners = new Map<string, Holder>();
   /** The members that have each task's state, best first. */
   readonly #withState = new Map<string, readonly Holder[]>();
   readonly #activeQuota: Quota;
@@ -108,21 +108,21 @@ class StickyAssignment {
     const standby = count(subtopologies.filter(({ isStateful }) => isStateful)) * standbyReplicas;
     this.#activeQuota = new Quota(active, members.length);
     this.#totalQuota = new Quota(active + standby, members.length);
-    this.#look(inSetOrder(members, ({ memberId }) => memberId));
+    this.#indexPreviousTasks(inSetOrder(members, ({ memberId }) => memberId));
   }
 
   /** Indexes the members' previous tasks and state. */
-  #look(members: readonly AssignorMember[]): void {
+  #indexPreviousTasks(members: readonly AssignorMember[]): void {
     const candidates = new Map<string, Candidate[]>();
     const propose = (task: TaskId, candidate: Candidate) => {
       const key = keyOf(task);
       candidates.set(key, [...(candidates.get(key) ?? []), candidate]);
     };
     for (const { memberId, processId, active, standby, offsets } of members) {
-      const home = this.#processes.computeIfAbsent(processId, () => new ProcessLoad());
-      home.addMember(memberId);
-      const holder = { memberId, home };
-      for (const task of tasksIn(active)) this.#formerOwners.set(keyOf(task), holder);
+      const host = this.#processes.computeIfAbsent(processId, () => new ProcessLoad());
+      host.addMember(memberId);
+      const holder = { memberId, host };
+      for (const task of tasksIn(active)) this.#previousOwners.set(keyOf(task), holder);
       const offsetOf = ({ subtopologyId, partition }: TaskId) => offsets.get(subtopologyId)?.get(partition) ?? 0;
       for (const task of tasksIn(standby)) propose(task, { ...holder, isStandby: true, offset: offsetOf(task) });
       for (const task of tasksIn(offsets))
@@ -139,7 +139,7 @@ class StickyAssignment {
     this.#assignActive(this.#tasks(this.#subtopologies));
     if (this.#standbyReplicas > 0)
       this.#assignStandbys(this.#tasks(this.#subtopologies.filter(({ isStateful }) => isStateful)));
-    return new Map(this.#processes.entries().flatMap(([, home]) => [...home.assignments()]));
+    return new Map(this.#processes.entries().flatMap(([, host]) => [...host.assignments()]));
   }
 
   #tasks(subtopologies: readonly AssignorSubtopology[]): TaskId[] {
@@ -151,19 +151,19 @@ class StickyAssignment {
   #queue(): JavaPriorityQueue<ProcessLoad> {
     return new JavaPriorityQueue(
       byLoad,
-      this.#processes.entries().map(([, home]) => home),
+      this.#processes.entries().map(([, host]) => host),
     );
   }
 
   #assignActive(tasks: readonly TaskId[]): void {
     const take = (task: TaskId, holder: Holder | undefined): boolean => {
-      if (holder === undefined || holder.home.taskCountOf(holder.memberId) >= this.#activeQuota.perMember) return false;
-      this.#noteActive(holder.home.assign(holder.memberId, 'active', task));
+      if (holder === undefined || holder.host.taskCountOf(holder.memberId) >= this.#activeQuota.perMember) return false;
+      this.#noteActive(holder.host.assign(holder.memberId, 'active', task));
       return true;
     };
     const left = tasks
       .toSorted(byPartition)
-      .filter((task) => !take(task, this.#formerOwners.get(keyOf(task))))
+      .filter((task) => !take(task, this.#previousOwners.get(keyOf(task))))
       .filter(
         (task) =>
           !take(
@@ -174,10 +174,10 @@ class StickyAssignment {
       .sort(bySubtopology);
     const queue = this.#queue();
     for (const task of left) {
-      const home = queue.poll();
-      if (home === undefined) return;
-      this.#noteActive(home.assignToLeastLoaded('active', task));
-      queue.add(home);
+      const host = queue.poll();
+      if (host === undefined) return;
+      this.#noteActive(host.assignToLeastLoaded('active', task));
+      queue.add(host);
     }
   }
 
@@ -187,14 +187,14 @@ class StickyAssignment {
   }
 
   /** A later candidate is better only if both its process and the member itself have less load. */
-  #leastLoadedWithState(task: TaskId, isFree: (home: ProcessLoad) => boolean): Holder | undefined {
+  #leastLoadedWithState(task: TaskId, isFree: (host: ProcessLoad) => boolean): Holder | undefined {
     let best: Holder | undefined;
     for (const holder of this.#withState.get(keyOf(task)) ?? []) {
-      if (!isFree(holder.home)) continue;
+      if (!isFree(holder.host)) continue;
       const isBetter =
         best === undefined ||
-        (holder.home.load < best.home.load &&
-          holder.home.taskCountOf(holder.memberId) < best.home.taskCountOf(best.memberId));
+        (holder.host.load < best.host.load &&
+          holder.host.taskCountOf(holder.memberId) < best.host.taskCountOf(best.memberId));
       if (isBetter) best = holder;
     }
     return best;
@@ -217,29 +217,29 @@ class StickyAssignment {
 
   /** Assigns the standby to a member that previously had the task, as active or standby. */
   #keepStandby(task: TaskId): boolean {
-    const hasRoom = ({ memberId, home }: Holder) => home.taskCountOf(memberId) < this.#totalQuota.perMember;
-    const isFree = (home: ProcessLoad) => !home.has(task);
-    const owner = this.#formerOwners.get(keyOf(task));
-    const isOwner = owner !== undefined && isFree(owner.home) && hasRoom(owner);
+    const hasRoom = ({ memberId, host }: Holder) => host.taskCountOf(memberId) < this.#totalQuota.perMember;
+    const isFree = (host: ProcessLoad) => !host.has(task);
+    const owner = this.#previousOwners.get(keyOf(task));
+    const isOwner = owner !== undefined && isFree(owner.host) && hasRoom(owner);
     const holder = isOwner ? owner : this.#leastLoadedWithState(task, isFree);
     if (holder === undefined || !hasRoom(holder)) return false;
-    this.#totalQuota.note(holder.home.assign(holder.memberId, 'standby', task));
+    this.#totalQuota.note(holder.host.assign(holder.memberId, 'standby', task));
     return true;
   }
 
   /** Returns false if every process already has the task. */
   #placeStandby(queue: JavaPriorityQueue<ProcessLoad>, task: TaskId): boolean {
     const passed: ProcessLoad[] = [];
-    let home = queue.poll();
-    while (home?.has(task) === true) {
-      passed.push(home);
-      home = queue.poll();
+    let host = queue.poll();
+    while (host?.has(task) === true) {
+      passed.push(host);
+      host = queue.poll();
     }
-    if (home !== undefined) {
-      this.#totalQuota.note(home.assignToLeastLoaded('standby', task));
-      queue.add(home);
+    if (host !== undefined) {
+      this.#totalQuota.note(host.assignToLeastLoaded('standby', task));
+      queue.add(host);
     }
     for (const each of passed.reverse()) queue.add(each);
-    return home !== undefined;
+    return host !== undefined;
   }
 }

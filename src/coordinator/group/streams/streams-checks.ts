@@ -10,30 +10,30 @@ export function isLeaving({ memberEpoch }: StreamsGroupHeartbeatRequest): boolea
 
 export function checkStreamsHeartbeat(request: StreamsGroupHeartbeatRequest): void {
   const { memberEpoch, activeTasks, standbyTasks, warmupTasks, topology } = request;
-  const hasExpressions = topology?.subtopologies.some(({ sourceTopicRegex }) => sourceTopicRegex.length > 0) === true;
-  refuseIf(hasExpressions, 'Regular expressions for source topics are not supported yet.');
-  refuseIf(request.memberId === '', "MemberId can't be empty.");
-  refuseIf(request.groupId === '', "GroupId can't be empty.");
-  refuseIf(request.instanceId === '', "InstanceId can't be empty.");
-  refuseIf(request.rackId === '', "RackId can't be empty.");
+  const hasRegexes = topology?.subtopologies.some(({ sourceTopicRegex }) => sourceTopicRegex.length > 0) === true;
+  rejectIf(hasRegexes, 'Regular expressions for source topics are not supported yet.');
+  rejectIf(request.memberId === '', "MemberId can't be empty.");
+  rejectIf(request.groupId === '', "GroupId can't be empty.");
+  rejectIf(request.instanceId === '', "InstanceId can't be empty.");
+  rejectIf(request.rackId === '', "RackId can't be empty.");
   if (memberEpoch === 0) checkFirst(request);
-  refuseIf(memberEpoch === STATIC_LEAVE_EPOCH && request.instanceId === null, "InstanceId can't be null.");
-  refuseIf(
+  rejectIf(memberEpoch === STATIC_LEAVE_EPOCH && request.instanceId === null, "InstanceId can't be null.");
+  rejectIf(
     memberEpoch < STATIC_LEAVE_EPOCH,
     `MemberEpoch is ${memberEpoch}, but must be greater than or equal to ${STATIC_LEAVE_EPOCH}.`,
   );
   const absent = [activeTasks, standbyTasks, warmupTasks].filter((tasks) => tasks === null).length;
-  refuseIf(absent === 1 || absent === 2, 'If one task-type is non-null, all must be non-null.');
-  refuseIf(memberEpoch !== 0 && topology !== null, 'Topology can only be provided when (re-)joining.');
+  rejectIf(absent === 1 || absent === 2, 'If one task-type is non-null, all must be non-null.');
+  rejectIf(memberEpoch !== 0 && topology !== null, 'Topology can only be provided when (re-)joining.');
 }
 
 function checkFirst(request: StreamsGroupHeartbeatRequest): void {
-  refuseIf(request.rebalanceTimeoutMs === -1, 'RebalanceTimeoutMs must be provided in first request.');
+  rejectIf(request.rebalanceTimeoutMs === -1, 'RebalanceTimeoutMs must be provided in first request.');
   const hasTasks = (tasks: readonly unknown[] | null) => tasks !== null && tasks.length > 0;
-  refuseIf(hasTasks(request.activeTasks), 'ActiveTasks must be empty when (re-)joining.');
-  refuseIf(hasTasks(request.standbyTasks), 'StandbyTasks must be empty when (re-)joining.');
-  refuseIf(hasTasks(request.warmupTasks), 'WarmupTasks must be empty when (re-)joining.');
-  refuseIf(request.topology === null, 'Topology must be non-null when (re-)joining.');
+  rejectIf(hasTasks(request.activeTasks), 'ActiveTasks must be empty when (re-)joining.');
+  rejectIf(hasTasks(request.standbyTasks), 'StandbyTasks must be empty when (re-)joining.');
+  rejectIf(hasTasks(request.warmupTasks), 'WarmupTasks must be empty when (re-)joining.');
+  rejectIf(request.topology === null, 'Topology must be non-null when (re-)joining.');
   const changelogs = request.topology?.subtopologies.flatMap(({ stateChangelogTopics }) => stateChangelogTopics) ?? [];
   const sized = changelogs.find(({ partitions }) => partitions !== 0);
   if (sized === undefined) return;
@@ -41,6 +41,6 @@ function checkFirst(request: StreamsGroupHeartbeatRequest): void {
   throw new KafkaError(ErrorCode.STREAMS_INVALID_TOPOLOGY, message);
 }
 
-export function refuseIf(isWrong: boolean, message: string): void {
-  if (isWrong) throw new KafkaError(ErrorCode.INVALID_REQUEST, message);
+export function rejectIf(isInvalid: boolean, message: string): void {
+  if (isInvalid) throw new KafkaError(ErrorCode.INVALID_REQUEST, message);
 }

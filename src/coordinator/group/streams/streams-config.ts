@@ -3,7 +3,7 @@ import { assignorNames } from '../../../config/assignors.ts';
 import type { BrokerConfig } from '../../../config/broker-config.ts';
 import { TOPOLOGY_DESCRIPTIONS } from '../../../config/keys/kts-keys.ts';
 import { ConfigResourceType, configsOf, type MetadataImage } from '../../../metadata/image.ts';
-import { DEFAULT_GROUP_TIMES, type GroupTimesConfig, groupTimesConfig } from '../group-times.ts';
+import { DEFAULT_GROUP_TIMEOUTS, type GroupTimeoutsConfig, groupTimeoutsConfig } from '../group-timeouts.ts';
 
 export interface StreamsSettings {
   /** The number of additional members that keep each task's state. */
@@ -17,7 +17,7 @@ export interface StreamsSettings {
   readonly rackAwareTags: readonly string[];
 }
 
-export interface StreamsGroupConfig extends GroupTimesConfig, StreamsSettings {
+export interface StreamsGroupConfig extends GroupTimeoutsConfig, StreamsSettings {
   readonly maxStandbyReplicas: number;
   readonly minTaskOffsetIntervalMs: number;
   readonly maxSize: number;
@@ -28,7 +28,7 @@ export interface StreamsGroupConfig extends GroupTimesConfig, StreamsSettings {
 
 export function streamsGroupConfig(config: BrokerConfig): StreamsGroupConfig {
   return {
-    ...groupTimesConfig(config, 'streams'),
+    ...groupTimeoutsConfig(config, 'streams'),
     standbyReplicas: config['group.streams.num.standby.replicas'],
     maxStandbyReplicas: config['group.streams.max.standby.replicas'],
     initialRebalanceDelayMs: config['group.streams.initial.rebalance.delay.ms'],
@@ -43,7 +43,7 @@ export function streamsGroupConfig(config: BrokerConfig): StreamsGroupConfig {
 }
 
 export const DEFAULT_STREAMS_GROUP_CONFIG: StreamsGroupConfig = {
-  ...DEFAULT_GROUP_TIMES,
+  ...DEFAULT_GROUP_TIMEOUTS,
   standbyReplicas: 0,
   maxStandbyReplicas: 2,
   initialRebalanceDelayMs: 3_000,

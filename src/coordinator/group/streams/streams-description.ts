@@ -20,7 +20,7 @@ export const DescriptionStatus = { NOT_REQUESTED: 0, NOT_STORED: 1, AVAILABLE: 3
 
 const NO_DESCRIPTION = { topologyDescription: null, topologyDescriptionStatus: DescriptionStatus.NOT_REQUESTED };
 
-export function refusedStreamsGroup(
+export function rejectedStreamsGroup(
   groupId: string,
   errorCode: number,
   errorMessage: string | null,
@@ -35,7 +35,7 @@ export function describeStreamsGroup({ groups, config, image }: GroupContext, gr
   const group = groups.get(groupId, 'committed');
   if (!(group instanceof StreamsGroup)) {
     const message = `Group ${groupId} ${group === undefined ? 'not found' : 'is not a streams group'}.`;
-    return refusedStreamsGroup(groupId, ErrorCode.GROUP_ID_NOT_FOUND, message);
+    return rejectedStreamsGroup(groupId, ErrorCode.GROUP_ID_NOT_FOUND, message);
   }
   const { committed, taskOffsets } = group;
   const { topology, metadata, assignmentEpoch, members, targets } = committed;
@@ -85,14 +85,14 @@ function describeMember(
   { memberId, epoch, metadata, assigned }: StreamsMember,
   target: Tasks,
 ): Omit<DescribedMember, 'taskOffsets' | 'taskEndOffsets'> {
-  const { rebalanceTimeoutMs: _, ...told } = metadata;
+  const { rebalanceTimeoutMs: _, ...reported } = metadata;
   const describe = (tasks: Tasks | StreamsMember['assigned']) => ({
     activeTasks: toTaskIds(tasks.active),
     standbyTasks: toTaskIds(tasks.standby),
     warmupTasks: toTaskIds(tasks.warmup),
   });
   return {
-    ...told,
+    ...reported,
     ...{ memberId, memberEpoch: epoch },
     assignment: describe(assigned),
     targetAssignment: describe(target),

@@ -99,13 +99,13 @@ export class StreamsGroup implements Group {
     if (!isTransactional && apiVersion !== undefined && apiVersion < MEMBER_EPOCHS_FROM)
       return ErrorCode.UNSUPPORTED_VERSION;
     const isCurrent = generationId === member.epoch;
-    return isCurrent || (generationId < member.epoch && this.#hadThen(member, committer))
+    return isCurrent || (generationId < member.epoch && this.#ownedSinceEpoch(member, committer))
       ? ErrorCode.NONE
       : ErrorCode.STALE_MEMBER_EPOCH;
   }
 
   /** A member may commit with an older epoch for tasks that it has owned since that epoch. */
-  #hadThen({ assigned, pendingRevocation }: StreamsMember, { generationId, topics = [] }: Committer): boolean {
+  #ownedSinceEpoch({ assigned, pendingRevocation }: StreamsMember, { generationId, topics = [] }: Committer): boolean {
     const { topology } = this.latest;
     return topics.every(({ name, partitions }) => {
       const subtopologyId = topology === null ? undefined : readerOf(topology, name)?.subtopologyId;

@@ -5,15 +5,15 @@ import type { StreamsGroupHeartbeatRequest } from '../../../protocol/messages/st
 import type { StreamsGroupTopologyDescriptionUpdateRequest } from '../../../protocol/messages/streams-group-topology-description-update.ts';
 import { unknownMember } from '../consumer/members.ts';
 import type { GroupContext, GroupResult, Requester } from '../group-context.ts';
-import { checkStreamsHeartbeat, refuseIf } from './streams-checks.ts';
+import { checkStreamsHeartbeat, rejectIf } from './streams-checks.ts';
 import {
   type DescribedStreamsGroup,
   DescriptionStatus,
   describeStreamsGroup,
-  refusedStreamsGroup,
+  rejectedStreamsGroup,
 } from './streams-description.ts';
 import { StreamsGroup } from './streams-group.ts';
-import type { StreamsHeartbeat, StreamsHeartbeatAnswer } from './streams-heartbeat.ts';
+import type { StreamsHeartbeat, StreamsHeartbeatResult } from './streams-heartbeat.ts';
 import type { Topology } from './topology.ts';
 import type { TopologyDescriptions } from './topology-descriptions.ts';
 
@@ -27,11 +27,11 @@ export interface StreamsGroupsOptions {
     operation: (heartbeats: StreamsHeartbeat) => GroupResult<Response>,
   ) => Promise<Response>;
   /** Queries the group's state. Throws a KafkaError. */
-  readonly read: <Answer>(groupId: string, query: (context: GroupContext) => Answer) => Answer;
+  readonly read: <Result>(groupId: string, query: (context: GroupContext) => Result) => Result;
   readonly describe: (
     groupIds: readonly string[],
     describe: (context: GroupContext, groupId: string) => DescribedStreamsGroup,
-    refuse: typeof refusedStreamsGroup,
+    reject: typeof rejectedStreamsGroup,
   ) => DescribedStreamsGroup[];
   /** Null unless the broker is configured to store topology descriptions. */
   readonly descriptions: TopologyDescriptions | null;
@@ -45,23 +45,23 @@ export class StreamsGroups {
   }
 
   /** Handles a member's heartbeat (KIP-1071). Throws a KafkaError if it is rejected. */
-  async heartbeat(requester: Requester, request: StreamsGroupHeartbeatRequest): Promise<StreamsHeartbeatAnswer> {
+  async heartbeat(requester: Requester, request: StreamsGroupHeartbeatRequest): Promise<StreamsHeartbeatResult> {
     checkStreamsHeartbeat(request);
     const { groupId } = request;
-    const answer = await this.#options.write(groupId, (heartbeats) => heartbeats.heartbeat(requester, request));
-    const { topology } = answer;
-    const mayAsk = topology !== null && requester.apiVersion >= DESCRIPTIONS_FROM;
-    if (!mayAsk || !this.#options.descriptions?.ask(groupId, topology)) return answer;
-    return { ...answer, response: { ...answer.response, topologyDescriptionRequired: true } };
+    const result = await this.#options.write(groupId, (heartbeats) => heartbeats.heartbeat(requester, request));
+    const { topology } = result;
+    const mayRequest = topology !== null && requester.apiVersion >= DESCRIPTIONS_FROM;
+    if (!mayRequest || !this.#options.descriptions?.shouldRequest(groupId, topology)) return result;
+    return { ...result, response: { ...result.response, topologyDescriptionRequired: true } };
   }
 
   describe(groupIds: readonly string[], withDescription = false): DescribedStreamsGroup[] {
     const describe = (context: GroupContext, groupId: string) => {
       const described = describeStreamsGroup(context, groupId);
-      const isAsked = withDescription && described.errorCode === ErrorCode.NONE;
-      return isAsked ? { ...described, ...this.#description(context, groupId) } : described;
+      const isRequested = withDescription && described.errorCode === ErrorCode.NONE;
+      return isRequested ? { ...described, ...this.#description(context, groupId) } : described;
     };
-    return this.#options.describe(groupIds, describe, refusedStreamsGroup);
+    return this.#options.describe(groupIds, describe, rejectedStreamsGroup);
   }
 
   #description(
@@ -79,16 +79,16 @@ export class StreamsGroups {
   }
 
   /** Stores the topology description that a member sends. Throws a KafkaError if it is rejected. */
-  tellTopology(request: StreamsGroupTopologyDescriptionUpdateRequest): void {
+  updateTopologyDescription(request: StreamsGroupTopologyDescriptionUpdateRequest): void {
     const { descriptions } = this.#options;
     if (descriptions === null) {
       const message = 'The broker has no streams group topology description plugin configured.';
       throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, message);
     }
-    refuseIf(request.memberId === '', "MemberId can't be empty.");
-    refuseIf(request.groupId === '', "GroupId can't be empty.");
+    rejectIf(request.memberId === '', "MemberId can't be empty.");
+    rejectIf(request.groupId === '', "GroupId can't be empty.");
     const topology = this.#options.read(request.groupId, (context) => describedTopology(context, request));
-    descriptions.tell(request.groupId, topology, request.topologyDescription);
+    descriptions.store(request.groupId, topology, request.topologyDescription);
   }
 }
 

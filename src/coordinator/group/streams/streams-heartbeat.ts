@@ -13,30 +13,27 @@ import type {
 import { ClassicGroup } from '../classic/classic-group.ts';
 import { STATIC_LEAVE_EPOCH } from '../consumer/consumer-member.ts';
 import { requireMember } from '../consumer/members.ts';
-import { answer, type GroupContext, type GroupResult, type Requester } from '../group-context.ts';
+import { type GroupContext, type GroupResult, groupResult, type Requester } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
-import { timesOf } from '../group-times.ts';
-import { checkTasks, Status, type StatusAnswer } from './configured-topology.ts';
-import { endpointPartitions } from './endpoints.ts';
-import { mustReassign, withMetadata } from './member-metadata.ts';
+import { timeoutsOf } from '../group-timeouts.ts';
+import { checkTasks, type HeartbeatStatus, Status } from './configured-topology.ts';
+import { endpointPartitions, missingTags, shutdown, staleTopology } from './heartbeat-response.ts';
 import { reconcileTasks } from './reconcile-tasks.ts';
-import { missingTags, shutdown, staleTopology } from './statuses.ts';
 import { isLeaving } from './streams-checks.ts';
 import { streamsSettingsOf } from './streams-config.ts';
-import { nextEpoch } from './streams-epoch.ts';
 import { StreamsGroup } from './streams-group.ts';
 import {
-  away,
+  asTemporarilyLeft,
   currentTasksValue,
   isReconciledTo,
   MemberState,
   type StreamsMember,
   sameCurrentTasks,
 } from './streams-member.ts';
-import { checkSize, findMember, lacksTasks, ownedTasks } from './streams-members.ts';
+import { checkSize, findMember, lacksTasks, mustReassign, ownedTasks, withMetadata } from './streams-members.ts';
 import type { StreamsSessions } from './streams-sessions.ts';
-import { type GroupTarget, lineupWith, StreamsTargets } from './streams-targets.ts';
-import { toldOffsets } from './task-offsets.ts';
+import { type GroupTarget, nextEpoch, pendingMembersWith, StreamsTargets } from './streams-targets.ts';
+import { reportedOffsets } from './task-offsets.ts';
 import { TaskOwners } from './task-owners.ts';
 import { NO_TARGET, sameTasks, toTaskIds } from './tasks.ts';
 import { type InternalTopic, sameTopology, type Topology } from './topology.ts';
@@ -48,7 +45,7 @@ import { TopologyCache } from './topology-cache.ts';
  */
 const UNSETTLED_INTERVAL_MS = 500;
 
-export interface StreamsHeartbeatAnswer {
+export interface StreamsHeartbeatResult {
   readonly response: Omit<StreamsGroupHeartbeatResponse, 'throttleTimeMs' | 'errorCode' | 'errorMessage'>;
   /** Internal topics that the application needs and that do not exist yet. */
   readonly missingTopics: readonly InternalTopic[];
@@ -58,7 +55,7 @@ export interface StreamsHeartbeatAnswer {
   readonly topology: Topology | null;
 }
 
-const NOTHING_TOLD = {
+const EMPTY_RESPONSE = {
   acceptableRecoveryLagLegacy: 0,
   taskOffsetIntervalMs: 0,
   acceptableRecoveryLag: -1,
@@ -80,34 +77,34 @@ export class StreamsHeartbeat {
     this.#targets = new StreamsTargets(context, this.#topologies);
   }
 
-  heartbeat(requester: Requester, request: StreamsGroupHeartbeatRequest): GroupResult<StreamsHeartbeatAnswer> {
-    return isLeaving(request) ? this.#leave(request) : this.#beat(requester, request);
+  heartbeat(requester: Requester, request: StreamsGroupHeartbeatRequest): GroupResult<StreamsHeartbeatResult> {
+    return isLeaving(request) ? this.#leave(request) : this.#handleHeartbeat(requester, request);
   }
 
-  #beat(requester: Requester, request: StreamsGroupHeartbeatRequest): GroupResult<StreamsHeartbeatAnswer> {
+  #handleHeartbeat(requester: Requester, request: StreamsGroupHeartbeatRequest): GroupResult<StreamsHeartbeatResult> {
     const { groupId, memberId, memberEpoch } = request;
     const records: GroupRecord[] = [];
     const group = this.#group(groupId, memberEpoch === 0, records);
     if (memberEpoch === 0) checkSize(this.#context, group, request);
-    const { member: former, replaced } = findMember(this.#context, group, request, records);
-    const told = withMetadata(former, requester, request);
-    const isNew = told !== former && mustReassign(former, told);
-    if (told !== former) records.push({ kind: 'streams-member', groupId, memberId, value: told.metadata });
+    const { member: previous, replaced } = findMember(this.#context, group, request, records);
+    const reported = withMetadata(previous, requester, request);
+    const isNew = reported !== previous && mustReassign(previous, reported);
+    if (reported !== previous) records.push({ kind: 'streams-member', groupId, memberId, value: reported.metadata });
     const topology = this.#topology(group, request, records);
     const configured = this.#topologies.configure(group, topology, this.#context.image());
     const { activeTasks, standbyTasks, warmupTasks } = request;
     if (configured.problem === null)
       checkTasks(configured, [...(activeTasks ?? []), ...(standbyTasks ?? []), ...(warmupTasks ?? [])]);
-    const offsets = toldOffsets(group.taskOffsets.get(memberId), request);
+    const offsets = reportedOffsets(group.taskOffsets.get(memberId), request);
     if (offsets !== null) group.taskOffsets.set(memberId, offsets);
     const settings = streamsSettingsOf(this.#context.image(), groupId, this.#context.config.streams);
     const epoch = nextEpoch(this.#context, group, { topology, configured, settings, isNew }, records);
     this.#targets.delayFirst(group);
-    const lineup = lineupWith(group, told, replaced);
-    const target = this.#targets.target(group, { ...lineup, epoch, configured }, records);
-    const member = this.#reconcile(group, told, { epoch: target.epoch, targets: target.targets, request }, records);
+    const pending = pendingMembersWith(group, reported, replaced);
+    const target = this.#targets.target(group, { ...pending, epoch, configured }, records);
+    const member = this.#reconcile(group, reported, { epoch: target.epoch, targets: target.targets, request }, records);
     this.#sessions.keepAlive(group, memberId);
-    if (request.shutdownApplication) this.#endApplication(group, memberId);
+    if (request.shutdownApplication) this.#requestShutdown(group, memberId);
     const stale = staleTopology(group, member);
     const statuses = [
       stale,
@@ -118,21 +115,21 @@ export class StreamsHeartbeat {
     ].filter((status) => status !== null);
     const others = [...group.latest.members.values()].filter((one) => one !== replaced && one.memberId !== memberId);
     const response = {
-      ...NOTHING_TOLD,
+      ...EMPTY_RESPONSE,
       ...{ memberId, memberEpoch: member.epoch, status: statuses },
       heartbeatIntervalMs: this.#intervalMs(group, member, statuses),
       taskOffsetIntervalMs: settings.taskOffsetIntervalMs,
       acceptableRecoveryLag: settings.acceptableRecoveryLag,
-      ...(memberEpoch === 0 || !sameTasks(former.assigned, member.assigned) || lacksTasks(member, request)
+      ...(memberEpoch === 0 || !sameTasks(previous.assigned, member.assigned) || lacksTasks(member, request)
         ? tasksOf(member)
         : {}),
-      ...this.#endpoints(group, { former, member, others, topology }, request),
+      ...this.#endpoints(group, { previous, member, others, topology }, request),
     };
     const result = {
       ...{ response, settledIntervalMs: this.#settledIntervalMs(group), missingTopics: configured.missingTopics },
       topology: stale === null ? topology : null,
     };
-    return answer(result, records);
+    return groupResult(result, records);
   }
 
   /** An empty classic group is converted to a streams group and keeps its offsets. */
@@ -188,7 +185,7 @@ export class StreamsHeartbeat {
     return next;
   }
 
-  #intervalMs(group: StreamsGroup, { state }: StreamsMember, statuses: readonly StatusAnswer[]): number {
+  #intervalMs(group: StreamsGroup, { state }: StreamsMember, statuses: readonly HeartbeatStatus[]): number {
     const settledMs = this.#settledIntervalMs(group);
     const isWaiting =
       state === MemberState.UNRELEASED_TASKS ||
@@ -202,17 +199,17 @@ export class StreamsHeartbeat {
 
   #settledIntervalMs(group: StreamsGroup): number {
     const { config, image } = this.#context;
-    return timesOf(image(), group, config.streams).heartbeatIntervalMs;
+    return timeoutsOf(image(), group, config.streams).heartbeatIntervalMs;
   }
 
   #endpoints(
     group: StreamsGroup,
-    { former, member, others, topology }: EndpointNews,
+    { previous, member, others, topology }: EndpointInputs,
     { endpointInformationEpoch }: StreamsGroupHeartbeatRequest,
-  ): Partial<StreamsHeartbeatAnswer['response']> {
+  ): Partial<StreamsHeartbeatResult['response']> {
     const { userEndpoint } = member.metadata;
-    const isNew = !isDeepStrictEqual(former.metadata.userEndpoint, userEndpoint);
-    if (isNew || (userEndpoint !== null && !sameTasks(former.assigned, member.assigned))) group.endpointEpoch++;
+    const isNew = !isDeepStrictEqual(previous.metadata.userEndpoint, userEndpoint);
+    if (isNew || (userEndpoint !== null && !sameTasks(previous.assigned, member.assigned))) group.endpointEpoch++;
     const { endpointEpoch, groupId } = group;
     return {
       // A group that does not exist yet will not keep the epoch, so report 0.
@@ -224,7 +221,7 @@ export class StreamsHeartbeat {
     };
   }
 
-  #endApplication(group: StreamsGroup, memberId: string): void {
+  #requestShutdown(group: StreamsGroup, memberId: string): void {
     if (group.shutdownBy !== null) return;
     this.#context.logger.info(
       `[GroupId ${group.groupId}][MemberId ${memberId}] Shutdown requested for the streams application.`,
@@ -232,11 +229,11 @@ export class StreamsHeartbeat {
     group.shutdownBy = memberId;
   }
 
-  #leave(request: StreamsGroupHeartbeatRequest): GroupResult<StreamsHeartbeatAnswer> {
+  #leave(request: StreamsGroupHeartbeatRequest): GroupResult<StreamsHeartbeatResult> {
     const { groupId, memberId, memberEpoch, instanceId } = request;
     const group = this.#group(groupId, false, []);
-    if (request.shutdownApplication) this.#endApplication(group, memberId);
-    const response = { ...NOTHING_TOLD, memberId, memberEpoch, heartbeatIntervalMs: 0, status: [] };
+    if (request.shutdownApplication) this.#requestShutdown(group, memberId);
+    const response = { ...EMPTY_RESPONSE, memberId, memberEpoch, heartbeatIntervalMs: 0, status: [] };
     const member = requireMember(group, { memberId, instanceId });
     const isTemporary = instanceId !== null && memberEpoch === STATIC_LEAVE_EPOCH;
     const { logger } = this.#context;
@@ -244,8 +241,10 @@ export class StreamsHeartbeat {
       `[GroupId ${groupId}][MemberId ${memberId}] Member ${isTemporary ? 'temporarily left' : 'left'} the streams group.`,
     );
     const result = { response, settledIntervalMs: 0, missingTopics: [], topology: null };
-    if (!isTemporary) return { ...answer(result), ...this.#sessions.remove(group, memberId) };
-    return answer(result, [{ kind: 'streams-assignment', groupId, memberId, value: currentTasksValue(away(member)) }]);
+    if (!isTemporary) return { ...groupResult(result), ...this.#sessions.remove(group, memberId) };
+    return groupResult(result, [
+      { kind: 'streams-assignment', groupId, memberId, value: currentTasksValue(asTemporarilyLeft(member)) },
+    ]);
   }
 }
 
@@ -253,14 +252,14 @@ interface MemberTarget extends Pick<GroupTarget, 'epoch' | 'targets'> {
   readonly request: StreamsGroupHeartbeatRequest;
 }
 
-interface EndpointNews {
-  readonly former: StreamsMember;
+interface EndpointInputs {
+  readonly previous: StreamsMember;
   readonly member: StreamsMember;
   readonly others: readonly StreamsMember[];
   readonly topology: Topology;
 }
 
-function tasksOf({ assigned }: StreamsMember): Partial<StreamsHeartbeatAnswer['response']> {
+function tasksOf({ assigned }: StreamsMember): Partial<StreamsHeartbeatResult['response']> {
   return {
     activeTasks: toTaskIds(assigned.active),
     standbyTasks: toTaskIds(assigned.standby),

@@ -114,7 +114,7 @@ export function sameCurrentTasks(a: CurrentTasks, b: CurrentTasks): boolean {
 }
 
 /** A static member that leaves temporarily keeps its tasks. */
-export function away(member: StreamsMember): StreamsMember {
+export function asTemporarilyLeft(member: StreamsMember): StreamsMember {
   const active = new Map(
     Array.from(member.assigned.active, ([id, partitions]) => [id, new Map([...partitions.keys()].map((p) => [p, 0]))]),
   );

@@ -1,10 +1,13 @@
 /** Finds or creates the streams member that sent a heartbeat, and rejects members that have been fenced or removed. */
+
+import { isDeepStrictEqual } from 'node:util';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { StreamsGroupHeartbeatRequest } from '../../../protocol/messages/streams-group-heartbeat.ts';
+import type { StreamsGroupMemberMetadataValue } from '../../../protocol/records/streams-group.ts';
 import { STATIC_LEAVE_EPOCH } from '../consumer/consumer-member.ts';
 import { requireStatic, unknownMember } from '../consumer/members.ts';
-import type { GroupContext } from '../group-context.ts';
+import type { GroupContext, Requester } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
 import type { StreamsGroup } from './streams-group.ts';
 import { currentTasksValue, newStreamsMember, type StreamsMember } from './streams-member.ts';
@@ -66,13 +69,13 @@ export function findMember(
   return existing.memberId === memberId ? { member } : { member, replaced: existing };
 }
 
-function replacement(group: StreamsGroup, former: StreamsMember, member: StreamsMember): GroupRecord[] {
+function replacement(group: StreamsGroup, previous: StreamsMember, member: StreamsMember): GroupRecord[] {
   const { groupId } = group;
   const { memberId } = member;
   return [
-    ...removal(groupId, former.memberId),
+    ...removal(groupId, previous.memberId),
     { kind: 'streams-member', groupId, memberId, value: member.metadata },
-    { kind: 'streams-target', groupId, memberId, value: targetValue(group.latest.targets.get(former.memberId)) },
+    { kind: 'streams-target', groupId, memberId, value: targetValue(group.latest.targets.get(previous.memberId)) },
     { kind: 'streams-assignment', groupId, memberId, value: currentTasksValue(member) },
   ];
 }
@@ -123,4 +126,39 @@ function hasNoMore(owned: Tasks | null, { assigned }: StreamsMember): boolean {
   return (
     owned !== null && ROLES.every((role) => [...tasksIn(owned[role])].every((task) => hasTask(assigned[role], task)))
   );
+}
+
+/**
+ * Returns the member updated from the heartbeat, or the same object if nothing changed. Null, or -1, leaves a field
+ * unchanged.
+ */
+export function withMetadata(
+  member: StreamsMember,
+  { clientId, clientHost }: Requester,
+  request: StreamsGroupHeartbeatRequest,
+): StreamsMember {
+  const previous = member.metadata;
+  const { memberEpoch, rebalanceTimeoutMs, userEndpoint } = request;
+  const metadata: StreamsGroupMemberMetadataValue = {
+    instanceId: request.instanceId ?? previous.instanceId,
+    rackId: request.rackId ?? previous.rackId,
+    clientId,
+    clientHost,
+    rebalanceTimeoutMs: rebalanceTimeoutMs === -1 ? previous.rebalanceTimeoutMs : rebalanceTimeoutMs,
+    topologyEpoch: request.topology?.epoch ?? previous.topologyEpoch,
+    processId: request.processId ?? previous.processId,
+    // A rejoining application may no longer have an endpoint.
+    userEndpoint: memberEpoch === 0 ? userEndpoint : (userEndpoint ?? previous.userEndpoint),
+    clientTags: request.clientTags?.toSorted((a, b) => (a.key < b.key ? -1 : 1)) ?? previous.clientTags,
+  };
+  return isDeepStrictEqual(metadata, previous) ? member : { ...member, metadata };
+}
+
+/** A static member that returns with only a different endpoint does not require moving tasks. */
+export function mustReassign({ metadata: previous }: StreamsMember, { metadata }: StreamsMember): boolean {
+  if (metadata.instanceId === null) return true;
+  const partOf = ({ topologyEpoch, rackId, clientTags, processId }: StreamsGroupMemberMetadataValue) => {
+    return { topologyEpoch, rackId, clientTags, processId };
+  };
+  return !isDeepStrictEqual(partOf(previous), partOf(metadata));
 }

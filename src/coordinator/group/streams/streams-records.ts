@@ -19,15 +19,15 @@ import {
   streamsGroupTopologyKey,
   streamsGroupTopologyValue,
 } from '../../../protocol/records/streams-group.ts';
-import { type OfGroup, type OfMember, RecordRows, recordRow } from '../record-rows.ts';
+import { type GroupKeyedRecord, type MemberKeyedRecord, RecordRows, recordRow } from '../record-rows.ts';
 
 export type StreamsRecord =
-  | OfGroup<'streams-epoch', StreamsGroupMetadataValue>
-  | OfMember<'streams-member', StreamsGroupMemberMetadataValue>
-  | OfGroup<'streams-target-epoch', StreamsGroupTargetAssignmentMetadataValue>
-  | OfMember<'streams-target', StreamsGroupTargetAssignmentMemberValue>
-  | OfMember<'streams-assignment', StreamsGroupCurrentMemberAssignmentValue>
-  | OfGroup<'streams-topology', StreamsGroupTopologyValue>;
+  | GroupKeyedRecord<'streams-epoch', StreamsGroupMetadataValue>
+  | MemberKeyedRecord<'streams-member', StreamsGroupMemberMetadataValue>
+  | GroupKeyedRecord<'streams-target-epoch', StreamsGroupTargetAssignmentMetadataValue>
+  | MemberKeyedRecord<'streams-target', StreamsGroupTargetAssignmentMemberValue>
+  | MemberKeyedRecord<'streams-assignment', StreamsGroupCurrentMemberAssignmentValue>
+  | GroupKeyedRecord<'streams-topology', StreamsGroupTopologyValue>;
 
 export const STREAMS_RECORDS = new RecordRows<StreamsRecord>({
   'streams-epoch': recordRow(17, streamsGroupMetadataKey, streamsGroupMetadataValue),

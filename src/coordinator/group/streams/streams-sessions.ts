@@ -2,10 +2,10 @@
  * Removes streams members that leave, whose session expires, or that fail to revoke tasks in time. Their tasks are
  * reassigned in the group's next epoch.
  */
-import { FENCE_AGAIN_MS, type LateMember, MemberTimers } from '../consumer/member-timers.ts';
+import { type ExpiredMember, FENCE_RETRY_MS, MemberTimers } from '../consumer/member-timers.ts';
 import { type GroupContext, type GroupResult, NOTHING } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
-import { timesOf } from '../group-times.ts';
+import { timeoutsOf } from '../group-timeouts.ts';
 import { StreamsGroup } from './streams-group.ts';
 import { MemberState, type StreamsMember } from './streams-member.ts';
 import { removal } from './streams-members.ts';
@@ -37,7 +37,7 @@ export class StreamsSessions {
   keepAlive(group: StreamsGroup, memberId: string): void {
     const { groupId } = group;
     const { config, image } = this.#context;
-    const { sessionTimeoutMs } = timesOf(image(), group, config.streams);
+    const { sessionTimeoutMs } = timeoutsOf(image(), group, config.streams);
     this.#timers.schedule('session', { groupId, memberId }, sessionTimeoutMs, () =>
       this.#submit({ timer: 'session', groupId, memberId, reason: 'the member session expired.' }),
     );
@@ -67,12 +67,12 @@ export class StreamsSessions {
     }
   }
 
-  #submit(late: LateMember): void {
-    this.#timers.schedule(late.timer, late, FENCE_AGAIN_MS, () => this.#submit(late));
+  #submit(late: ExpiredMember): void {
+    this.#timers.schedule(late.timer, late, FENCE_RETRY_MS, () => this.#submit(late));
     this.#context.submit('streams-group-fencing', () => this.#fence(late));
   }
 
-  #fence({ timer, groupId, memberId, reason, epoch }: LateMember): GroupResult {
+  #fence({ timer, groupId, memberId, reason, epoch }: ExpiredMember): GroupResult {
     const group = this.#context.groups.get(groupId);
     const member = group instanceof StreamsGroup ? group.latest.members.get(memberId) : undefined;
     if (!(group instanceof StreamsGroup) || member === undefined || (epoch ?? member.epoch) !== member.epoch) {

@@ -1,20 +1,23 @@
 /** Decides when a streams group needs a new target assignment, and computes it. */
+
+import { isDeepStrictEqual } from 'node:util';
 import { Deadline } from '../../deadlines.ts';
-import { answer, type GroupContext, type GroupResult, NOTHING } from '../group-context.ts';
+import { type GroupContext, type GroupResult, groupResult, NOTHING } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
-import { mayAssign, timesOf } from '../group-times.ts';
+import { mayAssign, timeoutsOf } from '../group-timeouts.ts';
 import { inMemberOrder } from '../member-order.ts';
-import { type ConfiguredTopology, Status, type StatusAnswer } from './configured-topology.ts';
+import { type ConfiguredTopology, type HeartbeatStatus, Status } from './configured-topology.ts';
 import { assignTasks } from './sticky-assignor.ts';
-import { streamsSettingsOf } from './streams-config.ts';
+import { assignmentConfigs, type StreamsSettings, streamsSettingsOf } from './streams-config.ts';
 import { StreamsGroup } from './streams-group.ts';
 import type { StreamsMember } from './streams-member.ts';
 import { targetValue } from './streams-members.ts';
 import { NO_TARGET, sameTarget, type Tasks } from './tasks.ts';
-import type { TopologyCache } from './topology-cache.ts';
+import type { Topology } from './topology.ts';
+import type { KnownTopology, TopologyCache } from './topology-cache.ts';
 
 /** The members as they will be after a heartbeat, with their current targets. */
-export interface Lineup {
+export interface PendingMembers {
   readonly members: ReadonlyMap<string, StreamsMember>;
   readonly targets: ReadonlyMap<string, Tasks>;
 }
@@ -23,7 +26,11 @@ export interface Lineup {
  * Returns the members after this one has joined or changed. It replaces a previous static member and inherits its
  * target.
  */
-export function lineupWith({ latest }: StreamsGroup, member: StreamsMember, replaced?: StreamsMember): Lineup {
+export function pendingMembersWith(
+  { latest }: StreamsGroup,
+  member: StreamsMember,
+  replaced?: StreamsMember,
+): PendingMembers {
   const members = new Map(latest.members);
   const targets = new Map(latest.targets);
   if (replaced !== undefined) {
@@ -39,10 +46,10 @@ export interface GroupTarget {
   readonly epoch: number;
   readonly targets: ReadonlyMap<string, Tasks>;
   /** The reason why a newer assignment has not been computed yet. */
-  readonly delay: StatusAnswer | null;
+  readonly delay: HeartbeatStatus | null;
 }
 
-const delayedBy = (setting: string): StatusAnswer => ({
+const delayedBy = (setting: string): HeartbeatStatus => ({
   statusCode: Status.ASSIGNMENT_DELAYED,
   statusDetail: `Assignment delayed due to the configured ${setting}.`,
 });
@@ -84,7 +91,7 @@ export class StreamsTargets {
     const records: GroupRecord[] = [];
     const configured = this.#topologies.configure(group, group.latest.topology, this.#context.image());
     this.target(group, { ...group.latest, epoch: group.latest.metadata.epoch, configured }, records);
-    return answer(undefined, records);
+    return groupResult(undefined, records);
   }
 
   /**
@@ -93,24 +100,24 @@ export class StreamsTargets {
    */
   target(
     group: StreamsGroup,
-    next: Lineup & { readonly epoch: number; readonly configured: ConfiguredTopology },
+    next: PendingMembers & { readonly epoch: number; readonly configured: ConfiguredTopology },
     records: GroupRecord[],
   ): GroupTarget {
     const { config, clock, image } = this.#context;
     const { assignmentEpoch } = group.latest;
-    const former = { epoch: assignmentEpoch, targets: next.targets };
+    const previous = { epoch: assignmentEpoch, targets: next.targets };
     if (this.#delays.has(group.groupId))
       return { epoch: assignmentEpoch, targets: new Map(), delay: delayedBy('initial rebalance delay') };
-    if (assignmentEpoch >= next.epoch) return { ...former, delay: null };
-    const times = timesOf(image(), group, config.streams);
+    if (assignmentEpoch >= next.epoch) return { ...previous, delay: null };
+    const times = timeoutsOf(image(), group, config.streams);
     if (!mayAssign(times, group.latest.assignmentTimestampMs, clock.nowMs()))
-      return { ...former, delay: delayedBy('assignment interval') };
+      return { ...previous, delay: delayedBy('assignment interval') };
     return { epoch: next.epoch, targets: this.#assign(group, next, records), delay: null };
   }
 
   #assign(
     group: StreamsGroup,
-    { epoch, members, targets: former, configured }: Parameters<StreamsTargets['target']>[1],
+    { epoch, members, targets: previous, configured }: Parameters<StreamsTargets['target']>[1],
     records: GroupRecord[],
   ): Map<string, Tasks> {
     const { clock, logger } = this.#context;
@@ -126,7 +133,7 @@ export class StreamsTargets {
     for (const { memberId } of ordered) {
       const target = assigned.get(memberId) ?? NO_TARGET;
       targets.set(memberId, target);
-      const before = former.get(memberId);
+      const before = previous.get(memberId);
       if (before !== undefined && sameTarget(before, target)) continue;
       records.push({ kind: 'streams-target', groupId, memberId, value: targetValue(target) });
     }
@@ -162,4 +169,41 @@ export class StreamsTargets {
       );
     return tasks;
   }
+}
+
+// The epoch of a streams group, which is bumped when its members, topics or settings change.
+
+interface EpochInputs {
+  readonly topology: Topology;
+  readonly configured: KnownTopology;
+  readonly settings: StreamsSettings;
+  /** A member has joined, or has changed metadata that affects assignment. */
+  readonly isNew: boolean;
+}
+
+export function nextEpoch(
+  { logger }: GroupContext,
+  { groupId, latest }: StreamsGroup,
+  { topology, configured, settings, isNew }: EpochInputs,
+  records: GroupRecord[],
+): number {
+  const { metadata } = latest;
+  const next = {
+    metadataHash: configured.hash,
+    validatedTopologyEpoch: configured.problem === null ? topology.epoch : -1,
+    lastAssignmentConfigs: assignmentConfigs(settings),
+  };
+  const isSame =
+    !isNew &&
+    metadata.metadataHash === next.metadataHash &&
+    metadata.validatedTopologyEpoch === next.validatedTopologyEpoch &&
+    isDeepStrictEqual(metadata.lastAssignmentConfigs ?? [], next.lastAssignmentConfigs);
+  if (isSame) return metadata.epoch;
+  const epoch = metadata.epoch + 1;
+  records.push({ kind: 'streams-epoch', groupId, value: { ...metadata, ...next, epoch } });
+  logger.info(
+    `[GroupId ${groupId}] Bumped streams group epoch to ${epoch} with metadata hash ${next.metadataHash} and ` +
+      `validated topology epoch ${next.validatedTopologyEpoch}.`,
+  );
+  return epoch;
 }

@@ -5,7 +5,7 @@ import type { StreamsGroupHeartbeatRequest } from '../../../protocol/messages/st
 
 /** Offsets by subtopology and partition. */
 export type OffsetsOfTasks = ReadonlyMap<string, ReadonlyMap<number, number>>;
-type Told = NonNullable<StreamsGroupHeartbeatRequest['taskOffsets']>;
+type ReportedOffsets = NonNullable<StreamsGroupHeartbeatRequest['taskOffsets']>;
 
 export interface TaskOffsets {
   readonly offsets: OffsetsOfTasks;
@@ -15,21 +15,21 @@ export interface TaskOffsets {
 const NOTHING: TaskOffsets = { offsets: new Map(), endOffsets: new Map() };
 
 /** Fields that the heartbeat omits stay unchanged. Returns null if it reports no offsets. */
-export function toldOffsets(
-  former: TaskOffsets | undefined,
+export function reportedOffsets(
+  previous: TaskOffsets | undefined,
   { taskOffsets, taskEndOffsets }: StreamsGroupHeartbeatRequest,
 ): TaskOffsets | null {
   if (taskOffsets === null && taskEndOffsets === null) return null;
-  const { offsets, endOffsets } = former ?? NOTHING;
+  const { offsets, endOffsets } = previous ?? NOTHING;
   return {
     offsets: taskOffsets === null ? offsets : byTask(taskOffsets),
     endOffsets: taskEndOffsets === null ? endOffsets : byTask(taskEndOffsets),
   };
 }
 
-function byTask(told: Told): OffsetsOfTasks {
+function byTask(reported: ReportedOffsets): OffsetsOfTasks {
   const offsets = new Map<string, Map<number, number>>();
-  for (const { subtopologyId, partition, offset } of told) {
+  for (const { subtopologyId, partition, offset } of reported) {
     const partitions = offsets.get(subtopologyId) ?? new Map<number, number>();
     if (partitions.has(partition)) {
       const task = `subtopology ${subtopologyId} and partition ${partition}`;

@@ -24,12 +24,12 @@ export class TopologyCache {
 
   /** Throws a KafkaError if no set of topics could satisfy the topology. */
   configure(group: StreamsGroup, topology: Topology, image: MetadataImage): KnownTopology {
-    const former = this.#entries.get(group);
+    const previous = this.#entries.get(group);
     if (
-      former?.topology === topology &&
-      [...former.topics].every(([name, topic]) => image.topics.byName(name) === topic)
+      previous?.topology === topology &&
+      [...previous.topics].every(([name, topic]) => image.topics.byName(name) === topic)
     )
-      return former.known;
+      return previous.known;
     const names = topicsOf(topology);
     const known = {
       ...configureTopology(topology, (name) => image.topics.byName(name)?.partitions.length),

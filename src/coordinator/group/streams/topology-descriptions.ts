@@ -18,7 +18,7 @@ export type TopologyDescription = StreamsGroupTopologyDescriptionUpdateRequest['
 const MAX_BYTES = 1024 * 1024;
 const MAX_HELD_BYTES = 32 * MAX_BYTES;
 /** The size charged for a group that has no description. */
-const LEAST_BYTES = 256;
+const MIN_ENTRY_BYTES = 256;
 /** One member is asked at a time. The backoff values are Kafka's. */
 const FIRST_PAUSE_MS = 30_000;
 const LONGEST_PAUSE_MS = 3_600_000;
@@ -29,8 +29,8 @@ interface Entry {
   readonly description: TopologyDescription | null;
   readonly bytes: number;
   /** How many times the description has been requested. */
-  readonly questions: number;
-  readonly nextQuestionAtMs: number;
+  readonly requestCount: number;
+  readonly nextRequestAtMs: number;
 }
 
 export class TopologyDescriptions {
@@ -50,28 +50,28 @@ export class TopologyDescriptions {
   }
 
   /** Reports whether this heartbeat should request the description. If so, no other member is asked for a while. */
-  ask(groupId: string, topology: Topology): boolean {
+  shouldRequest(groupId: string, topology: Topology): boolean {
     const known = this.#entries.get(groupId);
     const isSame = known?.topology.deref() === topology;
     const nowMs = this.#clock.monotonicMs();
-    if (isSame && (known.description !== null || nowMs < known.nextQuestionAtMs)) return false;
-    const questions = isSame ? known.questions + 1 : 1;
-    const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** (questions - 1), LONGEST_PAUSE_MS);
-    const nextQuestionAtMs = nowMs + pauseMs;
-    const entry = { topology: new WeakRef(topology), questions, nextQuestionAtMs };
-    this.#keep(groupId, { ...entry, description: null, bytes: LEAST_BYTES });
+    if (isSame && (known.description !== null || nowMs < known.nextRequestAtMs)) return false;
+    const requestCount = isSame ? known.requestCount + 1 : 1;
+    const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** (requestCount - 1), LONGEST_PAUSE_MS);
+    const nextRequestAtMs = nowMs + pauseMs;
+    const entry = { topology: new WeakRef(topology), requestCount, nextRequestAtMs };
+    this.#keep(groupId, { ...entry, description: null, bytes: MIN_ENTRY_BYTES });
     this.#logger.info(`[GroupId ${groupId}] Requested topology description push at topology epoch ${topology.epoch}.`);
     return true;
   }
 
   /** Stores a description. If it is too large, throws a KafkaError and does not request it again. */
-  tell(groupId: string, topology: Topology, description: TopologyDescription): void {
-    const bytes = LEAST_BYTES + JSON.stringify(description).length;
+  store(groupId: string, topology: Topology, description: TopologyDescription): void {
+    const bytes = MIN_ENTRY_BYTES + JSON.stringify(description).length;
     const isKept = bytes <= MAX_BYTES;
-    const entry = { topology: new WeakRef(topology), questions: 0, nextQuestionAtMs: Number.POSITIVE_INFINITY };
+    const entry = { topology: new WeakRef(topology), requestCount: 0, nextRequestAtMs: Number.POSITIVE_INFINITY };
     this.#keep(groupId, {
       ...entry,
-      ...(isKept ? { description, bytes } : { description: null, bytes: LEAST_BYTES }),
+      ...(isKept ? { description, bytes } : { description: null, bytes: MIN_ENTRY_BYTES }),
     });
     if (isKept) return;
     const message = `The topology description has ${bytes} bytes, of which ${MAX_BYTES} are kept.`;

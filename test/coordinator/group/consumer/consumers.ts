@@ -1,5 +1,5 @@
 /** Members of consumer groups against a coordinator in memory, and the topics that they read. */
-import type { HeartbeatAnswer } from '../../../../src/coordinator/group/consumer/consumer-heartbeat.ts';
+import type { ConsumerHeartbeatResponse } from '../../../../src/coordinator/group/consumer/consumer-heartbeat.ts';
 import { MetadataDelta } from '../../../../src/metadata/delta.ts';
 import { EMPTY_IMAGE, type MetadataImage } from '../../../../src/metadata/image.ts';
 import { metadataRecord } from '../../../../src/metadata/records.ts';
@@ -72,7 +72,7 @@ const NOTHING_NEW: ConsumerGroupHeartbeatRequest = {
   topicPartitions: null,
 };
 
-export function send({ coordinator }: Harness, request: Heartbeat, apiVersion = 1): Promise<HeartbeatAnswer> {
+export function send({ coordinator }: Harness, request: Heartbeat, apiVersion = 1): Promise<ConsumerHeartbeatResponse> {
   return coordinator.consumers.heartbeat({ ...NEWEST, apiVersion }, { ...NOTHING_NEW, ...request });
 }
 

@@ -1,6 +1,6 @@
 /** The offsets of a share group, and its end. */
 import { describe, expect, it } from 'vitest';
-import { partitionsOf } from '../../../../src/coordinator/group/share/ask-partitions.ts';
+import { partitionsOf } from '../../../../src/coordinator/group/share/partition-results.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { T, Topics, U } from '../consumer/consumers.ts';
 import { elect, type Harness, loaded, PARTITIONS, settled, startCoordinator } from '../harness.ts';
@@ -37,10 +37,10 @@ describe('the offsets of a share group', () => {
     await harness.coordinator.shares.offsets.alter('g', new Map([[T, new Map([[0, 40]])]]));
     const state = { stateEpoch: 2, leaderEpoch: 3, startOffset: 40, deliveryCompleteCount: 7, stateBatches: [] };
     harness.persister.states.set(`g ${T} 0`, state);
-    const { answers, errors } = await harness.coordinator.shares.offsets.describe('g', BOTH);
+    const { successes, errors } = await harness.coordinator.shares.offsets.describe('g', BOTH);
     expect(errors.size).toBe(0);
-    expect(answers.get(T)?.get(0)).toEqual({ startOffset: 40, leaderEpoch: 3, lag: 53 });
-    expect(answers.get(T)?.get(1)).toEqual({ startOffset: -1, leaderEpoch: 0, lag: -1 });
+    expect(successes.get(T)?.get(0)).toEqual({ startOffset: 40, leaderEpoch: 3, lag: 53 });
+    expect(successes.get(T)?.get(1)).toEqual({ startOffset: -1, leaderEpoch: 0, lag: -1 });
     expect(harness.coordinator.shares.partitionsOf('g')).toEqual(new Map([[T, new Set([0])]]));
     expect(harness.coordinator.shares.partitionsOf('other').size).toBe(0);
   });
@@ -54,7 +54,7 @@ describe('the offsets of a share group', () => {
     await expect(shareOffsets.alter('g', offsets)).rejects.toMatchObject({ code: ErrorCode.NON_EMPTY_GROUP });
     await expect(shareOffsets.delete('g', [T])).rejects.toMatchObject({ code: ErrorCode.NON_EMPTY_GROUP });
     await member.leave();
-    expect(partitionsOf((await shareOffsets.alter('g', offsets)).answers)).toEqual(new Map([[T, new Set([0])]]));
+    expect(partitionsOf((await shareOffsets.alter('g', offsets)).successes)).toEqual(new Map([[T, new Set([0])]]));
     expect(harness.persister.states.get(`g ${T} 0`)).toMatchObject({ startOffset: 5 });
     expect(await shareOffsets.delete('g', [T, U])).toEqual(new Map([[T, ErrorCode.NONE]]));
     expect([...harness.persister.states.keys()]).toEqual([]);

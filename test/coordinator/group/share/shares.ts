@@ -1,5 +1,5 @@
 /** Members of share groups against a coordinator in memory. */
-import type { ShareHeartbeatAnswer } from '../../../../src/coordinator/group/share/share-heartbeat.ts';
+import type { ShareHeartbeatResponse } from '../../../../src/coordinator/group/share/share-heartbeat.ts';
 import type { ShareGroupHeartbeatRequest } from '../../../../src/protocol/messages/share-group-heartbeat.ts';
 import { type Harness, NEWEST } from '../harness.ts';
 
@@ -13,7 +13,7 @@ const NOTHING_NEW: ShareGroupHeartbeatRequest = {
   subscribedTopicNames: null,
 };
 
-export function send({ coordinator }: Harness, request: Heartbeat): Promise<ShareHeartbeatAnswer> {
+export function send({ coordinator }: Harness, request: Heartbeat): Promise<ShareHeartbeatResponse> {
   return coordinator.shares.heartbeat({ ...NEWEST, apiVersion: 1, clientId: 'raw' }, { ...NOTHING_NEW, ...request });
 }
 
@@ -41,10 +41,10 @@ export class ShareMember {
 
   async beat(): Promise<void> {
     const subscribedTopicNames = this.epoch === 0 ? this.topics : null;
-    const answer = await send(this.#harness, { ...this.#identity, memberEpoch: this.epoch, subscribedTopicNames });
-    this.epoch = answer.memberEpoch;
-    this.intervalMs = answer.heartbeatIntervalMs;
-    if (answer.assignment !== null) this.assigned = answer.assignment.topicPartitions;
+    const response = await send(this.#harness, { ...this.#identity, memberEpoch: this.epoch, subscribedTopicNames });
+    this.epoch = response.memberEpoch;
+    this.intervalMs = response.heartbeatIntervalMs;
+    if (response.assignment !== null) this.assigned = response.assignment.topicPartitions;
   }
 
   async leave(): Promise<void> {

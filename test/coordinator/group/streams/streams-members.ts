@@ -1,5 +1,5 @@
 /** Members of streams groups against a coordinator in memory. */
-import type { StreamsHeartbeatAnswer } from '../../../../src/coordinator/group/streams/streams-heartbeat.ts';
+import type { StreamsHeartbeatResult } from '../../../../src/coordinator/group/streams/streams-heartbeat.ts';
 import type { StreamsGroupHeartbeatRequest } from '../../../../src/protocol/messages/streams-group-heartbeat.ts';
 import { type Harness, NEWEST } from '../harness.ts';
 
@@ -13,7 +13,7 @@ const NOTHING_NEW: StreamsGroupHeartbeatRequest = {
   ...{ taskOffsets: null, taskEndOffsets: null, shutdownApplication: false },
 };
 
-export function send({ coordinator }: Harness, request: Heartbeat): Promise<StreamsHeartbeatAnswer> {
+export function send({ coordinator }: Harness, request: Heartbeat): Promise<StreamsHeartbeatResult> {
   return coordinator.streams.heartbeat({ ...NEWEST, apiVersion: 1 }, { ...NOTHING_NEW, ...request });
 }
 

@@ -31,22 +31,22 @@ async function start(streams = KEPT) {
     return response.topologyDescriptionRequired;
   };
   const told = { groupId: 'g', memberId: 'a', topologyEpoch: 0, topologyDescription: DESCRIPTION };
-  const tell = (more: Partial<typeof told> = {}) => groups.tellTopology({ ...told, ...more });
+  const store = (more: Partial<typeof told> = {}) => groups.updateTopologyDescription({ ...told, ...more });
   const described = () => {
     const group = groups.describe(['g'], true)[0];
     return [group?.topologyDescriptionStatus, group?.topologyDescription];
   };
-  return { harness, isAsked, tell, described, groups };
+  return { harness, isAsked, store, described, groups };
 }
 
 describe('the description of a topology', () => {
   it('is asked for with the first heartbeat, of one member at a time, and shown to those who want it', async () => {
-    const { harness, isAsked, tell, described, groups } = await start();
+    const { harness, isAsked, store, described, groups } = await start();
     expect(await isAsked()).toBe(false);
     expect(described()).toEqual([1, null]);
     await harness.time.advance(30_000);
     expect(await isAsked()).toBe(true);
-    tell();
+    store();
     expect(described()).toEqual([3, DESCRIPTION]);
     expect(groups.describe(['g'])[0]).toMatchObject({ topologyDescriptionStatus: 0, topologyDescription: null });
     await harness.time.advance(30_000);
@@ -54,9 +54,9 @@ describe('the description of a topology', () => {
   });
 
   it('is taken from members of the group alone, for the topology that it has', async () => {
-    const { tell } = await start();
-    const refused = (more: Parameters<typeof tell>[0], code: number) =>
-      expect(() => tell(more)).toThrow(expect.objectContaining({ code }));
+    const { store } = await start();
+    const refused = (more: Parameters<typeof store>[0], code: number) =>
+      expect(() => store(more)).toThrow(expect.objectContaining({ code }));
     refused({ memberId: 'b' }, ErrorCode.UNKNOWN_MEMBER_ID);
     refused({ groupId: 'h' }, ErrorCode.GROUP_ID_NOT_FOUND);
     refused({ memberId: '' }, ErrorCode.INVALID_REQUEST);
@@ -64,20 +64,20 @@ describe('the description of a topology', () => {
   });
 
   it('is refused when it is too large, and not asked for again', async () => {
-    const { harness, isAsked, tell, described } = await start();
+    const { harness, isAsked, store, described } = await start();
     const nodes = [{ ...NODE, name: 'x'.repeat(1 << 20) }];
     const topologyDescription = { subtopologies: [{ subtopologyId: '0', nodes }], globalStores: [] };
     const code = ErrorCode.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED;
-    expect(() => tell({ topologyDescription })).toThrow(expect.objectContaining({ code }));
+    expect(() => store({ topologyDescription })).toThrow(expect.objectContaining({ code }));
     await harness.time.advance(30_000);
     expect(await isAsked()).toBe(false);
     expect(described()).toEqual([1, null]);
   });
 
   it('is neither asked for nor taken by default, as in Kafka without a plugin', async () => {
-    const { isAsked, tell, described } = await start(DEFAULT_STREAMS_GROUP_CONFIG);
+    const { isAsked, store, described } = await start(DEFAULT_STREAMS_GROUP_CONFIG);
     expect(await isAsked()).toBe(false);
-    expect(() => tell()).toThrow('The broker has no streams group topology description plugin configured.');
+    expect(() => store()).toThrow('The broker has no streams group topology description plugin configured.');
     expect(described()).toEqual([1, null]);
   });
 });

@@ -27,16 +27,16 @@ export type Assignor = (group: AssignorGroup) => ReadonlyMap<string, Assignment>
  * partitions from the end.
  */
 export class Draft {
-  readonly #former: Map<Uuid, ReadonlySet<number>>;
+  readonly #previous: Map<Uuid, ReadonlySet<number>>;
   readonly #added = new Map<Uuid, Set<number>>();
   readonly #copies = new Map<Uuid, Set<number>>();
 
-  constructor(former: Assignment) {
-    this.#former = new Map(former);
+  constructor(previous: Assignment) {
+    this.#previous = new Map(previous);
   }
 
   get assignment(): Assignment {
-    return this.#added.size === 0 ? this.#former : new Map([...[...this.#added].reverse(), ...this.#former]);
+    return this.#added.size === 0 ? this.#previous : new Map([...[...this.#added].reverse(), ...this.#previous]);
   }
 
   add(topicId: Uuid, partition: number): void {
@@ -55,7 +55,7 @@ export class Draft {
   }
 
   removeTopic(topicId: Uuid): void {
-    this.#former.delete(topicId);
+    this.#previous.delete(topicId);
     this.#added.delete(topicId);
     this.#copies.delete(topicId);
   }
@@ -63,11 +63,11 @@ export class Draft {
   #copyOf(topicId: Uuid): Set<number> {
     let copy = this.#copies.get(topicId);
     if (copy === undefined) {
-      const former = this.#former.get(topicId);
-      copy = new Set(former);
+      const previous = this.#previous.get(topicId);
+      copy = new Set(previous);
       this.#copies.set(topicId, copy);
-      if (former === undefined) this.#added.set(topicId, copy);
-      else this.#former.set(topicId, copy);
+      if (previous === undefined) this.#added.set(topicId, copy);
+      else this.#previous.set(topicId, copy);
     }
     return copy;
   }

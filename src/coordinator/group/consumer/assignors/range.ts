@@ -14,12 +14,12 @@ export function assignRanges({ members, partitionCount }: AssignorGroup): Map<st
   /** The number of each topic's subscribers that already have their range. */
   const served = new Map<Uuid, number>();
   return new Map(
-    [...members].sort(byPlace).map(({ memberId, topicIds }) => {
+    [...members].sort(byInstanceThenMemberId).map(({ memberId, topicIds }) => {
       const assignment = new Map<Uuid, Set<number>>();
       for (const topicId of topicIds) {
-        const place = served.get(topicId) ?? 0;
-        served.set(topicId, place + 1);
-        const range = rangeOf(partitionCount(topicId), subscribers.get(topicId) ?? 1, place);
+        const position = served.get(topicId) ?? 0;
+        served.set(topicId, position + 1);
+        const range = rangeOf(partitionCount(topicId), subscribers.get(topicId) ?? 1, position);
         if (range.size > 0) assignment.set(topicId, range);
       }
       return [memberId, assignment];
@@ -28,15 +28,15 @@ export function assignRanges({ members, partitionCount }: AssignorGroup): Map<st
 }
 
 /** The first members get one extra partition if the partitions do not divide evenly. */
-function rangeOf(partitions: number, subscribers: number, place: number): Set<number> {
+function rangeOf(partitions: number, subscribers: number, position: number): Set<number> {
   const least = Math.floor(partitions / subscribers);
   const longer = partitions % subscribers;
-  const from = place * least + Math.min(place, longer);
-  const count = least + (place < longer ? 1 : 0);
+  const from = position * least + Math.min(position, longer);
+  const count = least + (position < longer ? 1 : 0);
   return new Set(Array.from({ length: count }, (_, i) => from + i));
 }
 
-function byPlace(a: AssignorMember, b: AssignorMember): number {
+function byInstanceThenMemberId(a: AssignorMember, b: AssignorMember): number {
   if (a.instanceId !== null && b.instanceId !== null) return compare(a.instanceId, b.instanceId);
   if (a.instanceId !== null || b.instanceId !== null) return a.instanceId !== null ? -1 : 1;
   return compare(a.memberId, b.memberId);

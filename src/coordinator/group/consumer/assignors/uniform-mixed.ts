@@ -21,15 +21,15 @@ interface Topic {
   readonly owners: number[];
 }
 
-export function assignUnevenly(group: AssignorGroup): ReadonlyMap<string, Assignment> {
-  const drawn = new Drawing(group);
-  if (drawn.topics.length === 0) return new Map();
-  drawn.assignFree();
-  drawn.balance();
-  return new Map(group.members.map(({ memberId }, i) => [memberId, (drawn.drafts[i] as Draft).assignment]));
+export function assignHeterogeneous(group: AssignorGroup): ReadonlyMap<string, Assignment> {
+  const assignment = new MixedAssignment(group);
+  if (assignment.topics.length === 0) return new Map();
+  assignment.assignFree();
+  assignment.balance();
+  return new Map(group.members.map(({ memberId }, i) => [memberId, (assignment.drafts[i] as Draft).assignment]));
 }
 
-class Drawing {
+class MixedAssignment {
   readonly drafts: readonly Draft[];
   /** Each member's partition count. */
   readonly #sizes: number[];
@@ -102,10 +102,10 @@ class Drawing {
   }
 
   #assign(topic: Topic, partition: number, member: number): void {
-    const former = topic.owners[partition] as number;
-    if (former !== FREE) {
-      this.drafts[former]?.remove(topic.id, partition);
-      (this.#sizes[former] as number)--;
+    const previous = topic.owners[partition] as number;
+    if (previous !== FREE) {
+      this.drafts[previous]?.remove(topic.id, partition);
+      (this.#sizes[previous] as number)--;
     }
     this.drafts[member]?.add(topic.id, partition);
     this.#own(topic, partition, member);

@@ -7,9 +7,9 @@ import type { Uuid } from '../../../../base/uuid.ts';
 import type { Assignment } from '../assignment.ts';
 import { type AssignorGroup, Draft } from './assignor.ts';
 import { inTopicOrder } from './topic-order.ts';
-import { assignUnevenly } from './uniform-mixed.ts';
+import { assignHeterogeneous } from './uniform-mixed.ts';
 
-interface Place {
+interface MemberSlots {
   readonly draft: Draft;
   /** How many more partitions the member needs. */
   readonly room: number;
@@ -17,7 +17,7 @@ interface Place {
 
 export function assignUniformly(group: AssignorGroup): ReadonlyMap<string, Assignment> {
   const { members, isHomogeneous, partitionCount } = group;
-  if (!isHomogeneous) return assignUnevenly(group);
+  if (!isHomogeneous) return assignHeterogeneous(group);
   const topicIds = members[0]?.topicIds ?? new Set<Uuid>();
   if (topicIds.size === 0) return new Map();
   let total = 0;
@@ -25,17 +25,17 @@ export function assignUniformly(group: AssignorGroup): ReadonlyMap<string, Assig
   const least = Math.floor(total / members.length);
   const free = unassigned(group, topicIds);
   /** The number of members that get one extra partition. */
-  let withMore = total % members.length;
-  const places = members.map(({ assignment }, i) => {
-    const mayHaveMore = withMore > 0;
+  let extraCount = total % members.length;
+  const slots = members.map(({ assignment }, i) => {
+    const mayHaveMore = extraCount > 0;
     const { draft, room } = trimmed(assignment, topicIds, least + (mayHaveMore ? 1 : 0), free);
     // A member that cannot fill the extra slot from its own partitions leaves it to later members, while enough remain.
-    const leaves = mayHaveMore && room > 0 && members.length - i > withMore;
-    if (mayHaveMore && !leaves) withMore--;
+    const leaves = mayHaveMore && room > 0 && members.length - i > extraCount;
+    if (mayHaveMore && !leaves) extraCount--;
     return { draft, room: leaves ? room - 1 : room };
   });
-  fill(places, free);
-  return new Map(members.map(({ memberId }, i) => [memberId, (places[i] as Place).draft.assignment]));
+  fill(slots, free);
+  return new Map(members.map(({ memberId }, i) => [memberId, (slots[i] as MemberSlots).draft.assignment]));
 }
 
 type Free = (readonly [Uuid, number])[];
@@ -62,7 +62,7 @@ function unassigned({ members, partitionCount }: AssignorGroup, topicIds: Readon
 /**
  * Returns the part of its assignment that a member may keep. Other partitions of subscribed topics are added to `free`.
  */
-function trimmed(assignment: Assignment, topicIds: ReadonlySet<Uuid>, quota: number, free: Free): Place {
+function trimmed(assignment: Assignment, topicIds: ReadonlySet<Uuid>, quota: number, free: Free): MemberSlots {
   const draft = new Draft(assignment);
   let room = quota;
   for (const topicId of inTopicOrder(assignment.keys())) {
@@ -82,9 +82,9 @@ function trimmed(assignment: Assignment, topicIds: ReadonlySet<Uuid>, quota: num
   return { draft, room };
 }
 
-function fill(places: readonly Place[], free: Free): void {
+function fill(slots: readonly MemberSlots[], free: Free): void {
   let next = 0;
-  for (const { draft, room } of places) {
+  for (const { draft, room } of slots) {
     for (const [topicId, partition] of free.slice(next, next + room)) draft.add(topicId, partition);
     next += room;
   }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { ClassicGroup } from '../../../src/coordinator/group/classic/classic-group.ts';
-import { ClassicMember, EMPTY_ASSIGNMENT } from '../../../src/coordinator/group/classic/classic-member.ts';
-import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { ClassicGroup } from '../../../../src/coordinator/group/classic/classic-group.ts';
+import { ClassicMember, EMPTY_ASSIGNMENT } from '../../../../src/coordinator/group/classic/classic-member.ts';
+import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import {
   heartbeat,
   join,
@@ -14,7 +14,7 @@ import {
   stateOf,
   subscription,
   sync,
-} from './harness.ts';
+} from '../harness.ts';
 
 const MEMBER = {
   ...{ groupInstanceId: null, clientId: 'c', clientHost: '/127.0.0.1', protocolType: 'consumer' },

@@ -5,14 +5,14 @@
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { ConfigResourceType, configsOf, type MetadataImage } from '../../metadata/image.ts';
 
-export interface GroupTimes {
+export interface GroupTimeouts {
   readonly sessionTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
   /** The minimum time between two assignments of a group. */
   readonly assignmentIntervalMs: number;
 }
 
-export interface GroupTimesConfig extends GroupTimes {
+export interface GroupTimeoutsConfig extends GroupTimeouts {
   readonly minSessionTimeoutMs: number;
   readonly maxSessionTimeoutMs: number;
   readonly minHeartbeatIntervalMs: number;
@@ -24,7 +24,7 @@ export interface GroupTimesConfig extends GroupTimes {
 /** The group type as it appears in config keys, which are otherwise the same for all types. */
 export type TimedGroup = 'consumer' | 'share' | 'streams';
 
-export function groupTimesConfig(config: BrokerConfig, kind: TimedGroup): GroupTimesConfig {
+export function groupTimeoutsConfig(config: BrokerConfig, kind: TimedGroup): GroupTimeoutsConfig {
   return {
     sessionTimeoutMs: config[`group.${kind}.session.timeout.ms`],
     minSessionTimeoutMs: config[`group.${kind}.min.session.timeout.ms`],
@@ -38,7 +38,7 @@ export function groupTimesConfig(config: BrokerConfig, kind: TimedGroup): GroupT
   };
 }
 
-export const DEFAULT_GROUP_TIMES: GroupTimesConfig = {
+export const DEFAULT_GROUP_TIMEOUTS: GroupTimeoutsConfig = {
   sessionTimeoutMs: 45_000,
   minSessionTimeoutMs: 45_000,
   maxSessionTimeoutMs: 60_000,
@@ -51,16 +51,16 @@ export const DEFAULT_GROUP_TIMES: GroupTimesConfig = {
 };
 
 /** Returns a group's settings, with its overrides clamped to the broker's current bounds. */
-export function timesOf(
+export function timeoutsOf(
   image: MetadataImage,
   { groupId, type }: { readonly groupId: string; readonly type: TimedGroup },
-  config: GroupTimesConfig,
-): GroupTimes {
+  config: GroupTimeoutsConfig,
+): GroupTimeouts {
   const own = configsOf(image, ConfigResourceType.GROUP, groupId);
   if (own.size === 0) return config;
-  const within = (key: string, otherwise: number, least: number, most: number): number => {
+  const within = (key: string, otherwise: number, min: number, max: number): number => {
     const text = own.get(`${type}.${key}`);
-    return text === undefined ? otherwise : Math.min(Math.max(Number(text), least), most);
+    return text === undefined ? otherwise : Math.min(Math.max(Number(text), min), max);
   };
   return {
     sessionTimeoutMs: within(
@@ -89,6 +89,6 @@ export function timesOf(
  * broker that computed the last one may have been ahead. Kafka's coordinator then waits for its own clock to catch up,
  * leaving departed members' partitions unread; kts does not wait.
  */
-export function mayAssign({ assignmentIntervalMs }: GroupTimes, lastMs: number, nowMs: number): boolean {
+export function mayAssign({ assignmentIntervalMs }: GroupTimeouts, lastMs: number, nowMs: number): boolean {
   return lastMs === 0 || nowMs < lastMs || nowMs >= lastMs + assignmentIntervalMs;
 }

@@ -15,10 +15,10 @@ import {
   sameSubscription,
   sameTopics,
 } from './consumer-member.ts';
-import { Expressions } from './expressions.ts';
 import type { Fencing } from './fencing.ts';
 import { reconcile } from './reconcile.ts';
-import { expressionsOf, membersWith, preferredAssignor, Subscriptions, topicIdsOf } from './subscriptions.ts';
+import { RegexResolver } from './regex-resolver.ts';
+import { membersWith, preferredAssignor, regexesOf, Subscriptions, topicIdsOf } from './subscriptions.ts';
 
 interface Advance {
   /** The partitions that the member reports owning, or null if it does not report them. */
@@ -28,40 +28,40 @@ interface Advance {
   readonly isLast?: boolean;
 }
 
-export class Progress {
+export class GroupReconciler {
   readonly #context: GroupContext;
   readonly #fencing: Fencing;
   readonly subscriptions: Subscriptions;
-  readonly expressions: Expressions;
+  readonly regexResolver: RegexResolver;
 
   constructor(context: GroupContext, fencing: Fencing) {
     this.#context = context;
     this.#fencing = fencing;
     this.subscriptions = new Subscriptions(context);
-    this.expressions = new Expressions(context, this.subscriptions);
+    this.regexResolver = new RegexResolver(context, this.subscriptions);
   }
 
   /** Returns the member after one step towards its target, and adds the changes to `records`. */
   advance(
     group: ConsumerGroup,
-    former: ConsumerMember,
+    previous: ConsumerMember,
     subscribed: ConsumerMember,
     { owned, records, isLast = false }: Advance,
   ): { readonly member: ConsumerMember; readonly isSettled: boolean } {
     const { groupId, latest } = group;
     const { memberId, subscription } = subscribed;
-    const hasChanged = !sameSubscription(former.subscription, subscription);
+    const hasChanged = !sameSubscription(previous.subscription, subscription);
     if (hasChanged) records.push({ kind: 'consumer-member', groupId, memberId, value: subscription });
     const members = membersWith(group, subscribed);
-    const hasNewNames = hasChanged && !sameTopics(former.subscription, subscription);
-    const expression = subscription.subscribedTopicRegex;
-    const formerExpression = former.subscription.subscribedTopicRegex;
-    const hasNewExpression = expression !== formerExpression;
-    if (hasNewExpression && formerExpression && !expressionsOf(members).has(formerExpression))
-      records.push({ kind: 'consumer-regex', groupId, regularExpression: formerExpression, value: null });
+    const hasNewNames = hasChanged && !sameTopics(previous.subscription, subscription);
+    const regex = subscription.subscribedTopicRegex;
+    const previousRegex = previous.subscription.subscribedTopicRegex;
+    const hasNewRegex = regex !== previousRegex;
+    if (hasNewRegex && previousRegex && !regexesOf(members).has(previousRegex))
+      records.push({ kind: 'consumer-regex', groupId, regularExpression: previousRegex, value: null });
     // A new regex bumps the group epoch only once it has been resolved.
-    const isResolved = hasNewExpression && (!expression || latest.expressions.has(expression));
-    const hasNewTopics = hasNewNames || hasNewExpression;
+    const isResolved = hasNewRegex && (!regex || latest.regexes.has(regex));
+    const hasNewTopics = hasNewNames || hasNewRegex;
     const mustBump = hasNewNames || isResolved || (hasChanged && this.#hasNewAssignor(group, members));
     let { epoch } = latest;
     if (mustBump || this.subscriptions.isOutdated(group))

@@ -1,5 +1,5 @@
 /** The error entry for a consumer or share group in a describe response. */
-export interface RefusedGroup {
+export interface RejectedGroup {
   readonly errorCode: number;
   readonly errorMessage: string | null;
   readonly groupId: string;
@@ -10,7 +10,7 @@ export interface RefusedGroup {
   readonly members: never[];
 }
 
-export function refusedGroup(groupId: string, errorCode: number, errorMessage: string | null): RefusedGroup {
+export function rejectedGroup(groupId: string, errorCode: number, errorMessage: string | null): RejectedGroup {
   return {
     errorCode,
     errorMessage,

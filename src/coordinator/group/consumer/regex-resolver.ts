@@ -5,13 +5,13 @@
  */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
-import { answer, type GroupContext, type GroupResult, NOTHING, type Requester } from '../group-context.ts';
+import { type GroupContext, type GroupResult, groupResult, NOTHING, type Requester } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
 import { ConsumerGroup } from './consumer-group.ts';
-import { expressionsOf, type Members, type Subscriptions } from './subscriptions.ts';
+import { type Members, regexesOf, type Subscriptions } from './subscriptions.ts';
 
 /** The minimum interval between two resolutions for one group. */
-const LEAST_INTERVAL_MS = 10_000;
+const MIN_INTERVAL_MS = 10_000;
 
 interface Resolved {
   readonly topics: ReadonlyMap<string, readonly string[]>;
@@ -20,7 +20,7 @@ interface Resolved {
   readonly timestampMs: number;
 }
 
-export class Expressions {
+export class RegexResolver {
   readonly #context: GroupContext;
   readonly #subscriptions: Subscriptions;
   /** The groups whose regexes are being resolved. */
@@ -39,20 +39,20 @@ export class Expressions {
 
   /** Reports whether any member's regex is still unresolved. */
   arePending(group: ConsumerGroup, members: Members): boolean {
-    return [...expressionsOf(members)].some((expression) => !group.latest.expressions.has(expression));
+    return [...regexesOf(members)].some((regex) => !group.latest.regexes.has(regex));
   }
 
   /** Starts resolving the group's regexes if any is new or outdated. */
   refresh(group: ConsumerGroup, members: Members, requester: Requester): void {
     const { clock, config, image, patterns, logger } = this.#context;
     const { groupId, latest } = group;
-    const expressions = [...expressionsOf(members)];
-    if (expressions.length === 0 || this.#running.has(groupId)) return;
-    const [last] = latest.expressions.values();
+    const regexes = [...regexesOf(members)];
+    if (regexes.length === 0 || this.#running.has(groupId)) return;
+    const [last] = latest.regexes.values();
     const nowMs = clock.nowMs();
     // A timestamp in the future came from another broker's clock and cannot be trusted.
     const ageMs = last === undefined || last.timestamp > nowMs ? Number.POSITIVE_INFINITY : nowMs - last.timestamp;
-    if (ageMs <= LEAST_INTERVAL_MS) return;
+    if (ageMs <= MIN_INTERVAL_MS) return;
     // Resolutions loaded from the log may predate the newest topics.
     this.#newTopicsVersion ??= image().offset;
     const isOutdated =
@@ -65,12 +65,12 @@ export class Expressions {
     const { offset: version, topics } = image();
     const names = [...topics.names()];
     patterns
-      .match(expressions, names)
+      .match(regexes, names)
       .then((matches) => {
-        const found = new Map(expressions.map((expression, i) => [expression, matches[i] ?? []]));
+        const found = new Map(regexes.map((regex, i) => [regex, matches[i] ?? []]));
         const known = requester.describable?.([...new Set(matches.flat())]);
         const allowed = (each: readonly string[]) => each.filter((name) => known?.has(name) ?? true).sort();
-        return new Map([...found].map(([expression, each]) => [expression, allowed(each)]));
+        return new Map([...found].map(([regex, each]) => [regex, allowed(each)]));
       })
       .then((resolved) => {
         this.#running.delete(groupId);
@@ -88,18 +88,18 @@ export class Expressions {
     const group = this.#context.groups.get(groupId);
     if (!(group instanceof ConsumerGroup)) return NOTHING;
     const records: GroupRecord[] = [];
-    const used = expressionsOf(group.latest.members);
-    const expressions = new Map(group.latest.expressions);
+    const used = regexesOf(group.latest.members);
+    const regexes = new Map(group.latest.regexes);
     let hasChanged = false;
     for (const [regularExpression, names] of topics) {
       if (!used.has(regularExpression)) continue;
-      const former = expressions.get(regularExpression)?.topics ?? [];
-      hasChanged ||= former.join() !== names.join();
+      const previous = regexes.get(regularExpression)?.topics ?? [];
+      hasChanged ||= previous.join() !== names.join();
       const value = { topics: [...names], version, timestamp: timestampMs };
-      expressions.set(regularExpression, value);
+      regexes.set(regularExpression, value);
       records.push({ kind: 'consumer-regex', groupId, regularExpression, value });
     }
-    this.#subscriptions.nextEpoch(group, group.latest.members, { mustBump: hasChanged, records, expressions });
-    return answer(undefined, records);
+    this.#subscriptions.nextEpoch(group, group.latest.members, { mustBump: hasChanged, records, regexes });
+    return groupResult(undefined, records);
   }
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { JoinResult } from '../../../src/coordinator/group/classic/classic-member.ts';
-import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { assignmentOf, T, Topics } from './consumer/consumers.ts';
+import type { JoinResult } from '../../../../src/coordinator/group/classic/classic-member.ts';
+import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { assignmentOf, T, Topics } from '../consumer/consumers.ts';
 import {
   type Harness,
   join,
@@ -12,7 +12,7 @@ import {
   stateOf,
   subscription,
   sync,
-} from './harness.ts';
+} from '../harness.ts';
 
 /** A stable group of static members `i0`, `i1` …; the leader first. */
 async function staticGroup(harness: Harness, size: number): Promise<{ joined: JoinResult; instance: string }[]> {

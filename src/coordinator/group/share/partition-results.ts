@@ -3,17 +3,17 @@ import type { Uuid } from '../../../base/uuid.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { Assignment } from '../consumer/assignment.ts';
 
-export interface AskedPartitions<Answer> {
-  readonly answers: ReadonlyMap<Uuid, ReadonlyMap<number, Answer>>;
+export interface PartitionResults<Result> {
+  readonly successes: ReadonlyMap<Uuid, ReadonlyMap<number, Result>>;
   readonly errors: ReadonlyMap<Uuid, ReadonlyMap<number, KafkaError>>;
 }
 
 /** Errors other than KafkaError are rethrown. */
-export async function askPartitions<Answer>(
+export async function callForPartitions<Result>(
   partitions: Assignment,
-  ask: (topicId: Uuid, partition: number) => Promise<Answer>,
-): Promise<AskedPartitions<Answer>> {
-  const answers = new Map<Uuid, Map<number, Answer>>();
+  call: (topicId: Uuid, partition: number) => Promise<Result>,
+): Promise<PartitionResults<Result>> {
+  const successes = new Map<Uuid, Map<number, Result>>();
   const errors = new Map<Uuid, Map<number, KafkaError>>();
   const each = [...partitions].flatMap(([topicId, numbers]) =>
     [...numbers].map((number) => [topicId, number] as const),
@@ -21,14 +21,14 @@ export async function askPartitions<Answer>(
   await Promise.all(
     each.map(async ([topicId, partition]) => {
       try {
-        put(answers, topicId, partition, await ask(topicId, partition));
+        put(successes, topicId, partition, await call(topicId, partition));
       } catch (error) {
         if (!(error instanceof KafkaError)) throw error;
         put(errors, topicId, partition, error);
       }
     }),
   );
-  return { answers, errors };
+  return { successes, errors };
 }
 
 function put<V>(topics: Map<Uuid, Map<number, V>>, topicId: Uuid, partition: number, value: V): void {
