@@ -1,6 +1,6 @@
 /**
- * The records that a controller writes when it becomes active: on an empty log the bootstrap metadata, within a
- * transaction; otherwise the end of a transaction that a former controller left open.
+ * The records that a controller writes when it becomes active: on an empty log, the bootstrap metadata inside a
+ * transaction; otherwise, an abort for any transaction that the previous controller left open.
  */
 import { ELIGIBLE_LEADER_REPLICAS_VERSION, METADATA_VERSION, MV } from '../metadata/features.ts';
 import { ConfigResourceType, type MetadataImage } from '../metadata/image.ts';
@@ -12,7 +12,7 @@ export const MIN_INSYNC_REPLICAS = 'min.insync.replicas';
 
 export interface Activation {
   readonly records: readonly MetadataRecord[];
-  /** The reason, for the log. */
+  /** The reason, for log messages. */
   readonly reason: string;
 }
 
@@ -23,7 +23,7 @@ function levelIn(records: readonly MetadataRecord[], feature: string): number {
   return 0;
 }
 
-/** ELR depends on the minimum ISR, so a cluster that has it needs a minimum that all brokers agree on. */
+/** ELR depends on the minimum ISR, so a cluster with ELR needs one minimum that all brokers agree on. */
 function bootstrapContent(bootstrap: BootstrapMetadata, minInsyncReplicas: number): MetadataRecord[] {
   const records = [...bootstrap.records];
   if (levelIn(records, ELIGIBLE_LEADER_REPLICAS_VERSION) >= 1) {
@@ -42,7 +42,7 @@ function bootstrapRecords(bootstrap: BootstrapMetadata, minInsyncReplicas: numbe
   ];
 }
 
-/** `image` is the committed one, which does not contain the records of an open transaction. */
+/** `image` is the committed image, which excludes the records of an open transaction. */
 export function activationRecords(
   image: MetadataImage,
   openTransaction: boolean,

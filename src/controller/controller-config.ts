@@ -1,4 +1,4 @@
-/** The controller's settings, and the interface through which it checks configs. */
+/** The controller's settings, and the interface that it uses to validate configs. */
 import type { Uuid } from '../base/uuid.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
 
@@ -16,13 +16,13 @@ export interface TokenConfig {
 export interface ControllerConfig {
   readonly nodeId: number;
   readonly clusterId: string;
-  /** The voters of a static quorum: no feature level rises before all of them have registered. */
+  /** The voters of a static quorum. No feature level can be raised until all of them have registered. */
   readonly quorumNodeIds?: readonly number[];
   /** broker.session.timeout.ms */
   readonly brokerSessionTimeoutMs: number;
   /** metadata.max.idle.interval.ms; 0 writes no NoOp records. */
   readonly metadataMaxIdleIntervalMs: number;
-  /** leader.imbalance.check.interval.seconds, or 0 when auto.leader.rebalance.enable is false. */
+  /** leader.imbalance.check.interval.seconds, or 0 if auto.leader.rebalance.enable is false. */
   readonly leaderImbalanceCheckIntervalMs: number;
   /** unclean.leader.election.interval.ms */
   readonly uncleanElectionCheckIntervalMs: number;
@@ -34,60 +34,60 @@ export interface ControllerConfig {
   readonly hasCaseInsensitiveDisk?: boolean;
   /** delete.topic.enable */
   readonly deleteTopicEnable: boolean;
-  /** min.insync.replicas of the node's own configuration. */
+  /** min.insync.replicas from the node's static configuration. */
   readonly staticMinInsyncReplicas: number;
-  /** unclean.leader.election.enable of the node's own configuration. */
+  /** unclean.leader.election.enable from the node's static configuration. */
   readonly staticUncleanLeaderElection: boolean;
   /**
-   * The broker in this process. It holds the lock on its log directories, so that no former incarnation can be alive:
-   * it replaces the old registration at once, whereas any other broker waits for the old session to expire.
+   * The broker in this process. It holds the lock on its log directories, so no earlier incarnation can be alive, and
+   * it replaces the old registration immediately. Any other broker waits for the old session to expire.
    */
   readonly localBroker: { readonly id: number; readonly incarnationId: Uuid } | null;
-  /** Absent where the cluster has no delegation tokens. */
+  /** Absent if delegation tokens are disabled. */
   readonly delegationTokens?: TokenConfig | undefined;
 }
 
-/** A config as CreateTopics answers it. */
+/** A config as returned by CreateTopics. */
 export interface EffectiveConfig {
   readonly name: string;
   readonly value: string | null;
   readonly isReadOnly: boolean;
   readonly isSensitive: boolean;
-  /** The source's number on the wire: 1 topic, 2 broker, 3 cluster default, 4 static broker, 5 default. */
+  /** The config source as encoded on the wire: 1 topic, 2 broker, 3 cluster default, 4 static broker, 5 default. */
   readonly source: number;
 }
 
 /** The overrides of a config resource, in order of precedence. */
 export interface ConfigLayers {
   readonly topic: ReadonlyMap<string, string>;
-  /** Dynamic overrides of this controller's node. */
+  /** Dynamic overrides for this controller's node. */
   readonly node: ReadonlyMap<string, string>;
-  /** Dynamic overrides of all brokers. */
+  /** Dynamic overrides for all brokers. */
   readonly cluster: ReadonlyMap<string, string>;
 }
 
 /**
- * Checks configs. The methods throw a KafkaError with the code and message of the answer, in most cases INVALID_CONFIG.
+ * Validates configs. The methods throw a KafkaError with the code and message for the response, usually INVALID_CONFIG.
  */
 export interface TopicConfigValidator {
   /** `overrides` holds all overrides that the topic would have after the change. */
   checkTopic(overrides: ReadonlyMap<string, string>): void;
   checkGroup(overrides: ReadonlyMap<string, string>): void;
   checkClientMetrics(overrides: ReadonlyMap<string, string>): void;
-  /** Whether the config is a list, so that APPEND and SUBTRACT are valid. `type` is a value of ConfigResourceType. */
+  /** Reports whether the config is a list, which APPEND and SUBTRACT require. `type` is a ConfigResourceType. */
   isList(type: number, name: string): boolean;
-  /** The value to which APPEND and SUBTRACT apply when there is no override; null without a default. */
+  /** Returns the value that APPEND and SUBTRACT modify when there is no override, or null if there is no default. */
   defaultOf(type: number, name: string): string | null;
-  /** Passwords and unknown keys, whose values are never shown. */
+  /** Reports whether the value must be hidden, as for passwords and unknown keys. */
   isSensitive(type: number, name: string): boolean;
-  /** All topic configs with their values and sources, in any order. */
+  /** Returns all topic configs with their values and sources, in no particular order. */
   effectiveTopicConfigs(layers: ConfigLayers): readonly EffectiveConfig[];
 }
 
 /** The content of bootstrap.checkpoint: the initial metadata of a cluster. */
 export interface BootstrapMetadata {
-  /** FeatureLevel records, metadata.version first, then SCRAM credentials if there are any. */
+  /** FeatureLevel records, metadata.version first, followed by any SCRAM credentials. */
   readonly records: readonly MetadataRecord[];
-  /** `the binary bootstrap metadata file: …` or `the default bootstrap`; for the log. */
+  /** For log messages: `the binary bootstrap metadata file: …` or `the default bootstrap`. */
   readonly source: string;
 }

@@ -1,11 +1,11 @@
 /**
- * The controller: turns operations into records, replays them at once into its own state, appends them through raft,
- * and answers when they are committed. Every node of the quorum runs one; only the leader's is active.
+ * The controller: turns operations into records, replays them into its own state immediately, appends them through
+ * raft, and responds once they are committed. Every quorum node runs one; only the leader's is active.
  *
- * Invariants: while active, `#image` is the committed image plus the replay of everything scheduled since, so that
- * each operation sees all before it. An answer leaves only after the high watermark passed its records. When anything
- * between replay and append fails, the state goes back to the last committed image and leadership is given up: a state
- * of which the log knows nothing must not live on.
+ * Invariants: while active, `#image` is the committed image plus everything scheduled since, so each operation sees all
+ * earlier ones. A response is sent only after the high watermark has passed its records. If anything fails between
+ * replay and append, the state reverts to the last committed image and the controller resigns, so that no state
+ * survives that is not in the log.
  */
 import { assert } from '../base/assert.ts';
 import { Histogram } from '../base/histogram.ts';
@@ -36,7 +36,7 @@ import {
   type OperationResult,
 } from './operation.ts';
 import { PERIODIC_TASKS, type PeriodicTask, SOON_MS } from './periodic-tasks.ts';
-import { scramChanges } from './users/scram-changes.ts';
+import { scramLogLines } from './users/scram-log-lines.ts';
 
 export interface ControllerOptions {
   readonly config: ControllerConfig;
@@ -47,15 +47,15 @@ export interface ControllerOptions {
   readonly timers: Timers;
   readonly random: Random;
   readonly logger: Logger;
-  /** The log is broken or there is a bug: the node must stop. */
+  /** Called when the log has failed or a bug was detected. The node must stop. */
   readonly onFatal: (cause: unknown) => void;
 }
 
-/** An image that results from the controller's own records, from an offset on, which are not committed yet. */
+/** An image that includes this controller's uncommitted records from `baseOffset` on. */
 interface PendingImage {
   readonly baseOffset: number;
   readonly image: MetadataImage;
-  /** On the monotonic clock. */
+  /** Monotonic time. */
   readonly scheduledMs: number;
 }
 
@@ -73,15 +73,15 @@ export class Controller implements RaftListener {
   readonly #options: ControllerOptions;
   readonly #logger: Logger;
   readonly #heartbeats: HeartbeatTracker;
-  /** The committed state. While the controller is active it advances to the images in `#pending`. */
+  /** The committed state. While the controller is active, it advances through the images in `#pending`. */
   readonly #builder = new ImageBuilder();
   #image: MetadataImage = this.#builder.image;
   #pending: PendingImage[] = [];
-  /** The committed batches of the first pending image, while later batches of the same image are not committed yet. */
+  /** The committed batches of the first pending image, while its later batches are still uncommitted. */
   #committedPart: CommittedBatch[] = [];
   #waiting: Waiting[] = [];
   #leader: LeaderAndEpoch = { leaderId: -1, epoch: -1 };
-  /** The epoch in which this controller is active, -1 while it is not. */
+  /** The epoch in which this controller is active, or -1 if it is not. */
   #claimedEpoch = -1;
   #lastScheduledOffset = -1;
   /** Raft may still elect this node while it is stopping. */
@@ -94,12 +94,12 @@ export class Controller implements RaftListener {
     this.#heartbeats = new HeartbeatTracker(options.config.brokerSessionTimeoutMs);
   }
 
-  /** Begins to follow the log. The controller becomes active when this node leads. */
+  /** Starts following the log. The controller becomes active when this node is the leader. */
   start(): void {
     this.#options.raft.register(this);
   }
 
-  /** Stops the timers and refuses waiting operations. */
+  /** Stops the timers and fails waiting operations. */
   close(): void {
     this.#isClosed = true;
     this.#renounce('the controller is shutting down');
@@ -118,8 +118,8 @@ export class Controller implements RaftListener {
   }
 
   /**
-   * The state with all scheduled records, committed or not: for operations, and for reads that Kafka answers from the
-   * active controller's state.
+   * The state including all scheduled records, committed or not. Used by operations, and by reads that Kafka serves
+   * from the active controller's state.
    */
   get image(): MetadataImage {
     return this.#image;
@@ -150,8 +150,8 @@ export class Controller implements RaftListener {
   }
 
   /**
-   * Moves a static quorum to kraft.version 1. This writes control records of raft, which the controller's state does
-   * not contain. Throws the KafkaError of the answer when the voters are not ready.
+   * Upgrades a static quorum to kraft.version 1. This writes raft control records, which are not part of the
+   * controller's state. Throws a KafkaError if the voters are not ready.
    */
   #upgradeKraftVersion({ level, validateOnly }: KraftVersionChange): void {
     const { raft, clock } = this.#options;
@@ -167,7 +167,7 @@ export class Controller implements RaftListener {
     const { config, configRules, random, raft, clock } = this.#options;
     return {
       image: this.#image,
-      // Raft counts the offsets, since it writes control records between those of the controller.
+      // Raft tracks the offsets, because it writes control records between the controller's.
       nextOffset: raft.nextOffset(),
       config,
       configRules,
@@ -187,8 +187,8 @@ export class Controller implements RaftListener {
   }
 
   /**
-   * Replays the records before they are appended: records that cannot be replayed must never reach the log. Returns
-   * false when the attempt has ended this controller's leadership.
+   * Replays the records before appending them, so that records that cannot be replayed never reach the log. Returns
+   * false if the attempt ended this controller's leadership.
    */
   #schedule(name: string, { records, isDivisible = false }: Appended): boolean {
     const epoch = this.#claimedEpoch;
@@ -200,12 +200,12 @@ export class Controller implements RaftListener {
       const lastOffset = this.#append(epoch, values, isDivisible);
       assert(lastOffset === after.offset, `${name}: raft appended at another offset than the controller expected`);
       this.#image = after;
-      this.#tellPasswords(delta);
+      this.#logScramChanges(delta);
       this.#lastScheduledOffset = lastOffset;
       this.#pending.push({ baseOffset, image: after, scheduledMs: this.#options.clock.monotonicMs() });
       return true;
     } catch (error) {
-      // The records were refused because of their size alone, before any of them was replayed or appended.
+      // The records were rejected only for their size, before the state or the log changed.
       if (error instanceof KafkaError && error.code === ErrorCode.RECORD_LIST_TOO_LARGE) throw error;
       this.#logger.error(`${name}: failed to write; giving up leadership of epoch ${epoch}`, error);
       this.#renounce('an append failed');
@@ -214,10 +214,10 @@ export class Controller implements RaftListener {
     }
   }
 
-  #tellPasswords(delta: MetadataDelta): void {
+  #logScramChanges(delta: MetadataDelta): void {
     if (delta.verbatim.scram.size === 0) return;
     const logger = this.#logger.named('org.apache.kafka.controller.ScramControlManager');
-    for (const line of scramChanges(delta)) logger.info(line);
+    for (const line of scramLogLines(delta)) logger.info(line);
   }
 
   #append(epoch: number, values: readonly Uint8Array[], isDivisible: boolean): number {
@@ -237,21 +237,21 @@ export class Controller implements RaftListener {
     });
   }
 
-  // What raft tells.
+  // RaftListener callbacks.
 
   onSnapshot(snapshot: SnapshotReader): void {
     assert(!this.isActive, 'an active controller never loads a snapshot');
     const { delta, image } = this.#builder.applySnapshot(snapshot);
     this.#image = image;
-    this.#tellPasswords(delta);
+    this.#logScramChanges(delta);
   }
 
   onCommit(batch: CommittedBatch): void {
-    // A batch of another epoch is committed at an offset at which this controller has written: it has lost its
-    // leadership without being told yet.
+    // A batch from another epoch was committed at an offset where this controller had written, so it has lost
+    // leadership without being notified yet.
     if (this.isActive && batch.epoch !== this.#claimedEpoch) this.#renounce(`epoch ${batch.epoch} has begun`);
     if (!this.isActive) {
-      for (const { delta } of this.#builder.applyBatch(batch)) this.#tellPasswords(delta);
+      for (const { delta } of this.#builder.applyBatch(batch)) this.#logScramChanges(delta);
       this.#image = this.#builder.image;
       return;
     }
@@ -269,10 +269,10 @@ export class Controller implements RaftListener {
     if (unfinished !== undefined && unfinished.baseOffset <= batch.lastOffset) {
       this.#committedPart.push(batchFrom(batch, unfinished.baseOffset));
     }
-    this.#answer(batch.lastOffset);
+    this.#completeWaiting(batch.lastOffset);
   }
 
-  #answer(committedOffset: number): void {
+  #completeWaiting(committedOffset: number): void {
     let count = 0;
     while (count < this.#waiting.length && (this.#waiting[count] as Waiting).offset <= committedOffset) count++;
     for (const waiting of this.#waiting.splice(0, count)) waiting.done(null);
@@ -296,8 +296,8 @@ export class Controller implements RaftListener {
     this.#image = this.#builder.image;
     this.#lastScheduledOffset = raft.nextOffset() - 1;
     this.#beginSessions(clock.monotonicMs());
-    // The builder forgets the transaction only once its end is committed. Until then a controller that becomes active
-    // must end it again.
+    // The builder forgets the transaction only once its end is committed. Until then, each new active controller must
+    // abort it.
     const openTransaction = this.#builder.inTransaction;
     const activation = activationRecords(this.#image, openTransaction, bootstrap, config.staticMinInsyncReplicas);
     this.#logger.info(
@@ -307,13 +307,10 @@ export class Controller implements RaftListener {
     for (const task of PERIODIC_TASKS) this.#startTask(task);
   }
 
-  /**
-   * Brokers that are unfenced had a session with the former controller. Each gets a whole session in which to find this
-   * one.
-   */
+  /** Unfenced brokers had a session with the previous controller. Each gets a full session timeout to find this one. */
   #beginSessions(nowMs: number): void {
     this.#heartbeats.reset();
-    this.#heartbeats.noticeAbsence(nowMs, 0);
+    this.#heartbeats.extendAfterPause(nowMs, 0);
     for (const broker of this.#image.brokers.values()) {
       if (!broker.fenced) this.#heartbeats.touch(broker.id, broker.epoch, nowMs);
     }
@@ -355,7 +352,7 @@ export class Controller implements RaftListener {
           hasMore = result.response;
           return result;
         };
-        // A periodic task has no client to answer, and logs its own errors.
+        // A periodic task has no client to respond to, and its errors are already logged.
         this.submit(task.name, operation).catch(() => {});
       }
       seenOffset = this.#lastScheduledOffset;
@@ -366,8 +363,8 @@ export class Controller implements RaftListener {
 }
 
 /**
- * What a client wants to have written may not fit into a record, for example a name that gets longer on its way. That is an
- * error of its request, with which every other controller would have the same trouble.
+ * Encodes records. A client's data may not fit in a record, for example a name that grows when it is encoded. That is
+ * an error in the request, which every other controller would reject too.
  */
 function encoded(records: readonly MetadataRecord[]): Uint8Array[] {
   try {
@@ -378,7 +375,7 @@ function encoded(records: readonly MetadataRecord[]): Uint8Array[] {
   }
 }
 
-/** A copy of the batch from an offset within it, which outlives the listener's call. */
+/** Copies the batch from an offset within it, so that it outlives the listener call. */
 function batchFrom(batch: CommittedBatch, offset: number): CommittedBatch {
   const baseOffset = Math.max(batch.baseOffset, offset);
   const values = batch.values.slice(baseOffset - batch.baseOffset).map((value) => Buffer.from(value));

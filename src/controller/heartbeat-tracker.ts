@@ -1,20 +1,19 @@
 /**
- * The active controller's soft state of each broker: its last heartbeat, its progress in the metadata log, and its
+ * The active controller's soft state for each broker: its last heartbeat, its progress in the metadata log and its
  * controlled shutdown.
  *
- * Sessions run on the monotonic clock. When this process was suspended for longer than a quarter of a session (a
- * stopped process, a sleeping laptop), every session is extended by that time, because the brokers could not reach it.
- * A session begins with the first heartbeat after a registration, or when a controller becomes active and finds the
- * broker unfenced. A registration alone does not begin one.
+ * Sessions use the monotonic clock. If this process was suspended for more than a quarter of the session timeout
+ * (stopped, or the machine slept), every session is extended by that time, because brokers could not reach it. A
+ * session starts with the first heartbeat after registration, or when a controller becomes active and finds the broker
+ * unfenced. Registration alone does not start one.
  */
 interface Session {
   readonly epoch: number;
   lastHeardMs: number;
-  /** The last offset of the metadata log that the broker has reported as applied. */
+  /** The last metadata offset that the broker has reported as applied. */
   metadataOffset: number;
   /**
-   * The offset that all remaining brokers must have applied before the broker's controlled shutdown is granted; -1
-   * while it has not asked for one.
+   * The offset that all remaining brokers must apply before this broker may shut down, or -1 if it has not asked to.
    */
   controlledShutdownOffset: number;
 }
@@ -28,7 +27,7 @@ export class HeartbeatTracker {
     this.#sessionTimeoutMs = sessionTimeoutMs;
   }
 
-  /** Forgets all brokers, when this controller gains or loses its leadership. */
+  /** Forgets all brokers. Called when this controller gains or loses leadership. */
   reset(): void {
     this.#sessions.clear();
     this.#lastTickMs = null;
@@ -58,23 +57,18 @@ export class HeartbeatTracker {
     return nowMs - session.lastHeardMs > this.#sessionTimeoutMs;
   }
 
-  /**
-   * Called at intervals with the time that should have passed since the last call. Extends sessions when more has
-   * passed.
-   */
-  noticeAbsence(nowMs: number, expectedMs: number): void {
+  /** Called periodically with the expected time since the last call. Extends all sessions if much more has passed. */
+  extendAfterPause(nowMs: number, expectedMs: number): void {
     const before = this.#lastTickMs;
     this.#lastTickMs = nowMs;
     if (before === null) return;
-    const away = nowMs - before - expectedMs;
-    if (away <= this.#sessionTimeoutMs / 4) return;
-    for (const session of this.#sessions.values()) session.lastHeardMs = Math.min(nowMs, session.lastHeardMs + away);
+    const pausedMs = nowMs - before - expectedMs;
+    if (pausedMs <= this.#sessionTimeoutMs / 4) return;
+    for (const session of this.#sessions.values())
+      session.lastHeardMs = Math.min(nowMs, session.lastHeardMs + pausedMs);
   }
 
-  /**
-   * The broker that has been silent for longest, if its session has expired. Only brokers that `candidate` accepts are
-   * considered.
-   */
+  /** Returns the longest-silent broker whose session has expired, among those that `candidate` accepts. */
   findStale(nowMs: number, candidate: (brokerId: number) => boolean): number | null {
     let stalest: number | null = null;
     let heardMs = Number.POSITIVE_INFINITY;
@@ -86,7 +80,7 @@ export class HeartbeatTracker {
     return stalest;
   }
 
-  /** Records the offset of the first request only, so that later heartbeats of the same shutdown do not delay it. */
+  /** Records only the first request's offset, so that later heartbeats do not delay the shutdown. */
   beginControlledShutdown(brokerId: number, offset: number): void {
     const session = this.#sessions.get(brokerId);
     if (session !== undefined && session.controlledShutdownOffset < 0) session.controlledShutdownOffset = offset;

@@ -1,7 +1,7 @@
 /**
- * An operation of the controller: a pure function from the state and a request to records and a response. The
- * controller replays its records, and answers once they are committed. A KafkaError that it throws is the answer, and
- * no record is written.
+ * A controller operation: a pure function from the state and a request to records and a response. The controller
+ * replays the records and responds once they are committed. If it throws a KafkaError, that error is returned and
+ * nothing is written.
  */
 
 import type { MetadataImage } from '../metadata/image.ts';
@@ -11,19 +11,19 @@ import type { ControllerConfig, TopicConfigValidator } from './controller-config
 import type { HeartbeatTracker } from './heartbeat-tracker.ts';
 
 export interface OperationContext {
-  /** The state with all scheduled records, committed or not. */
+  /** The state including all scheduled records, committed or not. */
   readonly image: MetadataImage;
   /** The offset of the first record that this operation would write. */
   readonly nextOffset: number;
   readonly config: ControllerConfig;
   readonly configRules: TopicConfigValidator;
   readonly random: Random;
-  /** The sessions of brokers, which are not part of the log. */
+  /** Broker sessions, which are not stored in the log. */
   readonly heartbeats: HeartbeatTracker;
   readonly monotonicMs: number;
-  /** The wall clock, for what lasts beyond this process. */
+  /** Wall-clock time, for values that outlive this process. */
   readonly nowMs: number;
-  /** The finalised kraft.version. */
+  /** The finalized kraft.version. */
   readonly kraftVersion: number;
 }
 
@@ -36,17 +36,19 @@ export interface OperationResult<T> {
   readonly records: readonly MetadataRecord[];
   readonly response: T;
   /**
-   * The new level of kraft.version. Raft writes it itself, before the records. When the voters are not ready for it, the
-   * operation is refused and nothing is written.
+   * The new level of kraft.version, which raft writes itself before the records. If the voters are not ready, the
+   * operation is rejected and nothing is written.
    */
   readonly kraftVersion?: KraftVersionChange;
   /** The records may be split into several batches, each of which leaves a valid state. */
   readonly isDivisible?: boolean;
-  /** Runs after the records were replayed and before they are committed, to update soft state. */
+  /** Updates soft state after the records are replayed and before they are committed. */
   readonly afterReplay?: () => void;
 }
 
-/** Told of partitions before they are created or deleted; throws the KafkaError of the answer where they must not be. */
+/**
+ * Called with the number of partitions before they are created or deleted. Throws a KafkaError if that is not allowed.
+ */
 export type CountPartitions = (partitions: number) => void;
 
 export type Operation<T> = (context: OperationContext) => OperationResult<T>;
@@ -54,5 +56,5 @@ export type Operation<T> = (context: OperationContext) => OperationResult<T>;
 /** Kafka's limit on the records of one user request. */
 export const MAX_RECORDS_PER_USER_OPERATION = 10_000;
 
-/** The most records of a divisible operation in one batch. */
+/** The maximum number of records per batch for a divisible operation. */
 export const MAX_RECORDS_PER_BATCH = 10_000;

@@ -1,22 +1,22 @@
 /** The periodic tasks of the active controller. */
 import { metadataRecord } from '../metadata/records.ts';
+import { isExpired } from '../security/tokens/delegation-token.ts';
 import { fenceStaleBroker } from './brokers/lost-broker.ts';
 import type { ControllerConfig } from './controller-config.ts';
 import type { OperationContext, OperationResult } from './operation.ts';
 import { electPreferredLeaders, electUncleanLeaders } from './partitions/elections.ts';
-import { removeExpiredTokens } from './tokens/expired-tokens.ts';
 
 export interface PeriodicTask {
   readonly name: string;
-  /** The interval in milliseconds; 0 turns the task off. */
+  /** Returns the interval in milliseconds, or 0 to disable the task. */
   intervalMs(config: ControllerConfig): number;
-  /** The task is skipped when something was written since its last run. */
+  /** The task is skipped if anything was written since its last run. */
   readonly onlyWhenIdle?: boolean;
-  /** `delayMs` is the planned wait before this run. Returns true when the next run is to come at once. */
+  /** `delayMs` is the planned delay before this run. A true response requests another run immediately. */
   run(context: OperationContext, delayMs: number): OperationResult<boolean>;
 }
 
-/** The wait before a run that is to come at once, which leaves time for other operations. */
+/** The delay before an immediate rerun, which leaves time for other operations. */
 export const SOON_MS = 10;
 
 export const PERIODIC_TASKS: readonly PeriodicTask[] = [
@@ -24,12 +24,12 @@ export const PERIODIC_TASKS: readonly PeriodicTask[] = [
     name: 'maybeFenceStaleBroker',
     intervalMs: (config) => config.brokerSessionTimeoutMs / 8,
     run: (context, delayMs) => {
-      context.heartbeats.noticeAbsence(context.monotonicMs, delayMs);
+      context.heartbeats.extendAfterPause(context.monotonicMs, delayMs);
       return fenceStaleBroker(context);
     },
   },
   {
-    // Lets brokers and other controllers notice that they lag behind, or that the quorum is gone.
+    // Lets brokers and other controllers detect that they are lagging or that the quorum is gone.
     name: 'writeNoOpRecord',
     intervalMs: (config) => config.metadataMaxIdleIntervalMs,
     onlyWhenIdle: true,
@@ -51,3 +51,15 @@ export const PERIODIC_TASKS: readonly PeriodicTask[] = [
     run: removeExpiredTokens,
   },
 ];
+
+/** Removes expired delegation tokens. */
+function removeExpiredTokens({ image, nowMs }: OperationContext): OperationResult<boolean> {
+  const expired = [...image.delegationTokens.values()].flatMap((record) =>
+    record.type === 'delegationToken' && isExpired(record.value, nowMs) ? [record.value.tokenId] : [],
+  );
+  return {
+    records: expired.map((tokenId) => metadataRecord('removeDelegationToken', 0, { tokenId })),
+    response: false,
+    isDivisible: true,
+  };
+}

@@ -1,17 +1,17 @@
 /**
- * The configuration of a node that runs without a properties file: broker and controller in one, on loopback only, with
- * one replica of every internal topic. Its directory is formatted on first use and kept.
+ * The configuration of a node that runs without a properties file: a combined broker and controller, on loopback only,
+ * with one replica of every internal topic. Its directory is formatted on first use and kept.
  */
 
 export interface EmbeddedAddress {
-  /** Port 0 lets the system choose a free one. */
+  /** Port 0 lets the system choose a free port. */
   readonly port: number;
   readonly controllerPort: number;
-  /** Whether the machine has ::1, since `localhost` may mean either address. */
+  /** Whether the machine has ::1, because `localhost` may resolve to either address. */
   readonly ipv6: boolean;
 }
 
-/** The properties of the embedded default, as a file would contain them. `overrides` take precedence. */
+/** Returns the embedded default's properties, as a file would contain them. `overrides` take precedence. */
 export function embeddedProperties(
   dataDirectory: string,
   address: EmbeddedAddress,
@@ -19,7 +19,7 @@ export function embeddedProperties(
 ): Map<string, string> {
   const { port, controllerPort, ipv6 } = address;
   const listeners = [`PLAINTEXT://127.0.0.1:${port}`, `CONTROLLER://127.0.0.1:${controllerPort}`];
-  // Only this process knows a port that was chosen by the system, so that clients need not resolve a name.
+  // Only this process knows a port that the system chose, so advertise the address and spare clients the name lookup.
   const advertised = [`PLAINTEXT://${port === 0 ? '127.0.0.1' : 'localhost'}:${port}`];
   const protocols = ['PLAINTEXT:PLAINTEXT', 'CONTROLLER:PLAINTEXT'];
   if (ipv6 && port !== 0) {
@@ -47,7 +47,7 @@ export function embeddedProperties(
   ]);
   const given = overrides.get('listeners');
   if (given === undefined) return properties;
-  // Other listeners are advertised unchanged, unless advertised listeners are given.
+  // Custom listeners are advertised unchanged, unless advertised listeners are given too.
   if (!overrides.has('advertised.listeners')) properties.delete('advertised.listeners');
   const controller = /(?:^|,)\s*CONTROLLER:\/\/[^,]*:(\d+)/.exec(given)?.[1];
   if (controller !== undefined && !overrides.has('controller.quorum.voters')) {

@@ -1,4 +1,4 @@
-/** Starts the embedded default: it examines the machine, formats the directory on first use, and runs the node. */
+/** Starts the embedded default: inspects the machine, formats the directory on first use and runs the node. */
 import { join } from 'node:path';
 import type { Logger } from '../base/logger.ts';
 import { BrokerConfig } from '../config/broker-config.ts';
@@ -6,21 +6,21 @@ import { resolveProviders } from '../config/sources/config-providers.ts';
 import { nodeProcesses } from '../runtime/processes.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 import { META_PROPERTIES } from '../storage/file-names.ts';
-import { clientListener } from './channel/client-address.ts';
+import { clientListener } from './client-listener.ts';
 import { embeddedProperties } from './embedded-default.ts';
 import { type RunningNode, startNode } from './node.ts';
 
 export interface EmbeddedNodeOptions {
   readonly dataDirectory: string;
-  /** 0: a free one, on 127.0.0.1 only. */
+  /** 0 chooses a free port, on 127.0.0.1 only. */
   readonly port: number;
-  /** 0: a free one. */
+  /** 0 chooses a free port. */
   readonly controllerPort: number;
-  /** Broker properties that win over the embedded default's. */
+  /** Broker properties that override the embedded defaults. */
   readonly overrides?: ReadonlyMap<string, string>;
-  /** Adjusts the defaults to the environment of a container. */
+  /** Adjusts the defaults for a container's environment. */
   readonly configured?: (defaults: ReadonlyMap<string, string>) => Map<string, string>;
-  /** The cluster id for a directory that this start formats; by default a new one. */
+  /** The cluster id to use if this start formats the directory. Defaults to a new random id. */
   readonly clusterId?: string;
   readonly runtime: Runtime;
   readonly logger: Logger;
@@ -31,9 +31,9 @@ export interface EmbeddedNodeOptions {
 
 export interface EmbeddedNode extends RunningNode {
   readonly config: BrokerConfig;
-  /** Empty where the node has no broker. */
+  /** Empty if the node has no broker. */
   readonly bootstrapServers: string;
-  /** This start has formatted the directory. */
+  /** Whether this start formatted the directory. */
   readonly isNew: boolean;
 }
 

@@ -1,21 +1,21 @@
 /**
- * The identity of a node, as its directories state it. All of them must agree with each other and with the
- * configuration. A new empty directory among formatted ones gets the same identity, as Kafka does with an added disk. A
- * directory that cannot be read is not formatted: with another directory.id it would be another voter, and would not
- * match the assigned replicas.
+ * A node's identity, as recorded in its directories. They must all agree with each other and with the configuration. A
+ * new empty directory among formatted ones gets the same identity, as in Kafka when a disk is added. An unreadable
+ * directory is not formatted: a new directory.id would make it a different voter and would not match its assigned
+ * replicas.
  */
 import { join } from 'node:path';
 import { KtsError } from '../base/kts-error.ts';
 import type { Logger } from '../base/logger.ts';
 import { randomUuid, type Uuid } from '../base/uuid.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
-import type { Runtime } from '../runtime/runtime.ts';
+import type { FileLock, Files, Runtime } from '../runtime/runtime.ts';
 import {
   type MetaProperties,
   readMetaProperties,
   writeMetaProperties,
 } from '../storage/directories/meta-properties.ts';
-import { METADATA_TOPIC_DIRECTORY } from '../storage/file-names.ts';
+import { LOCK_FILE, METADATA_TOPIC_DIRECTORY } from '../storage/file-names.ts';
 
 export interface NodeIdentity {
   readonly clusterId: string;
@@ -58,11 +58,11 @@ export function loadNodeIdentity(config: BrokerConfig, runtime: Runtime, logger:
   return { clusterId: first.clusterId, metadataDirectoryId: ids.get(config.metadataLogDir) as Uuid };
 }
 
-/** A directory with data must not get the id of another cluster, and with a new directory.id it is another voter. */
+/** A directory with data must not get another cluster's id, and a new directory.id would make it a different voter. */
 function formatHint(config: BrokerConfig, hasData: boolean): string {
   const { logDirs, metadataLogDir, processRoles, quorumVoters } = config;
   if (!hasData) {
-    // Of a dynamic quorum the formatting has to say who belongs to it.
+    // For a dynamic quorum, formatting must specify the initial voters.
     const quorum = quorumVoters.length === 0 && processRoles.has('controller') ? '--standalone ' : '';
     return `Format the storage first: kts storage format ${quorum}--cluster-id "$(kts storage random-uuid)" --config FILE (log.dirs: ${logDirs.join(', ')}).`;
   }
@@ -102,4 +102,16 @@ function adopt(directory: string, properties: MetaProperties, runtime: Runtime, 
     logger.error(`meta.properties could not be written in ${directory}`, error);
   }
   return directoryId;
+}
+
+// Locks a directory that holds the metadata log but no partitions. The directories in log.dirs have their own locks.
+
+/** Throws with Kafka's message if another process holds the lock. */
+export function lockDirectory(files: Files, directory: string): FileLock {
+  const lock = files.lockSync(join(directory, LOCK_FILE));
+  if (lock !== null) return lock;
+  throw new KtsError(
+    `Failed to acquire lock on file .lock in ${directory}. A Kafka instance in another process or thread is using this directory.`,
+    { hint: 'Stop the other node first, or give this one directories of its own in metadata.log.dir and log.dirs.' },
+  );
 }

@@ -1,9 +1,8 @@
 /**
- * A running node of any role. Its parts (directories, listeners, quorum, controller, broker) are started in the order
- * in which they depend on each other, and stopped in the reverse order. When the start fails, the parts that run are
- * stopped.
+ * A running node of any role. Its parts (directories, listeners, quorum, controller, broker) start in dependency order
+ * and stop in reverse order. If start-up fails, the parts already running are stopped.
  *
- * Code that a role does not need is not loaded: a controller loads no broker code, and a broker none of the controller.
+ * Code that a role does not need is not loaded: a controller loads no broker code, and a broker no controller code.
  */
 
 import { KtsError } from '../base/kts-error.ts';
@@ -22,35 +21,34 @@ import type { FileLock, Runtime } from '../runtime/runtime.ts';
 import { ALLOW_ALL } from '../security/authorizer/authorization.ts';
 import type { LogManager } from '../storage/directories/log-manager.ts';
 import type { BrokerNode } from './broker/broker-node.ts';
-import { followCaughtUpConfigs, tellMisplacedConfigs } from './caught-up-configs.ts';
 import { ControllerChannels } from './channel/controller-channels.ts';
 import { LocalControllerChannel } from './channel/local-controller-channel.ts';
 import type { ControllerNode } from './controller/controller-node.ts';
-import { lockDirectory } from './directory-lock.ts';
+import { followCaughtUpConfigs, logMisplacedConfigs } from './dynamic-configs.ts';
 import { type LinkSecurity, linkSecurity, PLAIN_LINKS } from './listeners/link-security.ts';
 import { NodeListeners } from './listeners/node-listeners.ts';
 import { nodeQuotas, quotaPublisher } from './listeners/node-quotas.ts';
 import { RequestGate } from './listeners/request-gate.ts';
 import type { MetricsEndpoint } from './metrics/metrics-endpoint.ts';
-import { loadNodeIdentity, type NodeIdentity } from './node-identity.ts';
+import { loadNodeIdentity, lockDirectory, type NodeIdentity } from './node-identity.ts';
 import { QuorumNode } from './quorum/quorum-node.ts';
 
-/** How long requests in flight may take to be answered when the node stops. */
+/** How long in-flight requests get to complete when the node stops. */
 const CLOSE_GRACE_MS = 5_000;
 
 export interface NodeOptions {
   readonly config: BrokerConfig;
   readonly runtime: Runtime;
   readonly logger: Logger;
-  /** The host that is advertised for listeners without one. */
+  /** The host to advertise for listeners that have none. */
   readonly hostname: string;
-  /**
-   * The node cannot continue, because its disk has failed or it has met a bug. The process should end with an error.
-   */
+  /** Called when the node cannot continue because of a disk failure or a bug. The process should exit with an error. */
   readonly onFatal: (cause: unknown) => void;
-  /** Resolves when the node is to stop. A start that is still waiting for the quorum is abandoned then, and rejects. */
+  /** Resolves when the node should stop. A start that is still waiting for the quorum is then abandoned and rejects. */
   readonly whenAskedToStop?: Promise<unknown>;
-  /** Those with which Kafka's JVM would be started: they name the file with the users of SASL listeners. */
+  /**
+   * The system properties that Kafka's JVM would be started with. They name the file with the users of SASL listeners.
+   */
   readonly systemProperties?: ReadonlyMap<string, string>;
 }
 
@@ -59,11 +57,11 @@ export interface RunningNode {
   readonly nodeId: number;
   /** The listeners with their bound ports. */
   readonly listeners: readonly Listener[];
-  /** Stops with a controlled shutdown: requests are answered, and the logs closed with the clean-shutdown marker. */
+  /** Performs a controlled shutdown: completes requests and closes the logs with the clean-shutdown marker. */
   stop(): Promise<void>;
 }
 
-/** Starts a node and returns once it serves. Rejects with a KtsError when it cannot. */
+/** Starts a node and resolves once it is serving. Rejects with a KtsError if it cannot start. */
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const node = new Node(options);
   try {
@@ -75,11 +73,11 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   }
 }
 
-/** The code of this node's roles. */
+/** The modules for this node's roles. */
 interface Roles {
   readonly broker: typeof import('./broker/broker-node.ts') | null;
   readonly controller: typeof import('./controller/controller-node.ts') | null;
-  /** Null where every client may do everything. */
+  /** Null if no authorizer is configured. */
   readonly authorizer: typeof import('./listeners/node-authorizer.ts') | null;
   /** Set on a controller that replaces ZooKeeper and has no authorizer of its own. */
   readonly ensembleAuthorizer: typeof import('./ensemble/ensemble-authorizer.ts') | null;
@@ -118,7 +116,8 @@ class Node implements RunningNode {
   #controllerLoaded: Promise<void> | null = null;
   #stopping: Promise<void> | null = null;
   /**
-   * The reason why the metadata log, or every log, can no longer be written. Then no request is sent to the controller.
+   * The reason why the metadata log, or every log, can no longer be written. Once set, no request is sent to the
+   * controller.
    */
   failure: unknown = null;
 
@@ -157,20 +156,20 @@ class Node implements RunningNode {
     this.#identity = identity;
     await this.#openDirectories(roles);
     this.#links = await linkSecurity({ ...this.#options, listenerTls: (name) => this.#listeners.tlsOf(name) });
-    // Nothing may be awaited between these two: a client would be told that the node has no APIs.
+    // Nothing may be awaited between these two calls, or a client could be told that the node has no APIs.
     await this.#listeners.bind();
     this.#build(identity, roles);
-    this.#options.whenAskedToStop?.then(() => this.#giveUpStart());
+    this.#options.whenAskedToStop?.then(() => this.#abandonStart());
     await this.#serveMetrics();
     this.#quorum?.start();
     await this.#startRoles();
     this.#started = true;
     this.#gate.open();
-    this.#sayStarted();
+    this.#logStarted();
     this.#loadRest().catch((error: unknown) => this.#fail(error));
   }
 
-  /** Started before the other parts, so that the metrics show a node that waits for its quorum. */
+  /** Started before the other parts, so that metrics are available while the node waits for its quorum. */
   async #serveMetrics(): Promise<void> {
     const { config, runtime, logger } = this.#options;
     const quorum = this.#quorum;
@@ -194,7 +193,7 @@ class Node implements RunningNode {
     await this.#metrics.open();
   }
 
-  #giveUpStart(): void {
+  #abandonStart(): void {
     if (this.#started) return;
     this.#broker?.leaveController();
     this.#channels?.close();
@@ -205,10 +204,10 @@ class Node implements RunningNode {
     return this.#stopping;
   }
 
-  /** Called after a failed start. Nothing was served, so that nothing has to be waited for. */
+  /** Called after a failed start. Nothing was served, so there is nothing to wait for. */
   async abort(): Promise<void> {
-    // The controller may know this broker with a new epoch by now. With the former one its next start would count as one after
-    // a crash.
+    // The controller may already know this broker under a new epoch. Recording the old one would make the next start
+    // look unclean.
     const epoch = this.#broker?.end() ?? -1;
     this.#channels?.close();
     await this.#listeners.closeBroker(0);
@@ -221,10 +220,10 @@ class Node implements RunningNode {
   async #stop(): Promise<void> {
     const logger = this.#logger.named('kafka.server.KafkaRaftServer');
     logger.info(`[KafkaRaftServer nodeId=${this.nodeId}] shutting down`);
-    // Nothing may be loaded once the stop is through: test runners end the program of an embedded node then.
+    // Nothing may be loaded after the stop completes, because test runners then tear down an embedded node's program.
     await Promise.allSettled([this.#restLoaded, this.#controllerLoaded]);
     const brokerEpoch = (await this.#broker?.shutDown()) ?? -1;
-    // Requests that wait for an answer of the controller end now, so that clients can ask another broker.
+    // Fail requests that are waiting for the controller now, so that clients can try another broker.
     this.#channels?.close();
     await this.#listeners.closeBroker(CLOSE_GRACE_MS);
     this.#broker?.leaveMetadata();
@@ -238,7 +237,7 @@ class Node implements RunningNode {
     logger.info(`[KafkaRaftServer nodeId=${this.nodeId}] shut down completed`);
   }
 
-  /** Closes the quorum after the broker, which may have been released by the controller of this node. */
+  /** Closes the quorum after the broker, which this node's own controller may have had to release. */
   async #closeQuorum(graceMs: number): Promise<void> {
     this.#controller?.close();
     try {
@@ -253,8 +252,8 @@ class Node implements RunningNode {
     if (this.failure === null) {
       this.failure = cause;
       this.#broker?.leaveController();
-      // Requests that wait for a commit would wait for ever, so that the node leaves the controller. This must not
-      // happen within the step that has failed.
+      // Requests waiting for a commit would wait forever, so the node disconnects from the controller, but not within
+      // the step that failed.
       this.#options.runtime.timers.soon(() => {
         this.#channels?.close();
         this.#controller?.close();
@@ -298,7 +297,7 @@ class Node implements RunningNode {
     });
     this.#quorum = quorum;
     quorum.loader.addPublisher(quotaPublisher(this.#quotas));
-    tellMisplacedConfigs(quorum, config.nodeId, logger);
+    logMisplacedConfigs(quorum, config.nodeId, logger);
     const authorization = roles.authorizer?.openAuthorization({ config, quorum, logger }) ?? ALLOW_ALL;
     const common = { ...shared, authorization };
     if (roles.controller !== null) {
@@ -333,23 +332,26 @@ class Node implements RunningNode {
         });
       },
     });
-    this.#answer(this.#broker.rows);
+    this.#addBrokerRows(this.#broker.rows);
     this.#listeners.brokerTable.announce(roles.broker.advertisedApis(config));
   }
 
-  #answer(rows: readonly ApiRow[]): void {
+  #addBrokerRows(rows: readonly ApiRow[]): void {
     this.#listeners.brokerTable.add(this.#gate.guard(rows).values());
   }
 
-  /** Loads what a start does not need, also lest an upgrade replace its files before somebody asks for it. */
+  /**
+   * Loads the code that start-up does not need. It is loaded eagerly because an upgrade could replace its files before
+   * first use.
+   */
   #loadRest(): Promise<void> {
     this.#restLoaded ??= (async () => {
       useNativeCrc();
-      // Some logs are cleaned by threads.
+      // Some logs are cleaned in worker threads.
       await import('../runtime/threads.ts');
       await this.#loadController();
       if (this.#broker === null) return;
-      for await (const rows of this.#broker.loadRemainingRows()) this.#answer(rows);
+      for await (const rows of this.#broker.loadRemainingRows()) this.#addBrokerRows(rows);
       this.#listeners.brokerTable.complete();
     })();
     return this.#restLoaded;
@@ -364,7 +366,7 @@ class Node implements RunningNode {
     return this.#controllerLoaded;
   }
 
-  /** The channels to the active controller, which may be this node's own. */
+  /** Opens the channels to the active controller, which may be this node's own. */
   #openChannels(quorum: QuorumNode, roles: Roles): ControllerChannels {
     const { config, runtime, logger } = this.#options;
     const [table] = this.#listeners.controllerTables;
@@ -394,8 +396,8 @@ class Node implements RunningNode {
     await this.#broker?.start(this.#listeners.advertised());
   }
 
-  /** Logs the lines for which scripts and test harnesses wait. */
-  #sayStarted(): void {
+  /** Logs the lines that scripts and test harnesses wait for. */
+  #logStarted(): void {
     const id = this.nodeId;
     const logger = this.#logger;
     if (this.#broker) {

@@ -1,4 +1,4 @@
-/** Checks whether a process listens at an address. Only a refused connection proves that there is none. */
+/** Checks whether a process is listening at an address. Only a refused connection proves that none is. */
 import type { Address } from '../network/address.ts';
 import type { Sockets } from '../runtime/runtime.ts';
 

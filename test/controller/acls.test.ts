@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../src/base/logger.ts';
-import { clusterOperation } from '../../src/controller/handlers/cluster-rights.ts';
+import { clusterOperation } from '../../src/controller/handlers/cluster-authorization.ts';
 import { controllerHandlers } from '../../src/controller/handlers/controller-handlers.ts';
 import { type ApiRow, handlerTable, type RequestContext } from '../../src/network/server/handler.ts';
 import { APIS, ApiKey } from '../../src/protocol/apis.ts';

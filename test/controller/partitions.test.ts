@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { allocateProducerIds } from '../../src/controller/cluster/producer-ids.ts';
+import { allocateProducerIds } from '../../src/controller/brokers/producer-ids.ts';
 import { alterPartition } from '../../src/controller/partitions/alter-partition.ts';
 import { assignReplicasToDirs } from '../../src/controller/partitions/assign-directories.ts';
 import { buildPartitionChange, type PartitionChangeOptions } from '../../src/controller/partitions/change-builder.ts';

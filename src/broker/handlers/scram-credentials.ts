@@ -49,8 +49,8 @@ function requestedUsers({ users }: DescribeUserScramCredentialsRequest, known: I
 
 function describedUsers(records: VerbatimRecords, request: DescribeUserScramCredentialsRequest) {
   const known = byUser(records);
-  return Array.from(requestedUsers(request, known.keys()), ([user, isTwice]) => {
-    if (isTwice) {
+  return Array.from(requestedUsers(request, known.keys()), ([user, isDuplicate]) => {
+    if (isDuplicate) {
       const message = 'Cannot describe SCRAM credentials for the same user twice in a single request';
       return rejected(user, ErrorCode.DUPLICATE_RESOURCE, message);
     }

@@ -21,7 +21,7 @@ import type { ToolTable } from '../../console/options/table.ts';
 import type { Listener } from '../../network/server/request-server.ts';
 import { LogFile } from '../../runtime/log-file.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
-import { clientListener } from '../../server/channel/client-address.ts';
+import { clientListener } from '../../server/client-listener.ts';
 import { embeddedProperties } from '../../server/embedded-default.ts';
 import { type EmbeddedNode, startEmbeddedNode } from '../../server/embedded-node.ts';
 import { type RunningNode, startNode } from '../../server/node.ts';

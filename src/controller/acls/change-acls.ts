@@ -1,6 +1,6 @@
 /**
- * CreateAcls and DeleteAcls: each ACL and each filter is answered separately, in the order of the request, and the records of
- * all form one batch. An ACL that exists already is no error, and gets no second record.
+ * CreateAcls and DeleteAcls: each ACL and each filter gets its own result, in request order, and all records form one
+ * batch. Creating an existing ACL is not an error and writes no second record.
  */
 import { randomUuid } from '../../base/uuid.ts';
 import { type StoredAcl, storedAcls } from '../../metadata/acls.ts';
@@ -24,12 +24,12 @@ import { type AclFilterFields, matchesAcl } from '../../security/authorizer/acl-
 import { addressRange, isRange } from '../../security/authorizer/address-range.ts';
 import { MAX_RECORDS_PER_USER_OPERATION, type OperationContext, type OperationResult } from '../operation.ts';
 
-function refuse(message: string): never {
+function reject(message: string): never {
   throw new KafkaError(ErrorCode.INVALID_REQUEST, message);
 }
 
 function checkHost(host: string, metadataVersion: number): void {
-  if (host === '') refuse('Host pattern cannot be null or empty');
+  if (host === '') reject('Host pattern cannot be null or empty');
   if (!isRange(host)) return;
   if (metadataVersion < MV.cidrAcls) {
     const name = METADATA_VERSIONS.find(({ level }) => level === MV.cidrAcls)?.name;
@@ -39,36 +39,36 @@ function checkHost(host: string, metadataVersion: number): void {
   try {
     addressRange(host);
   } catch (error) {
-    refuse(`Invalid CIDR notation '${host}': ${(error as Error).message}`);
+    reject(`Invalid CIDR notation '${host}': ${(error as Error).message}`);
   }
 }
 
-/** Also for the codes of later versions, which this one could not enforce. */
+/** Returns UNKNOWN for codes from later versions too, because this version could not enforce them. */
 function nameOf(names: readonly string[], code: number): string {
   return names[code] ?? 'UNKNOWN';
 }
 
-const MEANINGLESS: readonly string[] = ['UNKNOWN', 'ANY'];
+const NON_SPECIFIC: readonly string[] = ['UNKNOWN', 'ANY'];
 
 function checkAcl(acl: Acl, metadataVersion: number): void {
   const { resourceType, resourceName, patternType, operation, permissionType, principal } = acl;
   if (resourceType === ResourceType.CLUSTER && resourceName !== CLUSTER_NAME) {
-    refuse(`The only valid name for the CLUSTER resource is ${CLUSTER_NAME}`);
+    reject(`The only valid name for the CLUSTER resource is ${CLUSTER_NAME}`);
   }
-  if (resourceName === '') refuse('Invalid empty resource name');
+  if (resourceName === '') reject('Invalid empty resource name');
   const typeName = nameOf(RESOURCE_TYPES, resourceType);
-  if (MEANINGLESS.includes(typeName)) refuse(`Invalid resourceType ${typeName}`);
+  if (NON_SPECIFIC.includes(typeName)) reject(`Invalid resourceType ${typeName}`);
   if (patternType !== PatternType.LITERAL && patternType !== PatternType.PREFIXED) {
-    refuse(`Invalid patternType ${nameOf(PATTERN_TYPES, patternType)}`);
+    reject(`Invalid patternType ${nameOf(PATTERN_TYPES, patternType)}`);
   }
   const operationName = nameOf(ACL_OPERATIONS, operation);
-  if (MEANINGLESS.includes(operationName)) refuse(`Invalid operation ${operationName}`);
+  if (NON_SPECIFIC.includes(operationName)) reject(`Invalid operation ${operationName}`);
   if (permissionType !== Permission.DENY && permissionType !== Permission.ALLOW) {
-    refuse(`Invalid permissionType ${nameOf(PERMISSIONS, permissionType)}`);
+    reject(`Invalid permissionType ${nameOf(PERMISSIONS, permissionType)}`);
   }
   if (!principal.includes(':')) {
     const why = 'no colon is present separating the principal type from the principal name';
-    refuse(`Could not parse principal from \`${principal}\` (${why})`);
+    reject(`Could not parse principal from \`${principal}\` (${why})`);
   }
   checkHost(acl.host, metadataVersion);
 }
@@ -78,7 +78,7 @@ function contentOf(acl: Acl): string {
   return JSON.stringify([resourceType, patternType, operation, permissionType, resourceName, principal, host]);
 }
 
-/** The contents of those stored ACLs that are about the resources of the wanted ones. */
+/** Returns the content keys of the stored ACLs that have the same resource names as the wanted ones. */
 function existingContents(image: MetadataImage, wanted: readonly Acl[]): Set<string> {
   const names = new Set(wanted.map(({ resourceName }) => resourceName));
   const contents = new Set<string>();
@@ -86,7 +86,7 @@ function existingContents(image: MetadataImage, wanted: readonly Acl[]): Set<str
   return contents;
 }
 
-/** Null for each ACL that exists now, else why it does not. */
+/** Returns null for each ACL that now exists, otherwise the error. */
 export function createAcls(
   { image, random }: OperationContext,
   acls: readonly Acl[],
@@ -111,7 +111,7 @@ export function createAcls(
   return { records, response };
 }
 
-/** For each filter the ACLs that it deletes. One that matches those of an earlier filter names them again. */
+/** Returns the ACLs that each filter deletes. An ACL that matches several filters is listed for each. */
 export function deleteAcls(
   { image }: OperationContext,
   filters: readonly AclFilterFields[],
@@ -120,8 +120,8 @@ export function deleteAcls(
   const all = [...storedAcls(image)];
   const response = filters.map((filter) => {
     const matching = all.filter((acl) => matchesAcl(filter, acl));
-    const beyond = matching.filter(({ id }) => !deleted.has(id)).length + deleted.size;
-    if (beyond > MAX_RECORDS_PER_USER_OPERATION) {
+    const total = matching.filter(({ id }) => !deleted.has(id)).length + deleted.size;
+    if (total > MAX_RECORDS_PER_USER_OPERATION) {
       const message = `Cannot remove more than ${MAX_RECORDS_PER_USER_OPERATION} acls in a single delete operation.`;
       return new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, message);
     }

@@ -1,4 +1,4 @@
-/** The records for a broker that is fenced, unfenced, shut down or unregistered. */
+/** Builds the records for fencing, unfencing, shutting down or unregistering a broker. */
 import type { MetadataImage } from '../../metadata/image.ts';
 import { type MetadataRecord, metadataRecord } from '../../metadata/records.ts';
 import type { ControllerConfig } from '../controller-config.ts';
@@ -9,7 +9,7 @@ import {
   partitionsWithNoLeader,
 } from '../partitions/leadership.ts';
 
-/** The lowest version that can carry the fields: 0 fencing, 1 controlled shutdown, 2 directories, 3 cordoned ones. */
+/** The lowest record version that has each field. */
 const VERSION = { fenced: 0, inControlledShutdown: 1, logDirs: 2, cordonedLogDirs: 3 } as const;
 
 interface BrokerIdentity {
@@ -36,7 +36,7 @@ export function fenceRecords(image: MetadataImage, config: ControllerConfig, bro
   ];
 }
 
-/** Leaderless partitions may elect the broker as their leader in the same batch. */
+/** Leaderless partitions may elect the broker in the same batch. */
 export function unfenceRecords(
   image: MetadataImage,
   config: ControllerConfig,
@@ -62,12 +62,12 @@ export function controlledShutdownRecords(
   ];
 }
 
-/** The broker restarts after a clean shutdown, with all of its records: it leaves the ISRs and stays eligible. */
+/** The broker restarts after a clean shutdown with all of its records, so it leaves the ISRs but stays eligible. */
 export function cleanShutdownRecords(image: MetadataImage, config: ControllerConfig, id: number): MetadataRecord[] {
   return leaderAndIsrChanges(image, config, { brokerToRemove: id }, partitionsWithBrokerInIsr(image, id));
 }
 
-/** The broker may have lost records that were only in its memory: it leaves every ISR and every ELR. */
+/** The broker may have lost unflushed records, so it leaves every ISR and every ELR. */
 export function uncleanShutdownRecords(image: MetadataImage, config: ControllerConfig, id: number): MetadataRecord[] {
   const change = { brokerWithUncleanShutdown: id };
   return [
@@ -77,8 +77,8 @@ export function uncleanShutdownRecords(image: MetadataImage, config: ControllerC
 }
 
 /**
- * The broker stays a replica of its partitions, and in their ELRs: only when it registers anew is it known whether it
- * has lost records.
+ * The broker stays a replica of its partitions and stays in their ELRs. Whether it has lost records is known only when
+ * it registers again.
  */
 export function unregisterRecords(
   image: MetadataImage,

@@ -35,7 +35,7 @@ export interface HeartbeatReply {
   readonly shouldShutDown: boolean;
 }
 
-/** Returns the broker's registration. Throws STALE_BROKER_EPOCH when it is of another epoch. */
+/** Returns the broker's registration. Throws STALE_BROKER_EPOCH if it is missing or has a different epoch. */
 export function checkBrokerEpoch(image: MetadataImage, brokerId: number, brokerEpoch: number): BrokerRegistration {
   const broker = image.brokers.get(brokerId);
   if (broker === undefined) {
@@ -51,15 +51,14 @@ export function checkBrokerEpoch(image: MetadataImage, brokerId: number, brokerE
 }
 
 /**
- * Only this controller knows of a controlled shutdown that it has begun. After a change of controllers the broker asks
- * again.
+ * Only this controller knows of a controlled shutdown that it started. After a controller change the broker asks again.
  */
 function currentState({ heartbeats }: OperationContext, broker: BrokerRegistration): BrokerState {
   if (broker.fenced) return 'fenced';
   return heartbeats.isShuttingDown(broker.id) ? 'controlledShutdown' : 'unfenced';
 }
 
-/** The lowest offset of the metadata log that all remaining brokers have applied. */
+/** Returns the lowest metadata offset that all remaining brokers have applied. */
 function lowestActiveOffset({ image, heartbeats }: OperationContext): number {
   let lowest = Number.MAX_SAFE_INTEGER;
   for (const broker of image.brokers.values()) {
@@ -85,8 +84,8 @@ function nextState(
     if (!request.wantShutDown) return 'unfenced';
     return leads() ? 'controlledShutdown' : 'shutdownNow';
   }
-  // The broker may stop only when all remaining brokers know that it leads nothing any more, so that no request is sent
-  // to it.
+  // The broker may stop only once all remaining brokers know that it leads no partitions, so that none is sent
+  // requests.
   const granted = context.heartbeats.controlledShutdownOffset(broker.id) <= lowestActiveOffset(context);
   return granted && !leads() ? 'shutdownNow' : 'controlledShutdown';
 }
@@ -115,12 +114,15 @@ function* partitionsInDirectory(
   }
 }
 
-/** The directories of the registration that have failed since. */
+/** Returns the registered directories that have since failed. */
 function lostDirs(image: MetadataImage, { logDirs }: BrokerRegistration, offline: readonly string[]): readonly Uuid[] {
   return metadataVersionOf(image) < MV.directoryAssignment ? [] : logDirs.filter((id) => offline.includes(id));
 }
 
-/** The same state, in which nothing can lead from the lost directories: the broker may be unfenced with this heartbeat. */
+/**
+ * Returns the context without the lost directories, so that no replica in them is elected if this heartbeat unfences
+ * the broker.
+ */
 function withoutDirs(context: OperationContext, broker: BrokerRegistration, lost: readonly Uuid[]): OperationContext {
   if (lost.length === 0) return context;
   const { image } = context;
@@ -183,7 +185,7 @@ export function brokerHeartbeat(
     },
     afterReplay: () => {
       if (next === 'shutdownNow') {
-        // The broker was told to stop. A new incarnation need not wait for the end of its session.
+        // The broker was told to stop, so a new incarnation need not wait for its session to expire.
         heartbeats.remove(broker.id);
         return;
       }

@@ -1,6 +1,6 @@
 /**
- * Fences brokers that have gone without a controlled shutdown: their session has expired, or their process is known to
- * be gone.
+ * Fences brokers that are gone without a controlled shutdown: their session has expired or their process is known to be
+ * dead.
  */
 import type { BrokerRegistration } from '../../metadata/image.ts';
 import type { OperationContext, OperationResult } from '../operation.ts';
@@ -13,12 +13,12 @@ function fence({ image, config, heartbeats }: OperationContext, broker: BrokerRe
     records: fenceRecords(image, config, broker),
     response: true,
     isDivisible: true,
-    // The broker's next incarnation need not wait for the end of the session.
+    // The broker's next incarnation need not wait for the session to expire.
     afterReplay: () => heartbeats.remove(broker.id),
   };
 }
 
-/** Fences one broker at a time. Returns true when there may be more, so that the next run comes at once. */
+/** Fences one broker per call. Returns true if there may be more, so that the task runs again immediately. */
 export function fenceStaleBroker(context: OperationContext): OperationResult<boolean> {
   const { image, heartbeats, monotonicMs } = context;
   const stale = heartbeats.findStale(monotonicMs, (id) => image.brokers.get(id)?.fenced === false);
@@ -26,7 +26,7 @@ export function fenceStaleBroker(context: OperationContext): OperationResult<boo
   return broker === undefined ? NOTHING : fence(context, broker);
 }
 
-/** Does nothing when another incarnation has registered meanwhile. */
+/** Does nothing if another incarnation has registered in the meantime. */
 export function fenceLostBroker(
   context: OperationContext,
   brokerId: number,
@@ -34,7 +34,7 @@ export function fenceLostBroker(
 ): OperationResult<boolean> {
   const broker = context.image.brokers.get(brokerId);
   if (broker === undefined || broker.epoch !== brokerEpoch) return NOTHING;
-  // One that is fenced, for example because it was still starting, has a session too.
+  // A fenced broker, for example one that was still starting, also has a session.
   return broker.fenced
     ? { ...NOTHING, afterReplay: () => context.heartbeats.remove(brokerId) }
     : fence(context, broker);

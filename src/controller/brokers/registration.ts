@@ -10,14 +10,14 @@ import type { ControllerRegistrationRequest } from '../../protocol/messages/cont
 import type { OperationContext, OperationResult } from '../operation.ts';
 import { cleanShutdownRecords, uncleanShutdownRecords, unregisterRecords } from './fencing.ts';
 
-/** The directory ids 0 to 99 are reserved for special meanings. */
+/** Directory ids 0 to 99 are reserved for special values. */
 function isReservedDirectory(id: string): boolean {
   const bytes = Buffer.from(id, 'base64url');
   return bytes.subarray(0, 15).every((byte) => byte === 0) && (bytes[15] as number) < 100;
 }
 
-/** Throws when the existing registration does not allow the broker to register. */
-function checkFormerIncarnation(
+/** Throws if the existing registration prevents the broker from registering. */
+function checkPreviousIncarnation(
   context: OperationContext,
   existing: BrokerRegistration,
   request: BrokerRegistrationRequest,
@@ -35,25 +35,25 @@ function checkFormerIncarnation(
 
 function checkDirectories(image: MetadataImage, request: BrokerRegistrationRequest): void {
   if (metadataVersionOf(image) < MV.directoryAssignment) return;
-  const refuse = (message: string): never => {
+  const reject = (message: string): never => {
     throw new KafkaError(ErrorCode.INVALID_REGISTRATION, message);
   };
   const { logDirs } = request;
-  if (logDirs.length === 0) refuse('No directories specified in request');
-  if (logDirs.some(isReservedDirectory)) refuse('Reserved directory ID in request');
-  if (new Set(logDirs).size !== logDirs.length) refuse('Duplicate directory ID in request');
+  if (logDirs.length === 0) reject('No directories specified in request');
+  if (logDirs.some(isReservedDirectory)) reject('Reserved directory ID in request');
+  if (new Set(logDirs).size !== logDirs.length) reject('Duplicate directory ID in request');
   for (const broker of image.brokers.values()) {
     if (broker.id === request.brokerId) continue;
     const taken = broker.logDirs.find((id) => logDirs.includes(id));
-    if (taken !== undefined) refuse(`Broker ${broker.id} is already registered with directory ${taken}`);
+    if (taken !== undefined) reject(`Broker ${broker.id} is already registered with directory ${taken}`);
   }
 }
 
 type Features = readonly { name: string; minSupportedVersion: number; maxSupportedVersion: number }[];
 
 /**
- * Every finalised level must lie within the broker's ranges. A feature that the broker does not name is supported at
- * level 0 only. The features that it names are checked first, in its order.
+ * Checks that every finalized level is within the broker's supported ranges. A feature that the broker does not list is
+ * supported only at level 0. Listed features are checked first, in the broker's order.
  */
 function checkFeatures(context: OperationContext, features: Features): void {
   const finalized = new Map(context.image.features);
@@ -78,8 +78,8 @@ function checkFeatures(context: OperationContext, features: Features): void {
 }
 
 /**
- * The changes for a new incarnation: it leaves every ISR, and also every ELR unless its predecessor ended with a clean
- * shutdown in the epoch that the controller knows, since it may have lost records.
+ * Builds the changes for a new incarnation: it leaves every ISR. Because it may have lost records, it also leaves every
+ * ELR, unless its predecessor shut down cleanly in the epoch known to the controller.
  */
 function cleanUpRecords(
   context: OperationContext,
@@ -88,7 +88,7 @@ function cleanUpRecords(
 ): MetadataRecord[] {
   if (existing?.incarnationId === request.incarnationId) return [];
   const { image, config } = context;
-  // A broker that was unregistered, or that is unknown, may still be in ELRs.
+  // An unregistered or unknown broker may still be in ELRs.
   const clean = !elrEnabled(image) || request.previousBrokerEpoch === existing?.epoch;
   return clean
     ? cleanShutdownRecords(image, config, request.brokerId)
@@ -111,14 +111,14 @@ export function registerBroker(
     );
   }
   const existing = image.brokers.get(request.brokerId);
-  if (existing !== undefined) checkFormerIncarnation(context, existing, request);
+  if (existing !== undefined) checkPreviousIncarnation(context, existing, request);
   if (request.isMigratingZkBroker) {
     throw new KafkaError(ErrorCode.BROKER_ID_NOT_REGISTERED, 'Controller does not support registering ZK brokers.');
   }
   checkDirectories(image, request);
   checkFeatures(context, request.features);
   const version = registerBrokerVersion(metadataVersionOf(image));
-  // When the same incarnation registers again it keeps its epoch, as in Kafka.
+  // As in Kafka, an incarnation that registers again keeps its epoch.
   const again = existing !== undefined && existing.incarnationId === request.incarnationId;
   const brokerEpoch = again ? existing.epoch : context.nextOffset;
   const register = metadataRecord('registerBroker', version, {
@@ -182,8 +182,8 @@ export function unregisterBroker(context: OperationContext, brokerId: number): O
 }
 
 /**
- * Removes a controller that no longer exists. Its registration would block upgrades, because a feature level rises only
- * when every registered node supports it.
+ * Removes a controller that no longer exists. Its registration would block upgrades, because a feature level can be
+ * raised only if every registered node supports it.
  */
 export function unregisterController(context: OperationContext, controllerId: number): OperationResult<void> {
   const { image, config } = context;

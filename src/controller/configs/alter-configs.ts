@@ -1,6 +1,6 @@
 /**
- * IncrementalAlterConfigs and AlterConfigs: each resource is checked separately, and the records of all valid ones form
- * one batch.
+ * IncrementalAlterConfigs and AlterConfigs: each resource is validated separately, and the records of all valid ones
+ * form one batch.
  */
 import { inMapOrder } from '../../base/java/order.ts';
 import { type ConfigMap, ConfigResourceType, configsOf, elrEnabled, type MetadataImage } from '../../metadata/image.ts';
@@ -34,7 +34,7 @@ const OP_NAMES = ['SET', 'DELETE', 'APPEND', 'SUBTRACT'];
 
 type AlterableConfig = IncrementalAlterConfigsRequest['resources'][number]['configs'][number];
 
-/** The new value of a config; null deletes it. */
+/** Returns a config's new value, or null to delete it. */
 function newValue(
   context: OperationContext,
   resource: Resource,
@@ -62,8 +62,8 @@ function newValue(
 }
 
 /**
- * Clears the eligible leader replicas, which were determined with the old minimum ISR. The record with an empty name
- * concerns all topics. These records follow all configs.
+ * Clears the eligible leader replicas, which were computed with the old minimum ISR. A record with an empty name
+ * applies to all topics. These records come after all config records.
  */
 function clearElrRecords(image: MetadataImage, records: readonly MetadataRecord[]): MetadataRecord[] {
   if (!elrEnabled(image)) return [];
@@ -77,7 +77,7 @@ function clearElrRecords(image: MetadataImage, records: readonly MetadataRecord[
   return cleared;
 }
 
-/** The records of one resource, or the KafkaError that the request is answered with. */
+/** Returns the records for one resource. Throws the KafkaError to return for it. */
 function alterResource(
   context: OperationContext,
   resource: Resource,
@@ -92,10 +92,10 @@ function alterResource(
   for (const [name, value] of changes) {
     if (value === null) after.delete(name);
     else after.set(name, value);
-    // A broker reads files such as key stores again when a config is set to the value that it already has, so the
-    // record is written.
-    const isNews = (current.get(name) ?? null) !== value || resourceType === ConfigResourceType.BROKER;
-    if (isNews) records.push(configRecord(resourceType, resourceName, name, value));
+    // Broker configs are written even if unchanged, because setting the same value makes a broker reload files such as
+    // key stores.
+    const isChange = (current.get(name) ?? null) !== value || resourceType === ConfigResourceType.BROKER;
+    if (isChange) records.push(configRecord(resourceType, resourceName, name, value));
   }
   checkResource(resource);
   checkValueSizes(changes.values());
@@ -137,7 +137,7 @@ function alterAll<R extends Resource>(
   return { records: request.validateOnly ? [] : records, response };
 }
 
-/** `forwarded`: a broker has checked the request before. */
+/** `forwarded` means that a broker has already validated the request. */
 export function incrementalAlterConfigs(
   context: OperationContext,
   request: IncrementalAlterConfigsRequest,
@@ -145,30 +145,30 @@ export function incrementalAlterConfigs(
 ): OperationResult<ConfigResourceResult[]> {
   return alterAll(context, request, forwarded, (resource) => {
     const current = configsOf(context.image, resource.resourceType, resource.resourceName);
-    const asked = new Map(resource.configs.map((config) => [config.name, config]));
-    if (asked.size < resource.configs.length) fail(ErrorCode.INVALID_REQUEST, 'Error due to duplicate config keys');
+    const requested = new Map(resource.configs.map((config) => [config.name, config]));
+    if (requested.size < resource.configs.length) fail(ErrorCode.INVALID_REQUEST, 'Error due to duplicate config keys');
     const changes = new Map<string, string | null>();
-    for (const [name, config] of inMapOrder(asked)) {
+    for (const [name, config] of inMapOrder(requested)) {
       changes.set(name, newValue(context, resource, current, config));
     }
     return changes;
   });
 }
 
-/** AlterConfigs replaces all configs of a resource: those that the request does not name are deleted. */
+/** AlterConfigs replaces all configs of a resource: any that the request omits are deleted. */
 export function alterConfigs(
   context: OperationContext,
   request: AlterConfigsRequest,
   forwarded = true,
 ): OperationResult<ConfigResourceResult[]> {
   return alterAll(context, request, forwarded, (resource) => {
-    const asked = new Map<string, string | null>();
+    const requested = new Map<string, string | null>();
     for (const { name, value } of resource.configs) {
       if (value === null) fail(ErrorCode.INVALID_REQUEST, `Null value not supported for : ${name}`);
-      asked.set(name, value);
+      requested.set(name, value);
     }
-    if (asked.size < resource.configs.length) fail(ErrorCode.INVALID_REQUEST, 'Error due to duplicate config keys');
-    const changes = inMapOrder(asked);
+    if (requested.size < resource.configs.length) fail(ErrorCode.INVALID_REQUEST, 'Error due to duplicate config keys');
+    const changes = inMapOrder(requested);
     for (const name of configsOf(context.image, resource.resourceType, resource.resourceName).keys()) {
       if (!changes.has(name)) changes.set(name, null);
     }

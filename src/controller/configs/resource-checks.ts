@@ -1,6 +1,5 @@
 /**
- * Checks the name of a config resource, its existence, and the new values of its configs. Throws the KafkaError of the
- * answer.
+ * Validates a config resource's name, its existence and its new values. Throws the KafkaError to return to the client.
  */
 import { MV, metadataVersionName } from '../../metadata/features.ts';
 import {
@@ -70,8 +69,8 @@ export function checkContent(context: OperationContext, resource: Resource, over
       configRules.checkTopic(overrides);
       return;
     case ConfigResourceType.BROKER:
-      // Only the broker itself can check its configs. It has checked requests that it forwarded, and ignores invalid
-      // values that came another way.
+      // Only the broker can validate its own configs. It validates the requests that it forwards, and ignores invalid
+      // values that arrive another way.
       return;
     case ConfigResourceType.GROUP:
       configRules.checkGroup(overrides);
@@ -95,7 +94,7 @@ function checkMinIsr(image: MetadataImage, resource: Resource, change: string | 
 
 const partsOf = (list: string): string[] => list.trim().split(/\s*,\s*/);
 
-/** Only the broker knows its directories, so that only a request forwarded by it may name new ones (KIP-1066). */
+/** Only the broker knows its directories, so only a request that it forwarded may cordon new ones (KIP-1066). */
 function checkCordonedDirs(
   context: OperationContext,
   current: string | undefined,
@@ -134,7 +133,7 @@ export function checkBrokerConfigs(
 }
 
 /**
- * Limits the size of a value: a record that does not fit into a batch of the metadata log would stop the controller.
+ * Limits the size of each value, because a record that does not fit in a metadata log batch would stop the controller.
  */
 export function checkValueSizes(values: Iterable<string | null>): void {
   for (const value of values) {

@@ -1,4 +1,4 @@
-/** UpdateFeatures: either all features of a request change or none does. */
+/** UpdateFeatures: either all features in a request change or none does. */
 import {
   ELIGIBLE_LEADER_REPLICAS_VERSION,
   KRAFT_VERSION,
@@ -42,19 +42,19 @@ export function featureUpdates(request: UpdateFeaturesRequest, apiVersion: numbe
   }));
 }
 
-function refuse(message: string): never {
+function reject(message: string): never {
   throw new KafkaError(ErrorCode.INVALID_UPDATE_VERSION, message);
 }
 
 function invalid(update: FeatureUpdate, why: string): never {
-  return refuse(`Invalid update version ${update.level} for feature ${update.feature}. ${why}`);
+  return reject(`Invalid update version ${update.level} for feature ${update.feature}. ${why}`);
 }
 
 function rangeText(min: number, max: number): string {
   return `only supports versions ${min}-${max}`;
 }
 
-/** Every registered node of the cluster must support the new level. */
+/** Every registered node in the cluster must support the new level. */
 function checkSupport(context: OperationContext, update: FeatureUpdate): void {
   const { feature, level } = update;
   const mine = supportedRange(feature);
@@ -79,7 +79,7 @@ function checkSupport(context: OperationContext, update: FeatureUpdate): void {
   }
 }
 
-/** A node supports a feature that it does not name at level 0 only. */
+/** A feature that a node does not list is supported only at level 0. */
 function checkRange(update: FeatureUpdate, who: string, range: VersionRange = { min: 0, max: 0 }): void {
   if (update.level >= range.min && update.level <= range.max) return;
   invalid(
@@ -105,26 +105,25 @@ function checkDirection(update: FeatureUpdate, current: number): void {
   if (level > current && upgradeType !== UPGRADE) invalid(update, "Can't downgrade to a newer version.");
 }
 
-/** The levels that changed the content of records: a downgrade below one of them would lose metadata. */
+/** The levels that changed the record format. A downgrade below one of them would lose metadata. */
 const CHANGING_LEVELS = [8, 11, 13, 14, 15, 17, 23, 30, 32, 33];
 
 function checkMetadataVersion(update: FeatureUpdate, current: number): void {
   if (!METADATA_VERSIONS.some((version) => version.level === update.level)) {
-    refuse(`Invalid metadata.version ${update.level}.`);
+    reject(`Invalid metadata.version ${update.level}.`);
   }
   if (update.level >= current) return;
   const changes = CHANGING_LEVELS.some((level) => level > update.level && level <= current);
   if (!changes) return;
   const what = `Unsupported metadata.version downgrade from ${current} to ${update.level}.`;
   if (update.upgradeType === UNSAFE_DOWNGRADE) {
-    refuse(`${what} Unsafe metadata downgrade is not supported in this version.`);
+    reject(`${what} Unsafe metadata downgrade is not supported in this version.`);
   }
-  refuse(`${what} Refusing to perform the requested downgrade because it might delete metadata information.`);
+  reject(`${what} Refusing to perform the requested downgrade because it might delete metadata information.`);
 }
 
 /**
- * ELR needs one minimum ISR for the whole cluster: it is written as a cluster-wide config, and those of single brokers
- * are deleted.
+ * ELR needs one minimum ISR for the whole cluster, so write it as a cluster-wide config and delete per-broker values.
  */
 function elrSafetyRecords(image: MetadataImage, staticMinIsr: number): MetadataRecord[] {
   const type = ConfigResourceType.BROKER;
@@ -144,7 +143,7 @@ function elrSafetyRecords(image: MetadataImage, staticMinIsr: number): MetadataR
   return records;
 }
 
-/** Checks dependencies against the metadata.version that the request leads to. */
+/** Checks dependencies against the metadata.version that results from the request. */
 function checkDependencies(update: FeatureUpdate, metadataVersion: number): void {
   if (update.feature !== ELIGIBLE_LEADER_REPLICAS_VERSION || update.level < 1 || metadataVersion >= MV.elr) return;
   const { feature, level } = update;
@@ -163,11 +162,11 @@ function updateRecords(context: OperationContext, update: FeatureUpdate, metadat
   if (feature === METADATA_VERSION) checkMetadataVersion(update, current);
   if (feature === KRAFT_VERSION) {
     if (level < current) invalid(update, "Can't downgrade the version of this feature.");
-    // Raft writes the level. The record lets the followers of the controller notice the change.
+    // Raft writes the level itself. The no-op record makes the controller's followers notice the change.
     return level > current ? [metadataRecord('noOp', 0, {})] : [];
   }
   checkDependencies(update, metadataVersion);
-  // The record is written even when the level stays the same.
+  // The record is written even if the level is unchanged.
   return [featureRecord(feature, level)];
 }
 

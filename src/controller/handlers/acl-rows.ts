@@ -18,7 +18,7 @@ function errorFields({ code, message }: KafkaError) {
 
 function authorizeChange({ authorization }: ControllerDeps, context: RequestContext): void {
   authorization.authorizeCluster(context, Operation.ALTER);
-  // Without an authorizer ACLs would be kept and protect nothing.
+  // Without an authorizer, ACLs would be stored but never enforced.
   if (!authorization.isEnforced) throw new KafkaError(ErrorCode.SECURITY_DISABLED, 'No Authorizer is configured.');
 }
 

@@ -1,4 +1,4 @@
-/** Requests of brokers about themselves: registration, heartbeats, producer ids. */
+/** Requests that brokers send about themselves: registration, heartbeats and producer id allocation. */
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
@@ -17,8 +17,8 @@ import {
   unregisterControllerResponse,
 } from '../../protocol/messages/unregister-controller.ts';
 import { brokerHeartbeat } from '../brokers/heartbeat.ts';
+import { allocateProducerIds } from '../brokers/producer-ids.ts';
 import { registerBroker, registerController, unregisterBroker, unregisterController } from '../brokers/registration.ts';
-import { allocateProducerIds } from '../cluster/producer-ids.ts';
 import type { ControllerDeps } from './deps.ts';
 
 type Deps = Pick<ControllerDeps, 'controller'>;

@@ -32,7 +32,7 @@ interface Resources {
   readonly resources: readonly { readonly resourceType: number; readonly resourceName: string }[];
 }
 
-function refuseAll(request: Resources, errorCode: number, errorMessage: string | null) {
+function rejectAll(request: Resources, errorCode: number, errorMessage: string | null) {
   return {
     throttleTimeMs: 0,
     responses: request.resources.map(({ resourceType, resourceName }) => ({
@@ -44,20 +44,20 @@ function refuseAll(request: Resources, errorCode: number, errorMessage: string |
   };
 }
 
-/** Splits a request: resources whose configs the client may alter, and answers for the others. */
+/** Splits a request into the resources that the client may alter and error responses for the rest. */
 function admitResources<Resource extends Resources['resources'][number]>(
   authorization: Authorization,
   context: RequestContext,
   resources: readonly Resource[],
 ) {
   const admitted: Resource[] = [];
-  const refused: ReturnType<typeof refuseAll>['responses'] = [];
+  const rejected: ReturnType<typeof rejectAll>['responses'] = [];
   for (const resource of resources) {
     const code = resourceRefusal(authorization, context, 'ALTER_CONFIGS', resource);
     if (code === ErrorCode.NONE) admitted.push(resource);
-    else refused.push(...refuseAll({ resources: [resource] }, code, refusalMessage(code)).responses);
+    else rejected.push(...rejectAll({ resources: [resource] }, code, refusalMessage(code)).responses);
   }
-  return { admitted, refused };
+  return { admitted, rejected };
 }
 
 function alterConfigsRow({ controller, authorization }: ControllerDeps): ApiRow {
@@ -65,26 +65,26 @@ function alterConfigsRow({ controller, authorization }: ControllerDeps): ApiRow 
     request: alterConfigsRequest,
     response: alterConfigsResponse,
     handle: async (request, requestContext) => {
-      const { admitted, refused } = admitResources(authorization, requestContext, request.resources);
+      const { admitted, rejected } = admitResources(authorization, requestContext, request.resources);
       const altered = await controller.submit('legacyAlterConfigs', (context) =>
         alterConfigs(context, { ...request, resources: admitted }, isForwarded(requestContext)),
       );
-      return { throttleTimeMs: 0, responses: [...refused, ...altered] };
+      return { throttleTimeMs: 0, responses: [...rejected, ...altered] };
     },
-    errorResponse: refuseAll,
+    errorResponse: rejectAll,
   });
 }
 
 type AlteredResource = IncrementalAlterConfigsRequest['resources'][number];
 
-/** Log levels are this node's own, and no metadata. */
+/** Log levels are local to this node and are not stored in the metadata. */
 function alterOwnLoggers({ config, logger }: OwnNode, resource: AlteredResource, validateOnly: boolean) {
   try {
     alterLoggersOf(config.nodeId, logger, resource, validateOnly);
-    return refuseAll({ resources: [resource] }, ErrorCode.NONE, null).responses;
+    return rejectAll({ resources: [resource] }, ErrorCode.NONE, null).responses;
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error;
-    return refuseAll({ resources: [resource] }, error.code, error.message).responses;
+    return rejectAll({ resources: [resource] }, error.code, error.message).responses;
   }
 }
 
@@ -95,23 +95,23 @@ function incrementalAlterConfigsRow({ controller, authorization, node }: Control
     handle: async (request, requestContext) => {
       const isOwn = ({ resourceType }: AlteredResource) => node !== null && resourceType === BROKER_LOGGER;
       const own = request.resources.filter(isOwn).flatMap((resource) => {
-        // For the log levels of a controller Kafka asks for another right than for those of a broker.
+        // Kafka requires a different permission for a controller's log levels than for a broker's.
         if (authorization.authorize(requestContext, Operation.CLUSTER_ACTION, ResourceType.CLUSTER, CLUSTER_NAME)) {
           return alterOwnLoggers(node as OwnNode, resource, request.validateOnly);
         }
         const code = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
-        return refuseAll({ resources: [resource] }, code, refusalMessage(code)).responses;
+        return rejectAll({ resources: [resource] }, code, refusalMessage(code)).responses;
       });
       const others = request.resources.filter((resource) => !isOwn(resource));
-      const { admitted: resources, refused } = admitResources(authorization, requestContext, others);
-      // Every controller has loggers, and only the active one alters the metadata.
-      if (resources.length === 0) return { throttleTimeMs: 0, responses: [...refused, ...own] };
+      const { admitted: resources, rejected } = admitResources(authorization, requestContext, others);
+      // Any controller can alter its loggers, but only the active one can alter metadata.
+      if (resources.length === 0) return { throttleTimeMs: 0, responses: [...rejected, ...own] };
       const altered = await controller.submit('incrementalAlterConfigs', (context) =>
         incrementalAlterConfigs(context, { ...request, resources }, isForwarded(requestContext)),
       );
-      return { throttleTimeMs: 0, responses: [...refused, ...own, ...altered] };
+      return { throttleTimeMs: 0, responses: [...rejected, ...own, ...altered] };
     },
-    errorResponse: refuseAll,
+    errorResponse: rejectAll,
   });
 }
 
@@ -123,8 +123,10 @@ function describeOwnRow({ controller, authorization }: ControllerDeps, { config,
 
 const FIRST_VERSION_WITHOUT_RESULTS = 2;
 
-/** One error fails all features. Newer clients read it at the top of the answer, older ones at each feature. */
-function featureAnswer(request: UpdateFeaturesRequest, apiVersion: number, error: KafkaError | null) {
+/**
+ * One error fails all features. Newer clients read it from the top level of the response, older ones from each feature.
+ */
+function featuresResponse(request: UpdateFeaturesRequest, apiVersion: number, error: KafkaError | null) {
   const results =
     apiVersion >= FIRST_VERSION_WITHOUT_RESULTS
       ? []
@@ -149,15 +151,15 @@ function updateFeaturesRow({ controller }: ControllerDeps): ApiRow {
       const updates = featureUpdates(request, apiVersion);
       try {
         await controller.submit('updateFeatures', (context) => updateFeatures(context, updates, request.validateOnly));
-        return featureAnswer(request, apiVersion, null);
+        return featuresResponse(request, apiVersion, null);
       } catch (error) {
         if (!(error instanceof KafkaError) || error.code !== ErrorCode.INVALID_UPDATE_VERSION) throw error;
         const message = `The update failed for all features since the following feature had an error: ${error.message}`;
-        return featureAnswer(request, apiVersion, new KafkaError(error.code, message));
+        return featuresResponse(request, apiVersion, new KafkaError(error.code, message));
       }
     },
     errorResponse: (request, code, message, { apiVersion }) =>
-      featureAnswer(request, apiVersion, new KafkaError(code, message ?? '')),
+      featuresResponse(request, apiVersion, new KafkaError(code, message ?? '')),
   });
 }
 

@@ -1,10 +1,10 @@
-/** The rows of the controller listener. ApiVersions is the dispatcher's own. */
+/** The API table of the controller listener. The dispatcher handles ApiVersions itself. */
 
 import { saslRows } from '../../handlers/sasl.ts';
 import type { ApiRow } from '../../network/server/handler.ts';
 import { aclRows } from './acl-rows.ts';
 import { brokerRows } from './broker-rows.ts';
-import { withClusterRights } from './cluster-rights.ts';
+import { withClusterAuthorization } from './cluster-authorization.ts';
 import { configRows } from './config-rows.ts';
 import { delegationTokenRows } from './delegation-token-rows.ts';
 import type { ControllerDeps } from './deps.ts';
@@ -16,12 +16,12 @@ import { scramRows } from './scram-rows.ts';
 import { topicRows } from './topic-rows.ts';
 
 /**
- * `beyond` holds further rows, for changes of the voters, to which brokers forward requests as well. `watch` may observe
- * the requests of clients that have the rights for them.
+ * `extraRows` adds rows for voter changes, which brokers also forward. `watch` can observe requests that have passed
+ * authorization.
  */
 export function controllerHandlers(
   deps: ControllerDeps,
-  beyond: readonly ApiRow[] = [],
+  extraRows: readonly ApiRow[] = [],
   watch: (rows: readonly ApiRow[]) => readonly ApiRow[] = (rows) => rows,
 ): ApiRow[] {
   const rows = [
@@ -35,10 +35,10 @@ export function controllerHandlers(
     ...quorumRows(deps),
     ...aclRows(deps),
     ...saslRows(),
-    ...beyond,
+    ...extraRows,
   ];
-  const guarded = withClusterRights(watch(rows), deps.authorization);
+  const guarded = withClusterAuthorization(watch(rows), deps.authorization);
   const byKey = new Map(guarded.map((row) => [row.apiKey, row]));
   const envelope = envelopeRow((apiKey) => byKey.get(apiKey), deps.authorization.isEnforced);
-  return [...guarded, ...withClusterRights([envelope], deps.authorization)];
+  return [...guarded, ...withClusterAuthorization([envelope], deps.authorization)];
 }

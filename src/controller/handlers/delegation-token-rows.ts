@@ -14,7 +14,7 @@ import { createToken, expireToken, renewToken, type TokenChange } from '../token
 import type { ControllerDeps } from './deps.ts';
 import { isForwarded } from './envelope.ts';
 
-/** A broker has looked at the connection of a request that it passes on. */
+/** For a forwarded request, the broker has already checked the client's connection. */
 function requireAllowed(context: RequestContext): void {
   if (!isForwarded(context)) requireOwnCredentials(context);
   if (context.principal.tokenAuthenticated) refuseTokenRequest(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);

@@ -1,4 +1,4 @@
-/** DeleteTopics: each name or id of a request is answered separately. */
+/** DeleteTopics: each name or id in a request gets its own result. */
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { EXCEEDED_MESSAGE } from '../../network/quotas/mutation-quota.ts';
 import type { RequestContext } from '../../network/server/handler.ts';
@@ -26,19 +26,19 @@ interface DeletedTopic {
 const UNKNOWN_NAME = 'This server does not host this topic-partition.';
 const UNKNOWN_ID = 'This server does not host this topic ID.';
 
-interface Asked {
+interface RequestedTopic {
   readonly name: string | null;
   readonly topicId: Uuid;
 }
 
-function askedTopics(request: DeleteTopicsRequest, apiVersion: number): Asked[] {
+function requestedTopics(request: DeleteTopicsRequest, apiVersion: number): RequestedTopic[] {
   if (apiVersion >= FIRST_VERSION_WITH_IDS) return request.topics.slice();
   return request.topicNames.map((name) => ({ name, topicId: ZERO_UUID }));
 }
 
-/** Each topic once, however often it is named: what is named twice is refused once. */
-function distinct(asked: readonly Asked[]): Asked[] {
-  return [...new Map(asked.map((one) => [`${one.name} ${one.topicId}`, one])).values()];
+/** Removes duplicates, so that a topic listed twice gets a single error. */
+function distinct(requested: readonly RequestedTopic[]): RequestedTopic[] {
+  return [...new Map(requested.map((one) => [`${one.name} ${one.topicId}`, one])).values()];
 }
 
 function countBy(keys: readonly string[]): Map<string, number> {
@@ -47,54 +47,55 @@ function countBy(keys: readonly string[]): Map<string, number> {
   return counts;
 }
 
-function refuse(asked: Asked, errorCode: number, errorMessage: string): DeletedTopic {
-  return { ...asked, errorCode, errorMessage };
+function reject(requested: RequestedTopic, errorCode: number, errorMessage: string): DeletedTopic {
+  return { ...requested, errorCode, errorMessage };
 }
 
-/** The topic that the request names, or the refusal. */
+/** Returns the requested topic, or its error result. */
 function resolve(
   { controller }: ControllerDeps,
-  asked: Asked,
+  requested: RequestedTopic,
   counts: { readonly names: Map<string, number>; readonly ids: Map<string, number> },
 ): DeletedTopic | { readonly name: string; readonly topicId: Uuid } {
-  const { name, topicId } = asked;
+  const { name, topicId } = requested;
   const byName = name !== null;
   const byId = topicId !== ZERO_UUID;
   if (byName && byId)
-    return refuse(asked, ErrorCode.INVALID_REQUEST, 'You may not specify both topic name and topic id.');
-  if (!byName && !byId) return refuse(asked, ErrorCode.INVALID_REQUEST, 'Neither topic name nor id were specified.');
+    return reject(requested, ErrorCode.INVALID_REQUEST, 'You may not specify both topic name and topic id.');
+  if (!byName && !byId)
+    return reject(requested, ErrorCode.INVALID_REQUEST, 'Neither topic name nor id were specified.');
   if (byName && (counts.names.get(name) ?? 0) > 1) {
-    return refuse(asked, ErrorCode.INVALID_REQUEST, 'Duplicate topic name.');
+    return reject(requested, ErrorCode.INVALID_REQUEST, 'Duplicate topic name.');
   }
   if (byId && (counts.ids.get(topicId) ?? 0) > 1) {
-    return refuse(asked, ErrorCode.INVALID_REQUEST, 'Duplicate topic id.');
+    return reject(requested, ErrorCode.INVALID_REQUEST, 'Duplicate topic id.');
   }
   const { topics } = controller.image;
   const topic = byName ? topics.byName(name) : topics.byId(topicId);
   if (topic !== undefined) return { name: topic.name, topicId: topic.id };
   return byName
-    ? refuse(asked, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_NAME)
-    : refuse(asked, ErrorCode.UNKNOWN_TOPIC_ID, UNKNOWN_ID);
+    ? reject(requested, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_NAME)
+    : reject(requested, ErrorCode.UNKNOWN_TOPIC_ID, UNKNOWN_ID);
 }
 
-interface Rights {
+interface Permissions {
   readonly describable: AuthorizedNames;
   readonly deletable: AuthorizedNames;
 }
 
-/** The right to delete from the cluster is one to delete every topic. */
-function rightsOn(
+/** Permission to delete on the cluster covers every topic. */
+function permissionsFor(
   { authorization, controller }: ControllerDeps,
-  asked: readonly Asked[],
+  requested: readonly RequestedTopic[],
   context: RequestContext,
-): Rights {
+): Permissions {
   const { DELETE } = Operation;
   const quietly = { logIfDenied: false };
   if (authorization.authorize(context, DELETE, ResourceType.CLUSTER, CLUSTER_NAME, quietly)) {
     return { describable: EVERY_NAME, deletable: EVERY_NAME };
   }
   const { topics } = controller.image;
-  const names = asked
+  const names = requested
     .map(({ name, topicId }) => name ?? topics.byId(topicId)?.name)
     .filter((name) => name !== undefined);
   const named = names.map((name) => ({ name }));
@@ -106,17 +107,24 @@ function rightsOn(
 
 type Resolved = ReturnType<typeof resolve>;
 
-/** Names are a secret, ids are not: a client that may not describe a topic does not learn whether its name exists. */
-function withRights(topic: Resolved, asked: Asked, { describable, deletable }: Rights): Resolved {
+/**
+ * Topic names are secret but ids are not: a client that may not describe a topic does not learn whether its name
+ * exists.
+ */
+function applyPermissions(
+  topic: Resolved,
+  requested: RequestedTopic,
+  { describable, deletable }: Permissions,
+): Resolved {
   const code = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
   const message = refusalMessage(code) as string;
   if ('errorCode' in topic) {
     const isHidden = topic.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && !describable.has(topic.name ?? '');
-    return isHidden ? refuse(asked, code, message) : topic;
+    return isHidden ? reject(requested, code, message) : topic;
   }
   if (deletable.has(topic.name)) return topic;
-  const mayKnow = asked.name === null && describable.has(topic.name);
-  return refuse(mayKnow ? { ...asked, name: topic.name } : asked, code, message);
+  const mayKnow = requested.name === null && describable.has(topic.name);
+  return reject(mayKnow ? { ...requested, name: topic.name } : requested, code, message);
 }
 
 export async function deleteTopicsHandler(
@@ -131,16 +139,16 @@ export async function deleteTopicsHandler(
       apiVersion < FIRST_VERSION_WITH_DISABLED_ERROR ? ErrorCode.INVALID_REQUEST : ErrorCode.TOPIC_DELETION_DISABLED;
     throw new KafkaError(code, 'Topic deletion is disabled.');
   }
-  const named = askedTopics(request, apiVersion);
+  const named = requestedTopics(request, apiVersion);
   const counts = {
     names: countBy(named.flatMap(({ name, topicId }) => (name === null || topicId !== ZERO_UUID ? [] : [name]))),
     ids: countBy(named.flatMap(({ name, topicId }) => (name === null ? [topicId] : []))),
   };
-  const asked = distinct(named);
-  const rights = rightsOn(deps, asked, context);
-  const resolved = asked.map((one) => {
+  const requested = distinct(named);
+  const permissions = permissionsFor(deps, requested, context);
+  const resolved = requested.map((one) => {
     const topic = resolve(deps, one, counts);
-    return withRights(topic, one, rights);
+    return applyPermissions(topic, one, permissions);
   });
   const ids = resolved.flatMap((one) => ('errorCode' in one ? [] : [one.topicId]));
   const results = await deps.controller.submit('deleteTopics', (context) => deleteTopics(context, ids, count));

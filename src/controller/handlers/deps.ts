@@ -1,4 +1,4 @@
-/** What the handlers of the controller listener share. */
+/** Dependencies shared by the handlers of the controller listener. */
 import type { Logger } from '../../base/logger.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import type { ClientQuotas } from '../../network/quotas/client-quotas.ts';
@@ -15,13 +15,13 @@ export interface OwnNode {
 export interface ControllerDeps {
   readonly controller: Controller;
   readonly raft: RaftClient;
-  /** Absent: clients have no quotas. */
+  /** Absent if clients have no quotas. */
   readonly quotas?: ClientQuotas;
-  /** Who may do what. Handlers ask it before they do anything. */
+  /** Handlers check authorization before doing anything else. */
   readonly authorization: Authorization;
-  /** Whose configs DescribeConfigs tells, and whose log levels can be altered; null leaves both out. */
+  /** The node whose configs DescribeConfigs returns and whose log levels can be altered. Null disables both. */
   readonly node: OwnNode | null;
 }
 
-/** The rows to which Envelope passes the inner request: all but its own. */
+/** Finds the row for an Envelope's inner request. Envelope's own row is excluded. */
 export type RowLookup = (apiKey: number) => ApiRow | undefined;

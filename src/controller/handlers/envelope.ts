@@ -1,8 +1,9 @@
 /**
- * Envelope: a client's request that a broker passes on, with the principal and address of the client (KIP-590). The
- * inner request goes to its own row, and its whole response, header included, travels back inside.
+ * Envelope: a client request forwarded by a broker, with the client's principal and address (KIP-590). The inner
+ * request is dispatched to its own row, and its whole response, including the header, is returned inside the envelope.
  */
 
+import { bytesToAddress } from '../../base/ip-address.ts';
 import {
   type ApiRow,
   apiRow,
@@ -20,13 +21,12 @@ import { defaultPrincipalData } from '../../protocol/messages/principal.ts';
 import type { Message } from '../../protocol/schema.ts';
 import { decodeBrokerPolicy } from '../../security/authorizer/broker-policy.ts';
 import type { Principal } from '../../security/principal.ts';
-import { addressText } from './client-address.ts';
 import type { RowLookup } from './deps.ts';
 
 const FRAME_SIZE_BYTES = 4;
 const PRINCIPAL_VERSION_BYTES = 2;
 
-/** Whatever an Envelope may carry: never another Envelope, and nothing that brokers ask for themselves. */
+/** The API keys that an Envelope may carry. Envelope itself and brokers' own requests are excluded. */
 const FORWARDABLE = new Set([
   19, 20, 29, 30, 31, 33, 37, 38, 39, 40, 43, 44, 45, 46, 48, 49, 50, 51, 55, 57, 64, 80, 81, 94,
 ]);
@@ -52,7 +52,7 @@ interface ForwardedContext extends RequestContext {
   readonly isForwarded: true;
 }
 
-/** Whether the request came in an Envelope, so that a broker has checked it before. */
+/** Reports whether the request came in an Envelope, which means that a broker has already validated it. */
 export function isForwarded(context: RequestContext): boolean {
   return 'isForwarded' in context;
 }
@@ -103,7 +103,7 @@ async function innerResponse({ row, request, context }: InnerRequest): Promise<u
   try {
     result = await row.handle(request as never, context);
   } catch (error) {
-    // The error is not returned to the client: the broker looks for the new controller and forwards the request again.
+    // NOT_CONTROLLER is not returned to the client: the broker finds the new controller and forwards the request again.
     if (!(error instanceof KafkaError) || error.code === ErrorCode.NOT_CONTROLLER) throw error;
     result = row.errorResponse(request as never, error.code, error.message, context);
   }
@@ -133,4 +133,10 @@ export function envelopeRow(rows: RowLookup, hasAuthorizer: boolean): ApiRow {
     },
     errorResponse: (_request, errorCode) => ({ responseData: null, errorCode }),
   });
+}
+
+// Formats a forwarded client's 4-byte or 16-byte address.
+function addressText(bytes: Uint8Array): string {
+  if (bytes.length === 4 || bytes.length === 16) return bytesToAddress(bytes);
+  throw new KafkaError(ErrorCode.INVALID_REQUEST, `An address of ${bytes.length} bytes is none.`);
 }

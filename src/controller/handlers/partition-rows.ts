@@ -31,7 +31,7 @@ function electLeadersRow({ controller }: ControllerDeps): ApiRow {
       ...OK,
       replicaElectionResults: await controller.submit('electLeaders', (context) => electLeaders(context, request)),
     }),
-    // Version 0 has no error field at the top of the answer.
+    // Version 0 has no top-level error code.
     errorResponse: (request, errorCode, errorMessage, { apiVersion }) => ({
       throttleTimeMs: 0,
       errorCode: apiVersion >= 1 ? errorCode : ErrorCode.NONE,

@@ -12,15 +12,15 @@ import type { ControllerDeps } from './deps.ts';
 
 const METADATA_TOPIC = '__cluster_metadata';
 
-/** A request may name only the one partition of the metadata topic. */
-function asksForMetadata(request: DescribeQuorumRequest): boolean {
+/** A request may name only the metadata topic's single partition. */
+function isMetadataPartition(request: DescribeQuorumRequest): boolean {
   const [topic, ...otherTopics] = request.topics;
   const [partition, ...otherPartitions] = topic?.partitions ?? [];
   if (otherTopics.length > 0 || otherPartitions.length > 0) return false;
   return topic?.topicName === METADATA_TOPIC && partition?.partitionIndex === 0;
 }
 
-/** From this version on the answer names directories and the addresses of nodes. */
+/** From this version on, the response includes directory ids and node addresses. */
 const NODES_FROM = 2;
 
 function replica(progress: ReplicaProgress, apiVersion: number) {
@@ -82,7 +82,7 @@ function describeQuorumRow({ raft }: ControllerDeps): ApiRow {
     request: describeQuorumRequest,
     response: describeQuorumResponse,
     handle: (request, { apiVersion }) => {
-      if (!asksForMetadata(request)) {
+      if (!isMetadataPartition(request)) {
         const message = 'This server does not host this topic-partition.';
         return partitionError(request, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message);
       }

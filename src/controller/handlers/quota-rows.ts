@@ -1,4 +1,4 @@
-/** Quotas of clients: AlterClientQuotas. Brokers answer DescribeClientQuotas themselves. */
+/** Client quotas: AlterClientQuotas. Brokers serve DescribeClientQuotas themselves. */
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import {
   type AlterClientQuotasRequest,
@@ -17,8 +17,8 @@ async function unknownHosts({ entries }: AlterClientQuotasRequest): Promise<Set<
   return unknown;
 }
 
-/** Every entity of a request that was refused as a whole. */
-function refusedQuotas(request: AlterClientQuotasRequest, errorCode: number, errorMessage: string | null) {
+/** Builds the response for a request that failed as a whole, with one entry per entity. */
+function rejectedQuotas(request: AlterClientQuotasRequest, errorCode: number, errorMessage: string | null) {
   return { throttleTimeMs: 0, entries: request.entries.map(({ entity }) => ({ errorCode, errorMessage, entity })) };
 }
 
@@ -34,7 +34,7 @@ export function quotaRows({ controller }: ControllerDeps): ApiRow[] {
         );
         return { throttleTimeMs: 0, entries };
       },
-      errorResponse: refusedQuotas,
+      errorResponse: rejectedQuotas,
     }),
   ];
 }

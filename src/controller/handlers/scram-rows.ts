@@ -1,4 +1,4 @@
-/** Passwords of users: AlterUserScramCredentials. Brokers answer DescribeUserScramCredentials themselves. */
+/** SCRAM credentials: AlterUserScramCredentials. Brokers serve DescribeUserScramCredentials themselves. */
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import {
   type AlterUserScramCredentialsRequest,
@@ -8,8 +8,8 @@ import {
 import { alterScramCredentials } from '../users/scram-credentials.ts';
 import type { ControllerDeps } from './deps.ts';
 
-/** Every user of a request that was refused as a whole, once. */
-function refusedUsers(
+/** Builds the response for a request that failed as a whole, with one entry per distinct user. */
+function rejectedUsers(
   { deletions, upsertions }: AlterUserScramCredentialsRequest,
   errorCode: number,
   errorMessage: string | null,
@@ -29,7 +29,7 @@ export function scramRows({ controller }: ControllerDeps): ApiRow[] {
         );
         return { throttleTimeMs: 0, results };
       },
-      errorResponse: refusedUsers,
+      errorResponse: rejectedUsers,
     }),
   ];
 }

@@ -1,24 +1,27 @@
-/** The APIs with which nodes come up. A controller loads all others while it runs, or when the first client asks for one. */
+/** The APIs that nodes need to start up. A controller loads the others in the background, or on their first request. */
 import type { ApiRow } from '../../network/server/handler.ts';
 import { APIS, type Api, type ApiName } from '../../protocol/apis.ts';
 import { brokerRows } from './broker-rows.ts';
-import { withClusterRights } from './cluster-rights.ts';
+import { withClusterAuthorization } from './cluster-authorization.ts';
 import type { ControllerDeps } from './deps.ts';
 
-/** Kafka's controllers name them, and have no answer. */
-const UNANSWERED: ReadonlySet<ApiName> = new Set<ApiName>(['DescribeDelegationToken', 'DescribeUserScramCredentials']);
+/** Kafka's controllers advertise these APIs but do not implement them. */
+const UNIMPLEMENTED: ReadonlySet<ApiName> = new Set<ApiName>([
+  'DescribeDelegationToken',
+  'DescribeUserScramCredentials',
+]);
 
-/** All APIs that a controller answers once its code is loaded. */
+/** Every API that a controller serves once all handlers are loaded. */
 export const CONTROLLER_APIS: readonly Api[] = APIS.filter(
   ({ name, listeners }) =>
-    name !== 'ApiVersions' && listeners.some((kind) => kind === 'controller') && !UNANSWERED.has(name),
+    name !== 'ApiVersions' && listeners.some((kind) => kind === 'controller') && !UNIMPLEMENTED.has(name),
 );
 
 /** See `controllerHandlers`. */
 export function startupRows(
   deps: Pick<ControllerDeps, 'controller' | 'authorization'>,
-  beyond: readonly ApiRow[],
+  extraRows: readonly ApiRow[],
   watch: (rows: readonly ApiRow[]) => readonly ApiRow[],
 ): ApiRow[] {
-  return withClusterRights(watch([...brokerRows(deps), ...beyond]), deps.authorization);
+  return withClusterAuthorization(watch([...brokerRows(deps), ...extraRows]), deps.authorization);
 }

@@ -19,12 +19,12 @@ import { type CreatedTopic, createTopics, failedTopic } from '../topics/create-t
 import { deleteTopicsHandler } from './delete-topics.ts';
 import type { ControllerDeps } from './deps.ts';
 
-/** The first versions whose clients know THROTTLING_QUOTA_EXCEEDED. */
+/** The first versions that support THROTTLING_QUOTA_EXCEEDED. */
 const STRICT_SINCE = { createTopics: 6, createPartitions: 3, deleteTopics: 5 } as const;
 
 const METADATA_TOPIC = '__cluster_metadata';
 
-/** Names that occur more than once. */
+/** Returns the names that occur more than once. */
 export function duplicates(names: readonly string[]): Set<string> {
   const seen = new Set<string>();
   const twice = new Set<string>();
@@ -36,23 +36,23 @@ const duplicateName = new KafkaError(ErrorCode.INVALID_REQUEST, 'Duplicate topic
 
 const notAuthorized = new KafkaError(ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'Authorization failed.');
 
-/** Topics that are refused before the controller is asked: the request itself is invalid, or the client may not create them. */
-function refusals(request: CreateTopicsRequest, creatable: AuthorizedNames): Map<string, CreatedTopic> {
-  const refused = new Map<string, CreatedTopic>();
+/** Returns the topics that are rejected before reaching the controller, because they are invalid or unauthorized. */
+function rejections(request: CreateTopicsRequest, creatable: AuthorizedNames): Map<string, CreatedTopic> {
+  const rejected = new Map<string, CreatedTopic>();
   for (const name of duplicates(request.topics.map((topic) => topic.name))) {
-    refused.set(name, failedTopic(name, duplicateName));
+    rejected.set(name, failedTopic(name, duplicateName));
   }
   if (request.topics.some((topic) => topic.name === METADATA_TOPIC)) {
     const message = `Creation of internal topic ${METADATA_TOPIC} is prohibited.`;
-    refused.set(METADATA_TOPIC, failedTopic(METADATA_TOPIC, new KafkaError(ErrorCode.INVALID_REQUEST, message)));
+    rejected.set(METADATA_TOPIC, failedTopic(METADATA_TOPIC, new KafkaError(ErrorCode.INVALID_REQUEST, message)));
   }
   for (const { name } of request.topics) {
-    if (!refused.has(name) && !creatable.has(name)) refused.set(name, failedTopic(name, notAuthorized));
+    if (!rejected.has(name) && !creatable.has(name)) rejected.set(name, failedTopic(name, notAuthorized));
   }
-  return refused;
+  return rejected;
 }
 
-/** For rights without which a client still gets its topics. */
+/** For permissions whose absence does not prevent the client from creating its topics. */
 const QUIETLY = { logIfDenied: false };
 
 function creatableTopics(
@@ -65,7 +65,7 @@ function creatableTopics(
   return allowedTopics(authorization, context, 'CREATE', topics);
 }
 
-/** What a client learns of a topic whose configs it may not describe. */
+/** Returns the result for a topic whose configs the client may not describe. */
 function withoutConfigs({ name, topicId, errorCode, errorMessage }: CreatedTopic): CreatedTopic {
   const topicConfigErrorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
   return { ...failedTopic(name, new KafkaError(errorCode, '')), errorMessage, topicId, topicConfigErrorCode };
@@ -77,8 +77,8 @@ function createTopicsRow({ controller, authorization, quotas }: ControllerDeps):
     response: createTopicsResponse,
     handle: async (request, requestContext) => {
       const quota = mutationQuota(quotas, requestContext, STRICT_SINCE.createTopics);
-      const refused = refusals(request, creatableTopics(authorization, request, requestContext));
-      const topics = request.topics.filter((topic) => !refused.has(topic.name));
+      const rejected = rejections(request, creatableTopics(authorization, request, requestContext));
+      const topics = request.topics.filter((topic) => !rejected.has(topic.name));
       const created =
         topics.length === 0
           ? []
@@ -89,7 +89,7 @@ function createTopicsRow({ controller, authorization, quotas }: ControllerDeps):
       const shown = created.map((topic) =>
         topic.errorCode !== ErrorCode.NONE || described.has(topic.name) ? topic : withoutConfigs(topic),
       );
-      return { throttleTimeMs: quota?.throttleTimeMs() ?? 0, topics: [...refused.values(), ...shown] };
+      return { throttleTimeMs: quota?.throttleTimeMs() ?? 0, topics: [...rejected.values(), ...shown] };
     },
     errorResponse: (request, code, message) => ({
       throttleTimeMs: 0,
@@ -109,7 +109,7 @@ function createPartitionsRow({ controller, authorization, quotas }: ControllerDe
       const alterable = allowedTopics(authorization, requestContext, 'ALTER', named);
       const topics = named.filter(({ name }) => alterable.has(name));
       const errorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
-      const refused = [
+      const rejected = [
         ...[...twice].map((name) => ({
           name,
           errorCode: duplicateName.code,
@@ -125,7 +125,7 @@ function createPartitionsRow({ controller, authorization, quotas }: ControllerDe
           : await controller.submit('createPartitions', (context) =>
               createPartitions(context, { ...request, topics }, quota?.take.bind(quota)),
             );
-      return { throttleTimeMs: quota?.throttleTimeMs() ?? 0, results: [...refused, ...results] };
+      return { throttleTimeMs: quota?.throttleTimeMs() ?? 0, results: [...rejected, ...results] };
     },
     errorResponse: (request, errorCode, errorMessage) => ({
       throttleTimeMs: 0,

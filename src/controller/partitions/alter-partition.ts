@@ -1,4 +1,4 @@
-/** AlterPartition: a leader proposes a new ISR. Each partition is judged separately. */
+/** AlterPartition: a leader proposes a new ISR. Each partition is validated separately. */
 import type { Uuid } from '../../base/uuid.ts';
 import { type MetadataImage, type PartitionImage, RECOVERED, RECOVERING } from '../../metadata/image.ts';
 import { applyPartitionChange } from '../../metadata/partition.ts';
@@ -29,7 +29,7 @@ export interface AlteredTopic {
 
 interface IsrMember {
   readonly brokerId: number;
-  /** -1 when the leader does not know the epoch. */
+  /** -1 if the leader does not know the epoch. */
   readonly brokerEpoch: number;
 }
 
@@ -44,15 +44,15 @@ function isEligible(image: MetadataImage, member: IsrMember): boolean {
   return member.brokerEpoch === -1 || member.brokerEpoch === broker.epoch;
 }
 
-/** Returns the wire error code of the proposal; NONE when it is valid. */
-function judge(
+/** Returns the proposal's error code, or NONE if it is valid. */
+function validateProposal(
   image: MetadataImage,
   partition: PartitionImage,
   proposal: Proposal,
   proposer: { readonly brokerId: number; readonly members: readonly IsrMember[] },
 ): number {
   const { leaderEpoch, partitionEpoch, leaderRecoveryState } = proposal;
-  // A leader that knows a later epoch has metadata of a newer controller.
+  // A leader with a later epoch has metadata from a newer controller.
   if (leaderEpoch > partition.leaderEpoch || partitionEpoch > partition.partitionEpoch) {
     return ErrorCode.NOT_CONTROLLER;
   }
@@ -69,7 +69,7 @@ function judge(
   return ErrorCode.NONE;
 }
 
-function answer(partition: PartitionImage): AlteredPartition {
+function result(partition: PartitionImage): AlteredPartition {
   return {
     partitionIndex: partition.partitionId,
     errorCode: ErrorCode.NONE,
@@ -81,7 +81,7 @@ function answer(partition: PartitionImage): AlteredPartition {
   };
 }
 
-function refusal(partitionIndex: number, errorCode: number): AlteredPartition {
+function rejection(partitionIndex: number, errorCode: number): AlteredPartition {
   return {
     partitionIndex,
     errorCode,
@@ -93,9 +93,9 @@ function refusal(partitionIndex: number, errorCode: number): AlteredPartition {
   };
 }
 
-interface Judged {
+interface ProposalOutcome {
   readonly record: MetadataRecord | null;
-  readonly answer: AlteredPartition;
+  readonly result: AlteredPartition;
 }
 
 function alterOne(
@@ -104,29 +104,32 @@ function alterOne(
   topicId: Uuid,
   proposal: Proposal,
   apiVersion: number,
-): Judged {
+): ProposalOutcome {
   const { image, config } = context;
   const topic = image.topics.byId(topicId);
-  const refuse = (code: number): Judged => ({ record: null, answer: refusal(proposal.partitionIndex, code) });
-  if (topic === undefined) return refuse(ErrorCode.UNKNOWN_TOPIC_ID);
+  const reject = (code: number): ProposalOutcome => ({
+    record: null,
+    result: rejection(proposal.partitionIndex, code),
+  });
+  if (topic === undefined) return reject(ErrorCode.UNKNOWN_TOPIC_ID);
   const partition = topic.partitions[proposal.partitionIndex];
-  if (partition === undefined) return refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+  if (partition === undefined) return reject(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   const members = membersOf(proposal, apiVersion);
-  const code = judge(image, partition, proposal, { brokerId: request.brokerId, members });
-  if (code !== ErrorCode.NONE) return refuse(code);
+  const code = validateProposal(image, partition, proposal, { brokerId: request.brokerId, members });
+  if (code !== ErrorCode.NONE) return reject(code);
   const record = buildPartitionChange({
     ...changeOptions(image, config, { topic, partition }),
     election: permittedElection(image, config, topic),
     targetIsr: members.map((member) => member.brokerId),
     targetRecoveryState: proposal.leaderRecoveryState,
   });
-  if (record === null || record.type !== 'partitionChange') return { record: null, answer: answer(partition) };
+  if (record === null || record.type !== 'partitionChange') return { record: null, result: result(partition) };
   const after = applyPartitionChange(partition, record.value);
   // The new ISR may complete a reassignment that removes the proposing leader.
   if (after.leader !== request.brokerId) {
-    return { record, answer: refusal(proposal.partitionIndex, ErrorCode.NEW_LEADER_ELECTED) };
+    return { record, result: rejection(proposal.partitionIndex, ErrorCode.NEW_LEADER_ELECTED) };
   }
-  return { record, answer: answer(after) };
+  return { record, result: result(after) };
 }
 
 export function alterPartition(
@@ -139,9 +142,9 @@ export function alterPartition(
   const response = request.topics.map(({ topicId, partitions }) => ({
     topicId,
     partitions: partitions.map((proposal) => {
-      const judged = alterOne(context, request, topicId, proposal, apiVersion);
-      if (judged.record !== null) records.push(judged.record);
-      return judged.answer;
+      const outcome = alterOne(context, request, topicId, proposal, apiVersion);
+      if (outcome.record !== null) records.push(outcome.record);
+      return outcome.result;
     }),
   }));
   return { records, response, isDivisible: true };

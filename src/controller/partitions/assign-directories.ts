@@ -36,26 +36,26 @@ function assignOne(context: OperationContext, assignment: Assignment): Assigned 
   const { image, config } = context;
   const { broker, topicId, partitionIndex, directory } = assignment;
   const brokerId = broker.id;
-  const refuse = (errorCode: number): Assigned => ({ one: null, record: null, errorCode });
+  const reject = (errorCode: number): Assigned => ({ one: null, record: null, errorCode });
   const topic = image.topics.byId(topicId);
-  if (topic === undefined) return refuse(ErrorCode.UNKNOWN_TOPIC_ID);
+  if (topic === undefined) return reject(ErrorCode.UNKNOWN_TOPIC_ID);
   const partition = topic.partitions[partitionIndex];
-  if (partition === undefined) return refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-  if (!partition.replicas.includes(brokerId)) return refuse(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  if (partition === undefined) return reject(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+  if (!partition.replicas.includes(brokerId)) return reject(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   const one = { topic, partition };
   const options = changeOptions(image, config, one);
   const record = buildPartitionChange({
     ...options,
     directories: new Map([[brokerId, directory]]),
-    // A replica in a lost directory cannot lead. Once it is found in another directory it may lead again at once,
-    // without waiting for the next election as in Kafka.
+    // A replica in a lost directory cannot lead. Once it is reported in another directory it may lead again
+    // immediately, whereas Kafka waits for the next election.
     isAcceptableLeader: (id) =>
       options.isAcceptableLeader(id) || (id === brokerId && isActive(image, id) && broker.logDirs.includes(directory)),
   });
   return { one, record, errorCode: ErrorCode.NONE };
 }
 
-/** A replica in a directory that the broker no longer has leaves the ISR and gives up its leadership. */
+/** A replica assigned to a directory that the broker no longer has leaves the ISR and gives up leadership. */
 export function assignReplicasToDirs(
   context: OperationContext,
   request: AssignReplicasToDirsRequest,

@@ -1,7 +1,7 @@
 /**
- * Decides one PartitionChange: given what should become of a partition's ISR, replicas or directories, it finishes a
- * reassignment that is done, keeps the eligible leader replicas (KIP-966), elects a leader where one is needed, and
- * gives the record that says so, or null when nothing changes. Pure.
+ * Builds one PartitionChange record as a pure function. Given a partition's target ISR, replicas or directories, it
+ * completes a finished reassignment, maintains the eligible leader replicas (KIP-966) and elects a leader if needed.
+ * Returns null if nothing changes.
  */
 import { assert } from '../../base/assert.ts';
 import { inCopiedSetOrder } from '../../base/java/order.ts';
@@ -12,8 +12,8 @@ import { NO_LEADER_CHANGE } from '../../metadata/partition.ts';
 import { type MetadataRecord, metadataRecord, partitionChangeVersion } from '../../metadata/records.ts';
 
 /**
- * `online` elects a safe leader if there is one, `preferred` the first replica if it may lead, `unclean` any live
- * replica if there is no safe leader.
+ * `online` elects a safe leader if there is one, `preferred` elects the first replica if it may lead, and `unclean`
+ * elects any live replica if there is no safe leader.
  */
 export type Election = 'online' | 'preferred' | 'unclean';
 
@@ -32,11 +32,11 @@ export interface PartitionChangeOptions {
   readonly targetAdding?: readonly number[];
   readonly targetRemoving?: readonly number[];
   readonly targetRecoveryState?: number;
-  /** Brokers that may have lost records in an unclean shutdown, and are no longer eligible. */
+  /** Brokers that may have lost records in an unclean shutdown and are no longer eligible. */
   readonly uncleanShutdownReplicas?: readonly number[];
-  /** New directories by replica. Replicas that are not named keep theirs. */
+  /** New directories by replica. Other replicas keep theirs. */
   readonly directories?: ReadonlyMap<number, Uuid>;
-  /** The directory of a replica that is new to the partition. */
+  /** Returns the directory for a replica that is new to the partition. */
   readonly defaultDirectory?: (brokerId: number) => Uuid;
 }
 
@@ -53,8 +53,8 @@ class PartitionChangeBuilder {
   readonly #o: PartitionChangeOptions;
   readonly #partition: PartitionImage;
   /**
-   * Only eligible replicas can stand for an empty ISR. When the cluster gives them up while they are away, such a partition
-   * goes by them until it has a leader again.
+   * An empty ISR is possible only with ELR. If the cluster disables ELR while a partition's eligible replicas are
+   * offline, that partition keeps using them until it has a leader again.
    */
   readonly #hasElr: boolean;
   #isr: readonly number[];
@@ -90,7 +90,7 @@ class PartitionChangeBuilder {
     return this.#record();
   }
 
-  /** Every later controller and all brokers rely on what is written here. */
+  /** Asserts the invariants that every later controller and all brokers rely on. */
   #check(): void {
     const { isr, leader } = this.#change;
     if (isr === null && leader < 0) return;
@@ -110,7 +110,7 @@ class PartitionChangeBuilder {
     const replicas = without(this.#replicas, this.#removing);
     if (this.#removing.length > 0 && (isr.length === 0 || replicas.length === 0)) return;
     if (!this.#adding.every((id) => isr.includes(id))) return;
-    // When the partition gets fewer replicas than before, all remaining ones must be in sync.
+    // If the replication factor decreases, all remaining replicas must be in sync.
     if (this.#adding.length < this.#removing.length && !replicas.every((id) => isr.includes(id))) return;
     this.#isr = isr;
     this.#replicas = replicas;
@@ -120,8 +120,8 @@ class PartitionChangeBuilder {
 
   /**
    * A replica that leaves an ISR smaller than the minimum stays eligible, because it has every acknowledged record. A
-   * removed replica does not. Kafka keeps removed replicas eligible when a reassignment leaves less than the minimum,
-   * and then never takes the last leader back if the new replicas restart unclean.
+   * removed replica does not. Kafka keeps removed replicas eligible when a reassignment leaves fewer than the minimum,
+   * and then never re-elects the last leader if the new replicas restart uncleanly.
    */
   #populateElr(): void {
     if (!this.#hasElr) return;
@@ -144,8 +144,8 @@ class PartitionChangeBuilder {
   }
 
   /**
-   * The last leader of a partition whose ISR and ELR are empty. It leads again, since the partition would otherwise
-   * stay offline (KIP-966).
+   * Returns the last leader of a partition whose ISR and ELR are both empty. It is re-elected because the partition
+   * would otherwise stay offline (KIP-966).
    */
   #lastKnownLeader(): number | null {
     const { isAcceptableLeader } = this.#o;
@@ -186,14 +186,14 @@ class PartitionChangeBuilder {
     }
   }
 
-  /** Raises the leader epoch when replicas were removed: the leader then refuses their fetches. */
+  /** Bumps the leader epoch if replicas were removed, so that the leader rejects their fetches. */
   #bumpEpochForRemovedReplicas(): void {
     if (this.#change.leader !== NO_LEADER_CHANGE) return;
     if (this.#partition.replicas.every((id) => this.#replicas.includes(id))) return;
     this.#change.leader = this.#partition.leader;
   }
 
-  /** Before 3.6-IV0 every shrink of the ISR needs a new leader epoch (KAFKA-15021). */
+  /** Before 3.6-IV0, every ISR shrink needs a new leader epoch (KAFKA-15021). */
   #bumpEpochForShrunkIsr(): void {
     const { isr, leader } = this.#change;
     if (this.#o.metadataVersion >= MV.noEpochBumpOnShrink || leader !== NO_LEADER_CHANGE || isr === null) return;
@@ -202,7 +202,8 @@ class PartitionChangeBuilder {
   }
 
   /**
-   * The last leader, which is remembered while the partition has none (KIP-966). Null when the field stays the same.
+   * Returns the last leader, which is remembered while the partition has none (KIP-966), or null if the field is
+   * unchanged.
    */
   #lastKnownElr(): readonly number[] | null {
     if (!this.#hasElr) return null;
@@ -212,7 +213,7 @@ class PartitionChangeBuilder {
     return leader >= 0 && lastKnownElr.length > 0 ? [] : null;
   }
 
-  /** Null when the directories stay the same. */
+  /** Returns null if the directories are unchanged. */
   #directories(): readonly Uuid[] | null {
     const { partition, directories, defaultDirectory } = this.#o;
     const target = this.#replicas.map((id) => {

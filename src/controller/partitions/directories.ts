@@ -1,11 +1,10 @@
-/** The log directory of a replica, as far as the controller can know it. */
+/** Chooses a new replica's log directory, as far as the controller can. */
 import { MIGRATING_DIR, UNASSIGNED_DIR, type Uuid } from '../../base/uuid.ts';
 import { MV } from '../../metadata/features.ts';
 import { type MetadataImage, metadataVersionOf } from '../../metadata/image.ts';
 
 /**
- * A broker with one directory has only one choice. A broker with several chooses itself and reports its choice
- * (AssignReplicasToDirs).
+ * A broker with one directory has no choice. A broker with several chooses one and reports it (AssignReplicasToDirs).
  */
 export function defaultDirectory(image: MetadataImage, brokerId: number): Uuid {
   if (metadataVersionOf(image) < MV.directoryAssignment) return MIGRATING_DIR;

@@ -1,4 +1,4 @@
-/** Leader elections on request (ElectLeaders) and at intervals. */
+/** Leader elections, both on request (ElectLeaders) and periodic. */
 import { NO_LEADER, type PartitionImage } from '../../metadata/image.ts';
 import type { MetadataRecord } from '../../metadata/records.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -25,7 +25,7 @@ function hasPreferredLeader(partition: PartitionImage): boolean {
   return partition.leader === partition.replicas[0];
 }
 
-/** The election types as KIP-183 numbers them. */
+/** Maps the election types of KIP-183. */
 function electionOf(type: number): Election {
   if (type === 0) return 'preferred';
   if (type === 1) return 'unclean';
@@ -63,8 +63,8 @@ function electLeader(context: OperationContext, name: string, partitionId: numbe
 }
 
 /**
- * When a request names no partitions, all are considered, and the answer leaves out those that need no election but not
- * their topics.
+ * If a request lists no partitions, all are considered. The response then omits partitions that need no election, but
+ * still lists their topics.
  */
 export function electLeaders(
   context: OperationContext,
@@ -73,13 +73,13 @@ export function electLeaders(
   const election = electionOf(request.electionType);
   const records: MetadataRecord[] = [];
   const results: TopicElectionResult[] = [];
-  const asked =
+  const requested =
     request.topicPartitions ??
     [...context.image.topics.values()].map((topic) => ({
       topic: topic.name,
       partitions: topic.partitions.map((partition) => partition.partitionId),
     }));
-  for (const { topic, partitions } of asked) {
+  for (const { topic, partitions } of requested) {
     const partitionResult: PartitionElectionResult[] = [];
     for (const partitionId of partitions) {
       const { record, errorCode, errorMessage } = electLeader(context, topic, partitionId, election);
@@ -95,7 +95,7 @@ export function electLeaders(
   return { records, response: results, isDivisible: true };
 }
 
-/** Returns true when elections remain that were too many for one run. */
+/** Returns true if more elections remain than one run could perform. */
 export function electPreferredLeaders(context: OperationContext): OperationResult<boolean> {
   const records: MetadataRecord[] = [];
   for (const one of partitionsOf(context.image)) {

@@ -1,4 +1,4 @@
-/** Finds the partitions that are affected when a broker comes or goes, and builds their changes. */
+/** Finds the partitions affected when a broker joins or leaves, and builds their changes. */
 import { LOST_DIR, MIGRATING_DIR, UNASSIGNED_DIR, type Uuid } from '../../base/uuid.ts';
 import {
   type BrokerRegistration,
@@ -34,8 +34,8 @@ export function* partitionsOf(image: MetadataImage): IterableIterator<TopicParti
 }
 
 /**
- * The value of a topic's config: its own, else that of this node's dynamic configs, of the cluster's, or of the static
- * configuration.
+ * Returns a topic config from the topic, this node's dynamic configs or the cluster's, in that order. Undefined means
+ * that the static configuration applies.
  */
 function layeredConfig(
   image: MetadataImage,
@@ -51,8 +51,8 @@ function layeredConfig(
 }
 
 /**
- * The minimum ISR of a topic, at most its replication factor. As in Kafka, the factor is that of the topic's first
- * partition, for all partitions and also during a reassignment.
+ * Returns a topic's minimum ISR, capped at its replication factor. As in Kafka, the first partition's factor is used
+ * for all partitions, even during a reassignment.
  */
 export function effectiveMinIsr(image: MetadataImage, config: ControllerConfig, topic: TopicImage): number {
   const text = layeredConfig(image, config, topic.name, MIN_INSYNC_REPLICAS);
@@ -69,17 +69,19 @@ export function uncleanElectionEnabled(image: MetadataImage, config: ControllerC
 export function isOnlineDirectory(broker: BrokerRegistration | undefined, directory: Uuid): boolean {
   if (directory === UNASSIGNED_DIR || directory === MIGRATING_DIR) return true;
   if (broker === undefined || directory === LOST_DIR) return false;
-  // Brokers of older versions do not report their directories, which then count as online.
+  // Older brokers do not report their directories, which then count as online.
   return broker.logDirs.length === 0 || broker.logDirs.includes(directory);
 }
 
-/** A broker that has lost the directory of its replica cannot serve it, although the broker is alive (KIP-858). */
+/** A live broker cannot serve a replica whose directory it has lost (KIP-858). */
 function isInOnlineDirectory(image: MetadataImage, partition: PartitionImage, id: number): boolean {
   const directory = replicaDirectory(partition, id);
   return directory === undefined || isOnlineDirectory(image.brokers.get(id), directory);
 }
 
-/** The options that all changes of a partition share. The election is `online`, unless the caller allows more. */
+/**
+ * Returns the options common to all changes of a partition. The election is `online` unless the caller overrides it.
+ */
 export function changeOptions(
   image: MetadataImage,
   config: ControllerConfig,
@@ -96,21 +98,21 @@ export function changeOptions(
   };
 }
 
-/** An unclean election where the topic allows it, else a clean one. */
+/** Returns an unclean election if the topic allows it, otherwise a clean one. */
 export function permittedElection(image: MetadataImage, config: ControllerConfig, topic: TopicImage): Election {
   return uncleanElectionEnabled(image, config, topic.name) ? 'unclean' : 'online';
 }
 
 export interface LeadershipChange {
-  /** This broker leaves every ISR and leads no partition. */
+  /** The broker that leaves every ISR and may lead no partition. */
   readonly brokerToRemove?: number;
-  /** This broker may lead although the image still has it fenced. */
+  /** A broker that may lead although the image still shows it as fenced. */
   readonly brokerToAdd?: number;
-  /** This broker leaves every ISR and every ELR. */
+  /** The broker that leaves every ISR and every ELR. */
   readonly brokerWithUncleanShutdown?: number;
 }
 
-/** The changes of the given partitions, without those that stay the same. */
+/** Returns the change records for the given partitions, omitting those that are unchanged. */
 export function leaderAndIsrChanges(
   image: MetadataImage,
   config: ControllerConfig,
@@ -118,14 +120,14 @@ export function leaderAndIsrChanges(
   partitions: Iterable<TopicPartitionImage>,
 ): MetadataRecord[] {
   const { brokerToRemove = NO_LEADER, brokerToAdd = NO_LEADER, brokerWithUncleanShutdown = NO_LEADER } = change;
-  const isThere = (id: number): boolean =>
+  const isAvailable = (id: number): boolean =>
     id !== brokerToRemove && id !== brokerWithUncleanShutdown && (id === brokerToAdd || isActive(image, id));
   const records: MetadataRecord[] = [];
   for (const one of partitions) {
     const record = buildPartitionChange({
       ...changeOptions(image, config, one),
       election: permittedElection(image, config, one.topic),
-      isAcceptableLeader: (id) => isThere(id) && isInOnlineDirectory(image, one.partition, id),
+      isAcceptableLeader: (id) => isAvailable(id) && isInOnlineDirectory(image, one.partition, id),
       targetIsr: one.partition.isr.filter((id) => id !== brokerToRemove && id !== brokerWithUncleanShutdown),
       ...(brokerWithUncleanShutdown === NO_LEADER ? {} : { uncleanShutdownReplicas: [brokerWithUncleanShutdown] }),
     });

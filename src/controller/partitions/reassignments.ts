@@ -26,7 +26,7 @@ interface Change {
   readonly partition: PartitionImage;
 }
 
-/** Cancels a reassignment: the replicas that were being added are removed, and those that were to be removed stay. */
+/** Cancels a reassignment: replicas that were being added are removed, and replicas that were being removed stay. */
 function cancel({ context, topic, partition }: Change): MetadataRecord | null {
   const { image, config } = context;
   if (!isReassigning(partition)) {
@@ -62,9 +62,9 @@ function cancel({ context, topic, partition }: Change): MetadataRecord | null {
 const ascending = (ids: readonly number[]): number[] => [...ids].sort((a, b) => a - b);
 
 /**
- * Begins a reassignment, also while another one is under way: then the current replicas, of the old plan or the new
- * one, are the starting point. Replicas that the old plan was adding stay only when the new plan wants them as well.
- * Kafka keeps all of them when the new plan adds no replica, and then waits for them without end.
+ * Starts a reassignment, even if another is in progress; the current replicas from both plans are then the starting
+ * point. Replicas that the old plan was adding stay only if the new plan includes them. Kafka keeps all of them if the
+ * new plan adds no replica, and then waits for them forever.
  */
 function begin({ context, topic, partition }: Change, target: readonly number[]): MetadataRecord | null {
   const removing = ascending(partition.replicas.filter((id) => !target.includes(id)));
@@ -77,7 +77,7 @@ function begin({ context, topic, partition }: Change, target: readonly number[])
   });
 }
 
-/** The number of replicas that the partition has, or will have after a reassignment that is under way. */
+/** Returns the number of replicas that the partition has, or will have after the reassignment in progress. */
 function replicationFactorOf(partition: PartitionImage): number {
   return partition.replicas.filter((id) => !partition.removing.includes(id)).length;
 }
@@ -111,7 +111,10 @@ function reassign(
   return begin(change, replicas);
 }
 
-/** All changes of a request begin with the same state, so that two of one partition would end in one that neither asks for. */
+/**
+ * All changes in a request start from the same state, so two changes to one partition would produce a state that
+ * neither requested.
+ */
 function checkNamedOnce(named: Set<string>, partition: string): void {
   if (named.has(partition)) {
     throw new KafkaError(ErrorCode.INVALID_REQUEST, `The request names partition ${partition} more than once.`);
@@ -156,14 +159,14 @@ export function listPartitionReassignments(
   image: MetadataImage,
   request: ListPartitionReassignmentsRequest,
 ): OngoingTopic[] {
-  const asked =
+  const requested =
     request.topics ??
     [...image.topics.values()].map((topic) => ({
       name: topic.name,
       partitionIndexes: topic.partitions.map((partition) => partition.partitionId),
     }));
   const found: OngoingTopic[] = [];
-  for (const { name, partitionIndexes } of asked) {
+  for (const { name, partitionIndexes } of requested) {
     const partitions = partitionIndexes
       .map((index) => image.topics.partition(name, index))
       .filter((partition) => partition !== undefined && isReassigning(partition))

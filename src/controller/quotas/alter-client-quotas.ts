@@ -1,6 +1,6 @@
 /**
- * AlterClientQuotas: each entity is checked separately, and the records of all valid ones form one batch. Which quotas an
- * entity may have depends on its types: users and client ids go together, an address stands alone.
+ * AlterClientQuotas: each entity is validated separately, and the records of all valid ones form one batch. The allowed
+ * quotas depend on the entity's types: users and client ids can be combined, but an IP address cannot.
  */
 import { inMapOrder } from '../../base/java/order.ts';
 import { clientQuotaOf, type QuotaEntityPart } from '../../metadata/client-quotas.ts';
@@ -18,12 +18,12 @@ export interface AlteredQuotas {
 }
 
 type Entry = AlterClientQuotasRequest['entries'][number];
-/** Names by type. */
+/** Entity names by entity type. */
 type Entity = ReadonlyMap<string, string | null>;
 
 interface QuotaKind {
   readonly type: 'DOUBLE' | 'INT' | 'LONG';
-  /** The largest value that the type holds. */
+  /** The largest value of the type. */
   readonly max: number;
 }
 
@@ -35,52 +35,52 @@ const USER = 'user';
 const CLIENT_ID = 'client-id';
 const IP = 'ip';
 
-const OF_CLIENTS: Readonly<Record<string, QuotaKind>> = {
+const CLIENT_QUOTAS: Readonly<Record<string, QuotaKind>> = {
   producer_byte_rate: LONG,
   consumer_byte_rate: LONG,
   request_percentage: DOUBLE,
   controller_mutation_rate: DOUBLE,
 };
-const OF_ADDRESSES: Readonly<Record<string, QuotaKind>> = { connection_creation_rate: INT };
+const IP_QUOTAS: Readonly<Record<string, QuotaKind>> = { connection_creation_rate: INT };
 
-/** Values come as floating-point numbers; those of whole types may be off by this much. */
+/** Values arrive as floating-point numbers, so those of integer types may be off by this much. */
 const FRACTION = 1e-6;
 
-function refuse(message: string): never {
+function reject(message: string): never {
   throw new KafkaError(ErrorCode.INVALID_REQUEST, message);
 }
 
 function checkEntity(entity: Entity): void {
-  if (entity.size === 0) refuse('Invalid empty client quota entity');
+  if (entity.size === 0) reject('Invalid empty client quota entity');
   for (const [type, name] of entity) {
-    if (type !== USER && type !== CLIENT_ID && type !== IP) refuse(`Unhandled client quota entity type: ${type}`);
-    if (name === '') refuse(`Empty ${type} not supported`);
+    if (type !== USER && type !== CLIENT_ID && type !== IP) reject(`Unhandled client quota entity type: ${type}`);
+    if (name === '') reject(`Empty ${type} not supported`);
   }
 }
 
 function kindsOf(entity: Entity, unknownHosts: ReadonlySet<string>): Readonly<Record<string, QuotaKind>> {
   const ip = entity.get(IP);
-  if (ip === undefined) return OF_CLIENTS;
-  // Without a space, as Kafka says it.
+  if (ip === undefined) return CLIENT_QUOTAS;
+  // The missing space is in Kafka's message too.
   if (entity.size > 1) {
-    refuse('Invalid quota entity combination, IP entity shouldnot be combined with User or ClientId');
+    reject('Invalid quota entity combination, IP entity shouldnot be combined with User or ClientId');
   }
-  if (ip !== null && unknownHosts.has(ip)) refuse(`${ip} is not a valid IP or resolvable host.`);
-  return OF_ADDRESSES;
+  if (ip !== null && unknownHosts.has(ip)) reject(`${ip} is not a valid IP or resolvable host.`);
+  return IP_QUOTAS;
 }
 
 function checkValue(kinds: Readonly<Record<string, QuotaKind>>, key: string, value: number): void {
-  const kind = (Object.hasOwn(kinds, key) ? kinds[key] : undefined) ?? refuse(`Invalid configuration key ${key}`);
-  // Not a number is not greater than 0 either.
-  if (!(value > 0)) refuse(`Quota ${key} must be greater than 0`);
+  const kind = (Object.hasOwn(kinds, key) ? kinds[key] : undefined) ?? reject(`Invalid configuration key ${key}`);
+  // The negated comparison also rejects NaN.
+  if (!(value > 0)) reject(`Quota ${key} must be greater than 0`);
   if (kind.type === 'DOUBLE') return;
   if (value > kind.max) {
-    refuse(`Proposed value for ${key} is too large for ${kind.type === 'INT' ? 'an' : 'a'} ${kind.type}.`);
+    reject(`Proposed value for ${key} is too large for ${kind.type === 'INT' ? 'an' : 'a'} ${kind.type}.`);
   }
-  if (value % 1 > FRACTION) refuse(`${key} cannot be a fractional value.`);
+  if (value % 1 > FRACTION) reject(`${key} cannot be a fractional value.`);
 }
 
-/** The new values by key; null removes. */
+/** Returns the new values by key. Null removes a quota. */
 function changesOf({ ops }: Entry): Map<string, number | null> {
   const changes = new Map(ops.map(({ key, value, remove }) => [key, remove ? null : value]));
   return inMapOrder(changes);
@@ -109,14 +109,14 @@ function partsOf(entity: Entity): QuotaEntityPart[] {
   return [...entity].map(([entityType, entityName]) => ({ entityType, entityName }));
 }
 
-/** As Java prints it. */
+/** Formats an entity as Java prints it. */
 function entityText(entity: Entity): string {
   return `ClientQuotaEntity(entries={${[...entity].map(([type, name]) => `${type}=${name}`).join(', ')}})`;
 }
 
 /**
- * `unknownHosts`: names of addresses that cannot be resolved. An entity that is named twice is changed as its first entry
- * says, and answered once, with an error.
+ * `unknownHosts` lists host names that cannot be resolved. An entity that appears twice is changed by its first entry
+ * and gets a single result, with an error.
  */
 export function alterClientQuotas(
   { image }: OperationContext,
@@ -128,15 +128,15 @@ export function alterClientQuotas(
   for (const entry of request.entries) {
     const entity = inMapOrder(new Map(entry.entity.map(({ entityType, entityName }) => [entityType, entityName])));
     const text = entityText(entity);
-    const answer = { errorCode: ErrorCode.NONE, errorMessage: null, entity: partsOf(entity) };
+    const result = { errorCode: ErrorCode.NONE, errorMessage: null, entity: partsOf(entity) };
     try {
-      const isTwice = results.has(text) || new Set(entry.ops.map(({ key }) => key)).size < entry.ops.length;
-      if (isTwice) refuse(`Ignoring duplicate entity ${text}`);
+      const isDuplicate = results.has(text) || new Set(entry.ops.map(({ key }) => key)).size < entry.ops.length;
+      if (isDuplicate) reject(`Ignoring duplicate entity ${text}`);
       records.push(...alterEntity(image, entity, entry, unknownHosts));
-      results.set(text, answer);
+      results.set(text, result);
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;
-      results.set(text, { ...answer, errorCode: error.code, errorMessage: error.message });
+      results.set(text, { ...result, errorCode: error.code, errorMessage: error.message });
     }
   }
   return { records: request.validateOnly ? [] : records, response: [...results.values()] };

@@ -1,4 +1,4 @@
-/** Creates, renews and expires delegation tokens. Checks, their order and the records are Kafka's. */
+/** Creates, renews and expires delegation tokens. The checks, their order and the records match Kafka's. */
 import { randomUuid } from '../../base/uuid.ts';
 import { MV } from '../../metadata/features.ts';
 import { metadataVersionOf } from '../../metadata/image.ts';
@@ -23,7 +23,7 @@ export interface CreatedToken {
   readonly hmac: Buffer;
 }
 
-/** Throws where the cluster has no tokens. */
+/** Returns the token settings. Throws if delegation tokens are disabled or unsupported. */
 function enabled({ config, image }: OperationContext): TokenConfig {
   const { delegationTokens } = config;
   if (delegationTokens === undefined) refuseTokenRequest(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED);
@@ -31,12 +31,12 @@ function enabled({ config, image }: OperationContext): TokenConfig {
   return delegationTokens;
 }
 
-/** Configured periods may be the largest that there is, for tokens that never end. */
+/** Clamps the result, because a configured period may be the maximum value for tokens that never expire. */
 function timeIn(periodMs: number, nowMs: number): number {
   return Math.min(nowMs + periodMs, Number.MAX_SAFE_INTEGER);
 }
 
-/** A period of the request counts where it is positive, and up to what the configuration allows. */
+/** Uses the requested period if it is positive, up to the configured limit. */
 function within(limitMs: number, wantedMs: number): number {
   return wantedMs > 0 ? Math.min(limitMs, wantedMs) : limitMs;
 }
@@ -64,7 +64,7 @@ export function createToken(
   return { records: [metadataRecord('delegationToken', 0, token)], response: { token, hmac } };
 }
 
-/** The token with this HMAC, which `principal` may renew and expire. */
+/** Returns the token with this HMAC, or throws. */
 function tokenFor(context: OperationContext, hmac: Uint8Array, secretKey: string): DelegationTokenRecord {
   const { timingSafeEqual } = cryptoModule();
   for (const record of context.image.delegationTokens.values()) {
@@ -87,7 +87,7 @@ export interface TokenChange {
   readonly principal: Principal;
 }
 
-/** Answers when the token expires now. */
+/** Responds with the token's new expiry time. */
 export function renewToken(
   context: OperationContext,
   { hmac, periodMs, principal }: TokenChange,
@@ -99,7 +99,7 @@ export function renewToken(
   return expiringAt(token, context.nowMs + within(expiryTimeMs, periodMs));
 }
 
-/** Answers when the token expires now. A negative period removes it at once. */
+/** Responds with the token's new expiry time. A negative period removes the token immediately. */
 export function expireToken(
   context: OperationContext,
   { hmac, periodMs, principal }: TokenChange,

@@ -92,7 +92,7 @@ function addPartitions(
   );
 }
 
-/** Checked first, because a request with too many partitions is refused as a whole. */
+/** Checked first, because a request with too many partitions is rejected as a whole. */
 function checkPartitionCount({ image }: OperationContext, topics: readonly CreatePartitionsTopic[]): void {
   let total = 0;
   for (const { name, count } of topics) {
@@ -104,7 +104,7 @@ function checkPartitionCount({ image }: OperationContext, topics: readonly Creat
   }
 }
 
-/** `request` must name each topic once. */
+/** `request` must list each topic only once. */
 export function createPartitions(
   context: OperationContext,
   request: CreatePartitionsRequest,
@@ -118,7 +118,7 @@ export function createPartitions(
       return { name: topic.name, errorCode: ErrorCode.NONE, errorMessage: null };
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;
-      // Kafka gives no message for topics that do not exist; clients have their own text for the code.
+      // Kafka gives no message for unknown topics. Clients have their own text for the code.
       return { name: topic.name, errorCode: error.code, errorMessage: error.message === '' ? null : error.message };
     }
   });
@@ -137,10 +137,7 @@ function deletionError(context: OperationContext, topicId: Uuid, count: CountPar
   }
 }
 
-/**
- * Returns the error code of each topic by its id. The configs of a topic are deleted with it, without records of their
- * own.
- */
+/** Returns an error code for each topic id. A topic's configs are deleted with it, without separate records. */
 export function deleteTopics(
   context: OperationContext,
   ids: readonly Uuid[],

@@ -1,4 +1,4 @@
-/** CreateTopics: each topic is checked separately, and the records of all valid ones form one batch. */
+/** CreateTopics: each topic is validated separately, and the records of all valid ones form one batch. */
 import { inMapOrder } from '../../base/java/order.ts';
 import { randomUuid, type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import {
@@ -61,8 +61,8 @@ function checkNewName(context: OperationContext, name: string, normalized: Reado
 }
 
 /**
- * Existing topics with a period or an underscore, by their unified name. Computed only when the request has such a name
- * too.
+ * Returns existing topics with a period or underscore, by normalized name. Computed only if the request has such a
+ * name.
  */
 function collidingNames(context: OperationContext, request: CreateTopicsRequest): Map<string, string> {
   const names = new Map<string, string>();
@@ -150,7 +150,7 @@ function placedPartitions(context: OperationContext, topic: CreatableTopic): Par
   );
 }
 
-/** Puts the requested replication factor in front of a refusal of the placement. */
+/** Prefixes a placement error with the requested replication factor. */
 function placed<T>(replicationFactor: number, place: () => T): T {
   try {
     return place();
@@ -178,7 +178,7 @@ function topicOverrides(context: OperationContext, topic: CreatableTopic): Map<s
   return overrides;
 }
 
-function configAnswer(context: OperationContext, overrides: ReadonlyMap<string, string>): CreatedTopic['configs'] {
+function describedConfigs(context: OperationContext, overrides: ReadonlyMap<string, string>): CreatedTopic['configs'] {
   const { image, config, configRules } = context;
   const layers = {
     topic: overrides,
@@ -225,7 +225,7 @@ function createTopic(
     topicConfigErrorCode: ErrorCode.NONE,
     numPartitions: partitions.length,
     replicationFactor: partitions[0]?.replicas.length ?? -1,
-    configs: configAnswer(context, overrides),
+    configs: describedConfigs(context, overrides),
   };
   return { records, created };
 }
@@ -243,7 +243,7 @@ export function failedTopic(name: string, error: KafkaError): CreatedTopic {
   };
 }
 
-/** Checked first, because a request with too many partitions is refused as a whole. */
+/** Checked first, because a request with too many partitions is rejected as a whole. */
 function checkPartitionCount({ config }: OperationContext, topics: readonly CreatableTopic[]): void {
   let total = 0;
   for (const { assignments, numPartitions } of topics) {
@@ -255,7 +255,7 @@ function checkPartitionCount({ config }: OperationContext, topics: readonly Crea
   }
 }
 
-/** `request` must name each topic once. */
+/** `request` must list each topic only once. */
 export function createTopics(
   context: OperationContext,
   request: CreateTopicsRequest,

@@ -1,4 +1,4 @@
-/** Builds new partitions from manual assignments or from the placement, with Kafka's checks and messages. */
+/** Builds new partitions from manual assignments or automatic placement, with Kafka's checks and messages. */
 import {
   isActive,
   type MetadataImage,
@@ -11,7 +11,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { defaultDirectory } from '../partitions/directories.ts';
 
-/** A new partition: its ISR holds the replicas whose brokers are alive, and the first of them leads. */
+/** Builds a new partition. Its ISR holds the replicas on live brokers, and the first of them is the leader. */
 export function newPartition(
   image: MetadataImage,
   partitionId: number,
@@ -46,30 +46,30 @@ export function failFenced(replicationFactor: number): never {
   );
 }
 
-/** `replicationFactor` is that of the partitions before; null for the first one. */
+/** `replicationFactor` is that of the earlier partitions, or null for the first. */
 export function checkManualAssignment(
   image: MetadataImage,
   replicas: readonly number[],
   replicationFactor: number | null,
 ): void {
-  const refuse: (message: string) => never = (message) => {
+  const reject: (message: string) => never = (message) => {
     throw new KafkaError(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
   };
-  if (replicas.length === 0) refuse('The manual partition assignment includes an empty replica list.');
+  if (replicas.length === 0) reject('The manual partition assignment includes an empty replica list.');
   let previous: number | null = null;
   for (const id of [...replicas].sort((a, b) => a - b)) {
     const broker = image.brokers.get(id);
     if (broker === undefined) {
-      refuse(`The manual partition assignment includes broker ${id}, but no such broker is registered.`);
+      reject(`The manual partition assignment includes broker ${id}, but no such broker is registered.`);
     }
     if (!takesReplicas(broker)) {
-      refuse(`The manual partition assignment includes broker ${id}, but all its log directories are cordoned.`);
+      reject(`The manual partition assignment includes broker ${id}, but all its log directories are cordoned.`);
     }
-    if (id === previous) refuse(`The manual partition assignment includes the broker ${id} more than once.`);
+    if (id === previous) reject(`The manual partition assignment includes the broker ${id} more than once.`);
     previous = id;
   }
   if (replicationFactor !== null && replicas.length !== replicationFactor) {
-    refuse(
+    reject(
       `The manual partition assignment includes a partition with ${replicas.length} replica(s), but this is not ` +
         `consistent with previous partitions, which have ${replicationFactor} replica(s).`,
     );

@@ -1,6 +1,6 @@
 /**
- * Places new replicas on brokers (see base/placement.ts). Brokers that are shutting down, or all of whose directories
- * are cordoned, get none.
+ * Places new replicas on brokers (see base/placement.ts). Brokers that are shutting down, or whose directories are all
+ * cordoned, get none.
  */
 import { type PlacementSpec, placementRefusal, placeOnBrokers, type UsableBroker } from '../../base/placement.ts';
 import { type MetadataImage, takesReplicas } from '../../metadata/image.ts';
@@ -18,10 +18,10 @@ function usableBrokers(image: MetadataImage): UsableBroker[] {
   return usable;
 }
 
-/** The replicas of each new partition, the preferred leader first. */
+/** Returns the replicas of each new partition, preferred leader first. */
 export function placeReplicas(image: MetadataImage, random: Random, spec: PlacementSpec): number[][] {
   const brokers = usableBrokers(image);
-  const refusal = placementRefusal(brokers, spec.replicationFactor);
-  if (refusal !== undefined) throw new KafkaError(ErrorCode.INVALID_REPLICATION_FACTOR, refusal);
+  const rejection = placementRefusal(brokers, spec.replicationFactor);
+  if (rejection !== undefined) throw new KafkaError(ErrorCode.INVALID_REPLICATION_FACTOR, rejection);
   return placeOnBrokers(brokers, random, spec);
 }

@@ -1,6 +1,6 @@
 /**
- * AlterUserScramCredentials. Clients send salted passwords, of which only the keys are kept. Errors, their words and the
- * order of records are Kafka's. A user that is named twice is not changed at all.
+ * AlterUserScramCredentials. Clients send salted passwords, from which only the derived keys are stored. The errors,
+ * their messages and the record order match Kafka's. A user that appears twice is not changed at all.
  */
 import { inMapOrder } from '../../base/java/order.ts';
 import { MV } from '../../metadata/features.ts';
@@ -20,11 +20,14 @@ export interface ScramResult {
 
 type Deletion = AlterUserScramCredentialsRequest['deletions'][number];
 type Upsertion = AlterUserScramCredentialsRequest['upsertions'][number];
-type Refusal = readonly [errorCode: number, errorMessage: string] | null;
+type Rejection = readonly [errorCode: number, errorMessage: string] | null;
 
-const TWICE: Refusal = [ErrorCode.DUPLICATE_RESOURCE, 'A user credential cannot be altered twice in the same request'];
+const DUPLICATE: Rejection = [
+  ErrorCode.DUPLICATE_RESOURCE,
+  'A user credential cannot be altered twice in the same request',
+];
 
-function refusalOf(context: OperationContext, { name, mechanism }: Deletion): Refusal {
+function validate(context: OperationContext, { name, mechanism }: Deletion): Rejection {
   if (metadataVersionOf(context.image) < MV.scram) {
     return [ErrorCode.UNSUPPORTED_VERSION, 'The current metadata.version does not support SCRAM'];
   }
@@ -35,15 +38,15 @@ function refusalOf(context: OperationContext, { name, mechanism }: Deletion): Re
   return null;
 }
 
-function deletionRefusal(context: OperationContext, deletion: Deletion): Refusal {
-  const refusal = refusalOf(context, deletion);
-  if (refusal !== null || scramCredential(context.image.scram, deletion.mechanism, deletion.name)) return refusal;
+function validateDeletion(context: OperationContext, deletion: Deletion): Rejection {
+  const rejection = validate(context, deletion);
+  if (rejection !== null || scramCredential(context.image.scram, deletion.mechanism, deletion.name)) return rejection;
   return [ErrorCode.RESOURCE_NOT_FOUND, 'Attempt to delete a user credential that does not exist'];
 }
 
-function upsertionRefusal(context: OperationContext, upsertion: Upsertion): Refusal {
-  const refusal = refusalOf(context, upsertion);
-  if (refusal !== null) return refusal;
+function validateUpsertion(context: OperationContext, upsertion: Upsertion): Rejection {
+  const rejection = validate(context, upsertion);
+  if (rejection !== null) return rejection;
   if (upsertion.iterations < MIN_ITERATIONS) return [ErrorCode.UNACCEPTABLE_CREDENTIAL, 'Too few iterations'];
   if (upsertion.iterations > MAX_ITERATIONS) return [ErrorCode.UNACCEPTABLE_CREDENTIAL, 'Too many iterations'];
   return null;
@@ -55,7 +58,7 @@ function deletionRecord({ name, mechanism }: Deletion): MetadataRecord {
 
 function upsertionRecord({ name, mechanism, salt, saltedPassword, iterations }: Upsertion): MetadataRecord[] {
   return SCRAM_MECHANISMS.filter(({ type }) => type === mechanism).map((one) =>
-    // The salt is a view into the request, and the record outlives it.
+    // Copy the salt: it is a view into the request, and the record outlives it.
     metadataRecord('userScramCredential', 0, {
       name,
       mechanism,
@@ -72,27 +75,27 @@ export function alterScramCredentials(
 ): OperationResult<ScramResult[]> {
   const deletions = new Map<string, Deletion>();
   const upsertions = new Map<string, Upsertion>();
-  const refusals = new Map<string, NonNullable<Refusal>>();
-  const take = <T extends Deletion>(changes: Map<string, T>, change: T, refusal: () => Refusal): void => {
+  const rejections = new Map<string, NonNullable<Rejection>>();
+  const take = <T extends Deletion>(changes: Map<string, T>, change: T, rejection: () => Rejection): void => {
     const { name } = change;
-    if (refusals.has(name)) return;
+    if (rejections.has(name)) return;
     const isSecond = deletions.delete(name) || upsertions.delete(name);
-    const refused = isSecond ? TWICE : refusal();
-    if (refused === null) changes.set(name, change);
-    else refusals.set(name, refused);
+    const rejected = isSecond ? DUPLICATE : rejection();
+    if (rejected === null) changes.set(name, change);
+    else rejections.set(name, rejected);
   };
-  for (const deletion of request.deletions) take(deletions, deletion, () => deletionRefusal(context, deletion));
-  for (const upsertion of request.upsertions) take(upsertions, upsertion, () => upsertionRefusal(context, upsertion));
+  for (const deletion of request.deletions) take(deletions, deletion, () => validateDeletion(context, deletion));
+  for (const upsertion of request.upsertions) take(upsertions, upsertion, () => validateUpsertion(context, upsertion));
   const removed = [...inMapOrder(deletions).values()];
   const set = [...inMapOrder(upsertions).values()];
   const done = [...removed, ...set].map(({ name }) => ({ user: name, errorCode: ErrorCode.NONE, errorMessage: null }));
-  const refused = [...inMapOrder(refusals)].map(([user, [errorCode, errorMessage]]) => ({
+  const rejected = [...inMapOrder(rejections)].map(([user, [errorCode, errorMessage]]) => ({
     user,
     errorCode,
     errorMessage,
   }));
   return {
     records: [...removed.map(deletionRecord), ...set.flatMap(upsertionRecord)],
-    response: [...done, ...refused],
+    response: [...done, ...rejected],
   };
 }

@@ -1,8 +1,8 @@
 /**
- * Sends the ISR proposals of this broker's partitions to the controller (AlterPartition, KIP-497). One request is under
- * way at a time; later proposals go with the next one. A request that got no answer, or whose answer came from a node
- * that is not the controller, is sent again until newer metadata arrives. It may have been applied all the same, which
- * the leader of the partition allows for.
+ * Sends the ISR proposals of this broker's partitions to the controller (AlterPartition, KIP-497). One request is in
+ * flight at a time; later proposals go in the next. A request that got no response, or reached a node that is not the
+ * controller, is resent until newer metadata arrives. It may have been applied anyway, which the partition's leader
+ * allows for.
  */
 import type { Logger } from '../../base/logger.ts';
 import type { IsrProposal, IsrResult } from '../../broker/partition/isr-proposal.ts';
@@ -24,9 +24,9 @@ export interface AlterPartitionManagerOptions {
 }
 
 interface Sent {
-  /** Proposals to be sent again: those that the answer left out, and those that their partition wants repeated. */
+  /** Proposals to resend: those missing from the response, and those that their partition wants retried. */
   readonly again: ReadonlyMap<string, IsrProposal>;
-  readonly refused: boolean;
+  readonly rejected: boolean;
 }
 
 const RETRY_MS = 50;
@@ -52,7 +52,7 @@ export class AlterPartitionManager {
     this.#stopped = true;
   }
 
-  /** Sends proposals until there are none left. An error does not keep later proposals from being sent. */
+  /** Sends proposals until none are left. An error does not prevent later proposals from being sent. */
   async #sendAll(): Promise<void> {
     this.#sending = true;
     try {
@@ -64,41 +64,41 @@ export class AlterPartitionManager {
   }
 
   async #sendWaiting(): Promise<void> {
-    // All proposals of one turn of the event loop go into one request.
+    // Wait one event-loop turn, so that its proposals share a request.
     await new Promise<void>((resolve) => this.#options.timers.soon(resolve));
     while (!this.#stopped && this.#waiting.size > 0) {
       const batch = new Map([...this.#waiting].filter(([, proposal]) => proposal.isCurrent()));
       this.#waiting.clear();
       if (batch.size === 0) break;
-      const { again, refused } = await this.#send(batch);
+      const { again, rejected } = await this.#send(batch);
       for (const [key, proposal] of again) if (!this.#waiting.has(key)) this.#waiting.set(key, proposal);
-      // A refused follower continues to fetch and is proposed again. The pause keeps this from becoming a busy loop.
-      if (again.size > 0 || refused) await this.#pause(RETRY_MS);
+      // A rejected follower keeps fetching and is proposed again. The pause prevents a busy loop.
+      if (again.size > 0 || rejected) await this.#pause(RETRY_MS);
     }
-    // In the same step in which nothing was left, so that no later proposal waits for this loop.
+    // Clear the flag in the same step as the last check, so that no later proposal is left waiting for this loop.
     this.#sending = false;
   }
 
   async #send(batch: ReadonlyMap<string, IsrProposal>): Promise<Sent> {
     const { nodeId, brokerEpoch, channel, logger } = this.#options;
     const epoch = brokerEpoch();
-    if (epoch < 0) return { again: batch, refused: true };
-    let answer: AlterPartitionResponse;
+    if (epoch < 0) return { again: batch, rejected: true };
+    let reply: AlterPartitionResponse;
     try {
-      answer = await channel.send(alterPartitionRequest, alterPartitionResponse, VERSION, {
+      reply = await channel.send(alterPartitionRequest, alterPartitionResponse, VERSION, {
         brokerId: nodeId,
         brokerEpoch: epoch,
         topics: topicsOf(batch.values()),
       });
     } catch (error) {
       logger.warn(`AlterPartition failed: ${String((error as Error).message)}`);
-      return { again: batch, refused: true };
+      return { again: batch, rejected: true };
     }
-    if (answer.errorCode !== ErrorCode.NONE) {
-      logger.warn(`AlterPartition was refused: ${errorName(answer.errorCode)}`);
-      return { again: batch, refused: true };
+    if (reply.errorCode !== ErrorCode.NONE) {
+      logger.warn(`AlterPartition was refused: ${errorName(reply.errorCode)}`);
+      return { again: batch, rejected: true };
     }
-    return unanswered(batch, answer, logger);
+    return applyResults(batch, reply, logger);
   }
 
   #pause(ms: number): Promise<void> {
@@ -124,24 +124,24 @@ function topicsOf(proposals: Iterable<IsrProposal>) {
 }
 
 /**
- * Passes the answers to their partitions. When one partition fails to process its answer, only its own proposal is
- * repeated.
+ * Passes each result to its partition. If a partition throws while handling its result, only its own proposal is
+ * retried.
  */
-function unanswered(batch: ReadonlyMap<string, IsrProposal>, response: AlterPartitionResponse, logger: Logger): Sent {
+function applyResults(batch: ReadonlyMap<string, IsrProposal>, response: AlterPartitionResponse, logger: Logger): Sent {
   const again = new Map(batch);
-  let refused = false;
+  let rejected = false;
   for (const { topicId, partitions } of response.topics) {
     for (const partition of partitions) {
       const key = keyOf(topicId, partition.partitionIndex);
       const proposal = again.get(key);
-      const answer: IsrResult = partition;
-      if (answer.errorCode !== ErrorCode.NONE) refused = true;
+      const reply: IsrResult = partition;
+      if (reply.errorCode !== ErrorCode.NONE) rejected = true;
       try {
-        if (proposal?.onResult(answer) === false) again.delete(key);
+        if (proposal?.onResult(reply) === false) again.delete(key);
       } catch (error) {
         logger.error(`The answer to AlterPartition of ${key} could not be taken`, error);
       }
     }
   }
-  return { again, refused };
+  return { again, rejected };
 }

@@ -1,7 +1,7 @@
 /**
- * Tells the controller in which of several log directories this broker's replicas are (AssignReplicasToDirs, KIP-858).
- * Assignments that come together are sent together. A refused or lost request is repeated. One request is under way at a
- * time: repeated behind a later one, it would put a replica back into the directory that it has left.
+ * Reports to the controller which log directory holds each of this broker's replicas (AssignReplicasToDirs, KIP-858).
+ * Pending assignments are batched, and a rejected or lost request is retried. One request is in flight at a time,
+ * because a retry that arrived after a later request would move a replica back to its old directory.
  */
 import { type Backoff, backoffMs } from '../../base/backoff.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -25,8 +25,8 @@ interface Assignment {
 const MAX_ASSIGNMENTS = 2250;
 const BACKOFF: Backoff = { firstMs: 100, maxMs: 10_000 };
 /**
- * Errors for a replica that is no longer here, because its topic was deleted or it has moved: its directory does not
- * matter any more.
+ * Errors for a replica that is no longer here because its topic was deleted or it has moved, so its directory is
+ * irrelevant.
  */
 const NOT_HERE: readonly number[] = [
   ErrorCode.UNKNOWN_TOPIC_ID,
@@ -47,7 +47,7 @@ export class AssignmentsManager {
   /** Assignments by partition. A later one replaces an earlier one. */
   readonly #waiting = new Map<string, Assignment>();
   #failures = 0;
-  /** A request is under way, or waits for its time. */
+  /** A request is in flight or scheduled. */
   #isBusy = false;
   #stopped = false;
 
@@ -76,7 +76,7 @@ export class AssignmentsManager {
     if (this.#waiting.size > 0) this.#schedule(nextMs);
   }
 
-  /** Returns the time until the next request. */
+  /** Returns the delay before the next request. */
   async #send(): Promise<number> {
     const { nodeId, brokerEpoch, channel, logger } = this.#options;
     if (this.#stopped) return 0;
@@ -84,13 +84,13 @@ export class AssignmentsManager {
     if (epoch < 0) return BACKOFF.firstMs;
     const batch = [...this.#waiting].slice(0, MAX_ASSIGNMENTS);
     try {
-      const answer = await channel.send(assignReplicasToDirsRequest, assignReplicasToDirsResponse, 0, {
+      const response = await channel.send(assignReplicasToDirsRequest, assignReplicasToDirsResponse, 0, {
         brokerId: nodeId,
         brokerEpoch: epoch,
         directories: directoriesOf(batch.map(([, assignment]) => assignment)),
       });
-      if (answer.errorCode !== ErrorCode.NONE) throw new Error(errorName(answer.errorCode));
-      this.#take(batch, answer);
+      if (response.errorCode !== ErrorCode.NONE) throw new Error(errorName(response.errorCode));
+      this.#applyResponse(batch, response);
       this.#failures = 0;
       return 0;
     } catch (error) {
@@ -99,26 +99,26 @@ export class AssignmentsManager {
     }
   }
 
-  /** Throws when an assignment was refused for the time being, or left out of the answer. */
-  #take(batch: readonly (readonly [string, Assignment])[], answer: AssignReplicasToDirsResponse): void {
-    const codes = codesOf(answer);
-    let refused: string | null = null;
+  /** Throws if an assignment failed with a retriable error or is missing from the response. */
+  #applyResponse(batch: readonly (readonly [string, Assignment])[], response: AssignReplicasToDirsResponse): void {
+    const codes = codesOf(response);
+    let rejected: string | null = null;
     for (const [key, assignment] of batch) {
       const code = codes.get(key);
-      const isOver = code === ErrorCode.NONE || (code !== undefined && NOT_HERE.includes(code));
-      if (!isOver) refused = `${key}: ${code === undefined ? 'no answer' : errorName(code)}`;
+      const isDone = code === ErrorCode.NONE || (code !== undefined && NOT_HERE.includes(code));
+      if (!isDone) rejected = `${key}: ${code === undefined ? 'no answer' : errorName(code)}`;
       else if (this.#waiting.get(key) === assignment) this.#waiting.delete(key);
-      if (isOver && code !== ErrorCode.NONE) {
+      if (isDone && code !== ErrorCode.NONE) {
         this.#options.logger.warn(`The controller does not know the replica ${key} here: ${errorName(code)}`);
       }
     }
-    if (refused !== null) throw new Error(refused);
+    if (rejected !== null) throw new Error(rejected);
   }
 }
 
-function codesOf(answer: AssignReplicasToDirsResponse): ReadonlyMap<string, number> {
+function codesOf(response: AssignReplicasToDirsResponse): ReadonlyMap<string, number> {
   const codes = new Map<string, number>();
-  for (const { topics } of answer.directories) {
+  for (const { topics } of response.directories) {
     for (const { topicId, partitions } of topics) {
       for (const { partitionIndex, errorCode } of partitions) codes.set(`${topicId}:${partitionIndex}`, errorCode);
     }

@@ -1,6 +1,6 @@
 /**
- * The states of a broker towards the controller: registered, caught up, unfenced, sending heartbeats, and finally
- * released by a controlled shutdown. These alone decide whether clients are told of this broker.
+ * A broker's lifecycle with the controller: it registers, catches up, is unfenced, sends heartbeats, and is finally
+ * released by a controlled shutdown. These states alone decide whether the broker is advertised to clients.
  */
 import { type Backoff, backoffMs } from '../../base/backoff.ts';
 import { KtsError } from '../../base/kts-error.ts';
@@ -25,7 +25,7 @@ export interface BrokerLifecycleOptions {
   readonly registration: Registration;
   readonly heartbeatIntervalMs: number;
   /**
-   * How long a heartbeat waits for its answer. A controller that cannot commit does not answer, but it still has to
+   * How long a heartbeat waits for its response. A controller that cannot commit does not respond, but must still
    * receive heartbeats.
    */
   readonly heartbeatTimeoutMs: number;
@@ -33,16 +33,16 @@ export interface BrokerLifecycleOptions {
   readonly registrationTimeoutMs: number;
   /** `controlled.shutdown.*`: how long a controlled shutdown may take. */
   readonly shutdownTimeoutMs: number;
-  /** The offset of the last metadata record that this broker has applied. */
+  /** Returns the offset of the last metadata record that this broker has applied. */
   readonly appliedOffset: () => number;
   readonly offlineLogDirs: () => readonly Uuid[];
-  /** Those that get no new replicas. */
+  /** Returns the directories that get no new replicas. */
   readonly cordonedLogDirs: () => readonly Uuid[];
-  /** The level of the cluster. */
+  /** Returns the cluster's metadata.version. */
   readonly metadataVersion: () => number;
-  /** Describes where the controllers are expected and which one leads, for messages while the broker waits. */
+  /** Describes the expected controllers and the current leader, for log messages while the broker waits. */
   readonly describeQuorum: () => string;
-  /** Whether so many voters are gone that no controller can be elected. */
+  /** Resolves with whether so many voters are down that no controller can be elected. */
   readonly isQuorumGone: () => Promise<boolean>;
 }
 
@@ -51,19 +51,19 @@ const HEARTBEAT_VERSION = 2;
 const CATCH_UP_RETRY_MS = 10;
 const BACKOFF: Backoff = { firstMs: 20, maxMs: 1000 };
 const SHUTDOWN_RETRY_MS = 20;
-/** The pause after a heartbeat that got no answer. */
+/** The delay after a heartbeat that got no response. */
 const HEARTBEAT_RETRY_MS = 100;
 /**
- * A controlled shutdown ends when no controller has answered for this long, because the last nodes of a cluster that is
- * shut down have none. The time is long enough for the election of another controller.
+ * A controlled shutdown is abandoned when no controller has responded for this long, because the last nodes of a
+ * stopping cluster have none. It is long enough for another controller to be elected.
  */
 const SHUTDOWN_WITHOUT_CONTROLLER_MS = 5_000;
-/** The interval at which a broker that waits for its release checks whether a controller can still come. */
+/** How often a broker that is shutting down checks whether a controller can still be elected. */
 const QUORUM_CHECK_MS = 500;
-/** The interval at which a waiting broker logs what it waits for. */
-const SAY_WAITING_MS = 5_000;
+/** How often a waiting broker logs what it is waiting for. */
+const WAITING_LOG_INTERVAL_MS = 5_000;
 
-/** The states with Kafka's numbers. */
+/** The broker states, numbered as in Kafka. */
 const BrokerState = {
   STARTING: 1,
   RECOVERY: 2,
@@ -78,52 +78,52 @@ export class BrokerLifecycle {
   #timer: TimerHandle | null = null;
   #stopped = false;
   /**
-   * The broker has asked for its release. Later heartbeats have to repeat that, since one without it would put a
-   * released broker back into service.
+   * The broker has requested a controlled shutdown. Later heartbeats must repeat the request, or they would put the
+   * broker back into service.
    */
   #isLeaving = false;
   #wantFence = true;
-  /** The last state that the start has reached. */
+  /** The last state reached during start-up. */
   #reached: number = BrokerState.STARTING;
-  /** A change has to be reported that came while a heartbeat was under way. */
-  #hurried = false;
-  /** The controller does not know this broker, or knows it with another epoch. */
+  /** A change happened while a heartbeat was in flight and must be reported next. */
+  #hasPendingChange = false;
+  /** The controller does not know this broker, or knows it with a different epoch. */
   #unknown = false;
   #waiting: TimerHandle | null = null;
   readonly #quorumGone = Promise.withResolvers<'no controller'>();
-  /** The reason why the last registration failed, for messages. */
-  #refusal = '';
+  /** The reason why the last registration failed, for log messages. */
+  #lastFailure = '';
 
   constructor(options: BrokerLifecycleOptions) {
     this.#options = options;
   }
 
-  /** The state with Kafka's number. */
+  /** The broker state, numbered as in Kafka. */
   get state(): number {
     if (this.#stopped) return BrokerState.SHUTTING_DOWN;
     return this.#isLeaving ? BrokerState.PENDING_CONTROLLED_SHUTDOWN : this.#reached;
   }
 
-  /** -1 before the registration. */
+  /** -1 before registration. */
   get brokerEpoch(): number {
     return this.#epoch;
   }
 
   /** Registers and waits until this broker has applied its own registration. */
   async start(): Promise<void> {
-    this.#waitsFor('to be registered');
+    this.#logWaitingFor('to be registered');
     try {
       await this.#register();
     } catch (error) {
       this.stop();
       throw error;
     }
-    this.#waitsFor('to catch up with the metadata');
+    this.#logWaitingFor('to catch up with the metadata');
     while (!this.#stopped) {
-      const answer = await this.#heartbeat(false);
-      if (answer?.isCaughtUp) {
+      const response = await this.#heartbeat(false);
+      if (response?.isCaughtUp) {
         this.#reached = BrokerState.RECOVERY;
-        this.#say('The broker has caught up. Transitioning from STARTING to RECOVERY.');
+        this.#log('The broker has caught up. Transitioning from STARTING to RECOVERY.');
         return;
       }
       await this.#pause(CATCH_UP_RETRY_MS);
@@ -131,32 +131,32 @@ export class BrokerLifecycle {
     throw new KafkaError(ErrorCode.BROKER_NOT_AVAILABLE, 'the node stops before its broker has caught up');
   }
 
-  /** Asks the controller to unfence this broker, waits for that, and continues to send heartbeats. */
+  /** Asks the controller to unfence this broker, waits until it has, and then keeps sending heartbeats. */
   async unfence(): Promise<void> {
     this.#wantFence = false;
-    this.#waitsFor('to be unfenced');
+    this.#logWaitingFor('to be unfenced');
     while (!this.#stopped) {
-      const answer = await this.#heartbeat(false);
-      if (answer && !answer.isFenced) break;
+      const response = await this.#heartbeat(false);
+      if (response && !response.isFenced) break;
       await this.#pause(CATCH_UP_RETRY_MS);
     }
     if (this.#stopped) {
       throw new KafkaError(ErrorCode.BROKER_NOT_AVAILABLE, 'the node stops before its broker was unfenced');
     }
     this.#reached = BrokerState.RUNNING;
-    this.#say('The broker has been unfenced. Transitioning from RECOVERY to RUNNING.');
-    this.#waitsFor(null);
+    this.#log('The broker has been unfenced. Transitioning from RECOVERY to RUNNING.');
+    this.#logWaitingFor(null);
     this.#scheduleNext(this.#options.heartbeatIntervalMs);
   }
 
-  /** Reports a change to the controller at once. */
-  hurry(): void {
+  /** Sends a heartbeat immediately to report a change. */
+  sendHeartbeatNow(): void {
     if (this.#isLeaving || this.#stopped) return;
-    if (this.#timer === null) this.#hurried = true;
-    else this.#beat();
+    if (this.#timer === null) this.#hasPendingChange = true;
+    else this.#sendScheduledHeartbeat();
   }
 
-  /** Returns once the controller has moved all leaderships away, or when no controller can do that. */
+  /** Resolves once the controller has moved all leaderships away, or when no controller can do so. */
   async controlledShutdown(): Promise<void> {
     this.#isLeaving = true;
     this.#timer?.cancel();
@@ -165,11 +165,11 @@ export class BrokerLifecycle {
     const giveUpAtMs = answeredAtMs + this.#options.shutdownTimeoutMs;
     void this.#watchQuorum();
     while (!this.#stopped && clock.monotonicMs() < giveUpAtMs) {
-      const answer = await Promise.race([this.#heartbeat(true), this.#quorumGone.promise]);
-      if (answer === 'no controller') break;
-      // A broker that was unregistered leads nothing, and no controller will release it.
-      if (answer?.shouldShutDown || this.#unknown) break;
-      if (answer !== null) answeredAtMs = clock.monotonicMs();
+      const response = await Promise.race([this.#heartbeat(true), this.#quorumGone.promise]);
+      if (response === 'no controller') break;
+      // An unregistered broker leads nothing, and no controller will release it.
+      if (response?.shouldShutDown || this.#unknown) break;
+      if (response !== null) answeredAtMs = clock.monotonicMs();
       if (clock.monotonicMs() - answeredAtMs >= SHUTDOWN_WITHOUT_CONTROLLER_MS) {
         this.#options.logger.warn('No controller answers: the broker goes without being released');
         break;
@@ -179,7 +179,7 @@ export class BrokerLifecycle {
     this.stop();
   }
 
-  /** Ends the wait for a release early when it is certain that no controller can come. */
+  /** Ends a controlled shutdown early once it is certain that no controller can be elected. */
   async #watchQuorum(): Promise<void> {
     while (!this.#stopped) {
       await this.#pause(QUORUM_CHECK_MS);
@@ -193,20 +193,20 @@ export class BrokerLifecycle {
   stop(): void {
     this.#stopped = true;
     this.#timer?.cancel();
-    this.#waitsFor(null);
+    this.#logWaitingFor(null);
   }
 
-  /** Logs at intervals what the start is waiting for. */
-  #waitsFor(what: string | null): void {
+  /** Periodically logs what start-up is waiting for. */
+  #logWaitingFor(what: string | null): void {
     const { runtime, logger, describeQuorum } = this.#options;
     this.#waiting?.cancel();
     this.#waiting = null;
     if (what === null || this.#stopped) return;
-    const say = (): void => {
-      logger.info(`Waiting ${what}: ${describeQuorum()}${this.#refusal === '' ? '' : `; ${this.#refusal}`}`);
-      this.#waiting = runtime.timers.after(SAY_WAITING_MS, say, { unref: true });
+    const logWaiting = (): void => {
+      logger.info(`Waiting ${what}: ${describeQuorum()}${this.#lastFailure === '' ? '' : `; ${this.#lastFailure}`}`);
+      this.#waiting = runtime.timers.after(WAITING_LOG_INTERVAL_MS, logWaiting, { unref: true });
     };
-    this.#waiting = runtime.timers.after(SAY_WAITING_MS, say, { unref: true });
+    this.#waiting = runtime.timers.after(WAITING_LOG_INTERVAL_MS, logWaiting, { unref: true });
   }
 
   async #register(): Promise<void> {
@@ -222,7 +222,7 @@ export class BrokerLifecycle {
         throw new KafkaError(code, `${refused}; ${own}, the controllers to another one`);
       }
       if (runtime.clock.monotonicMs() >= giveUpAtMs) {
-        throw new KtsError(`The broker could not be registered with the controller quorum: ${this.#refusal}.`, {
+        throw new KtsError(`The broker could not be registered with the controller quorum: ${this.#lastFailure}.`, {
           hint: `Look at the controllers: ${describeQuorum()}.`,
         });
       }
@@ -233,41 +233,42 @@ export class BrokerLifecycle {
   async #tryToRegister(): Promise<number> {
     const { channel, registration } = this.#options;
     let reason = '';
-    const answer = await channel
+    const response = await channel
       .send(brokerRegistrationRequest, brokerRegistrationResponse, REGISTRATION_VERSION, registration)
       .catch((error: unknown) => {
         reason = (error as Error).message;
         return { errorCode: codeOf(error), brokerEpoch: -1 };
       });
-    if (answer.errorCode === ErrorCode.NONE) {
-      this.#epoch = answer.brokerEpoch;
-      this.#refusal = '';
-      this.#say(`Successfully registered broker ${registration.brokerId} with broker epoch ${this.#epoch}`);
-    } else this.#refused(reason || `the controller returned error ${errorName(answer.errorCode)}`);
-    return answer.errorCode;
+    if (response.errorCode === ErrorCode.NONE) {
+      this.#epoch = response.brokerEpoch;
+      this.#lastFailure = '';
+      this.#log(`Successfully registered broker ${registration.brokerId} with broker epoch ${this.#epoch}`);
+    } else this.#recordFailure(reason || `the controller returned error ${errorName(response.errorCode)}`);
+    return response.errorCode;
   }
 
-  /** Logs a reason only once. */
-  #refused(reason: string): void {
-    if (this.#refusal === reason || this.#stopped) return;
-    this.#refusal = reason;
-    this.#say(`Unable to register broker ${this.#options.registration.brokerId} because ${reason}`);
+  /** Logs each reason only once. */
+  #recordFailure(reason: string): void {
+    if (this.#lastFailure === reason || this.#stopped) return;
+    this.#lastFailure = reason;
+    this.#log(`Unable to register broker ${this.#options.registration.brokerId} because ${reason}`);
   }
 
-  /** Returns null when the controller has not answered or is no longer the active one; the caller tries again. */
+  /** Returns null if the controller did not respond or is no longer active. The caller retries. */
   async #heartbeat(wantShutDown: boolean): Promise<HeartbeatResult | null> {
     const { registration, logger } = this.#options;
-    // A heartbeat that waits for another controller must not arrive after the one that asks for the release.
+    // A heartbeat that is waiting for a new controller must not arrive after the one that requests shutdown.
     const isWanted = (): boolean => wantShutDown || !this.#isLeaving;
     if (!isWanted()) return null;
     try {
-      const answer = await this.#inTime(this.#sendHeartbeat(wantShutDown, isWanted));
-      if (answer.errorCode === ErrorCode.NONE) {
+      const response = await this.#withTimeout(this.#sendHeartbeat(wantShutDown, isWanted));
+      if (response.errorCode === ErrorCode.NONE) {
         this.#unknown = false;
-        return answer;
+        return response;
       }
       const isUnknown =
-        answer.errorCode === ErrorCode.STALE_BROKER_EPOCH || answer.errorCode === ErrorCode.BROKER_ID_NOT_REGISTERED;
+        response.errorCode === ErrorCode.STALE_BROKER_EPOCH ||
+        response.errorCode === ErrorCode.BROKER_ID_NOT_REGISTERED;
       this.#unknown = isUnknown;
       if (isUnknown && isWanted() && !wantShutDown) await this.#register();
       return null;
@@ -280,7 +281,7 @@ export class BrokerLifecycle {
 
   #sendHeartbeat(wantShutDown: boolean, isWanted: () => boolean): Promise<HeartbeatResult> {
     const { channel, registration, appliedOffset, offlineLogDirs, cordonedLogDirs, metadataVersion } = this.#options;
-    // Controllers of Kafka before 4.3 have no place for it.
+    // Controllers from Kafka before 4.3 do not support cordoned directories.
     const isSilent = this.#wantFence || metadataVersion() < MV.cordonedDirs;
     const heartbeat = {
       brokerId: registration.brokerId,
@@ -294,27 +295,29 @@ export class BrokerLifecycle {
     return channel.send(brokerHeartbeatRequest, brokerHeartbeatResponse, HEARTBEAT_VERSION, heartbeat, isWanted);
   }
 
-  /** The lines have Kafka's text, for which test harnesses wait. */
-  #say(line: string): void {
+  /** These log lines match Kafka's, because test harnesses wait for them. */
+  #log(line: string): void {
     this.#options.logger.info(`[BrokerLifecycleManager id=${this.#options.registration.brokerId}] ${line}`);
   }
 
   #scheduleNext(afterMs: number): void {
     if (this.#isLeaving || this.#stopped) return;
-    const delayMs = this.#hurried ? 0 : afterMs;
-    this.#hurried = false;
-    this.#timer = this.#options.runtime.timers.after(delayMs, () => this.#beat());
+    const delayMs = this.#hasPendingChange ? 0 : afterMs;
+    this.#hasPendingChange = false;
+    this.#timer = this.#options.runtime.timers.after(delayMs, () => this.#sendScheduledHeartbeat());
   }
 
-  #beat(): void {
+  #sendScheduledHeartbeat(): void {
     this.#timer?.cancel();
     this.#timer = null;
     const { heartbeatIntervalMs } = this.#options;
     const retryMs = Math.min(HEARTBEAT_RETRY_MS, heartbeatIntervalMs);
-    void this.#heartbeat(false).then((answer) => this.#scheduleNext(answer === null ? retryMs : heartbeatIntervalMs));
+    void this.#heartbeat(false).then((response) =>
+      this.#scheduleNext(response === null ? retryMs : heartbeatIntervalMs),
+    );
   }
 
-  #inTime<T>(sent: Promise<T>): Promise<T> {
+  #withTimeout<T>(sent: Promise<T>): Promise<T> {
     const { runtime, heartbeatTimeoutMs } = this.#options;
     return new Promise((resolve, reject) => {
       const late = () => reject(new KafkaError(ErrorCode.REQUEST_TIMED_OUT, 'the controller did not answer in time'));

@@ -1,4 +1,4 @@
-/** Opens the log directories of a broker as its configuration describes. */
+/** Opens a broker's log directories according to its configuration. */
 import type { AssertionFailure } from '../../base/assert.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
@@ -28,7 +28,7 @@ export function cleanerSettings(config: BrokerConfig): CleanerSettings {
   };
 }
 
-/** Applies `cordoned.log.dirs`. True when it has changed something. */
+/** Applies `cordoned.log.dirs`. Returns true if anything changed. */
 export function cordonDirectories({ directories }: LogManager, config: BrokerConfig): boolean {
   const cordoned = config['cordoned.log.dirs'] ?? [];
   let hasChanged = false;

@@ -1,6 +1,6 @@
 /**
- * The broker half of a node: log manager, partitions, handlers, the coordinators, and the life cycle towards the
- * controller. It serves clients only between `start` and `stop`.
+ * The broker half of a node: log manager, partitions, handlers, coordinators and the lifecycle with the controller. It
+ * serves clients only between `start` and `stop`.
  */
 import { assert } from '../../base/assert.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -65,9 +65,9 @@ import type { CoordinatingBrokerOptions } from './coordinating-broker.ts';
 
 export { advertisedApis } from '../../broker/handlers/startup-apis.ts';
 
-/** How long an idle fetch session is kept at least. */
+/** The minimum time for which an idle fetch session is kept. */
 const SESSION_EVICTION_MS = 120_000;
-/** The memory for answers that clients have not received yet. Beyond it answers are cut to a small size. */
+/** The memory budget for responses that clients have not yet received. Above it, responses are made smaller. */
 const RESPONSE_BUDGET_BYTES = 96 * 1024 * 1024;
 
 export interface BrokerNodeOptions {
@@ -75,7 +75,7 @@ export interface BrokerNodeOptions {
   readonly clusterId: string;
   readonly incarnationId: Uuid;
   readonly runtime: Runtime;
-  /** Of links to other brokers. */
+  /** Security for connections to other brokers. */
   readonly security: ChannelSecurity;
   readonly logger: Logger;
   readonly logs: LogManager;
@@ -84,30 +84,30 @@ export interface BrokerNodeOptions {
   readonly channels: ControllerChannels;
   readonly answerBytes: () => number;
   readonly quotas: ClientQuotas;
-  /** The node cannot continue. */
+  /** Called when the node cannot continue. */
   readonly onFatal: (cause: unknown) => void;
   readonly configRules: ConfigRules;
-  /** Called with the configuration after it was altered dynamically. */
+  /** Called with the new configuration after a dynamic change. */
   readonly configChanged: (config: BrokerConfig) => void;
 }
 
-/** The parts of a broker that its metrics are read from. */
+/** The parts of a broker that metrics are read from. */
 export interface BrokerParts {
   readonly services: BrokerServices;
   readonly groups: GroupCoordinator;
   readonly transactions: TransactionCoordinator;
   readonly shareStates: ShareCoordinator;
   readonly fetchers: ReplicaFetchers;
-  /** Kafka's BrokerState; 0 before the start. */
+  /** Kafka's BrokerState, or 0 before start-up. */
   readonly state: number;
-  /** Where another broker listens for this one. */
+  /** Returns another broker's inter-broker address. */
   readonly endpointOf: (brokerId: number) => Address | undefined;
 }
 
 export class BrokerNode {
   readonly #options: BrokerNodeOptions;
   readonly #services: BrokerServices;
-  /** Null until their code is loaded. */
+  /** Null until the coordinators' code is loaded. */
   #coordinators: Coordinators | null = null;
   #shares: SharePartitions | null = null;
   #clientMetrics: ClientMetricsManager | null = null;
@@ -116,11 +116,11 @@ export class BrokerNode {
   readonly #moves: DirectoryMoves;
   readonly #isrExpiration: IsrExpiration;
   readonly #fullDisks: FullDisks;
-  /** To other brokers. Null until the code of the coordinators is loaded. */
+  /** Sends requests to other brokers. Null until the coordinators' code is loaded. */
   #requests: BrokerRequests | null = null;
   readonly #topicCreation: AutoTopicCreation;
   #lifecycle: BrokerLifecycle | null = null;
-  /** The node was told to stop, perhaps before the broker has begun to register. */
+  /** The node was told to stop, possibly before the broker started registering. */
   #hasLeft = false;
   #assignmentsManager: AssignmentsManager | null = null;
   #alterPartitionManager: AlterPartitionManager | null = null;
@@ -129,7 +129,7 @@ export class BrokerNode {
   /** The static configuration merged with the dynamic one. */
   #config: BrokerConfig;
 
-  /** The logs have to be opened before the broker is created. */
+  /** The logs must be opened before the broker is created. */
   static readonly openLogs = openBrokerLogs;
 
   constructor(options: BrokerNodeOptions) {
@@ -163,12 +163,12 @@ export class BrokerNode {
     this.#metadataPublisher = this.#makeMetadataPublisher(replicas);
   }
 
-  /** The rows that a start needs. */
+  /** The API table rows needed at start-up. */
   get rows(): ApiRow[] {
     return startupRows(this.#services);
   }
 
-  /** Loads the code of all other APIs, in parts between which requests have their turn. */
+  /** Loads the handlers of all other APIs, in stages, so that requests are served in between. */
   async *loadRemainingRows(): AsyncGenerator<readonly ApiRow[]> {
     const { config, configRules, runtime, quorum, logger } = this.#options;
     const { adminRows, openClientMetrics, IneffectiveConfigs } = await import('../../broker/handlers/admin-apis.ts');
@@ -196,7 +196,7 @@ export class BrokerNode {
     yield rows;
   }
 
-  /** Null until `loadRemainingRows` is through. */
+  /** Null until `loadRemainingRows` has finished. */
   get parts(): BrokerParts | null {
     if (this.#coordinators === null) return null;
     const state = this.#lifecycle?.state ?? 0;
@@ -211,7 +211,7 @@ export class BrokerNode {
     };
   }
 
-  /** Registers the broker, hosts the assigned partitions, and returns once clients may be served. */
+  /** Registers the broker, hosts its assigned partitions, and resolves once clients can be served. */
   async start(endpoints: readonly AdvertisedEndpoint[]): Promise<void> {
     const { config, logs, quorum, runtime, channels, logger } = this.#options;
     const { loader } = quorum;
@@ -237,41 +237,42 @@ export class BrokerNode {
     const strays = logs.renameStrays((log) => isAssigned(loader.image, config.nodeId, log));
     if (strays > 0) logger.warn(`${strays} logs belong to no topic of this cluster and were renamed to -stray`);
     this.#unfollow = loader.addPublisher(this.#metadataPublisher);
-    // Also where no config is dynamic: what the listeners doubt in the node's file is decided now.
+    // Call this even without dynamic configs, so that the listeners resolve any doubts about the static configuration
+    // now.
     this.#options.configChanged(this.#config);
     loader.addPublisher(this.#topicCreation);
     logs.start();
     this.#isrExpiration.start();
     this.#fullDisks.start();
     await lifecycle.unfence();
-    // A broker in controlled shutdown is released once all others have applied that: they report it at once instead of
-    // with their next heartbeat.
+    // A broker in controlled shutdown is released once all others have applied that change, so report it immediately
+    // instead of with the next heartbeat.
     loader.addPublisher({
       onMetadataUpdate: ({ brokers }) => {
-        if ([...brokers.values()].some((one) => one?.inControlledShutdown && !one.fenced)) lifecycle.hurry();
+        if ([...brokers.values()].some((one) => one?.inControlledShutdown && !one.fenced)) lifecycle.sendHeartbeatNow();
       },
-      // A new controller learns at once that this broker is alive, and how much metadata it has applied.
+      // Tell a new controller immediately that this broker is alive and how much metadata it has applied.
       onControllerChange: ({ leaderId }) => {
-        if (leaderId >= 0) lifecycle.hurry();
+        if (leaderId >= 0) lifecycle.sendHeartbeatNow();
       },
     });
   }
 
   directoryFailed(path: string): void {
     this.#metadataPublisher.directoryFailed(path);
-    this.#lifecycle?.hurry();
+    this.#lifecycle?.sendHeartbeatNow();
   }
 
   /**
-   * Stops all requests to the controller, because the log can no longer be written, or because the node stops before it
-   * has started.
+   * Stops all requests to the controller, because the log can no longer be written or the node is stopping during
+   * start-up.
    */
   leaveController(): void {
     this.#hasLeft = true;
     this.#lifecycle?.stop();
   }
 
-  /** Leaderships move away and all appends are answered. The node closes the logs afterwards. */
+  /** Moves leaderships away and completes all appends. The node closes the logs afterwards. */
   async shutDown(): Promise<number> {
     const lifecycle = this.#lifecycle;
     if (!lifecycle) return -1;
@@ -280,7 +281,9 @@ export class BrokerNode {
     return this.end();
   }
 
-  /** Ends what the broker does by itself, without asking the controller. Returns its epoch, -1 before the registration. */
+  /**
+   * Stops the broker's background work without contacting the controller. Returns its epoch, or -1 before registration.
+   */
   end(): number {
     this.#lifecycle?.stop();
     this.#fetchers.stop();
@@ -294,7 +297,9 @@ export class BrokerNode {
     return this.#lifecycle?.brokerEpoch ?? -1;
   }
 
-  /** Called before the logs are closed: the quorum continues, and new metadata would create, change and delete logs. */
+  /**
+   * Called before the logs are closed: the quorum keeps running, and new metadata would create, change and delete logs.
+   */
   leaveMetadata(): void {
     this.#unfollow?.();
   }
@@ -344,10 +349,10 @@ export class BrokerNode {
       controller: {
         send: (...request) => channels.forwarding.send(...request),
         forward: async (...request) => {
-          const answer = await channels.forwarding.forward(...request);
-          // A client that has created a topic finds it here.
+          const response = await channels.forwarding.forward(...request);
+          // Wait for the metadata, so that a client that created a topic finds it on this broker.
           await quorum.loader.whenPublished();
-          return answer;
+          return response;
         },
       },
       get groups() {
@@ -395,12 +400,12 @@ export class BrokerNode {
         onMetadataUpdate: (...update) => this.#coordinators?.onMetadataUpdate(...update),
       },
       effectiveConfig: (image, topic) => effectiveTopicConfig(config, image, topic),
-      partitionContext: this.#surroundings(replicas),
+      partitionContext: this.#partitionContext(replicas),
       brokerConfigChanged: (image) => {
         this.#config = withDynamicConfigs(config, dynamicBrokerConfigs(image, config.nodeId));
         logs.producerSettings = producerSettings(this.#config);
         logs.cleaner.update(cleanerSettings(this.#config));
-        if (cordonDirectories(logs, this.#config)) this.#lifecycle?.hurry();
+        if (cordonDirectories(logs, this.#config)) this.#lifecycle?.sendHeartbeatNow();
         this.#fetchers.resize();
         this.#options.configChanged(this.#config);
       },
@@ -447,7 +452,7 @@ export class BrokerNode {
     return replicationQuota(side, { clock: runtime.clock, config, image: () => this.#image });
   }
 
-  #surroundings(replicas: ReplicaManager): PartitionContext {
+  #partitionContext(replicas: ReplicaManager): PartitionContext {
     const { config, runtime, logger } = this.#options;
     return {
       nodeId: config.nodeId,
@@ -495,7 +500,7 @@ export class BrokerNode {
   }
 
   async #allocateProducerIds() {
-    const answer = await this.#options.channels.forwarding.send(
+    const response = await this.#options.channels.forwarding.send(
       allocateProducerIdsRequest,
       allocateProducerIdsResponse,
       0,
@@ -504,17 +509,17 @@ export class BrokerNode {
         brokerEpoch: this.#lifecycle?.brokerEpoch ?? -1,
       },
     );
-    if (answer.errorCode !== ErrorCode.NONE) throw new KafkaError(answer.errorCode, errorName(answer.errorCode));
-    return { first: answer.producerIdStart, size: answer.producerIdLen };
+    if (response.errorCode !== ErrorCode.NONE) throw new KafkaError(response.errorCode, errorName(response.errorCode));
+    return { first: response.producerIdStart, size: response.producerIdLen };
   }
 }
 
-/** What a transactional producer is told while the coordinators are not there yet: to try again. */
+/** Makes transactional producers retry while the coordinators are still loading. */
 const STILL_LOADING: BrokerServices['transactions'] = {
   verifyOrAdd: () => Promise.resolve(() => ErrorCode.COORDINATOR_LOAD_IN_PROGRESS),
 };
 
-/** A controller that does not answer must not keep a node from stopping for longer. */
+/** The longest that an unresponsive controller can keep a node from stopping. */
 const CONTROLLED_SHUTDOWN_MS = 5 * 60_000;
 
 function isAssigned(image: MetadataImage, nodeId: number, log: UnifiedLog): boolean {

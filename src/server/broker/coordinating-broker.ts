@@ -1,6 +1,6 @@
 /**
- * The coordinators of a broker, and the handlers of their APIs. This file is loaded once the broker runs: nothing that it
- * imports costs a start anything.
+ * A broker's coordinators and the handlers of their APIs. This file is loaded after the broker has started, so its
+ * imports add nothing to start-up time.
  */
 import { Coordinators, type CoordinatorsOptions } from '../../broker/coordinators.ts';
 import { groupHandlers } from '../../broker/handlers/group/group-handlers.ts';

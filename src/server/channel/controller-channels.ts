@@ -1,6 +1,6 @@
 /**
- * The connections of this node to the active controller. As in Kafka, each purpose has a connection of its own: a
- * heartbeat must not wait behind a request that waits for its commit.
+ * This node's connections to the active controller. As in Kafka, each purpose has its own connection, so that a
+ * heartbeat never waits behind a request that is waiting for its commit.
  */
 import type { Logger } from '../../base/logger.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
@@ -22,16 +22,16 @@ export interface ControllerChannelsOptions extends Pick<RemoteControllerChannelO
   readonly logger: Logger;
 }
 
-/** How long requests of clients are retried, as in Kafka. */
+/** How long client requests are retried, as in Kafka. */
 const FORWARDING_MS = 60_000;
 const REGISTRATION_MS = 5_000;
 
 export class ControllerChannels {
-  /** For the registration and the heartbeats of the broker. */
+  /** For the broker's registration and heartbeats. */
   readonly heartbeat: RemoteControllerChannel;
   readonly alterPartition: RemoteControllerChannel;
   readonly directoryAssignments: RemoteControllerChannel;
-  /** For requests of clients, and for those that the broker makes on their behalf. */
+  /** For client requests, and for requests that the broker makes on their behalf. */
   readonly forwarding: RemoteControllerChannel;
   /** Registers this node's controller with the active one. */
   readonly controllerRegistration: RemoteControllerChannel;
@@ -40,7 +40,7 @@ export class ControllerChannels {
 
   constructor(options: ControllerChannelsOptions) {
     this.#options = options;
-    // The time is shorter than a session, so that the session does not expire during a single retry.
+    // The timeout is shorter than the session's, so that the session does not expire during a single retry.
     this.heartbeat = this.#open('heartbeat', options.config.brokerSessionTimeoutMs / 3);
     this.alterPartition = this.#open('alter-partition', Number.POSITIVE_INFINITY, true);
     this.directoryAssignments = this.#open('directory-assignments', Number.POSITIVE_INFINITY, true);

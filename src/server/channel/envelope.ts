@@ -1,4 +1,4 @@
-/** Encodes a client's request that a broker forwards to the active controller, and decodes the answer (KIP-590). */
+/** Encodes a client request that a broker forwards to the active controller, and decodes the response (KIP-590). */
 
 import { addressBytes } from '../../base/ip-address.ts';
 import type { RequestContext } from '../../network/server/handler.ts';
@@ -23,8 +23,8 @@ export function sealEnvelope(context: RequestContext, policy?: BrokerPolicy): En
 }
 
 /**
- * The controller's answer to the client. An error of the envelope itself (the broker may not forward, or its principal
- * cannot be read) concerns the two nodes only, and is not passed to the client.
+ * Returns the controller's response to the client. An error of the envelope itself (the broker may not forward, or the
+ * principal is unreadable) concerns only the two nodes and is not passed on.
  */
 export function openEnvelope<Res extends Message>(
   envelope: Decoded<typeof envelopeResponse>,
@@ -39,7 +39,7 @@ export function openEnvelope<Res extends Message>(
   return decodeResponseFrame(response, apiVersion, responseData).body as Decoded<Res>;
 }
 
-/** The principal in the form of Kafka's brokers: the version, then the message. */
+/** Encodes the principal as Kafka's brokers do: the version, then the message. */
 function principalBytes({ type, name, tokenAuthenticated = false }: Principal, policy?: BrokerPolicy): Buffer {
   const version = Buffer.alloc(2);
   if (policy !== undefined) version.writeInt16BE(encodeBrokerPolicy(policy));

@@ -1,6 +1,6 @@
 /**
- * The channel to the controller in the same process. Every request passes the codec and the controller's own handler
- * table, as if it had come over the network, so that a single node behaves like a cluster.
+ * The channel to a controller in the same process. Every request goes through the codec and the controller's handler
+ * table, as if it came over the network, so that a single node behaves like a cluster.
  */
 import type { ApiTable } from '../../network/server/api-table.ts';
 import { type ApiRow, CLOSE_CONNECTION, NO_RESPONSE, type RequestContext } from '../../network/server/handler.ts';
@@ -38,12 +38,8 @@ export class LocalControllerChannel {
     const header = { correlationId, clientId: String(this.#nodeId) };
     const frame = encodeRequestFrame(request, version, header, value).subarray(FRAME_SIZE_BYTES);
     const context = this.#context(request.apiKey, version, correlationId, frame);
-    const answered = await answer(
-      row,
-      decodeMessage(request, version, encodeMessage(request, version, value)),
-      context,
-    );
-    return decodeMessage(response, version, encodeMessage(row.response, version, answered)) as Decoded<Res>;
+    const result = await handle(row, decodeMessage(request, version, encodeMessage(request, version, value)), context);
+    return decodeMessage(response, version, encodeMessage(row.response, version, result)) as Decoded<Res>;
   }
 
   #context(apiKey: number, apiVersion: number, correlationId: number, frame: Buffer): RequestContext {
@@ -64,7 +60,7 @@ export class LocalControllerChannel {
   }
 }
 
-async function answer(row: ApiRow, request: unknown, context: RequestContext): Promise<unknown> {
+async function handle(row: ApiRow, request: unknown, context: RequestContext): Promise<unknown> {
   let result: unknown;
   try {
     result = await row.handle(request as never, context);

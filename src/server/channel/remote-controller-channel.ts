@@ -1,9 +1,9 @@
 /**
- * The channel to the active controller, whichever node that is: over one connection to it, or within the process when
- * it is this node. When the connection is lost, or the node is not the controller any more, the controller is looked up
- * again and the request is sent again, until an answer comes or its time is over, like Kafka's
- * NodeToControllerChannelManager. So a request may arrive twice. That does no harm: the second one either says the same
- * thing again or is refused (a topic that exists, a partition epoch that has passed).
+ * The channel to the active controller: one connection to it, or an in-process call if it is this node. If the
+ * connection is lost or the node is no longer the controller, the controller is looked up again and the request is
+ * resent until it gets a response or times out, like Kafka's NodeToControllerChannelManager. A request may therefore
+ * arrive twice. That is harmless: the duplicate either repeats the same state or is rejected (the topic exists, or the
+ * partition epoch is stale).
  */
 
 import { type Backoff, backoffMs } from '../../base/backoff.ts';
@@ -31,9 +31,9 @@ export interface ControllerAddress extends Address {
 
 export interface RemoteControllerChannelOptions {
   readonly nodeId: number;
-  /** Returns the leader of the quorum and its address; null while they are unknown. */
+  /** Returns the quorum leader and its address, or null while they are unknown. */
   readonly locate: () => ControllerAddress | null;
-  /** The controller of this process; null where there is none. */
+  /** The controller in this process, or null if there is none. */
   readonly local: LocalControllerChannel | null;
   readonly runtime: Runtime;
   readonly security: ChannelSecurity;
@@ -41,17 +41,17 @@ export interface RemoteControllerChannelOptions {
   /** Set if the controller authorizes forwarded requests with this broker's settings. */
   readonly policyOf?: (principal: Principal) => BrokerPolicy;
   readonly logger: Logger;
-  /** How long a request is retried. Then it fails with REQUEST_TIMED_OUT. */
+  /** How long a request is retried before it fails with REQUEST_TIMED_OUT. */
   readonly retryTimeoutMs: number;
-  /** `controller.socket.timeout.ms`: how long one answer may take. */
+  /** `controller.socket.timeout.ms`: how long to wait for one response. */
   readonly requestTimeoutMs: number;
   /** `socket.connection.setup.timeout.ms`. */
   readonly connectTimeoutMs: number;
   /**
-   * Whether the requests only tell a state, so that one more does no harm. They are then sent again in each epoch of the
-   * controller: a node that lost its power in the middle of a request leads again after its restart, under the same
-   * address, and no packet tells that the old connection is dead. Other requests wait for their timeout instead, because
-   * a new epoch is often learnt when its controller already works on them, and a topic would be created twice.
+   * Set if the requests are idempotent state reports. They are then resent in each new controller epoch: a node that
+   * lost power during a request may lead again at the same address after restarting, and nothing signals that the old
+   * connection is dead. Other requests wait for their timeout instead, because a new epoch is often learned while its
+   * controller is already processing them, and a topic would be created twice.
    */
   readonly repeatsInEachEpoch?: boolean;
 }
@@ -64,7 +64,7 @@ interface Attempt {
   failures: number;
   /** The reason why the last attempt failed, for the final error. */
   reason: string;
-  /** Returns false once the request must not be sent any more. */
+  /** Returns false once the request must no longer be sent. */
   readonly isWanted: () => boolean;
 }
 
@@ -74,14 +74,17 @@ export class RemoteControllerChannel implements ControllerChannel {
   readonly #options: RemoteControllerChannelOptions;
   readonly #client: NetworkClient<ControllerAddress>;
   /**
-   * The controller at the other end of the connection; null before the first one, and after another node has become
+   * The controller that the connection goes to. Null before the first connection, and after another node has become
    * active.
    */
   #controller: ControllerAddress | null = null;
-  /** Requests that wait for their next attempt. */
+  /** Requests that are waiting for their next attempt. */
   readonly #pausing = new Set<() => void>();
   #closed = false;
-  /** Requests to this node's own controller, which may wait for a commit that never comes: each ends when the node stops. */
+  /**
+   * Requests to this node's own controller. They may wait for a commit that never comes, so each is rejected when the
+   * node stops.
+   */
   readonly #inProcess = new Set<(error: Error) => void>();
 
   constructor(options: RemoteControllerChannelOptions) {
@@ -114,13 +117,13 @@ export class RemoteControllerChannel implements ControllerChannel {
       checkWanted(request.name, attempt);
       const to = locate();
       if (to !== null) {
-        const answer =
+        const reply =
           to.id === nodeId && local !== null
             ? await this.#untilStopped(local.send(request, response, version, value))
             : await this.#sendTo(to, { which: api(request, response), version, value }, attempt);
-        if (answer !== null && !saysNotController(answer)) return answer as Decoded<Res>;
-        // The node may be about to become the controller: the connection stays until another one is known to lead.
-        if (answer !== null) attempt.reason = `node ${to.id} is not the controller`;
+        if (reply !== null && !isNotController(reply)) return reply as Decoded<Res>;
+        // The node may be about to become the controller, so keep the connection until another leader is known.
+        if (reply !== null) attempt.reason = `node ${to.id} is not the controller`;
       }
       await this.#pause(request.name, attempt);
     }
@@ -134,15 +137,17 @@ export class RemoteControllerChannel implements ControllerChannel {
   }
 
   /**
-   * The versions of an API that the active controller supports: undefined when it lacks the API, null while they are
-   * unknown.
+   * Returns the active controller's supported versions of an API: undefined if it lacks the API, null while unknown.
    */
   versionsOf(apiKey: number): VersionRange | undefined | null {
     const link = this.#controller === null ? undefined : this.#client.connectionTo(this.#controller);
     return link?.range === undefined ? null : link.range(apiKey);
   }
 
-  /** Another controller is active, or the same one in a new epoch: requests stop waiting for an answer of the former one. */
+  /**
+   * Called when another controller is active, or the same one in a new epoch. Requests stop waiting for the previous
+   * one.
+   */
   controllerChanged(): void {
     const { locate, repeatsInEachEpoch = false } = this.#options;
     const to = locate();
@@ -150,7 +155,7 @@ export class RemoteControllerChannel implements ControllerChannel {
     if (to !== null) this.#wake();
   }
 
-  /** Refuses all waiting requests, because the node stops. */
+  /** Rejects all waiting requests, because the node is stopping. */
   close(): void {
     this.#closed = true;
     for (const end of this.#inProcess) end(stopping());
@@ -158,11 +163,11 @@ export class RemoteControllerChannel implements ControllerChannel {
     this.#wake();
   }
 
-  /** A race with one promise for the whole life of the node would keep every answer in memory. */
-  #untilStopped<T>(answer: Promise<T>): Promise<T> {
+  /** Racing against a single promise that lives as long as the node would keep every response in memory. */
+  #untilStopped<T>(reply: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       this.#inProcess.add(reject);
-      answer.then(resolve, reject).finally(() => this.#inProcess.delete(reject));
+      reply.then(resolve, reject).finally(() => this.#inProcess.delete(reject));
     });
   }
 
@@ -170,7 +175,7 @@ export class RemoteControllerChannel implements ControllerChannel {
     if (this.#closed) throw stopping();
   }
 
-  /** Returns null when the connection failed without an answer. */
+  /** Returns null if the connection failed without a response. */
   async #sendTo(
     to: ControllerAddress,
     request: { readonly which: Api<unknown, unknown>; readonly version: number; readonly value: unknown },
@@ -201,14 +206,14 @@ export class RemoteControllerChannel implements ControllerChannel {
     return this.#client.connect(to);
   }
 
-  /** Requests that wait for an answer of the former controller are sent to the next one. */
+  /** Disconnects, so that requests waiting for the previous controller are resent to the next one. */
   #disconnect(): void {
     if (this.#controller === null) return;
     this.#client.disconnect(this.#controller, new LinkError('it is not the controller any more'));
     this.#controller = null;
   }
 
-  /** Throws when the request's time is over. Ends early when the controller has changed. */
+  /** Waits before the next attempt, or until the controller changes. Throws if the request has timed out. */
   async #pause(name: string, attempt: Attempt): Promise<void> {
     const { clock, timers } = this.#options.runtime;
     const leftMs = attempt.giveUpAtMs - clock.monotonicMs();
@@ -249,10 +254,10 @@ function isSame(one: ControllerAddress | null, other: ControllerAddress | null):
   return one?.id === other?.id && one?.host === other?.host && one?.port === other?.port;
 }
 
-/** Whether the answer says, in any of its error fields, that the node is not the controller. */
-function saysNotController(answer: unknown): boolean {
-  if (typeof answer !== 'object' || answer === null) return false;
-  if ((answer as { errorCode?: unknown }).errorCode === ErrorCode.NOT_CONTROLLER) return true;
-  // The error applies to the whole request, so that the first element of each list is enough.
-  return Object.values(answer).some((value) => Array.isArray(value) && saysNotController(value[0]));
+/** Reports whether any of the response's error fields is NOT_CONTROLLER. */
+function isNotController(reply: unknown): boolean {
+  if (typeof reply !== 'object' || reply === null) return false;
+  if ((reply as { errorCode?: unknown }).errorCode === ErrorCode.NOT_CONTROLLER) return true;
+  // The error applies to the whole request, so the first element of each list is enough.
+  return Object.values(reply).some((value) => Array.isArray(value) && isNotController(value[0]));
 }

@@ -1,12 +1,12 @@
 /**
- * Detects at once that a broker is gone, where that can be known: the connection of its heartbeats ends, and its
- * listener refuses a new one, so that its process is gone. The active controller then fences it without waiting for its
- * session. A controller that becomes active probes every unfenced broker in the same way. Anything but a refusal proves
- * nothing: a broker that hangs or is cut off is fenced when its session expires, as in Kafka.
+ * Detects a dead broker immediately where that is possible: if its heartbeat connection closes and its listener refuses
+ * a new one, its process is gone, and the active controller fences it without waiting for its session to expire. A
+ * newly active controller probes every unfenced broker in the same way. Only a refused connection is proof: a broker
+ * that hangs or is cut off is fenced when its session expires, as in Kafka.
  *
- * A broker that restarts before it was probed need not wait for the session of its predecessor either. A process that
- * holds the same directories, which are locked, and listens at the same address has replaced the predecessor, unless
- * that one is still connected.
+ * A broker that restarts before it is probed need not wait for its predecessor's session either. A process that holds
+ * the same locked directories and listens at the same address has replaced the predecessor, unless that is still
+ * connected.
  */
 import type { Logger } from '../../base/logger.ts';
 import { fenceLostBroker } from '../../controller/brokers/lost-broker.ts';
@@ -21,24 +21,24 @@ import { probe } from '../probe.ts';
 
 export interface BrokerLivenessOptions {
   readonly controller: Pick<Controller, 'isActive' | 'image' | 'submit'>;
-  /** The listener that is probed. A broker without it is gone when all of its listeners refuse. */
+  /** The listener to probe. A broker without it is considered dead if all of its listeners refuse connections. */
   readonly interBrokerListenerName: string;
-  /** The broker of this process is not probed. */
+  /** The id of this process's own broker, which is not probed. */
   readonly nodeId: number;
   readonly runtime: Pick<Runtime, 'sockets' | 'timers'>;
   readonly logger: Logger;
 }
 
 /**
- * The delays of the probes after a connection has ended. The kernel closes the sockets of a dying process one after the
- * other, so that its listener may outlive the connection for a moment.
+ * The delays between probes after a connection closes. The kernel closes a dying process's sockets one by one, so its
+ * listener may briefly outlive the connection.
  */
 const PROBE_DELAYS_MS: readonly number[] = [0, 10, 50, 200, 1000];
 
 export class BrokerLiveness {
   readonly #options: BrokerLivenessOptions;
-  /** The connection over which each broker has sent its last heartbeat. */
-  readonly #heardOver = new Map<number, string>();
+  /** The connection on which each broker sent its last heartbeat. */
+  readonly #heartbeatConnections = new Map<number, string>();
   #stopped = false;
 
   constructor(options: BrokerLivenessOptions) {
@@ -46,8 +46,8 @@ export class BrokerLiveness {
   }
 
   /**
-   * Returns the same rows, where the requests of brokers about themselves are observed. The rights have to be checked before: a
-   * registration may fence the broker that is there.
+   * Wraps the rows so that brokers' registrations and heartbeats are observed. Authorization must be checked first,
+   * because a registration can fence the existing broker.
    */
   watch(rows: readonly ApiRow[]): ApiRow[] {
     const watched: readonly number[] = [ApiKey.BrokerRegistration, ApiKey.BrokerHeartbeat];
@@ -58,48 +58,48 @@ export class BrokerLiveness {
     return {
       ...row,
       handle: async (request, context) => {
-        if (row.apiKey === ApiKey.BrokerRegistration) await this.#replaceFormer(request as BrokerRegistrationRequest);
-        const answer = await row.handle(request, context);
-        // Only an accepted request counts: one that is refused, because of its incarnation or epoch, does not belong to
-        // a registered broker.
-        this.#heard((request as { readonly brokerId: number }).brokerId, context);
-        return answer;
+        if (row.apiKey === ApiKey.BrokerRegistration) await this.#replacePrevious(request as BrokerRegistrationRequest);
+        const response = await row.handle(request, context);
+        // Only an accepted request counts. One that is rejected for its incarnation or epoch is not from a registered
+        // broker.
+        this.#recordHeartbeat((request as { readonly brokerId: number }).brokerId, context);
+        return response;
       },
     };
   }
 
-  async #replaceFormer({ brokerId, incarnationId, logDirs, listeners }: BrokerRegistrationRequest): Promise<void> {
+  async #replacePrevious({ brokerId, incarnationId, logDirs, listeners }: BrokerRegistrationRequest): Promise<void> {
     const { controller, logger } = this.#options;
-    const former = controller.image.brokers.get(brokerId);
-    if (former === undefined || former.incarnationId === incarnationId) return;
-    if (!controller.isActive || this.#heardOver.has(brokerId)) return;
-    const isThere = this.#addressesOf(former).every((address) =>
+    const previous = controller.image.brokers.get(brokerId);
+    if (previous === undefined || previous.incarnationId === incarnationId) return;
+    if (!controller.isActive || this.#heartbeatConnections.has(brokerId)) return;
+    const hasSameAddress = this.#addressesOf(previous).every((address) =>
       listeners.some(({ host, port }) => host === address.host && port === address.port),
     );
-    const hasAll = former.logDirs.length > 0 && former.logDirs.every((id) => logDirs.includes(id));
-    if (!isThere || !hasAll) return;
-    const what = former.fenced ? 'Forgetting the session of' : 'Fencing';
+    const hasAll = previous.logDirs.length > 0 && previous.logDirs.every((id) => logDirs.includes(id));
+    if (!hasSameAddress || !hasAll) return;
+    const what = previous.fenced ? 'Forgetting the session of' : 'Fencing';
     logger.info(`${what} broker ${brokerId}: another process has taken over its directories and its address`);
-    await this.#submitFence(former);
+    await this.#submitFence(previous);
   }
 
-  #heard(brokerId: number, context: RequestContext): void {
+  #recordHeartbeat(brokerId: number, context: RequestContext): void {
     const { connectionId } = context;
-    if (brokerId === this.#options.nodeId || this.#heardOver.get(brokerId) === connectionId) return;
-    this.#heardOver.set(brokerId, connectionId);
+    if (brokerId === this.#options.nodeId || this.#heartbeatConnections.get(brokerId) === connectionId) return;
+    this.#heartbeatConnections.set(brokerId, connectionId);
     context.onConnectionClosed(() => {
-      if (this.#heardOver.get(brokerId) !== connectionId) return;
-      this.#heardOver.delete(brokerId);
+      if (this.#heartbeatConnections.get(brokerId) !== connectionId) return;
+      this.#heartbeatConnections.delete(brokerId);
       this.#suspect(brokerId);
     });
   }
 
-  /** This controller has become active. Brokers may have gone while there was no active controller. */
+  /** Called when this controller becomes active. Brokers may have died while there was no active controller. */
   becameActive(): void {
-    // Runs after the step in which the controller takes over.
+    // Run after the step in which the controller takes over.
     this.#options.runtime.timers.soon(() => {
       for (const broker of this.#options.controller.image.brokers.values()) {
-        if (!this.#heardOver.has(broker.id)) this.#suspect(broker.id);
+        if (!this.#heartbeatConnections.has(broker.id)) this.#suspect(broker.id);
       }
     });
   }
@@ -129,10 +129,10 @@ export class BrokerLiveness {
     logger.debug(`Broker ${broker.id} is not connected but listens at ${where}`);
   }
 
-  /** The broker has sent no heartbeat since, and this node is the active controller. */
+  /** Reports whether the broker has still sent no heartbeat and this node is still the active controller. */
   #isSuspect({ id, epoch }: BrokerRegistration): boolean {
     const { controller } = this.#options;
-    if (this.#stopped || !controller.isActive || this.#heardOver.has(id)) return false;
+    if (this.#stopped || !controller.isActive || this.#heartbeatConnections.has(id)) return false;
     const broker = controller.image.brokers.get(id);
     return broker !== undefined && broker.epoch === epoch && !broker.fenced;
   }
@@ -154,7 +154,7 @@ export class BrokerLiveness {
     }
   }
 
-  /** Listeners for clients may belong to another network, so that a refusal of one of them proves nothing. */
+  /** Client listeners may be on another network, so a refused connection to one of them proves nothing. */
   #addressesOf({ endpoints }: BrokerRegistration): readonly Address[] {
     const { interBrokerListenerName } = this.#options;
     const own = endpoints.find(({ name }) => name === interBrokerListenerName);

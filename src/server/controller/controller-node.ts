@@ -1,5 +1,5 @@
 /**
- * The controller half of a node: the controller over the quorum's log, and the handlers of its listener. Only the
+ * The controller half of a node: the controller on top of the quorum's log, and its listener's handlers. Only the
  * controller on the leader's node is active; the others follow.
  */
 import type { Logger } from '../../base/logger.ts';
@@ -31,7 +31,7 @@ export interface ControllerNodeOptions {
   readonly clusterId: string;
   readonly quorum: QuorumNode;
   readonly authorization: Authorization;
-  /** The incarnation of the broker in the same process; null without one. */
+  /** The incarnation of the broker in the same process, or null if there is none. */
   readonly brokerIncarnationId: Uuid | null;
   readonly endpoints: readonly VoterEndpoint[];
   readonly runtime: Runtime;
@@ -43,10 +43,10 @@ export interface ControllerNodeOptions {
 
 export class ControllerNode {
   readonly controller: Controller;
-  /** The rows with which nodes come up. */
+  /** The API table rows that nodes need to start up. */
   readonly rows: readonly ApiRow[];
   readonly #options: ControllerNodeOptions;
-  /** Null when only sessions decide that a broker is gone. */
+  /** Null if brokers are fenced only when their session expires. */
   readonly #liveness: BrokerLiveness | null;
   #registration: ControllerRegistrationSender | undefined;
 
@@ -73,7 +73,7 @@ export class ControllerNode {
     return { controller: this.controller, raft: this.#options.quorum.raft, authorization: this.#options.authorization };
   }
 
-  /** Loads the code of all other APIs. */
+  /** Loads the handlers of all other APIs. */
   async loadRemainingRows(): Promise<readonly ApiRow[]> {
     const { quorum, authorization, quotas } = this.#options;
     const { controllerHandlers } = await import('../../controller/handlers/controller-handlers.ts');
@@ -85,7 +85,7 @@ export class ControllerNode {
     return this.#liveness?.watch(rows) ?? rows;
   }
 
-  /** Follows the log, and registers this controller with the active one, which may be itself. */
+  /** Follows the log and registers this controller with the active one, which may be itself. */
   start(channel: ControllerChannel): void {
     const { config, quorum, endpoints, runtime, logger } = this.#options;
     this.#registration = new ControllerRegistrationSender({
@@ -159,7 +159,7 @@ function tokenConfig(config: BrokerConfig): TokenConfig | undefined {
   };
 }
 
-/** The number of the protocol that a controller listener speaks. */
+/** Returns the numeric id of a controller listener's security protocol. */
 function protocolOf(config: BrokerConfig, listener: string): number {
   const endpoint = config.controllerListeners.find((one) => one.listener === listener);
   return SECURITY_PROTOCOLS.indexOf(endpoint?.securityProtocol ?? 'PLAINTEXT');

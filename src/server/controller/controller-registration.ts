@@ -1,6 +1,6 @@
 /**
- * Registers this controller with the active one (KIP-919): once for each start of the process, as soon as the cluster's
- * metadata version supports it. The image shows whether that is done, so that no state is needed.
+ * Registers this controller with the active one (KIP-919), once per process start, as soon as the cluster's metadata
+ * version supports it. The image shows whether that has happened, so no extra state is needed.
  */
 import { type Backoff, backoffMs } from '../../base/backoff.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -21,7 +21,7 @@ import type { Timers } from '../../runtime/runtime.ts';
 export interface ControllerRegistrationOptions {
   readonly nodeId: number;
   readonly incarnationId: Uuid;
-  /** With the protocol's number, as in records of endpoints. */
+  /** Each endpoint has its security protocol's numeric id, as in endpoint records. */
   readonly endpoints: readonly (VoterEndpoint & { readonly securityProtocol: number })[];
   readonly channel: ControllerChannel;
   readonly timers: Timers;
@@ -50,7 +50,7 @@ export class ControllerRegistrationSender implements MetadataPublisher {
     void this.#send();
   }
 
-  /** Nothing is sent any more. */
+  /** Stops sending. */
   close(): void {
     this.#isClosed = true;
   }
@@ -59,7 +59,7 @@ export class ControllerRegistrationSender implements MetadataPublisher {
     if (this.#isClosed) return;
     const { nodeId, incarnationId, endpoints, channel, timers, logger } = this.#options;
     try {
-      const answer = await channel.send(controllerRegistrationRequest, controllerRegistrationResponse, 0, {
+      const response = await channel.send(controllerRegistrationRequest, controllerRegistrationResponse, 0, {
         controllerId: nodeId,
         incarnationId,
         zkMigrationReady: false,
@@ -70,11 +70,13 @@ export class ControllerRegistrationSender implements MetadataPublisher {
           maxSupportedVersion: max,
         })),
       });
-      if (answer.errorCode !== ErrorCode.NONE) throw new Error(answer.errorMessage ?? errorName(answer.errorCode));
+      if (response.errorCode !== ErrorCode.NONE)
+        throw new Error(response.errorMessage ?? errorName(response.errorCode));
       this.#sending = false;
     } catch (error) {
       if (this.#isClosed) return;
-      // At a start the image exists before the controller is active. That passes at once and is not worth a message.
+      // At start-up the image exists before the controller is active. That resolves quickly, so early failures are only
+      // debug messages.
       const text = `This controller could not be registered yet: ${String((error as Error).message)}`;
       const delayMs = backoffMs(BACKOFF, this.#failures++);
       if (delayMs > QUIET_BACKOFF_MS) logger.warn(text);

@@ -1,6 +1,6 @@
 /**
- * `storage format`: makes empty directories the log directories of one node of one cluster. It writes the same files as
- * Kafka's tool, `meta.properties` last, so that a directory with that file is complete.
+ * `storage format`: turns empty directories into the log directories of one node in one cluster. It writes the same
+ * files as Kafka's tool, with `meta.properties` last, so that a directory with that file is complete.
  */
 import { join } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
@@ -18,20 +18,19 @@ import { METADATA_TOPIC_DIRECTORY } from '../../storage/file-names.ts';
 import { type InitialFeatures, initialFeatures } from './format-features.ts';
 import type { FormatConfig, FormatOptions, FormatRuntime } from './format-options.ts';
 import { parseInitialControllers, voter } from './initial-controllers.ts';
-import { bootstrapMetadataText, javaDate } from './java-text.ts';
 import { scramRecord } from './scram-credentials.ts';
 
 const SNAPSHOT_MODE = 0o400;
-/** 3.5-IV2, the first metadata.version with records for credentials. */
+/** 3.5-IV2, the first metadata.version with SCRAM credential records. */
 const FIRST_SCRAM_VERSION = 11;
 
 interface FormatPlan {
   readonly clusterId: string;
   readonly features: InitialFeatures;
   readonly records: readonly MetadataRecord[];
-  /** Null when no voters are written, for a static quorum or a node that joins one. */
+  /** Null if no voters are written, as for a static quorum or a node that joins an existing quorum. */
   readonly voters: readonly Voter[] | null;
-  /** 0 for a static quorum, whose snapshot has neither version nor voters. */
+  /** 0 for a static quorum, whose snapshot contains neither a version nor voters. */
   readonly kraftVersion: number;
   /** The id of the metadata directory. */
   readonly metadataDirectoryId: Uuid;
@@ -107,7 +106,7 @@ function planFormat(runtime: FormatRuntime, config: FormatConfig, options: Forma
   checkKraftVersion(features.kraftVersion, isDynamic);
   const newId = randomClusterId(runtime);
   const voters = initialVoters(config, options, newId);
-  // The list of voters, which is the same text on all nodes, names this node's directory id.
+  // The voter list, which is identical on all nodes, specifies this node's directory id.
   const mine = voters?.find((one) => one.id === config.nodeId);
   return {
     clusterId: options.clusterId,
@@ -178,7 +177,7 @@ function* encoded(records: readonly MetadataRecord[]): IterableIterator<Uint8Arr
   for (const record of records) yield encodeRecord(record);
 }
 
-/** Writes the first snapshot, with the initial metadata and voters of the cluster. */
+/** Writes the first snapshot, with the cluster's initial metadata and voters. */
 function writeBootstrapSnapshot(runtime: FormatRuntime, directory: string, plan: FormatPlan): void {
   const { files, clock } = runtime;
   const nowMs = clock.nowMs();
@@ -218,9 +217,7 @@ function allDirectories(config: FormatConfig): string[] {
   return [...new Set([config.metadataLogDir, ...config.logDirs])].sort().reverse();
 }
 
-/**
- * Formats the directories that are not formatted yet, and returns the lines that Kafka's tool prints. Throws KtsError.
- */
+/** Formats the directories that are not yet formatted, and prints the same lines as Kafka's tool. Throws KtsError. */
 export function formatDirectories(
   runtime: FormatRuntime,
   config: FormatConfig,
@@ -252,4 +249,42 @@ export function formatDirectories(
     print(`Formatting ${kind} ${directory} with metadata.version ${metadataVersionName(metadataVersion)}.`);
     formatDirectory(runtime, config, plan, directory);
   }
+}
+
+// Formats values like Java's toString, for output that must match Kafka's tools.
+
+/** Bytes are signed, as in Java. */
+function bytesText(bytes: Uint8Array): string {
+  return `[${Array.from(bytes, (byte) => (byte << 24) >> 24).join(', ')}]`;
+}
+
+function recordText(record: MetadataRecord): string {
+  if (record.type === 'featureLevel') {
+    return `FeatureLevelRecord(name='${record.value.name}', featureLevel=${record.value.featureLevel})`;
+  }
+  if (record.type === 'userScramCredential') {
+    const { name, mechanism, salt, storedKey, serverKey, iterations } = record.value;
+    return (
+      `UserScramCredentialRecord(name='${name}', mechanism=${mechanism}, salt=${bytesText(salt)}, ` +
+      `storedKey=${bytesText(storedKey)}, serverKey=${bytesText(serverKey)}, iterations=${iterations})`
+    );
+  }
+  return `${record.type}(${JSON.stringify(record.value)})`;
+}
+
+function bootstrapMetadataText(records: readonly MetadataRecord[], metadataVersion: number): string {
+  const texts = records.map((record) => `ApiMessageAndVersion(${recordText(record)} at version ${record.version})`);
+  return `BootstrapMetadata(records=[${texts.join(', ')}], metadataVersionLevel=${metadataVersion}, source=format command)`;
+}
+
+const DAYS = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
+const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
+
+/** Formats the date line that Java writes in a properties file: `Sat Nov 21 16:25:44 UTC 2026`. */
+function javaDate(nowMs: number): string {
+  const date = new Date(nowMs);
+  const two = (n: number): string => String(n).padStart(2, '0');
+  const time = [date.getUTCHours(), date.getUTCMinutes(), date.getUTCSeconds()].map(two).join(':');
+  const day = `${DAYS[date.getUTCDay()]} ${MONTHS[date.getUTCMonth()]} ${two(date.getUTCDate())}`;
+  return `${day} ${time} UTC ${date.getUTCFullYear()}`;
 }

@@ -13,15 +13,15 @@ import {
 
 export interface InitialFeatures {
   readonly metadataVersion: number;
-  /** Levels by feature name, metadata.version first. kraft.version and features at level 0 are left out. */
+  /** Levels by feature name, metadata.version first. kraft.version and features at level 0 are omitted. */
   readonly levels: ReadonlyMap<string, number>;
-  /** The value of --feature kraft.version; null when it is not given. */
+  /** The value of --feature kraft.version, or null if it is not given. */
   readonly kraftVersion: number | null;
 }
 
 const STABLE_VERSIONS = METADATA_VERSIONS.filter((version) => version.level <= MV.latest);
 
-/** Accepts a name such as `4.3-IV0`, or a release, with or without a patch number, which stands for its last level. */
+/** Accepts a name such as `4.3-IV0`, or a release (with or without a patch number), which means its latest level. */
 export function metadataVersionOfRelease(text: string): number {
   const release = /^(\d+\.\d+)(\.\d+)*$/.exec(text)?.[1];
   const found = METADATA_VERSIONS.findLast(
@@ -32,7 +32,7 @@ export function metadataVersionOfRelease(text: string): number {
   throw new KtsError(`Unknown metadata.version '${text}'. Supported metadata.version are: ${names}`);
 }
 
-/** When a feature is given several times, the last level counts. */
+/** If a feature is given several times, the last level wins. */
 export function parseFeatures(entries: readonly string[]): Map<string, number> {
   const levels = new Map<string, number>();
   const broken = (entry: string, why: string): never => {

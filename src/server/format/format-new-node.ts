@@ -1,10 +1,10 @@
-/** Formats the directories of a node that nobody has formatted. */
+/** Formats the directories of a node that has never been formatted. */
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { formatDirectories, randomClusterId } from './format-directories.ts';
 import { NO_FORMAT_OPTIONS } from './format-options.ts';
 
-/** Without a cluster id the node gets a new one. */
+/** Generates a cluster id if none is given. */
 export function formatNewNode(
   runtime: Runtime,
   config: BrokerConfig,

@@ -2,15 +2,15 @@
 import type { Files, Random } from '../../runtime/runtime.ts';
 
 export interface FormatOptions {
-  /** --cluster-id, which may be any text, as in Kafka. */
+  /** --cluster-id, which may be any string, as in Kafka. */
   readonly clusterId: string;
   /** --ignore-formatted */
   readonly ignoreFormatted: boolean;
-  /** --release-version: `4.3`, `4.3-IV0`; null for the latest. */
+  /** --release-version, such as `4.3` or `4.3-IV0`. Null means the latest. */
   readonly releaseVersion: string | null;
-  /** --feature, each `name=level`. */
+  /** --feature values, each `name=level`. */
   readonly features: readonly string[];
-  /** --add-scram, each `SCRAM-SHA-256=[name=alice,password=x]`. */
+  /** --add-scram values, each like `SCRAM-SHA-256=[name=alice,password=x]`. */
   readonly addScram: readonly string[];
   readonly standalone: boolean;
   /** --initial-controllers: `id@host:port:directoryId,…`. */

@@ -12,36 +12,36 @@ import {
   scramNonce,
 } from '../../security/sasl/scram.ts';
 
-/** The name as Kafka's enum prints it. */
+/** Returns the name as Kafka's enum prints it. */
 const javaName = ({ name }: ScramMechanism): string => name.replaceAll('-', '_');
 
 const KNOWN = new Set(['name', 'password', 'saltedpassword', 'salt', 'iterations']);
 
-function refuse(message: string): never {
+function reject(message: string): never {
   throw new KtsError(message, {
     hint: "For example: --add-scram 'SCRAM-SHA-256=[name=alice,password=alice-secret]'.",
   });
 }
 
-/** Parses `[a=b,c="d"]`. Errors do not repeat the text, which may be a part of a password with a comma. */
+/** Parses `[a=b,c="d"]`. Errors do not quote the input, which may be part of a password that contains a comma. */
 function parsePairs(text: string): Map<string, string> {
-  if (!text.startsWith('[')) refuse('Expected configuration string to start with [');
-  if (!text.endsWith(']')) refuse('Expected configuration string to end with ]');
+  if (!text.startsWith('[')) reject('Expected configuration string to start with [');
+  if (!text.endsWith(']')) reject('Expected configuration string to end with ]');
   const pairs = new Map<string, string>();
   for (const [index, part] of text.slice(1, -1).split(',').entries()) {
     if (part === '') continue;
     const equals = part.indexOf('=');
-    if (equals < 0) refuse(`Failed to find equals sign in component ${index + 1}`);
+    if (equals < 0) reject(`Failed to find equals sign in component ${index + 1}`);
     const value = part.slice(equals + 1);
     pairs.set(part.slice(0, equals).trim(), /^".*"$/s.test(value) ? value.slice(1, -1) : value);
   }
   const unknown = [...pairs.keys()].filter((name) => !KNOWN.has(name));
-  if (unknown.length > 0) refuse(`Unknown SCRAM configurations: ${unknown.join(', ')}`);
+  if (unknown.length > 0) reject(`Unknown SCRAM configurations: ${unknown.join(', ')}`);
   return pairs;
 }
 
 function base64(text: string, what: string): Buffer {
-  if (!/^[A-Za-z0-9+/]*={0,2}$/.test(text)) refuse(`Failed to decode given ${what}`);
+  if (!/^[A-Za-z0-9+/]*={0,2}$/.test(text)) reject(`Failed to decode given ${what}`);
   return Buffer.from(text, 'base64');
 }
 
@@ -49,8 +49,8 @@ function iterationsOf(text: string | undefined, mechanism: ScramMechanism): numb
   if (text === undefined) return MIN_ITERATIONS;
   const iterations = Number(text);
   const limit = (relation: string): never =>
-    refuse(`The 'iterations' value must be ${relation} for add-scram using ${javaName(mechanism)}`);
-  if (!/^[+-]?\d+$/.test(text)) refuse(`Failed to parse iterations: ${text}`);
+    reject(`The 'iterations' value must be ${relation} for add-scram using ${javaName(mechanism)}`);
+  if (!/^[+-]?\d+$/.test(text)) reject(`Failed to parse iterations: ${text}`);
   if (iterations < MIN_ITERATIONS) limit(`>= ${MIN_ITERATIONS}`);
   if (iterations > MAX_ITERATIONS) limit(`<= ${MAX_ITERATIONS}`);
   return iterations;
@@ -64,33 +64,33 @@ function saltedPassword(
 ): Buffer {
   const [password, salted] = [pairs.get('password'), pairs.get('saltedpassword')];
   if (password === undefined && salted === undefined) {
-    refuse("You must supply one of 'password' or 'saltedpassword' to add-scram");
+    reject("You must supply one of 'password' or 'saltedpassword' to add-scram");
   }
   if (password !== undefined && salted !== undefined) {
-    refuse("You must supply only one of 'password' or 'saltedpassword' to add-scram");
+    reject("You must supply only one of 'password' or 'saltedpassword' to add-scram");
   }
   if (password !== undefined)
     return cryptoModule().pbkdf2Sync(password, salt, iterations, mechanism.keyBytes, mechanism.hash);
-  if (!pairs.has('salt')) refuse("You must supply 'salt' with 'saltedpassword' to add-scram");
+  if (!pairs.has('salt')) reject("You must supply 'salt' with 'saltedpassword' to add-scram");
   return base64(salted as string, 'saltedpassword');
 }
 
-/** What a mechanism may be called. Behind it a password may stand, whatever sign was typed in between. */
+/** Keeps only the part that could be a mechanism name. The rest may be a password, whatever separator was typed. */
 function withoutPassword(argument: string): string {
   const name = /^[\w-]*/.exec(argument)?.[0] ?? '';
   return name.length === argument.length ? argument : `${name}…`;
 }
 
-/** The record of one credential, with the keys of RFC 5802. */
+/** Builds the record for one credential, with the keys defined in RFC 5802. */
 export function scramRecord(argument: string, random: Random): MetadataRecord {
   const equals = argument.indexOf('=');
-  if (equals < 0) refuse(`Failed to find equals sign in SCRAM argument '${withoutPassword(argument)}'`);
+  if (equals < 0) reject(`Failed to find equals sign in SCRAM argument '${withoutPassword(argument)}'`);
   const mechanismName = argument.slice(0, equals);
   const mechanism = scramMechanism(mechanismName);
-  if (mechanism === undefined) return refuse(`The add-scram mechanism ${mechanismName} is not supported.`);
+  if (mechanism === undefined) return reject(`The add-scram mechanism ${mechanismName} is not supported.`);
   const pairs = parsePairs(argument.slice(equals + 1));
   const name = pairs.get('name');
-  if (name === undefined) return refuse("You must supply 'name' to add-scram");
+  if (name === undefined) return reject("You must supply 'name' to add-scram");
   const iterations = iterationsOf(pairs.get('iterations'), mechanism);
   const saltText = pairs.get('salt');
   const salt = saltText === undefined ? Buffer.from(scramNonce(random)) : base64(saltText, 'salt');

@@ -1,4 +1,4 @@
-/** `storage info`: describes the directories of a configuration, and their problems. */
+/** `storage info`: describes a configuration's directories and their problems. */
 import { join } from 'node:path';
 import { causeText } from '../../base/logger.ts';
 import type { Files } from '../../runtime/runtime.ts';
@@ -46,7 +46,7 @@ function metadataText({ clusterId, directoryId, nodeId }: MetaProperties): strin
   return `{cluster.id=${clusterId}, ${directory}node.id=${nodeId}, version=1}`;
 }
 
-/** The lines that Kafka prints. The tool exits with 1 when there are problems. */
+/** Returns the lines that Kafka prints. The tool exits with 1 if there are problems. */
 export function storageInfoLines({ found, metadata, problems }: StorageInfo): string[] {
   const lines: string[] = [];
   const section = (title: string, plural: string, entries: readonly string[]): void => {

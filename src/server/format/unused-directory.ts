@@ -1,6 +1,6 @@
 /**
- * The files of a cluster on this machine are written last, so that a start which was killed before leaves directories that are
- * formatted and belong to no node. They are in the way of the next cluster.
+ * A local cluster's own files are written last, so a start that is killed early leaves formatted directories that
+ * belong to no node. They would block the next cluster.
  */
 import { join } from 'node:path';
 import { BOOTSTRAP_SNAPSHOT, snapshotFileName } from '../../raft/snapshot-files.ts';
@@ -9,7 +9,7 @@ import { METADATA_TOPIC_DIRECTORY } from '../../storage/file-names.ts';
 
 const IDENTITY = 'meta.properties';
 
-/** Makes a directory one that can be formatted, if it has nothing but what formatting writes. */
+/** Makes a directory formattable again if it contains nothing but the files that formatting writes. */
 export function forgetUnusedFormat(files: Files, directory: string): void {
   const metadata = join(directory, METADATA_TOPIC_DIRECTORY);
   const inside = (path: string) => (files.statSync(path)?.isDirectory ? files.listSync(path) : []);

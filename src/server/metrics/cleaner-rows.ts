@@ -1,4 +1,4 @@
-/** The log cleaner of a broker, under the names of Kafka's. Its threads tell of the last log that each has cleaned. */
+/** Log cleaner metrics, under Kafka's names. Each cleaner thread reports on the last log that it cleaned. */
 import { cleanableRange } from '../../storage/cleaner/cleanable.ts';
 import type { CleanerStats } from '../../storage/cleaner/cleaner-job.ts';
 import { firstTimestampMs } from '../../storage/cleaner/first-timestamp.ts';
@@ -31,7 +31,7 @@ function recopyPercent(measured: MeasuredCleaner): number {
   return Math.trunc((100 * written) / Math.max(read, 1));
 }
 
-/** The sum over the uncleanable partitions of each log directory. */
+/** Yields the sum over the uncleanable partitions of each log directory. */
 function* uncleanable({ manager }: MeasuredCleaner, value: (log: UnifiedLog) => number): Generator<[number, string]> {
   for (const { path, logs } of manager.directories) {
     let sum = 0;
@@ -44,33 +44,43 @@ const ofThreads = 'kafka.log:type=LogCleaner,name=';
 const ofLogs = 'kafka.log:type=LogCleanerManager,name=';
 
 export const CLEANER_ROWS: readonly Metric<MeasuredCleaner>[] = [
-  gauge(`${ofThreads}cleaner-recopy-percent`, 'The part of the last cleaned logs that was kept.', recopyPercent),
-  gauge(`${ofThreads}max-clean-time-secs`, 'The longest time that a thread took for its last log, in seconds.', (all) =>
-    largest(all, ({ seconds }) => seconds),
+  gauge(
+    `${ofThreads}cleaner-recopy-percent`,
+    'Percentage of the most recently cleaned logs that was retained.',
+    recopyPercent,
   ),
-  gauge(`${ofThreads}max-buffer-utilization-percent`, 'How full the memory for keys was at the most.', (all) =>
-    largest(all, ({ mapUtilization }) => 100 * mapUtilization),
+  gauge(
+    `${ofThreads}max-clean-time-secs`,
+    'Longest time that a cleaner thread spent on its last log, in seconds.',
+    (all) => largest(all, ({ seconds }) => seconds),
+  ),
+  gauge(
+    `${ofThreads}max-buffer-utilization-percent`,
+    'Highest utilization of the deduplication buffer, in percent.',
+    (all) => largest(all, ({ mapUtilization }) => 100 * mapUtilization),
   ),
   gauge(
     `${ofThreads}max-compaction-delay-secs`,
-    'By how much max.compaction.lag.ms is over at the most, in seconds.',
+    'Largest amount by which max.compaction.lag.ms is exceeded, in seconds.',
     ({ manager }) => Math.trunc(manager.cleaner.maxOverdueMs / 1000),
   ),
-  gauge(`${ofThreads}DeadThreadCount`, 'Threads that could not be started.', ({ manager }) => {
+  gauge(`${ofThreads}DeadThreadCount`, 'Cleaner threads that could not be started.', ({ manager }) => {
     return manager.cleaner.lanes.filter(({ isDead }) => isDead).length;
   }),
-  gauge(`${ofLogs}max-dirty-percent`, 'The uncleaned part of the log that needs it most.', ({ manager }) =>
+  gauge(`${ofLogs}max-dirty-percent`, 'Uncleaned percentage of the dirtiest log.', ({ manager }) =>
     Math.trunc(100 * manager.cleaner.dirtiestRatio),
   ),
-  gauge(`${ofLogs}time-since-last-run-ms`, 'Since logs were last looked at, in milliseconds.', ({ manager }) =>
-    Math.trunc(manager.cleaner.msSinceLastRun),
+  gauge(
+    `${ofLogs}time-since-last-run-ms`,
+    'Time since the cleaner last checked the logs, in milliseconds.',
+    ({ manager }) => Math.trunc(manager.cleaner.msSinceLastRun),
   ),
   gauge(
     `${ofLogs}uncleanable-partitions-count,logDirectory=*`,
-    'Partitions that are left alone because they could not be cleaned.',
+    'Partitions that the cleaner skips because cleaning them failed.',
     (all) => uncleanable(all, () => 1),
   ),
-  gauge(`${ofLogs}uncleanable-bytes,logDirectory=*`, 'Bytes of them that should be cleaned.', (all) =>
+  gauge(`${ofLogs}uncleanable-bytes,logDirectory=*`, 'Bytes that need cleaning in uncleanable partitions.', (all) =>
     uncleanable(all, (log) => {
       const at = { nowMs: all.nowMs, lastStableOffset: log.lastStableOffset, firstTimestampMs };
       return cleanableRange(log, at).cleanableBytes;

@@ -1,14 +1,14 @@
-/** The latest metrics that clients have pushed (KIP-714), by name, as Prometheus wants them. */
+/** The latest metrics pushed by clients (KIP-714), grouped by name as Prometheus requires. */
 import type { TelemetryClient } from '../../broker/telemetry/client-instance.ts';
 import type { ClientMetricsManager } from '../../broker/telemetry/client-metrics-manager.ts';
 import { type Attribute, inflatedMetrics, type MetricPoint, metricPoints } from '../../protocol/otlp/reader.ts';
 import { type Metric, metricsOf, type Sample } from './metric.ts';
-import type { Turns } from './turns.ts';
+import type { TimeSlicer } from './time-slicer.ts';
 
-/** Beyond these the clients that were quiet for the longest time are left out. */
+/** Beyond these limits, the least recently seen clients are omitted. */
 const MAX_SERIES = 50_000;
 const MAX_READ_BYTES = 64 * 1024 * 1024;
-/** Of one metric. Each costs time with every series, and those of Kafka's clients have no more than a few. */
+/** The label limit per metric. Each label costs time in every series, and Kafka's clients use only a few. */
 const MAX_LABELS = 32;
 
 const { counter, gauge } = metricsOf<ClientSeries>();
@@ -21,7 +21,7 @@ interface Family {
 
 export interface ShownClient {
   readonly client: TelemetryClient;
-  /** What the client says of itself, such as its group. */
+  /** The client's resource attributes, such as its group. */
   readonly resource: ReadonlyMap<string, string>;
 }
 
@@ -37,12 +37,12 @@ export class ClientSeries {
     this.manager = manager;
   }
 
-  static async read(manager: ClientMetricsManager, turns: Turns): Promise<ClientSeries> {
+  static async read(manager: ClientMetricsManager, slicer: TimeSlicer): Promise<ClientSeries> {
     const found = new ClientSeries(manager);
     for (const { client, push } of manager.pushed()) {
       if (found.#count >= MAX_SERIES || found.#readBytes >= MAX_READ_BYTES) found.leftOut++;
       else if (push !== null) found.#add(client, inflatedMetrics(push.compressionType, push.metrics));
-      if (turns.isOver) await turns.next();
+      if (slicer.shouldYield) await slicer.next();
     }
     return found;
   }
@@ -73,7 +73,7 @@ export class ClientSeries {
     return family;
   }
 
-  /** One metric for each name that clients have pushed. */
+  /** Yields one metric for each name that clients have pushed. */
   *metrics(): Generator<Metric<ClientSeries>> {
     for (const [name, { kind, labels, series }] of this.#families) {
       const keys = [...labels].sort();
@@ -85,16 +85,13 @@ export class ClientSeries {
   }
 }
 
-/**
- * Names of Kafka's clients stay what they are, with underscores. Those of others get a beginning that no metric of a node
- * has.
- */
+/** Kafka client metrics keep their names, with underscores. Other names get a prefix that no node metric has. */
 function exposedName(name: string): string {
   const plain = name.replace(/[^a-zA-Z0-9_]/g, '_');
   return plain.startsWith('org_apache_kafka_') ? plain : `kafka_client_own_${plain}`;
 }
 
-/** Of attributes whose names become equal the last one counts. Names with two underscores in front are Prometheus's own. */
+/** If attribute names collide, the last one wins. Prometheus reserves names that start with two underscores. */
 function labelsOf(attributes: readonly Attribute[]): Map<string, string> {
   return new Map(
     attributes.map(([key, value]) => [

@@ -1,6 +1,6 @@
 /**
- * The controller's metrics of the cluster. As in Kafka every controller reports them, not only the active one:
- * dashboards take the maximum, or count the active ones.
+ * The controller's cluster metrics. As in Kafka, every controller reports them, not only the active one, so dashboards
+ * take the maximum or count the active ones.
  */
 import type { Controller } from '../../controller/controller.ts';
 import { type BrokerRegistration, type MetadataImage, NO_LEADER } from '../../metadata/image.ts';
@@ -18,11 +18,11 @@ const { counter, gauge, summary } = metricsOf<MeasuredController>();
 interface PartitionCounts {
   readonly all: number;
   readonly offline: number;
-  /** The number of partitions that are led by another replica than the first one. */
+  /** The number of partitions whose leader is not the preferred replica. */
   readonly imbalanced: number;
 }
 
-/** An image never changes, so that its partitions are counted only once. */
+/** An image is immutable, so its partitions are counted only once. */
 const counts = new WeakMap<MetadataImage['topics'], PartitionCounts>();
 
 function partitionCounts({ topics }: MetadataImage): PartitionCounts {
@@ -49,29 +49,33 @@ const brokers = (image: MetadataImage, fits: (broker: BrokerRegistration) => boo
   [...image.brokers.values()].filter(fits).length;
 
 export const CONTROLLER_ROWS: readonly Metric<MeasuredController>[] = [
-  gauge(ofController('ActiveControllerCount'), '1 on the active controller; the sum over all is 1.', (source) => {
-    return Number(source.controller.isActive);
-  }),
-  ofImage('OfflinePartitionsCount', 'Partitions of the cluster without a leader.', (image) => {
+  gauge(
+    ofController('ActiveControllerCount'),
+    '1 on the active controller, otherwise 0. The cluster-wide sum should be 1.',
+    (source) => {
+      return Number(source.controller.isActive);
+    },
+  ),
+  ofImage('OfflinePartitionsCount', 'Partitions in the cluster that have no leader.', (image) => {
     return partitionCounts(image).offline;
   }),
-  ofImage('PreferredReplicaImbalanceCount', 'Partitions that another than their first replica leads.', (image) => {
+  ofImage('PreferredReplicaImbalanceCount', 'Partitions whose leader is not the preferred replica.', (image) => {
     return partitionCounts(image).imbalanced;
   }),
-  ofImage('GlobalPartitionCount', 'Partitions of the cluster.', (image) => partitionCounts(image).all),
-  ofImage('GlobalTopicCount', 'Topics of the cluster.', ({ topics }) => topics.size),
-  ofImage('ActiveBrokerCount', 'Brokers that serve.', (image) => brokers(image, ({ fenced }) => !fenced)),
-  ofImage('FencedBrokerCount', 'Registered brokers that do not serve.', (image) =>
+  ofImage('GlobalPartitionCount', 'Partitions in the cluster.', (image) => partitionCounts(image).all),
+  ofImage('GlobalTopicCount', 'Topics in the cluster.', ({ topics }) => topics.size),
+  ofImage('ActiveBrokerCount', 'Unfenced brokers.', (image) => brokers(image, ({ fenced }) => !fenced)),
+  ofImage('FencedBrokerCount', 'Registered brokers that are fenced.', (image) =>
     brokers(image, ({ fenced }) => fenced),
   ),
   ofImage(
     'LastAppliedRecordOffset',
-    'The last offset of the metadata that this controller has.',
+    'Offset of the last metadata record that this controller applied.',
     ({ offset }) => offset,
   ),
   gauge(
     ofController('LastAppliedRecordLagMs'),
-    'The age of the last metadata record that this controller has.',
+    'Age of the last metadata record that this controller applied, in milliseconds.',
     ({ controller, nowMs }) => {
       const { timestampMs } = controller.committedImage;
       return timestampMs < 0 ? null : Math.max(0, nowMs - timestampMs);
@@ -79,17 +83,17 @@ export const CONTROLLER_ROWS: readonly Metric<MeasuredController>[] = [
   ),
   summary(
     'kafka.controller:type=ControllerEventManager,name=EventQueueProcessingTimeMs',
-    'How long the active controller works on an operation, in milliseconds.',
+    'Time that the active controller spends processing an operation, in milliseconds.',
     ({ controller }) => controller.operationTimes,
   ),
   counter(
     'kafka.controller:type=ControllerStats,name=UncleanLeaderElectionsPerSec',
-    'Leaders from outside of the ISR, which may have cost records.',
+    'Elections of a leader from outside the ISR, which may lose records.',
     ({ elections }) => elections.unclean,
   ),
   counter(
     'kafka.controller:type=ControllerStats,name=ElectionFromEligibleLeaderReplicasPerSec',
-    'Leaders from the eligible replicas of an empty ISR, which have every committed record.',
+    'Elections of an eligible leader replica while the ISR is empty. These lose no committed records.',
     ({ elections }) => elections.fromEligible,
   ),
 ];

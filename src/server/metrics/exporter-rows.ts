@@ -1,6 +1,6 @@
 /**
- * The metrics of brokers and topics that kafka_exporter serves, for dashboards that are made for it. Each partition is
- * reported by its leader.
+ * The broker and topic metrics that kafka_exporter serves, for dashboards built on it. Each partition is reported by
+ * its leader.
  */
 import type { Partition } from '../../broker/partition/partition.ts';
 import { addressText } from '../../network/address.ts';
@@ -17,10 +17,10 @@ const perPartition = (name: string, help: string, value: (partition: Partition) 
   });
 
 export const EXPORTER_ROWS: readonly Metric<BrokerParts>[] = [
-  gauge('kafka_brokers', 'Brokers of the cluster that serve.', ({ services }) => {
+  gauge('kafka_brokers', 'Unfenced brokers in the cluster.', ({ services }) => {
     return [...services.image().brokers.values()].filter(({ fenced }) => !fenced).length;
   }),
-  gauge('kafka_broker_info{id,address}', 'The addresses of the brokers.', function* ({ services }) {
+  gauge('kafka_broker_info{id,address}', 'The address of each broker.', function* ({ services }) {
     for (const { id, endpoints } of services.image().brokers.values()) {
       const [first] = endpoints;
       if (first !== undefined) yield [1, id, addressText(first)];
@@ -28,22 +28,22 @@ export const EXPORTER_ROWS: readonly Metric<BrokerParts>[] = [
   }),
   gauge(
     'kafka_topic_partitions{topic}',
-    'Partitions of a topic; told by the leader of its first one.',
+    'Partitions in a topic, reported by the leader of its first partition.',
     function* ({ services }) {
       for (const { name, partitions } of services.image().topics.values()) {
         if (partitions[0]?.leader === services.nodeId) yield [partitions.length, name];
       }
     },
   ),
-  perPartition('current_offset', 'The end of what consumers can read.', ({ log }) => log.highWatermark),
-  perPartition('oldest_offset', 'The first offset that can be read.', ({ log }) => log.logStartOffset),
-  perPartition('replicas', 'Brokers that the partition is assigned to.', ({ assigned }) => assigned.length),
+  perPartition('current_offset', 'High watermark of the partition.', ({ log }) => log.highWatermark),
+  perPartition('oldest_offset', 'Log start offset.', ({ log }) => log.logStartOffset),
+  perPartition('replicas', 'Replicas assigned to the partition.', ({ assigned }) => assigned.length),
   perPartition('in_sync_replica', 'Size of the ISR.', ({ isr }) => isr.length),
-  perPartition('under_replicated_partition', '1 where the ISR lacks a replica.', ({ isr, assigned }) => {
+  perPartition('under_replicated_partition', '1 if the partition is under-replicated.', ({ isr, assigned }) => {
     return Number(isr.length < assigned.length);
   }),
-  perPartition('leader', 'The broker that leads.', ({ leader }) => leader),
-  perPartition('leader_is_preferred', '1 where the first replica leads.', ({ leader, assigned }) => {
+  perPartition('leader', 'Broker id of the leader.', ({ leader }) => leader),
+  perPartition('leader_is_preferred', '1 if the leader is the preferred replica.', ({ leader, assigned }) => {
     return Number(leader === assigned[0]);
   }),
 ];

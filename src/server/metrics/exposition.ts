@@ -1,8 +1,9 @@
 /**
- * All metrics of a node in the text format of Prometheus (0.0.4).
+ * Renders all of a node's metrics in the Prometheus text format (0.0.4).
  *
- * The text is made in pieces while it is read, and the node goes on between them: ten thousand partitions are some megabytes,
- * which stand in memory at no time. A metric that cannot be read is left out and said once; it takes no other with it.
+ * The text is generated in chunks as it is read, and the node keeps working in between: ten thousand partitions produce
+ * several megabytes, which are never in memory at once. A metric that cannot be read is omitted and logged once,
+ * without affecting the others.
  */
 import { Histogram } from '../../base/histogram.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
@@ -10,12 +11,12 @@ import { RecentRate } from '../../base/recent-rate.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Clock, Timers } from '../../runtime/runtime.ts';
 import type { Metric, MetricGroup, MetricKind, Sample } from './metric.ts';
-import { Turns } from './turns.ts';
+import { TimeSlicer } from './time-slicer.ts';
 
-/** Series between two looks at the clock. */
-const SERIES_BETWEEN_LOOKS = 64;
+/** The number of series between two clock checks. */
+const SERIES_BETWEEN_CHECKS = 64;
 
-/** Those that Kafka's histograms have, written as the shared rules write them. */
+/** The quantiles of Kafka's histograms, written as the common exporter rules write them. */
 const QUANTILES = ['0.50', '0.75', '0.95', '0.98', '0.99', '0.999'] as const;
 const QUANTILE_VALUES: readonly number[] = QUANTILES.map(Number);
 
@@ -30,7 +31,7 @@ const TYPES: Readonly<Record<MetricKind, string>> = {
 };
 
 export interface ExpositionOptions<Node> {
-  /** As it is now. */
+  /** Returns the node's current state. */
   readonly node: () => Node;
   readonly groups: readonly MetricGroup<Node, unknown>[];
   readonly clock: Clock;
@@ -41,7 +42,7 @@ export interface ExpositionOptions<Node> {
 export class Exposition<Node> {
   readonly #options: ExpositionOptions<Node>;
   readonly #startMs: number;
-  /** By series. */
+  /** Keyed by series. */
   readonly #rates = new Map<string, RecentRate>();
   readonly #failed = new Set<string>();
 
@@ -52,16 +53,16 @@ export class Exposition<Node> {
 
   async *text(): AsyncGenerator<string> {
     const { groups, node } = this.#options;
-    const turns = new Turns(this.#options);
+    const slicer = new TimeSlicer(this.#options);
     for (const { source, metrics, others } of groups) {
-      const from = await source(node(), turns);
+      const from = await source(node(), slicer);
       if (from === null) continue;
-      for (const metric of metrics) yield* this.#textOf(metric, from, turns);
-      for (const metric of others?.(from) ?? []) yield* this.#textOf(metric, from, turns);
+      for (const metric of metrics) yield* this.#textOf(metric, from, slicer);
+      for (const metric of others?.(from) ?? []) yield* this.#textOf(metric, from, slicer);
     }
   }
 
-  async *#textOf(metric: Metric<unknown>, source: unknown, turns: Turns): AsyncGenerator<string> {
+  async *#textOf(metric: Metric<unknown>, source: unknown, slicer: TimeSlicer): AsyncGenerator<string> {
     const nowMs = this.#options.clock.monotonicMs();
     const lines = new SeriesText(metric);
     let count = 0;
@@ -69,18 +70,18 @@ export class Exposition<Node> {
       for await (const block of blocksOf(metric, source)) {
         for (const sample of block) {
           this.#write(lines, metric, sample[0], lines.labels(sample), nowMs);
-          if (++count % SERIES_BETWEEN_LOOKS !== 0 || !turns.isOver) continue;
-          const piece = lines.takePiece();
-          if (piece !== '') yield piece;
-          await turns.next();
+          if (++count % SERIES_BETWEEN_CHECKS !== 0 || !slicer.shouldYield) continue;
+          const chunk = lines.takeChunk();
+          if (chunk !== '') yield chunk;
+          await slicer.next();
         }
       }
     } catch (error) {
-      this.#sayFailed(metric.name, error);
+      this.#logFailure(metric.name, error);
     }
     const rest = lines.takeAll();
     if (rest !== '') yield rest;
-    if (turns.isOver) await turns.next();
+    if (slicer.shouldYield) await slicer.next();
   }
 
   #write(lines: SeriesText, metric: Metric<unknown>, value: number | Histogram, labels: string, nowMs: number): void {
@@ -102,8 +103,8 @@ export class Exposition<Node> {
     return rate;
   }
 
-  /** Coordinators refuse while they load, and that passes. */
-  #sayFailed(name: string, error: unknown): void {
+  /** KafkaErrors are not logged, because coordinators throw them temporarily while they load. */
+  #logFailure(name: string, error: unknown): void {
     if (error instanceof KafkaError || this.#failed.has(name)) return;
     this.#failed.add(name);
     this.#options.logger.warn(`The metric ${name} could not be read: ${causeText(error)}`);
@@ -119,12 +120,12 @@ function blocksOf(metric: Metric<unknown>, source: unknown): Iterable<Block> | A
   return Symbol.asyncIterator in read ? read : [read];
 }
 
-/** Some readers add `_total` to the name of a counter that lacks it, which may be another of its names. */
+/** Some scrapers append `_total` to a counter that lacks it, which could collide with one of its other names. */
 function typeOf(name: string, kind: MetricKind): string {
   return kind === 'counter' && !name.endsWith('_total') ? 'untyped' : TYPES[kind];
 }
 
-/** The lines of one metric, under each of its names. All lines of a name must stand together. */
+/** The lines of one metric, under each of its names. All lines with the same name must be adjacent. */
 class SeriesText {
   readonly #names: readonly string[];
   readonly #keys: readonly (readonly string[])[];
@@ -133,7 +134,7 @@ class SeriesText {
 
   constructor({ names, labels, help, kind }: Metric<unknown>) {
     this.#names = names;
-    // One family of the rules writes labels as Kafka does, another in lower case.
+    // One family of exporter rules writes labels as Kafka does, another in lower case.
     this.#keys = labels.map((label) => [...new Set([label, label.toLowerCase()])]);
     this.#texts = names.map((name) => `# HELP ${name} ${help}\n# TYPE ${name} ${typeOf(name, kind)}\n`);
   }
@@ -142,7 +143,7 @@ class SeriesText {
     let text = '';
     for (let i = 0; i < this.#keys.length; i++) {
       const value = sample[i + 1] as string | number;
-      // An empty label is none.
+      // An empty label is omitted.
       if (value === '') continue;
       const safe = typeof value === 'number' ? value : escaped(value);
       for (const key of this.#keys[i] as readonly string[]) text += `${text === '' ? '' : ','}${key}="${safe}"`;
@@ -150,7 +151,7 @@ class SeriesText {
     return text;
   }
 
-  /** Null: there is no value. */
+  /** Adds a line, unless the value is null. */
   line(suffix: string, labels: string, value: number | null): void {
     if (value === null) return;
     this.#isEmpty = false;
@@ -167,8 +168,8 @@ class SeriesText {
     this.line('_count', labels, histogram.count);
   }
 
-  /** What may leave before the rest is there. */
-  takePiece(): string {
+  /** Returns the text that can be sent before the rest is ready. */
+  takeChunk(): string {
     if (this.#texts.length > 1) return '';
     const [text = ''] = this.#texts;
     this.#texts[0] = '';
@@ -176,7 +177,7 @@ class SeriesText {
   }
 
   takeAll(): string {
-    // A name without a series is not mentioned.
+    // A name without any series is omitted.
     return this.#isEmpty ? '' : this.#texts.join('');
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Consumer groups, told by the broker that coordinates them; under Kafka's names the counts, under those of kafka_exporter the
- * offsets. While a coordinator loads its groups it tells none.
+ * Consumer group metrics, reported by the coordinating broker: counts under Kafka's names and offsets under
+ * kafka_exporter's. A coordinator reports nothing while it loads its groups.
  */
 import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts';
 import type { ListedGroup } from '../../coordinator/group/group-queries.ts';
@@ -11,7 +11,7 @@ import { type Metric, metricsOf, type Sample } from './metric.ts';
 const { gauge } = metricsOf<MeasuredGroups>();
 
 const STATES = ['PreparingRebalance', 'CompletingRebalance', 'Stable', 'Dead', 'Empty'] as const;
-/** The first version in which a group that is gone is told as such. */
+/** The first DescribeGroups version that reports a missing group as an error. */
 const DESCRIBE_VERSION = 6;
 
 const PREFIX = 'kafka.coordinator.group:type=GroupMetadataManager,name=';
@@ -65,19 +65,19 @@ function memberCount(coordinator: GroupCoordinator, { groupId, groupType }: List
 export const GROUP_ROWS: readonly Metric<MeasuredGroups>[] = [
   gauge(`${PREFIX}NumGroups`, 'Groups that this broker coordinates.', ({ listed }) => listed.length),
   ...STATES.map((state) =>
-    gauge(`${PREFIX}NumGroups${state}`, `Groups that are ${state}.`, ({ listed }) => {
+    gauge(`${PREFIX}NumGroups${state}`, `Groups in the ${state} state.`, ({ listed }) => {
       return listed.filter(({ groupState }) => groupState === state).length;
     }),
   ),
   gauge(
     'kafka_consumergroup_members{consumergroup}',
-    'Members of a group.',
+    'Members in a group.',
     function* ({ coordinator, listed }: MeasuredGroups): Generator<Sample> {
       for (const group of listed) yield [memberCount(coordinator, group), group.groupId];
     },
   ),
   perPartition('current_offset', 'The offset that a group has committed.', committed),
-  perPartition('lag', 'Records behind the offset that a group has committed.', lag),
-  perTopic('current_offset_sum', 'The committed offsets of all partitions of a topic together.', committed),
-  perTopic('lag_sum', 'Records behind the committed offsets of all partitions of a topic.', lag),
+  perPartition('lag', 'Lag of a group in a partition, in records.', lag),
+  perTopic('current_offset_sum', 'Sum of the committed offsets of a group over all partitions of a topic.', committed),
+  perTopic('lag_sum', 'Total lag of a group in a topic, in records.', lag),
 ];

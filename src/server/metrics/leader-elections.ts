@@ -1,15 +1,15 @@
 /**
- * Counts elections that are relevant for the cluster's health. They are read from the committed metadata, so that every
- * controller counts all of them.
+ * Counts the elections that matter for cluster health. They are read from the committed metadata, so every controller
+ * counts all of them.
  */
 import type { MetadataDelta } from '../../metadata/delta.ts';
 import { type MetadataImage, RECOVERING } from '../../metadata/image.ts';
 import type { MetadataPublisher, UpdateManifest } from '../../metadata/loader.ts';
 
 export class LeaderElections implements MetadataPublisher {
-  /** Elections of leaders from outside of the ISR, which may have lost records. */
+  /** Elections of leaders from outside the ISR, which may have lost records. */
   unclean = 0;
-  /** Elections of eligible leader replicas (KIP-966), which lose none. */
+  /** Elections of eligible leader replicas (KIP-966), which lose no records. */
   fromEligible = 0;
 
   onMetadataUpdate({ topics }: MetadataDelta, _image: MetadataImage, { fromSnapshot }: UpdateManifest): void {

@@ -1,4 +1,4 @@
-/** The logs on the disks of this node: those of its broker's replicas, and the metadata log. */
+/** Metrics of this node's logs: its broker's replicas and the metadata log. */
 import type { LogManager } from '../../storage/directories/log-manager.ts';
 import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 import type { QuorumNode } from '../quorum/quorum-node.ts';
@@ -6,7 +6,7 @@ import { type Metric, metricsOf } from './metric.ts';
 
 export interface MeasuredLogs {
   readonly quorum: QuorumNode;
-  /** Null on a node that is only a controller. */
+  /** Null on a controller-only node. */
   readonly manager: LogManager | null;
 }
 
@@ -23,10 +23,10 @@ const perLog = (name: string, help: string, value: (log: UnifiedLog) => number):
   });
 
 export const LOG_ROWS: readonly Metric<MeasuredLogs>[] = [
-  perLog('Size', 'Bytes of records.', (log) => log.sizeInBytes),
-  perLog('LogStartOffset', 'The first offset that can be read.', (log) => log.logStartOffset),
-  perLog('LogEndOffset', 'The offset of the next record.', (log) => log.logEndOffset),
-  perLog('NumLogSegments', 'Segments.', (log) => log.segments.length),
+  perLog('Size', 'Size of the log, in bytes.', (log) => log.sizeInBytes),
+  perLog('LogStartOffset', 'Log start offset.', (log) => log.logStartOffset),
+  perLog('LogEndOffset', 'Log end offset.', (log) => log.logEndOffset),
+  perLog('NumLogSegments', 'Segments in the log.', (log) => log.segments.length),
   gauge('kafka.log:type=LogManager,name=OfflineLogDirectoryCount', 'Log directories that have failed.', (logs) => {
     return logs.manager?.directories.filter(({ offline }) => offline).length ?? null;
   }),
@@ -37,17 +37,17 @@ export const LOG_ROWS: readonly Metric<MeasuredLogs>[] = [
   ),
   gauge(
     'kafka.log:type=LogManager,name=CordonedLogDirectoryCount',
-    'Log directories that get no new replicas.',
+    'Cordoned log directories, which get no new replicas.',
     (logs) => logs.manager?.directories.filter(({ isCordoned }) => isCordoned).length ?? null,
   ),
   gauge(
     'kafka.log:type=LogManager,name=LogDirectoryCordoned,logDirectory=*',
-    '1 for a log directory that gets no new replicas.',
+    '1 for a cordoned log directory.',
     ({ manager }) => manager?.directories.map(({ isCordoned, path }) => [Number(isCordoned), path] as const) ?? null,
   ),
   summary(
     'kafka.log:type=LogFlushStats,name=LogFlushRateAndTimeMs',
-    'How long the flushes of logs to the disk take, in milliseconds.',
+    'Time to flush a log to disk, in milliseconds.',
     ({ quorum }) => quorum.flushTimes,
   ),
 ];

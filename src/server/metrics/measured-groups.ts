@@ -1,11 +1,11 @@
-/** The groups that this broker coordinates, and the ends of the partitions that they read. */
+/** The groups that this broker coordinates, and the end offsets of the partitions that they read. */
 import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts';
 import type { ListedGroup } from '../../coordinator/group/group-queries.ts';
 import type { FetchedTopic } from '../../coordinator/group/offsets/group-offsets.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { BrokerParts } from '../broker/broker-node.ts';
-import { endKey, type RemoteEnds } from './remote-ends.ts';
-import type { Turns } from './turns.ts';
+import { endKey, type RemoteEndOffsets } from './remote-end-offsets.ts';
+import type { TimeSlicer } from './time-slicer.ts';
 
 const EVERY_GROUP = { states: new Set<string>(), types: new Set<string>() };
 
@@ -22,14 +22,18 @@ export class MeasuredGroups {
     this.#remoteEnds = remoteEnds;
   }
 
-  /** Null while the coordinator is loading its groups. */
-  static async read(parts: BrokerParts, remoteEnds: RemoteEnds, turns: Turns): Promise<MeasuredGroups | null> {
+  /** Returns null while the coordinator is loading its groups. */
+  static async read(
+    parts: BrokerParts,
+    remoteEnds: RemoteEndOffsets,
+    slicer: TimeSlicer,
+  ): Promise<MeasuredGroups | null> {
     try {
       const listed = parts.groups.listGroups(EVERY_GROUP);
       const topics = new Set<string>();
       for (const { groupId } of listed) {
         for (const { name } of await parts.groups.fetchOffsets(groupId, null, false)) topics.add(name);
-        if (turns.isOver) await turns.next();
+        if (slicer.shouldYield) await slicer.next();
       }
       const { endpointOf, services } = parts;
       return new MeasuredGroups(parts, listed, await remoteEnds.find({ topics, image: services.image(), endpointOf }));
@@ -39,7 +43,7 @@ export class MeasuredGroups {
     }
   }
 
-  /** Yields the committed offsets of one group after the other. */
+  /** Yields the committed offsets of each group in turn. */
   async *offsets(): AsyncGenerator<readonly [groupId: string, topics: readonly FetchedTopic[]]> {
     for (const { groupId } of this.listed) {
       yield [groupId, await this.coordinator.fetchOffsets(groupId, null, false)];
@@ -47,12 +51,13 @@ export class MeasuredGroups {
   }
 
   /**
-   * The number of records behind a committed offset; null when the partition's leader is unknown or has not answered.
+   * Returns the number of records after a committed offset, or null if the partition's leader is unknown or did not
+   * respond.
    */
   lag(topic: string, partition: number, committedOffset: number): number | null {
     const end =
       this.#replicas.get(topic, partition)?.log.highWatermark ?? this.#remoteEnds.get(endKey(topic, partition));
-    // The known end may be older than the commit.
+    // The known end offset may be older than the commit.
     return end === undefined ? null : Math.max(0, end - committedOffset);
   }
 }

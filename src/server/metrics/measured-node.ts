@@ -1,4 +1,4 @@
-/** The parts of a node from which its metrics are read. */
+/** The parts of a node that metrics are read from. */
 import type { ProcessWatch } from '../../runtime/process-watch.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { BrokerParts } from '../broker/broker-node.ts';
@@ -6,9 +6,9 @@ import type { ControllerNode } from '../controller/controller-node.ts';
 import type { NodeListeners } from '../listeners/node-listeners.ts';
 import type { QuorumNode } from '../quorum/quorum-node.ts';
 import type { LeaderElections } from './leader-elections.ts';
-import type { RemoteEnds } from './remote-ends.ts';
+import type { RemoteEndOffsets } from './remote-end-offsets.ts';
 
-/** Null where the node has no such role. */
+/** `controller` and `broker` are null if the node does not have that role. */
 export interface NodeParts {
   readonly runtime: Runtime;
   readonly nodeId: number;
@@ -21,5 +21,5 @@ export interface NodeParts {
 export interface MeasuredNode extends NodeParts {
   readonly elections: LeaderElections;
   readonly watch: ProcessWatch;
-  readonly remoteEnds: RemoteEnds;
+  readonly remoteEnds: RemoteEndOffsets;
 }

@@ -1,62 +1,64 @@
 /**
- * Each metric is one row: Kafka's name, the kind, a help text, and how it is read. The names in which it is served, the
- * documentation and the tests derive from the row. Metrics are read only on request.
+ * Each metric is one row: Kafka's name, the kind, a help text and a read function. The exposed names, the documentation
+ * and the tests all derive from the row. Metrics are read only on request.
  *
- * Kafka's metrics reach Prometheus through rules that people share, and their dashboards use the names that those rules
- * give. There are three families of them (Strimzi's rules, Strimzi's reporter, Confluent's rules), which differ in few
- * names. A row with several names is served under each.
+ * Kafka's metrics usually reach Prometheus through widely shared exporter rules, and dashboards use the names that
+ * those produce. There are three families (Strimzi's rules, Strimzi's reporter and Confluent's rules), which differ in
+ * a few names. A row with several names is exposed under each.
  */
 import type { Histogram } from '../../base/histogram.ts';
-import type { Turns } from './turns.ts';
+import type { TimeSlicer } from './time-slicer.ts';
 
 /**
- * `counter` only grows. `summary` is a Histogram. `rate` and `share` are totals in the row and an increase per second when
- * they are served, over the last minute; a `share` is one of seconds, so it lies between 0 and 1. `mean` and `max` are those of
- * a Histogram, in milliseconds.
+ * A `counter` only grows. A `summary` is a Histogram. For `rate` and `share` the row returns a total, which is exposed
+ * as its per-second increase over the last minute; a `share` counts seconds, so it is between 0 and 1. `mean` and `max`
+ * come from a Histogram, in milliseconds.
  */
 export type MetricKind = 'counter' | 'gauge' | 'summary' | 'mean' | 'max' | 'rate' | 'share';
 
-/** One series: its value, then its labels in the order of the row's. */
+/** One series: its value, followed by its labels in the row's order. */
 export type Sample<Value = number> = readonly [value: Value, ...labels: readonly (string | number)[]];
 
-/** What takes long to gather comes in blocks, between which the node goes on. */
+/** Samples that are slow to gather come in blocks, and the node keeps working in between. */
 type Samples<Value> = Iterable<Sample<Value>> | AsyncIterable<Iterable<Sample<Value>>>;
 
-/** The value of a metric without labels, or all series. Null: there is none at present, which is another thing than 0. */
+/**
+ * Returns the value of an unlabelled metric, or all of its series. Null means no current value, which differs from 0.
+ */
 type Read<Source, Value> = (source: Source) => Value | null | Samples<Value>;
 
 export interface Metric<Source> {
-  /** As in JMX, with `*` for what becomes a label, and an attribute behind a blank; or what another exporter calls it. */
+  /** The JMX name, with `*` for each label and any attribute after a space, or the name used by another exporter. */
   readonly name: string;
   readonly kind: MetricKind;
   readonly help: string;
   readonly labels: readonly string[];
-  /** What it is called in the exposition. */
+  /** The names under which the metric is exposed. */
   readonly names: readonly string[];
-  /** A summary tells histograms, everything else numbers. */
+  /** Returns histograms for a summary, and numbers otherwise. */
   readonly read: Read<Source, number | Histogram>;
 }
 
-/** Metrics that are read from the same thing. Where a node has no such thing, it has none of them. */
+/** Metrics that are read from the same source. A node without that source exposes none of them. */
 export interface MetricGroup<Node, Source> {
   readonly title: string;
-  readonly source: (node: Node, turns: Turns) => Source | null | Promise<Source | null>;
+  readonly source: (node: Node, slicer: TimeSlicer) => Source | null | Promise<Source | null>;
   readonly metrics: readonly Metric<Source>[];
-  /** Metrics whose names are known only once the source was read. */
+  /** Metrics whose names are known only after the source has been read. */
   readonly others?: (source: Source) => Iterable<Metric<Source>>;
 }
 
-/** Checks the rows against their source, and forgets it: groups of all kinds fit one table. */
+/** Type-checks the rows against their source and then erases its type, so that all groups fit in one table. */
 export function metricGroup<Node, Source>(group: MetricGroup<Node, Source>): MetricGroup<Node, unknown> {
   return group as MetricGroup<Node, unknown>;
 }
 
 interface MetricOptions {
-  /** A name that does not follow from Kafka's. */
+  /** Additional names that cannot be derived from Kafka's. */
   readonly also?: readonly string[];
 }
 
-/** The makers of rows for one kind of source. */
+/** Returns the row constructors for one source type. */
 export function metricsOf<Source>() {
   const maker =
     <Value extends number | Histogram>(kind: MetricKind) =>
@@ -75,13 +77,16 @@ export function metricsOf<Source>() {
   };
 }
 
-/** `kafka.log:type=Log,name=Size,topic=*` has topic, `kafka_topic_partitions{topic}` too. */
+/**
+ * Extracts the labels from a name. Both `kafka.log:type=Log,name=Size,topic=*` and `kafka_topic_partitions{topic}` have
+ * `topic`.
+ */
 function labelsOf(name: string): string[] {
   const own = /\{(.*)\}/.exec(name)?.[1];
   return own !== undefined ? own.split(',') : Array.from(name.matchAll(/,([^,=]+)=\*/g), (match) => match[1] as string);
 }
 
-/** What the shared rules make of a name of JMX. */
+/** Returns the names that the common exporter rules derive from a JMX name. */
 export function exposedNames(name: string, kind: MetricKind): string[] {
   const jmx = /^([\w.]+):type=([^,\s]+)(?:,name=([^,\s]+))?\S*(?: (\S+))?$/.exec(name);
   if (jmx === null) return [name.replace(/\{.*/, '')];

@@ -1,4 +1,4 @@
-/** `GET /metrics` of a node, on a port of its own. It is loaded only where `kts.metrics.port` is set. */
+/** A node's `GET /metrics` endpoint, on its own port. It is loaded only if `kts.metrics.port` is set. */
 import { addressText } from '../../base/address-text.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
 import { METRICS_PORT } from '../../config/keys/kts-keys.ts';
@@ -10,13 +10,13 @@ import { Exposition } from './exposition.ts';
 import { LeaderElections } from './leader-elections.ts';
 import type { MeasuredNode, NodeParts } from './measured-node.ts';
 import { NODE_METRICS } from './node-metrics.ts';
-import { RemoteEnds } from './remote-ends.ts';
+import { RemoteEndOffsets } from './remote-end-offsets.ts';
 
 const PATH = '/metrics';
 
 export interface MetricsEndpointOptions {
   readonly address: { readonly host: string; readonly port: number };
-  /** Of links to other brokers. */
+  /** Security for connections to other brokers. */
   readonly security: ChannelSecurity;
   readonly node: () => NodeParts;
   readonly logger: Logger;
@@ -26,7 +26,7 @@ export class MetricsEndpoint {
   readonly #options: MetricsEndpointOptions;
   readonly #watch = new ProcessWatch();
   readonly #elections = new LeaderElections();
-  readonly #remoteEnds: RemoteEnds;
+  readonly #remoteEnds: RemoteEndOffsets;
   readonly #exposition: Exposition<MeasuredNode>;
   #listener: ListenerHandle | null = null;
 
@@ -34,7 +34,7 @@ export class MetricsEndpoint {
     const { node, logger, security } = options;
     const { runtime, quorum, nodeId } = node();
     this.#options = options;
-    this.#remoteEnds = new RemoteEnds({ runtime, security, nodeId });
+    this.#remoteEnds = new RemoteEndOffsets({ runtime, security, nodeId });
     const own = { elections: this.#elections, watch: this.#watch, remoteEnds: this.#remoteEnds };
     this.#exposition = new Exposition({
       node: () => ({ ...node(), ...own }),
@@ -46,11 +46,11 @@ export class MetricsEndpoint {
     quorum.loader.addPublisher(this.#elections);
   }
 
-  /** When the port cannot be opened that is only logged: the node runs without its metrics. */
+  /** If the port cannot be opened, the error is logged and the node runs without metrics. */
   async open(): Promise<void> {
     const { address, logger } = this.#options;
     try {
-      this.#listener = await listenHttp(address, (path) => this.#answer(path));
+      this.#listener = await listenHttp(address, (path) => this.#respond(path));
       logger.info(`Metrics are served at http://${addressText(this.#listener)}${PATH}`);
     } catch (error) {
       this.#watch.stop();
@@ -65,7 +65,7 @@ export class MetricsEndpoint {
     await this.#listener?.close();
   }
 
-  #answer(path: string): HttpAnswer {
+  #respond(path: string): HttpAnswer {
     if (path !== PATH)
       return { status: 404, contentType: 'text/plain; charset=utf-8', body: `There is only ${PATH}.\n` };
     return { status: 200, contentType: 'text/plain; version=0.0.4; charset=utf-8', body: this.#exposition.text() };

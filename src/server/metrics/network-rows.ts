@@ -1,4 +1,4 @@
-/** Requests by API, and connections by listener, of the broker's and the controller's listeners together. */
+/** Requests by API and connections by listener, across the broker's and the controller's listeners. */
 import type { ListenerMetrics } from '../../network/server/network-metrics.ts';
 import type { ApiMetrics, RequestMetrics } from '../../network/server/request-metrics.ts';
 import type { RequestServer } from '../../network/server/request-server.ts';
@@ -26,26 +26,26 @@ function* byVersion({ name, requests: versions }: ApiMetrics): Generator<Sample>
 export const REQUEST_ROWS: readonly Metric<RequestMetrics>[] = [
   requests.counter(
     'kafka.network:type=RequestMetrics,name=RequestsPerSec,request=*,version=*',
-    'Requests that were answered. Those of Fetch stand under FetchConsumer or FetchFollower as well.',
+    'Completed requests. Fetch requests are also counted as FetchConsumer or FetchFollower.',
     function* (metrics) {
       for (const api of metrics.apis()) yield* byVersion(api);
     },
   ),
   requests.counter(
     'kafka.network:type=RequestMetrics,name=ErrorsPerSec,request=*,error=*',
-    'Error codes in answers, NONE among them; one for each part of an answer that has a code.',
+    'Error codes in responses, including NONE. Each error code field in a response is counted.',
     function* (metrics) {
       for (const { name, errors } of metrics.apis()) {
         for (const [code, count] of errors) yield [count, name, errorName(code)];
       }
     },
   ),
-  perApi('TotalTimeMs', 'From the last byte of a request to its answer', 'total'),
-  perApi('RequestQueueTimeMs', 'How long requests wait for those before them', 'requestQueue'),
-  perApi('LocalTimeMs', 'How long this node works on requests', 'local'),
-  perApi('RemoteTimeMs', 'How long requests wait for followers, records or a controller', 'remote'),
-  perApi('ResponseQueueTimeMs', 'How long answers wait for those before them', 'responseQueue'),
-  perApi('ResponseSendTimeMs', 'How long it takes to read the records of an answer and to write it', 'responseSend'),
+  perApi('TotalTimeMs', 'Time from receiving the last byte of a request to its response', 'total'),
+  perApi('RequestQueueTimeMs', 'Time that a request waits for earlier requests', 'requestQueue'),
+  perApi('LocalTimeMs', 'Time that this node spends processing a request', 'local'),
+  perApi('RemoteTimeMs', 'Time that a request waits for followers, records or the controller', 'remote'),
+  perApi('ResponseQueueTimeMs', 'Time that a response waits for earlier responses', 'responseQueue'),
+  perApi('ResponseSendTimeMs', 'Time to read the records of a response and send it', 'responseSend'),
 ];
 
 type Servers = readonly RequestServer[];
@@ -56,7 +56,7 @@ function* connections(servers: Servers): Generator<ServerConnection> {
   for (const server of servers) yield* server.connections;
 }
 
-/** Counts the connections with the same labels. */
+/** Counts connections, grouped by their labels. */
 function counted(servers: Servers, labels: (connection: ServerConnection) => readonly string[]): Sample[] {
   const groups = new Map<string, { readonly labels: readonly string[]; count: number }>();
   for (const connection of connections(servers)) {
@@ -92,33 +92,33 @@ export const CONNECTION_ROWS: readonly Metric<Servers>[] = [
   gauge(`${SOCKETS},listener=* connection-count`, 'Open connections.', (servers) =>
     counted(servers, ({ listenerName }) => [listenerName]),
   ),
-  rate(`${SOCKETS},listener=* connection-creation-rate`, 'Connections that were accepted, per second.', (servers) =>
+  rate(`${SOCKETS},listener=* connection-creation-rate`, 'Connections accepted per second.', (servers) =>
     byListener(servers, ({ connectionsAccepted }) => connectionsAccepted),
   ),
-  rate(`${SOCKETS},listener=* connection-close-rate`, 'Connections that have ended, per second.', (servers) =>
+  rate(`${SOCKETS},listener=* connection-close-rate`, 'Connections closed per second.', (servers) =>
     byListener(servers, ({ connectionsClosed }) => connectionsClosed),
   ),
   gauge(
     'kafka_server_socketservermetrics_connections{client_software_name,client_software_version,listener}',
-    'Open connections by what the client calls itself.',
+    'Open connections by client software name and version.',
     (servers) => counted(servers, software),
   ),
   gauge(
     'kafka_server_socket_server_metrics_connections_software{clientSoftwareName,clientSoftwareVersion,listener}',
-    'Open connections by what the client calls itself, for boards that write its labels in this way.',
+    'Open connections by client software name and version, for dashboards that use camel-case labels.',
     (servers) => counted(servers, software),
   ),
   gauge(
     'kafka.network:type=RequestChannel,name=RequestQueueSize',
-    'Requests that have come and have not been begun.',
+    'Requests received but not yet started.',
     (servers) => queued(servers, ({ queuedRequests }) => queuedRequests),
   ),
   gauge(
     'kafka.network:type=RequestChannel,name=ResponseQueueSize',
-    'Answers that wait for those of earlier requests.',
+    'Completed responses queued behind earlier ones.',
     (servers) => queued(servers, ({ queuedResponses }) => queuedResponses),
   ),
-  gauge('kafka.network:type=SocketServer,name=MemoryPoolUsed', 'Bytes of requests in memory.', (servers) => {
+  gauge('kafka.network:type=SocketServer,name=MemoryPoolUsed', 'Memory used by requests, in bytes.', (servers) => {
     return total(servers, ({ memory }) => memory.requestBytes + memory.arrivingBytes);
   }),
 ];

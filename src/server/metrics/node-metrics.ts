@@ -1,4 +1,4 @@
-/** Every metric that a node serves. A new one is a row in its group, and a field that counts where the event happens. */
+/** Every metric that a node exposes. To add one, add a row to its group and a counter field where the event happens. */
 import { CLEANER_ROWS } from './cleaner-rows.ts';
 import { CLIENT_ROWS } from './client-rows.ts';
 import { ClientSeries } from './client-series.ts';
@@ -28,10 +28,10 @@ export const NODE_METRICS: readonly MetricGroup<MeasuredNode, unknown>[] = [
   metricGroup({ title: 'Connections', source: ({ listeners }) => listeners.servers, metrics: CONNECTION_ROWS }),
   metricGroup({ title: 'Quotas', source: ({ listeners }) => listeners.quotas ?? null, metrics: QUOTA_ROWS }),
   metricGroup({
-    title: 'Clients that push their metrics',
-    source: ({ broker }, turns) => {
+    title: 'Client telemetry',
+    source: ({ broker }, slicer) => {
       const manager = broker?.services.clientMetrics ?? null;
-      return manager === null ? null : ClientSeries.read(manager, turns);
+      return manager === null ? null : ClientSeries.read(manager, slicer);
     },
     metrics: CLIENT_ROWS,
     others: (series) => series.metrics(),
@@ -53,7 +53,7 @@ export const NODE_METRICS: readonly MetricGroup<MeasuredNode, unknown>[] = [
   }),
   metricGroup({
     title: 'Consumer groups',
-    source: ({ broker, remoteEnds }, turns) => broker && MeasuredGroups.read(broker, remoteEnds, turns),
+    source: ({ broker, remoteEnds }, slicer) => broker && MeasuredGroups.read(broker, remoteEnds, slicer),
     metrics: GROUP_ROWS,
   }),
   metricGroup({ title: 'Coordinators', source: ({ broker }) => broker, metrics: COORDINATOR_ROWS }),
@@ -72,5 +72,5 @@ export const NODE_METRICS: readonly MetricGroup<MeasuredNode, unknown>[] = [
     source: ({ broker, runtime }) => broker && { manager: broker.services.logs, nowMs: runtime.clock.nowMs() },
     metrics: CLEANER_ROWS,
   }),
-  metricGroup({ title: 'Names of kafka_exporter', source: ({ broker }) => broker, metrics: EXPORTER_ROWS }),
+  metricGroup({ title: 'kafka_exporter metrics', source: ({ broker }) => broker, metrics: EXPORTER_ROWS }),
 ];

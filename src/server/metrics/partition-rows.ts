@@ -1,12 +1,12 @@
 /**
- * Partitions, replicas and the requests that wait for them. Metrics that depend on leadership are reported by the
+ * Metrics of partitions, replicas and the requests waiting on them. Those that depend on leadership are reported by the
  * leader.
  */
 import type { Partition } from '../../broker/partition/partition.ts';
 import type { BrokerParts } from '../broker/broker-node.ts';
 import { type Metric, metricsOf } from './metric.ts';
 
-/** The result of one pass over all partitions of the broker. */
+/** The result of one pass over all of the broker's partitions. */
 interface PartitionCounts {
   led: number;
   underReplicated: number;
@@ -84,52 +84,60 @@ const perPartition = (
 export const PARTITION_ROWS: readonly Metric<MeasuredPartitions>[] = [
   gauge(
     'kafka.server:type=KafkaServer,name=BrokerState',
-    '1 starts, 2 recovers, 3 runs, 6 hands its partitions over, 7 stops.',
+    'Broker state: 1 starting, 2 recovery, 3 running, 6 pending controlled shutdown, 7 shutting down.',
     ({ state }) => state,
   ),
-  gauge(ofReplicas('PartitionCount'), 'Partitions that this broker has a replica of.', ({ services }) => {
+  gauge(ofReplicas('PartitionCount'), 'Partitions with a replica on this broker.', ({ services }) => {
     return services.replicas.partitionCount;
   }),
   gauge(ofReplicas('LeaderCount'), 'Partitions that this broker leads.', ({ counts }) => counts.led),
-  gauge(ofReplicas('UnderReplicatedPartitions'), 'Partitions led here whose ISR lacks a replica.', ({ counts }) => {
-    return counts.underReplicated;
-  }),
+  gauge(
+    ofReplicas('UnderReplicatedPartitions'),
+    'Partitions led by this broker that have a replica outside the ISR.',
+    ({ counts }) => {
+      return counts.underReplicated;
+    },
+  ),
   gauge(
     ofReplicas('UnderMinIsrPartitionCount'),
-    'Partitions led here whose ISR is too small for acks=all.',
+    'Partitions led by this broker whose ISR is too small for acks=all.',
     ({ counts }) => counts.underMinIsr,
   ),
   gauge(
     ofReplicas('AtMinIsrPartitionCount'),
-    'Partitions led here that refuse acks=all as soon as their ISR loses one more.',
+    'Partitions led by this broker that will reject acks=all if their ISR loses one more replica.',
     ({ counts }) => counts.atMinIsr,
   ),
   gauge(ofReplicas('OfflineReplicaCount'), 'Replicas whose log directory has failed.', ({ counts }) => counts.offline),
   gauge(
     ofReplicas('PartitionsWithLateTransactionsCount'),
-    'Partitions led here with a transaction that hangs: it is open for longer than any may be.',
+    'Partitions led by this broker with a hanging transaction, open for longer than the maximum timeout.',
     ({ counts }) => counts.withLateTransactions,
   ),
-  gauge(ofReplicas('ProducerIdCount'), 'Producers that the partitions remember.', ({ counts }) => counts.producerIds),
-  counter(ofReplicas('IsrShrinksPerSec'), 'ISRs of partitions led here that have lost a replica.', ({ services }) => {
+  gauge(
+    ofReplicas('ProducerIdCount'),
+    'Producer ids tracked by the partitions on this broker.',
+    ({ counts }) => counts.producerIds,
+  ),
+  counter(ofReplicas('IsrShrinksPerSec'), 'ISR shrinks of partitions led by this broker.', ({ services }) => {
     return services.replicas.topicMetrics.total().isrShrinks;
   }),
-  counter(ofReplicas('IsrExpandsPerSec'), 'ISRs of partitions led here that have got one back.', ({ services }) => {
+  counter(ofReplicas('IsrExpandsPerSec'), 'ISR expansions of partitions led by this broker.', ({ services }) => {
     return services.replicas.topicMetrics.total().isrExpands;
   }),
   gauge(
     'kafka.server:type=ReplicaFetcherManager,name=MaxLag,clientId=*',
-    'Records that the replica of this broker lacks which is furthest behind its leader.',
+    'Largest lag of any follower replica on this broker, in records.',
     ({ fetchers }) => [[fetchers.maxLag, 'Replica']],
   ),
   gauge(
     'kafka.server:type=ReplicaFetcherManager,name=MinFetchRate,clientId=*',
-    'Requests per second to the leader that is asked the least.',
+    'Lowest request rate of any replica fetcher, per second.',
     ({ fetchers }) => [[fetchers.minRequestRate, 'Replica']],
   ),
   gauge(
     'kafka.server:type=DelayedOperationPurgatory,name=PurgatorySize,delayedOperation=*',
-    'Requests that wait, counted at each partition that they wait for.',
+    'Delayed requests, counted once for each partition that they wait for.',
     ({ counts }) => [
       [counts.waitingProduce, 'Produce'],
       [counts.waitingFetch, 'Fetch'],
@@ -148,23 +156,23 @@ export const PARTITION_ROWS: readonly Metric<MeasuredPartitions>[] = [
   ),
   counter(
     'kafka.server:type=FetchSessionCache,name=IncrementalFetchSessionEvictionsPerSec',
-    'Fetch sessions that had to go for another one.',
+    'Fetch sessions evicted to make room for another.',
     ({ services }) => services.fetchSessions.evictions,
   ),
-  perPartition('ReplicasCount', 'Brokers that the partition is assigned to.', ({ assigned }) => assigned.length),
+  perPartition('ReplicasCount', 'Replicas assigned to the partition.', ({ assigned }) => assigned.length),
   perPartition('InSyncReplicasCount', 'Size of the ISR.', ({ isr }) => isr.length),
   perPartition(
     'LastStableOffsetLag',
-    'Committed records that read_committed readers do not see yet.',
+    'Committed records that read_committed consumers cannot see yet.',
     ({ log }) => log.highWatermark - log.lastStableOffset,
   ),
-  perPartition('UnderReplicated', '1 where the ISR lacks a replica.', (partition) =>
+  perPartition('UnderReplicated', '1 if the partition is under-replicated.', (partition) =>
     Number(isUnderReplicated(partition)),
   ),
-  perPartition('UnderMinIsr', '1 where the ISR is too small for acks=all.', (partition) =>
+  perPartition('UnderMinIsr', '1 if the ISR is too small for acks=all.', (partition) =>
     Number(isUnderMinIsr(partition)),
   ),
-  perPartition('AtMinIsr', '1 where the ISR is just large enough for acks=all.', (partition) =>
+  perPartition('AtMinIsr', '1 if the ISR is exactly the minimum size for acks=all.', (partition) =>
     Number(isAtMinIsr(partition)),
   ),
 ];

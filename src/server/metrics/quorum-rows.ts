@@ -1,11 +1,11 @@
-/** The state of this node in the metadata quorum, as a voter or an observer. */
+/** This node's state in the metadata quorum, as a voter or an observer. */
 import type { Histogram } from '../../base/histogram.ts';
 import type { QuorumNode } from '../quorum/quorum-node.ts';
 import { type Metric, metricsOf } from './metric.ts';
 
 export interface MeasuredQuorum {
   readonly quorum: QuorumNode;
-  /** The commit times of this node's controller; null without one. */
+  /** The commit times of this node's controller, or null if it has none. */
   readonly commitTimes: Histogram | null;
   readonly nowMs: number;
 }
@@ -25,27 +25,29 @@ export const QUORUM_ROWS: readonly Metric<MeasuredQuorum>[] = [
     (source) => [[1, stateOf(source).state]],
     { also: ['kafka_server_raft_metrics_current_state_info'] },
   ),
-  gauge(`${RAFT} current-leader`, 'The node that leads the quorum, -1 while none is known.', ({ quorum }) => {
+  gauge(`${RAFT} current-leader`, 'Node id of the quorum leader, or -1 if it is unknown.', ({ quorum }) => {
     return quorum.raft.leaderAndEpoch().leaderId;
   }),
-  gauge(`${RAFT} current-epoch`, 'The epoch of the quorum.', ({ quorum }) => quorum.raft.leaderAndEpoch().epoch),
-  gauge(`${RAFT} current-vote`, 'The voter that this node has chosen in the epoch, -1 for none.', (source) => {
-    return stateOf(source).votedId;
-  }),
-  gauge(`${RAFT} high-watermark`, 'The end of what the quorum has committed.', ({ quorum }) =>
-    quorum.raft.highWatermark(),
+  gauge(`${RAFT} current-epoch`, 'Current epoch of the quorum.', ({ quorum }) => quorum.raft.leaderAndEpoch().epoch),
+  gauge(
+    `${RAFT} current-vote`,
+    'Node id that this node voted for in the current epoch, or -1 if it has not voted.',
+    (source) => {
+      return stateOf(source).votedId;
+    },
   ),
+  gauge(`${RAFT} high-watermark`, 'High watermark of the metadata log.', ({ quorum }) => quorum.raft.highWatermark()),
   gauge(
     `${RAFT} log-end-offset`,
-    'The end of the metadata log of this node.',
+    'Log end offset of the metadata log on this node.',
     (source) => stateOf(source).logEndOffset,
   ),
   gauge(
     `${RAFT} log-end-epoch`,
-    'The epoch of the last record in the metadata log of this node.',
+    'Epoch of the last record in the metadata log on this node.',
     (source) => stateOf(source).logEndEpoch,
   ),
-  gauge(`${RAFT} number-of-voters`, 'Voters of the quorum.', ({ quorum }) => quorum.raft.voters().length),
+  gauge(`${RAFT} number-of-voters`, 'Voters in the quorum.', ({ quorum }) => quorum.raft.voters().length),
   rate(`${RAFT} append-records-rate`, 'Records that this node appends as the leader, per second.', ({ quorum }) => {
     return quorum.raft.metrics.recordsAppended;
   }),
@@ -54,22 +56,22 @@ export const QUORUM_ROWS: readonly Metric<MeasuredQuorum>[] = [
   }),
   mean(
     `${RAFT} commit-latency-avg`,
-    'How long the active controller waits for a commit, in milliseconds.',
+    'Average time that the active controller waits for a commit, in milliseconds.',
     ({ commitTimes }) => commitTimes,
   ),
   max(
     `${RAFT} commit-latency-max`,
-    'The longest time that the active controller has waited for a commit, in milliseconds.',
+    'Maximum time that the active controller has waited for a commit, in milliseconds.',
     ({ commitTimes }) => commitTimes,
   ),
   mean(
     `${RAFT} election-latency-avg`,
-    'How long elections take that this node has begun, in milliseconds.',
+    'Average duration of elections started by this node, in milliseconds.',
     ({ quorum }) => quorum.raft.metrics.electionTimes,
   ),
   max(
     `${RAFT} election-latency-max`,
-    'How long the longest election took that this node has begun, in milliseconds.',
+    'Maximum duration of elections started by this node, in milliseconds.',
     ({ quorum }) => {
       return quorum.raft.metrics.electionTimes;
     },
@@ -79,7 +81,7 @@ export const QUORUM_ROWS: readonly Metric<MeasuredQuorum>[] = [
   }),
   counter(
     `${CHANNEL} response-total`,
-    'Answers from the quorum to this node.',
+    'Responses that this node has received from the quorum.',
     ({ quorum }) => quorum.traffic.responses,
   ),
   counter(
@@ -89,26 +91,26 @@ export const QUORUM_ROWS: readonly Metric<MeasuredQuorum>[] = [
   ),
   counter(
     `${CHANNEL} incoming-byte-total`,
-    'Bytes that the quorum has answered to this node.',
+    'Bytes that this node has received from the quorum.',
     ({ quorum }) => quorum.traffic.bytesIn,
   ),
   gauge(
     `${METADATA} last-applied-record-offset`,
-    'The last offset of the metadata that this node has.',
+    'Offset of the last metadata record that this node applied.',
     ({ quorum }) => {
       return quorum.loader.image.offset;
     },
   ),
   gauge(
     `${METADATA} last-applied-record-timestamp`,
-    'When the last metadata record of this node was written, in milliseconds since 1970.',
+    'Timestamp of the last metadata record that this node applied, in milliseconds since the Unix epoch.',
     ({ quorum }) => {
       return quorum.loader.image.timestampMs;
     },
   ),
   gauge(
     `${METADATA} last-applied-record-lag-ms`,
-    'The age of the last metadata record of this node. A controller writes one each half second.',
+    'Age of the last metadata record that this node applied. By default the controller writes one every 500 ms.',
     (source) => {
       const { timestampMs } = source.quorum.loader.image;
       return timestampMs < 0 ? null : Math.max(0, source.nowMs - timestampMs);

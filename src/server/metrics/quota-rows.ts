@@ -1,6 +1,6 @@
 /**
- * What clients with a quota use of it. Names and labels are those that Strimzi's rules give to Kafka's metrics of the
- * types Produce, Fetch, Request and ControllerMutation. Clients without a quota are not measured.
+ * Clients' quota usage. The names and labels are those that Strimzi's rules give to Kafka's Produce, Fetch, Request and
+ * ControllerMutation metrics. Clients without a quota are not measured.
  */
 import type { ClientQuotas } from '../../network/quotas/client-quotas.ts';
 import type { QuotaMeter, QuotaSensor, QuotaSensors } from '../../network/quotas/quota-sensors.ts';
@@ -8,7 +8,7 @@ import { metricsOf, type Sample } from './metric.ts';
 
 const { gauge } = metricsOf<ClientQuotas>();
 
-function* told<Meter extends QuotaMeter>(
+function* samplesOf<Meter extends QuotaMeter>(
   resource: string,
   sensors: QuotaSensors<Meter>,
   of: (sensor: QuotaSensor<Meter>) => number | null,
@@ -25,10 +25,10 @@ function* throttleTimes(quotas: ClientQuotas): Generator<Sample> {
     const count = throttled.count.perSecond(nowMs);
     return count === 0 ? null : Math.round(throttled.times.perSecond(nowMs) / count);
   };
-  yield* told('Produce', quotas.produce, mean);
-  yield* told('Fetch', quotas.fetch, mean);
-  yield* told('Request', quotas.request, mean);
-  yield* told('ControllerMutation', quotas.controllerMutation, mean);
+  yield* samplesOf('Produce', quotas.produce, mean);
+  yield* samplesOf('Fetch', quotas.fetch, mean);
+  yield* samplesOf('Request', quotas.request, mean);
+  yield* samplesOf('ControllerMutation', quotas.controllerMutation, mean);
 }
 
 const LABELS = '{resource,user,clientId}';
@@ -36,27 +36,29 @@ const LABELS = '{resource,user,clientId}';
 export const QUOTA_ROWS = [
   gauge(
     `kafka_server_quota_byte_rate${LABELS}`,
-    'Bytes a second that a client produces or fetches.',
+    'Bytes per second that a client produces or fetches.',
     function* (quotas) {
       const nowMs = quotas.nowMs();
-      yield* told('Produce', quotas.produce, ({ meter }) => meter.perSecond(nowMs));
-      yield* told('Fetch', quotas.fetch, ({ meter }) => meter.perSecond(nowMs));
+      yield* samplesOf('Produce', quotas.produce, ({ meter }) => meter.perSecond(nowMs));
+      yield* samplesOf('Fetch', quotas.fetch, ({ meter }) => meter.perSecond(nowMs));
     },
   ),
   gauge(
     `kafka_server_quota_request_time${LABELS}`,
-    "The share of a thread's time that the requests of a client take, in per cent.",
-    (quotas) => told('Request', quotas.request, ({ meter }) => meter.perSecond(quotas.nowMs())),
+    "Percentage of one thread's time spent on a client's requests.",
+    (quotas) => samplesOf('Request', quotas.request, ({ meter }) => meter.perSecond(quotas.nowMs())),
   ),
   gauge(
     `kafka_server_quota_tokens${LABELS}`,
-    'How many partitions a client may create or delete at once; below 0 it has to wait.',
+    'Partitions that a client may create or delete immediately. Below 0 the client is throttled.',
     (quotas) =>
-      told('ControllerMutation', quotas.controllerMutation, ({ meter, limit }) => meter.tokens(limit, quotas.nowMs())),
+      samplesOf('ControllerMutation', quotas.controllerMutation, ({ meter, limit }) =>
+        meter.tokens(limit, quotas.nowMs()),
+      ),
   ),
   gauge(
     `kafka_server_quota_throttle_time${LABELS}`,
-    'For how long a client that is over its quota has to wait, on average, in milliseconds.',
+    'Average throttle time of a client that exceeds its quota, in milliseconds.',
     throttleTimes,
   ),
 ];

@@ -1,4 +1,6 @@
-/** Traffic by topic. Dashboards sum the series of all topics. Kafka's own series without a topic exists too. */
+/**
+ * Traffic by topic. Dashboards sum the series of all topics. Kafka's aggregate series without a topic is exposed too.
+ */
 import type { TopicMetrics } from '../../broker/partition/topic-metrics.ts';
 import type { BrokerParts } from '../broker/broker-node.ts';
 import { type Metric, metricsOf, type Sample } from './metric.ts';
@@ -17,38 +19,42 @@ function* ofAll({ services }: BrokerParts, field: Field): Generator<Sample> {
   yield [services.replicas.topicMetrics.total()[field], ''];
 }
 
-/** An empty label is left out, which gives the series without a topic. */
+/** An empty label is omitted, which produces the aggregate series. */
 const perTopic = (name: string, help: string, field: Field): Metric<BrokerParts> =>
-  counter(`${PREFIX}${name},topic=*`, `${help}, by topic and (without one) in all.`, function* (parts) {
-    yield* ofAll(parts, field);
-    yield* byTopic(parts, field);
-  });
+  counter(
+    `${PREFIX}${name},topic=*`,
+    `${help}, per topic. The series without a topic is the total.`,
+    function* (parts) {
+      yield* ofAll(parts, field);
+      yield* byTopic(parts, field);
+    },
+  );
 
 const inAll = (name: string, help: string, field: Field): Metric<BrokerParts> =>
   counter(`${PREFIX}${name}`, `${help}.`, ({ services }) => services.replicas.topicMetrics.total()[field]);
 
 export const TOPIC_ROWS: readonly Metric<BrokerParts>[] = [
-  perTopic('MessagesInPerSec', 'Records that were written', 'messagesIn'),
-  perTopic('BytesInPerSec', 'Bytes that were written', 'bytesIn'),
-  perTopic('BytesOutPerSec', 'Bytes that consumers have read', 'bytesOut'),
-  perTopic('BytesRejectedPerSec', 'Bytes of batches that were larger than allowed', 'bytesRejected'),
-  perTopic('TotalProduceRequestsPerSec', 'Produce requests, one for each partition in them', 'produceRequests'),
-  perTopic('TotalFetchRequestsPerSec', 'Fetch requests, one for each partition in them', 'fetchRequests'),
+  perTopic('MessagesInPerSec', 'Records appended', 'messagesIn'),
+  perTopic('BytesInPerSec', 'Bytes appended', 'bytesIn'),
+  perTopic('BytesOutPerSec', 'Bytes sent to consumers', 'bytesOut'),
+  perTopic('BytesRejectedPerSec', 'Bytes in batches rejected as too large', 'bytesRejected'),
+  perTopic('TotalProduceRequestsPerSec', 'Produce requests (counted once per partition)', 'produceRequests'),
+  perTopic('TotalFetchRequestsPerSec', 'Fetch requests (counted once per partition)', 'fetchRequests'),
   perTopic(
     'FailedProduceRequestsPerSec',
-    'Partitions of Produce requests that failed for a reason other than a wrong leader, a size or a disk',
+    'Partition appends that failed for a reason other than leadership, size or a disk error',
     'failedProduceRequests',
   ),
   perTopic(
     'FailedFetchRequestsPerSec',
-    'Partitions of Fetch requests that failed by damage or a bug',
+    'Partition fetches that failed because of corruption or an internal error',
     'failedFetchRequests',
   ),
   perTopic(
     'ProduceMessageConversionsPerSec',
-    'Records that were compressed anew, as their topic is configured',
+    'Records recompressed to match the compression type of their topic',
     'produceConversions',
   ),
-  inAll('ReplicationBytesInPerSec', 'Bytes that this broker has taken over as a follower', 'replicationBytesIn'),
-  inAll('ReplicationBytesOutPerSec', 'Bytes that followers have read here', 'replicationBytesOut'),
+  inAll('ReplicationBytesInPerSec', 'Bytes that this broker has replicated as a follower', 'replicationBytesIn'),
+  inAll('ReplicationBytesOutPerSec', 'Bytes sent to followers', 'replicationBytesOut'),
 ];

@@ -1,6 +1,6 @@
 /**
- * The initial metadata of a cluster: the features, and possibly SCRAM credentials, that `storage format` wrote. From
- * Kafka 4.4 on they are in the first snapshot of the metadata log, before that in `bootstrap.checkpoint`.
+ * A cluster's initial metadata: the features, and any SCRAM credentials, that `storage format` wrote. From Kafka 4.4 on
+ * they are in the metadata log's first snapshot; before that they are in `bootstrap.checkpoint`.
  */
 import { join } from 'node:path';
 import type { BootstrapMetadata } from '../../controller/controller-config.ts';
@@ -12,7 +12,7 @@ import { METADATA_TOPIC_DIRECTORY } from '../../storage/file-names.ts';
 
 const BOOTSTRAP_CHECKPOINT = 'bootstrap.checkpoint';
 
-/** Reads the bootstrap metadata of a directory. Without any, Kafka's default is the latest metadata.version alone. */
+/** Reads a directory's bootstrap metadata. If there is none, Kafka's default is just the latest metadata.version. */
 export function readBootstrap(files: Files, directory: string): BootstrapMetadata {
   const snapshot = join(directory, METADATA_TOPIC_DIRECTORY, snapshotFileName(BOOTSTRAP_SNAPSHOT));
   const records = snapshotRecords(files, snapshot);

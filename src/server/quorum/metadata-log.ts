@@ -1,10 +1,9 @@
 /**
- * Raft's log, stored in the partition `__cluster_metadata-0`. It is opened like after an unclean stop with recovery
- * point 0, so that every batch is checked at each start, as in Kafka; the checkpoints of the log directories do not
- * include it.
+ * Raft's log, stored in the partition `__cluster_metadata-0`. As in Kafka, it is opened as if after an unclean shutdown
+ * with recovery point 0, so every batch is checked on each start. The log directories' checkpoints do not include it.
  *
  * A full disk does not stop the node. Records that cannot be written wait in memory, in order. They count as appended
- * but not as durable, so that nothing is committed before it is in the file.
+ * but not as durable, so nothing is committed before it is in the file.
  */
 import { join } from 'node:path';
 import { assert } from '../../base/assert.ts';
@@ -34,14 +33,14 @@ export class MetadataLog implements RaftLog {
   readonly #log: UnifiedLog;
   readonly #tail: MetadataTail;
   readonly #context: LogContext;
-  /** Batches that the full disk has not accepted yet. They follow the end of the file. */
+  /** Batches that could not be written because the disk is full. They logically follow the end of the file. */
   #held: Uint8Array[] = [];
   #heldBytes = 0;
   #stalled = Promise.withResolvers<void>();
   #closed = false;
-  /** The end of the file was looked at in this turn of the loop. */
+  /** The end of the file has been checked in this event-loop turn. */
   #isHealed = false;
-  /** The epoch at the start of a log that begins behind a snapshot. */
+  /** The epoch at the start of a log that begins after a snapshot. */
   #startEpoch = 0;
 
   private constructor(log: UnifiedLog, context: LogContext) {
@@ -52,7 +51,7 @@ export class MetadataLog implements RaftLog {
 
   static open(context: LogContext, settings: MetadataLogSettings): MetadataLog {
     const path = join(settings.directory, `${METADATA_TOPIC}-0`);
-    // The keys of SCRAM users are in it, and the passwords among the configs of brokers.
+    // The log contains SCRAM keys and the passwords in broker configs.
     makePrivateDirectory(context.files, path);
     const log = UnifiedLog.open(context, {
       path,
@@ -77,7 +76,7 @@ export class MetadataLog implements RaftLog {
     return new MetadataLog(log, context);
   }
 
-  /** The partition's log in which the metadata is stored. */
+  /** The underlying partition log. */
   get partitionLog(): UnifiedLog {
     return this.#log;
   }
@@ -97,7 +96,7 @@ export class MetadataLog implements RaftLog {
     return this.#log.latestEpoch >= 0 ? this.#log.latestEpoch : this.#startEpoch;
   }
 
-  /** Includes the batches that wait for space: a leader must not report an end before them to its followers. */
+  /** Includes batches that are waiting for disk space: a leader must not report an earlier end to its followers. */
   endOffsetForEpoch(epoch: number): OffsetAndEpoch {
     let end = this.#endInFile(epoch);
     for (const held of this.#held) {
@@ -112,7 +111,7 @@ export class MetadataLog implements RaftLog {
   #endInFile(epoch: number): OffsetAndEpoch {
     const end = this.#log.endOffsetForEpoch(epoch);
     if (end.endOffset >= 0) return { offset: end.endOffset, epoch: end.leaderEpoch };
-    // An epoch later than all known ones ends at the log's end; one before all of them at its start.
+    // An epoch after all known ones ends at the log end offset, and one before them at the log start offset.
     if (epoch > this.lastEpoch()) return { offset: this.endOffset(), epoch: this.lastEpoch() };
     return { offset: this.startOffset(), epoch: this.#startEpoch };
   }
@@ -130,8 +129,8 @@ export class MetadataLog implements RaftLog {
   }
 
   /**
-   * Also waits for space on the disk. The promise stays pending when the log is closed meanwhile, because the waiting
-   * batches are not committed then.
+   * Also waits for disk space. The promise stays pending if the log is closed in the meantime, because the waiting
+   * batches are then never committed.
    */
   async sync(): Promise<void> {
     let isFull = false;
@@ -144,7 +143,7 @@ export class MetadataLog implements RaftLog {
           return;
         } catch (error) {
           if (!isOutOfSpace(error) || this.#log.health.failure !== null) throw error;
-          // The records had room in the last block of their file, and the file of epochs has none.
+          // The records fit in the last block of their file, but the epoch file could not be written.
           isFull = true;
           this.#stalled.resolve();
         }
@@ -157,7 +156,7 @@ export class MetadataLog implements RaftLog {
     return this.#held.length > 0 && this.#heldBytes < MAX_HELD_BYTES / 2;
   }
 
-  /** Resolves once changes have to wait for space. */
+  /** Resolves once changes have to wait for disk space. */
   whenStalled(): Promise<void> {
     return this.#stalled.promise;
   }
@@ -173,12 +172,12 @@ export class MetadataLog implements RaftLog {
     return true;
   }
 
-  /** Returns true when no batch is waiting any more. */
+  /** Returns true if no batch is left waiting. */
   #writeHeld(): boolean {
     if (this.#held.length === 0) return true;
-    // A failed attempt is logged as an error, so that it is made only when there is some space.
+    // A failed attempt is logged as an error, so try only when there is some free space.
     const { totalBytes, usableBytes } = this.#context.files.freeBytesSync(this.#log.directory);
-    if (totalBytes > 0 && usableBytes < HOPE_BYTES + this.#heldBytes) return false;
+    if (totalBytes > 0 && usableBytes < MIN_FREE_BYTES + this.#heldBytes) return false;
     while (this.#held.length > 0 && this.#tryToWrite(this.#held[0] as Uint8Array)) {
       this.#heldBytes -= (this.#held.shift() as Uint8Array).length;
     }
@@ -205,7 +204,7 @@ export class MetadataLog implements RaftLog {
     );
   }
 
-  /** Once in a turn: a leader reads for each of its followers, and a cluster may have hundreds. */
+  /** Checks at most once per turn, because a leader reads for each follower and a cluster may have hundreds. */
   #healOnce(): void {
     if (this.#isHealed) return;
     this.#tail.heal();
@@ -215,7 +214,7 @@ export class MetadataLog implements RaftLog {
     });
   }
 
-  /** What is committed has to be known without space as well: deleted topics are what makes it. */
+  /** Committed records must be readable even without disk space, because topic deletions are what free it. */
   #readHeld(offset: number): Uint8Array {
     const held = this.#held.find((batches) => endOf(batches) > offset);
     if (held === undefined) return NOTHING;
@@ -240,8 +239,8 @@ export class MetadataLog implements RaftLog {
   }
 
   /**
-   * This log is never compacted, and acknowledged batches were synced together with all earlier ones. So a gap means
-   * that segments before a snapshot were being removed, or that the batches behind it were never acknowledged.
+   * This log is never compacted, and acknowledged batches were synced with all earlier ones. A gap therefore means that
+   * segments before a snapshot were being removed, or that the batches after it were never acknowledged.
    */
   settleGaps(covered: number): void {
     const log = this.#log;
@@ -258,7 +257,8 @@ export class MetadataLog implements RaftLog {
   }
 
   deleteBefore(snapshot: SnapshotId): void {
-    // The snapshot has records that still wait for space. The log begins at the next one.
+    // The snapshot includes records that are still waiting for disk space. The log will be trimmed at the next
+    // snapshot.
     if (snapshot.endOffset > this.#log.logEndOffset) return;
     this.#tail.forget();
     this.#log.updateHighWatermark(this.#log.logEndOffset);
@@ -277,7 +277,7 @@ export class MetadataLog implements RaftLog {
     try {
       await this.#log.close();
     } catch (error) {
-      // A full disk has been logged already, and each start checks the whole log anyway.
+      // A full disk has already been logged, and each start checks the whole log anyway.
       if (!isOutOfSpace(error)) throw error;
     }
   }
@@ -291,12 +291,12 @@ export class MetadataLog implements RaftLog {
 }
 
 const NOTHING = new Uint8Array(0);
-/** The most bytes that may wait for space. Beyond it the node stops, as after any other failure of its metadata log. */
+/** The most bytes that may wait for disk space. Beyond this the node stops, as after any other metadata log failure. */
 const MAX_HELD_BYTES = 16 * 1024 * 1024;
-const HOPE_BYTES = 64 * 1024;
+const MIN_FREE_BYTES = 64 * 1024;
 const RETRY_MS = 500;
 
-/** The offset after batches that were appended together. */
+/** Returns the offset after a group of batches. */
 function endOf(batches: Uint8Array): number {
   let end = 0;
   forEachBatch(batches, (bytes, at) => {
@@ -305,7 +305,7 @@ function endOf(batches: Uint8Array): number {
   return end;
 }
 
-/** Kafka's largest batch of the metadata log is 8 MiB. */
+/** Kafka's maximum metadata log batch is 8 MiB. */
 const MAX_BATCH_BYTES = 8 * 1024 * 1024 + 1024;
 
 function asBuffer(bytes: Uint8Array): Buffer {

@@ -1,19 +1,22 @@
 /**
- * Protects the end of the metadata log against a second process. Apache Kafka, started as broker and controller on a
- * directory in use, opens this log and appends to it before it finds the directory locked and gives up. This node holds
- * the lock. It keeps what was appended in the last minute in memory, compares it with the file, and restores it where
- * the other process has overwritten it.
+ * Protects the end of the metadata log from a second process. Apache Kafka, started as broker and controller on a
+ * directory in use, opens this log and appends to it before it finds the directory locked and exits. This node holds
+ * the lock, so it keeps the last minute of appends in memory, compares them with the file, and restores any that the
+ * other process overwrote.
  */
 import type { Logger } from '../../base/logger.ts';
 import type { Clock } from '../../runtime/runtime.ts';
 import type { LogSegment } from '../../storage/segment/log-segment.ts';
 
-/** Longer than Kafka takes from opening the log to finding the lock taken. */
+/** Longer than Kafka takes between opening the log and finding the directory locked. */
 const KEPT_MS = 60_000;
 const KEPT_BYTES = 256 * 1024;
-/** Small batches are kept together: the log is compared before it is read, and thousands of pieces take a millisecond. */
-const PIECE_BYTES = 4096;
-const PIECE_MS = 5_000;
+/**
+ * Small batches are merged into chunks: the log is compared before each read, and thousands of entries would take a
+ * millisecond.
+ */
+const CHUNK_BYTES = 4096;
+const CHUNK_MS = 5_000;
 
 interface Written {
   readonly segment: LogSegment;
@@ -37,9 +40,9 @@ export class MetadataTail {
   note(segment: LogSegment, bytes: Uint8Array): void {
     const atMs = this.#clock.monotonicMs();
     const last = this.#written.at(-1);
-    const isOfLast =
-      last?.segment === segment && last.bytes.length + bytes.length <= PIECE_BYTES && atMs - last.atMs < PIECE_MS;
-    if (isOfLast) this.#written.splice(-1, 1, { ...last, bytes: Buffer.concat([last.bytes, bytes]) });
+    const extendsLast =
+      last?.segment === segment && last.bytes.length + bytes.length <= CHUNK_BYTES && atMs - last.atMs < CHUNK_MS;
+    if (extendsLast) this.#written.splice(-1, 1, { ...last, bytes: Buffer.concat([last.bytes, bytes]) });
     else this.#written.push({ segment, position: segment.size - bytes.length, bytes: Buffer.from(bytes), atMs });
     this.#bytes += bytes.length;
     while (this.#written.length > 1 && this.#isOld(this.#written[0] as Written, atMs)) {
@@ -47,16 +50,16 @@ export class MetadataTail {
     }
   }
 
-  /** The log was truncated, so that the kept bytes no longer match it. */
+  /** Drops the kept bytes, which no longer match the log after a truncation. */
   forget(): void {
     this.#written = [];
     this.#bytes = 0;
   }
 
-  /** Restores bytes that another process has overwritten, and truncates those that it has added. */
+  /** Restores bytes that another process has overwritten, and truncates any that it has added. */
   heal(): void {
     const last = this.#written.at(-1);
-    if (last === undefined || !this.#isDamaged(last.segment)) return;
+    if (last === undefined || !this.#isOverwritten(last.segment)) return;
     this.#logger.error(
       'Another process has written into __cluster_metadata-0, which this node has locked. Its bytes are taken out; ' +
         'do not start Apache Kafka on a directory in use',
@@ -71,7 +74,7 @@ export class MetadataTail {
     return this.#bytes > KEPT_BYTES || nowMs - entry.atMs > KEPT_MS;
   }
 
-  #isDamaged(active: LogSegment): boolean {
+  #isOverwritten(active: LogSegment): boolean {
     if (active.log.get().sizeSync() !== active.size) return true;
     for (const [segment, written] of Map.groupBy(this.#written, (entry) => entry.segment)) {
       if (!holds(segment, written)) return true;
@@ -80,7 +83,7 @@ export class MetadataTail {
   }
 }
 
-/** Appends to one segment are contiguous, so that one read is enough. */
+/** Appends to one segment are contiguous, so one read is enough. */
 function holds(segment: LogSegment, written: readonly Written[]): boolean {
   const start = (written[0] as Written).position;
   const last = written.at(-1) as Written;

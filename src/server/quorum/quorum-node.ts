@@ -1,6 +1,6 @@
 /**
- * The part of the metadata quorum that every node has, whatever its roles: raft over the metadata log, as a voter or an
- * observer; the loader from which both halves of the node get the committed image; and the snapshots.
+ * The part of the metadata quorum that every node has, whatever its roles: raft on the metadata log, as a voter or an
+ * observer; the loader that supplies the committed image to both halves of the node; and snapshots.
  */
 import { join } from 'node:path';
 import { Histogram } from '../../base/histogram.ts';
@@ -31,14 +31,14 @@ export interface QuorumNodeOptions {
   readonly clusterId: string;
   /** The id of the metadata directory. */
   readonly directoryId: Uuid;
-  /** The endpoints of this controller; empty on a node that is only a broker. */
+  /** This controller's endpoints. Empty on a broker-only node. */
   readonly endpoints: readonly VoterEndpoint[];
   readonly runtime: Runtime;
-  /** Of links to the controllers. */
+  /** Security for connections to the controllers. */
   readonly security: ChannelSecurity;
   readonly logger: Logger;
   readonly onFatal: (cause: unknown) => void;
-  /** Measures the flushes of this node's logs; absent where there is only the metadata log. */
+  /** Measures the flushes of this node's logs. Absent if the node has only the metadata log. */
   readonly flushTimes?: Histogram | undefined;
 }
 
@@ -104,15 +104,15 @@ export class QuorumNode {
   }
 
   /**
-   * Whether the image has all that the quorum has committed; false until the node knows how far that goes. The high watermark of a
-   * follower does not tell, because it ends with the follower's own log.
+   * Reports whether the image has everything that the quorum has committed; false until the node knows how far that is.
+   * A follower's high watermark is not enough, because it is capped at the follower's own log end offset.
    */
   isCaughtUp(image: MetadataImage): boolean {
     const highWatermark = Math.max(this.raft.highWatermark(), this.#leadersHighWatermark);
     return highWatermark >= 0 && image.offset + 1 >= highWatermark;
   }
 
-  /** The metadata log, for the metrics. */
+  /** The metadata log, for metrics. */
   get metadataLog(): UnifiedLog {
     return this.#log.partitionLog;
   }
@@ -122,12 +122,12 @@ export class QuorumNode {
     return this.#links.traffic;
   }
 
-  /** The leader and its address for the nodes of the cluster; null while they are unknown. */
+  /** Returns the quorum leader and its address, or null while they are unknown. */
   activeController(): ControllerAddress | null {
     return this.raft.leaderAddress();
   }
 
-  /** Describes the known leader and the addresses of the other controllers, for messages. */
+  /** Describes the known leader and the controllers' addresses, for log messages. */
   describe(): string {
     const { quorumVoters, quorumBootstrapServers } = this.#options.config;
     const { leaderId, epoch } = this.raft.leaderAndEpoch();
@@ -140,7 +140,9 @@ export class QuorumNode {
     return `${known} (${where})`;
   }
 
-  /** Whether so many voters refuse connections that no leader can be elected; false when that is uncertain. */
+  /**
+   * Resolves with whether so many voters refuse connections that no leader can be elected. False if that is uncertain.
+   */
   async isGone(): Promise<boolean> {
     const { config, runtime } = this.#options;
     const voters = this.raft.voters();
@@ -151,7 +153,7 @@ export class QuorumNode {
     return voters.length - refused < Math.floor(voters.length / 2) + 1;
   }
 
-  /** The features for ApiVersions. */
+  /** Returns the features for ApiVersions. */
   features(): FeatureVersions {
     const { image } = this.loader;
     const supported = SUPPORTED_FEATURES.map(({ name, min, max }) => ({ name, minVersion: min, maxVersion: max }));
@@ -167,9 +169,9 @@ export class QuorumNode {
     return this.#log.whenStalled();
   }
 
-  /** Leaves the quorum. A leader resigns first, while its listener still answers the other voters. */
+  /** Leaves the quorum. A leader resigns first, while its listener still serves the other voters. */
   async leave(): Promise<void> {
-    // Batches that wait for space on a full disk are not committed, and are not waited for.
+    // Batches that are waiting for space on a full disk will not be committed, so do not wait for them.
     await Promise.race([this.raft.close(), this.#log.whenStalled()]);
   }
 
@@ -179,7 +181,7 @@ export class QuorumNode {
   }
 }
 
-/** The metadata log has its own small pool of files. A failure of its disk stops the node. */
+/** The metadata log has its own small file pool. A failure of its disk stops the node. */
 function logContext({ config, runtime, logger, onFatal }: QuorumNodeOptions): LogContext {
   const named = logger.named('kafka.raft.KafkaMetadataLog');
   return {
@@ -202,7 +204,7 @@ function raftLinks({ config, runtime, security, logger }: QuorumNodeOptions): Ra
   return new RaftLinks({ runtime, security, logger: named, nodeId: config.nodeId, connectTimeoutMs });
 }
 
-/** The settings of this node for a quorum of several voters. */
+/** Returns this node's settings for a multi-voter quorum. */
 function quorumSettings({ config, runtime }: QuorumNodeOptions) {
   const electionMs = config['controller.quorum.election.timeout.ms'];
   const requestMs = config['controller.quorum.request.timeout.ms'];
@@ -225,7 +227,7 @@ function quorumSettings({ config, runtime }: QuorumNodeOptions) {
   };
 }
 
-/** Null in a dynamic quorum. If this node itself is listed with port 0, the bound port is used. */
+/** Returns null for a dynamic quorum. If this node is listed with port 0, its bound port is used. */
 function staticVoters(config: BrokerConfig, endpoints: readonly VoterEndpoint[]) {
   if (config.quorumVoters.length === 0) return null;
   const name = config.controllerListenerNames[0] ?? 'CONTROLLER';

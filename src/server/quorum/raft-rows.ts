@@ -1,4 +1,4 @@
-/** The requests that the nodes of a quorum send to each other, on the controller's listener. */
+/** The requests that quorum nodes send to each other on the controller listener. */
 import { type ApiRow, apiRow, type RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { addRaftVoterRequest, addRaftVoterResponse } from '../../protocol/messages/add-raft-voter.ts';
@@ -45,13 +45,13 @@ const emptyFetch = (errorCode: number) => ({
 });
 const emptySnapshot = (errorCode: number) => ({ throttleTimeMs: 0, errorCode, topics: [], nodeEndpoints: [] });
 
-/** The leader's address came with a later version of each answer: Kafka before 3.9 asks for earlier ones. */
-function inVersion<Answer extends { readonly nodeEndpoints: readonly unknown[] }>(
+/** The leader's address was added in a later version of each response. Kafka before 3.9 requests earlier versions. */
+function inVersion<Reply extends { readonly nodeEndpoints: readonly unknown[] }>(
   { apiVersion }: RequestContext,
-  answer: Answer,
+  reply: Reply,
   addressesSince = 1,
-): Answer {
-  return apiVersion < addressesSince ? { ...answer, nodeEndpoints: [] } : answer;
+): Reply {
+  return apiVersion < addressesSince ? { ...reply, nodeEndpoints: [] } : reply;
 }
 
 function electionRows(raft: RaftRowsOptions): ApiRow[] {

@@ -1,6 +1,6 @@
 /**
- * Sends raft's messages as Kafka's requests, over one connection to each node. When a connection ends and the next one
- * is refused, the node's process is gone, and raft is told at once.
+ * Sends raft's messages as Kafka requests, over one connection per node. If a connection closes and the next one is
+ * refused, the node's process is gone, and raft is notified immediately.
  */
 import type { Backoff } from '../../base/backoff.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -28,17 +28,17 @@ import {
   addVoterRequestOf,
   beginRequestOf,
   endRequestOf,
-  epochAnswerOf,
-  fetchAnswerOf,
   fetchRequestOf,
+  parseEpochResponse,
+  parseFetchResponse,
+  parseSnapshotResponse,
+  parseUpdateVoterResponse,
+  parseVoteResponse,
+  parseVoterResponse,
   removeVoterRequestOf,
-  snapshotAnswerOf,
   snapshotRequestOf,
-  updateVoterAnswerOf,
   updateVoterRequestOf,
-  voteAnswerOf,
   voteRequestOf,
-  voterAnswerOf,
 } from './raft-wire.ts';
 
 const VOTE = api(voteRequest, voteResponse);
@@ -65,8 +65,8 @@ export class RaftLinks implements RaftTransport {
   readonly #client: NetworkClient<NodeAddress>;
   #events: RaftTransportEvents = { refused: () => {} };
   readonly #logger: Logger;
-  /** What was logged of an address since its last connection: it is tried several times a second. */
-  readonly #told = new Map<string, string>();
+  /** The last error logged for each address since its last connection, because it is retried several times a second. */
+  readonly #loggedErrors = new Map<string, string>();
 
   constructor({ runtime, security, logger, nodeId, connectTimeoutMs }: RaftLinksOptions) {
     this.#logger = logger;
@@ -80,9 +80,9 @@ export class RaftLinks implements RaftTransport {
       // A refused connection proves that the process is gone, which no timeout can.
       reconnectsAtOnce: true,
       events: {
-        connected: (address) => this.#told.delete(addressText(address)),
+        connected: (address) => this.#loggedErrors.delete(addressText(address)),
         unreachable: (address, error) =>
-          isRefusal(error) ? this.#events.refused(address) : this.#tell(address, error),
+          isRefusal(error) ? this.#events.refused(address) : this.#logError(address, error),
       },
     });
   }
@@ -110,19 +110,21 @@ export class RaftLinks implements RaftTransport {
     return range === undefined ? null : { min: range.minVersion, max: range.maxVersion };
   }
 
-  /** A controller that is away is nothing to tell of. Certificates, passwords and protocols that do not fit need a person. */
-  #tell(address: NodeAddress, error: unknown): void {
+  /**
+   * An offline controller is not worth logging, but mismatched certificates, passwords or protocols need an operator.
+   */
+  #logError(address: NodeAddress, error: unknown): void {
     if (!(error instanceof LinkError) || !error.isFinal) return;
     const text = addressText(address);
-    if (this.#told.get(text) === error.reason) return;
-    this.#told.set(text, error.reason);
+    if (this.#loggedErrors.get(text) === error.reason) return;
+    this.#loggedErrors.set(text, error.reason);
     const hint = "compare the ssl and sasl keys of the controller listener in both nodes' files";
     this.#logger.error(`This node cannot get to the controller at ${text}: ${error.reason}; ${hint}`);
   }
 
   /**
-   * A node that has taken over the address of another one gets its own connection, so that a refusal is attributed to
-   * the right node.
+   * A node that has taken over another's address gets its own connection, so that a refusal is attributed to the right
+   * node.
    */
   #linkTo(to: NodeAddress): Promise<Link> {
     return this.#client.connect(to, { purpose: `${to.id}@` });
@@ -133,7 +135,7 @@ function isRefusal(error: unknown): boolean {
   return (error as { code?: string }).code === 'ECONNREFUSED';
 }
 
-/** Sends a request in the newest version that both sides support. Throws when the peer does not know the API. */
+/** Sends a request in the newest version that both sides support. Returns null if the peer does not support the API. */
 async function call<In, Out>(link: Link, which: Api<In, Out>, value: In, timeoutMs: number): Promise<Out | null> {
   const version = link.version(which as Api<unknown, unknown>);
   return version === undefined ? null : await link.send(which, version, value, timeoutMs);
@@ -146,32 +148,32 @@ function unsupported(): RaftResponse {
 const FIRST_PRE_VOTE_VERSION = 2;
 
 async function exchange(link: Link, message: RaftRequest, timeoutMs: number): Promise<RaftResponse> {
-  const read = <Out>(response: Out | null, answerOf: (response: Out) => RaftResponse): RaftResponse =>
-    response === null ? unsupported() : answerOf(response);
+  const read = <Out>(response: Out | null, parse: (response: Out) => RaftResponse): RaftResponse =>
+    response === null ? unsupported() : parse(response);
   switch (message.kind) {
     case 'vote': {
       const version = link.version(VOTE as Api<unknown, unknown>);
-      // A peer without this API is no voter. It must not be taken for an old one that would grant a pre-vote.
+      // A peer without this API is not a voter. It must not be mistaken for an old one that would grant a pre-vote.
       if (version === undefined) throw new Error('who listens there does not vote');
       if (message.preVote && version < FIRST_PRE_VOTE_VERSION) return unsupported();
-      return read(await call(link, VOTE, voteRequestOf(message), timeoutMs), voteAnswerOf);
+      return read(await call(link, VOTE, voteRequestOf(message), timeoutMs), parseVoteResponse);
     }
     case 'begin':
-      return read(await call(link, BEGIN, beginRequestOf(message), timeoutMs), epochAnswerOf);
+      return read(await call(link, BEGIN, beginRequestOf(message), timeoutMs), parseEpochResponse);
     case 'end':
-      return read(await call(link, END, endRequestOf(message), timeoutMs), epochAnswerOf);
+      return read(await call(link, END, endRequestOf(message), timeoutMs), parseEpochResponse);
     case 'fetch': {
       const version = link.version(FETCH as Api<unknown, unknown>);
       if (version === undefined) return unsupported();
-      return fetchAnswerOf(await link.send(FETCH, version, fetchRequestOf(message, version), timeoutMs));
+      return parseFetchResponse(await link.send(FETCH, version, fetchRequestOf(message, version), timeoutMs));
     }
     case 'snapshot':
-      return read(await call(link, SNAPSHOT, snapshotRequestOf(message), timeoutMs), snapshotAnswerOf);
+      return read(await call(link, SNAPSHOT, snapshotRequestOf(message), timeoutMs), parseSnapshotResponse);
     case 'updateVoter':
-      return read(await call(link, UPDATE_VOTER, updateVoterRequestOf(message), timeoutMs), updateVoterAnswerOf);
+      return read(await call(link, UPDATE_VOTER, updateVoterRequestOf(message), timeoutMs), parseUpdateVoterResponse);
     case 'addVoter':
-      return read(await call(link, ADD_VOTER, addVoterRequestOf(message), timeoutMs), voterAnswerOf);
+      return read(await call(link, ADD_VOTER, addVoterRequestOf(message), timeoutMs), parseVoterResponse);
     case 'removeVoter':
-      return read(await call(link, REMOVE_VOTER, removeVoterRequestOf(message), timeoutMs), voterAnswerOf);
+      return read(await call(link, REMOVE_VOTER, removeVoterRequestOf(message), timeoutMs), parseVoterResponse);
   }
 }

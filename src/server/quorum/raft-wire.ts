@@ -1,4 +1,4 @@
-/** Translates raft's messages to and from Kafka's requests and responses, each of which concerns one partition. */
+/** Translates raft's messages to and from Kafka's requests and responses, each of which concerns a single partition. */
 import { METADATA_TOPIC_ID, ZERO_UUID } from '../../base/uuid.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { AddRaftVoterRequest, AddRaftVoterResponse } from '../../protocol/messages/add-raft-voter.ts';
@@ -15,7 +15,7 @@ import { METADATA_TOPIC } from './metadata-log.ts';
 
 const NO_BYTES = new Uint8Array(0);
 
-/** The only partition that a request may name; null when it names another one, or several. */
+/** Returns the metadata partition of a message, or null if the message names another partition or several. */
 function only<P>(
   topics: readonly { readonly partitions: readonly P[] }[],
   isMetadata: (topic: never, partition: never) => boolean,
@@ -29,7 +29,7 @@ function only<P>(
 const byTopicName = (topic: { topicName: string }, partition: { partitionIndex: number }): boolean =>
   topic.topicName === METADATA_TOPIC && partition.partitionIndex === 0;
 
-/** The result for an answer that does not concern the metadata log. */
+/** Returns the result for a response that is not about the metadata log. */
 function unreadable(errorCode: number): raft.RaftResponse {
   const code = errorCode === ErrorCode.NONE ? ErrorCode.UNKNOWN_SERVER_ERROR : errorCode;
   return { errorCode: code, errorMessage: null, leaderId: -1, epoch: -1, nodes: [] };
@@ -53,18 +53,18 @@ function nodesOf(endpoints: ElectionResponse['nodeEndpoints']): raft.RaftRespons
   return endpoints.map(({ nodeId: id, host, port }) => ({ id, host, port }));
 }
 
-function electionAnswer(response: ElectionResponse): raft.RaftResponse {
+function parseElectionResponse(response: ElectionResponse): raft.RaftResponse {
   const partition = only(response.topics, byTopicName);
   if (response.errorCode !== ErrorCode.NONE || partition === null) return unreadable(response.errorCode);
   const { errorCode, leaderId, leaderEpoch: epoch } = partition;
   return { errorCode, errorMessage: null, leaderId, epoch, nodes: nodesOf(response.nodeEndpoints) };
 }
 
-function nodeEndpoints(answer: raft.RaftResponse) {
-  return answer.nodes.map(({ id: nodeId, host, port }) => ({ nodeId, host, port }));
+function nodeEndpoints(reply: raft.RaftResponse) {
+  return reply.nodes.map(({ id: nodeId, host, port }) => ({ nodeId, host, port }));
 }
 
-/** Whether the error belongs to the whole request rather than to its partition. */
+/** Reports whether the error applies to the whole request rather than to its partition. */
 function topLevelError(code: number): boolean {
   return code === ErrorCode.INCONSISTENT_CLUSTER_ID || code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
 }
@@ -104,20 +104,20 @@ export function voteMessageOf(request: VoteRequest): raft.VoteRequest | null {
   };
 }
 
-export function voteResponseOf(answer: raft.RaftResponse): Parameters<typeof voteAnswerOf>[0] {
-  if (topLevelError(answer.errorCode)) return { errorCode: answer.errorCode, topics: [], nodeEndpoints: [] };
-  const { errorCode, leaderId, epoch: leaderEpoch, granted = false } = answer;
+export function voteResponseOf(reply: raft.RaftResponse): Parameters<typeof parseVoteResponse>[0] {
+  if (topLevelError(reply.errorCode)) return { errorCode: reply.errorCode, topics: [], nodeEndpoints: [] };
+  const { errorCode, leaderId, epoch: leaderEpoch, granted = false } = reply;
   const partition = { partitionIndex: 0, errorCode, leaderId, leaderEpoch, voteGranted: granted };
   return {
     errorCode: ErrorCode.NONE,
     topics: [{ topicName: METADATA_TOPIC, partitions: [partition] }],
-    nodeEndpoints: nodeEndpoints(answer),
+    nodeEndpoints: nodeEndpoints(reply),
   };
 }
 
-export function voteAnswerOf(response: VoteResponse): raft.RaftResponse {
+export function parseVoteResponse(response: VoteResponse): raft.RaftResponse {
   const granted = response.topics[0]?.partitions[0]?.voteGranted ?? false;
-  return { ...electionAnswer(response), granted };
+  return { ...parseElectionResponse(response), granted };
 }
 
 // BeginQuorumEpoch and EndQuorumEpoch.
@@ -181,18 +181,18 @@ export function endMessageOf(request: EndQuorumEpochRequest): raft.EndQuorumEpoc
   };
 }
 
-/** The answer to BeginQuorumEpoch and EndQuorumEpoch, which have the same form. */
-export function epochResponseOf(answer: raft.RaftResponse): BeginQuorumEpochResponse {
-  if (topLevelError(answer.errorCode)) return { errorCode: answer.errorCode, topics: [], nodeEndpoints: [] };
-  const { errorCode, leaderId, epoch: leaderEpoch } = answer;
+/** Builds the response to BeginQuorumEpoch or EndQuorumEpoch, which have the same shape. */
+export function epochResponseOf(reply: raft.RaftResponse): BeginQuorumEpochResponse {
+  if (topLevelError(reply.errorCode)) return { errorCode: reply.errorCode, topics: [], nodeEndpoints: [] };
+  const { errorCode, leaderId, epoch: leaderEpoch } = reply;
   return {
     errorCode: ErrorCode.NONE,
     topics: [{ topicName: METADATA_TOPIC, partitions: [{ partitionIndex: 0, errorCode, leaderId, leaderEpoch }] }],
-    nodeEndpoints: nodeEndpoints(answer),
+    nodeEndpoints: nodeEndpoints(reply),
   };
 }
 
-export const epochAnswerOf: (response: BeginQuorumEpochResponse) => raft.RaftResponse = electionAnswer;
+export const parseEpochResponse: (response: BeginQuorumEpochResponse) => raft.RaftResponse = parseElectionResponse;
 
 // Fetch.
 
@@ -249,20 +249,20 @@ export function fetchMessageOf(request: FetchRequest): raft.FetchRequest | null 
 
 const toTag = (end: OffsetAndEpoch | null) => ({ epoch: end?.epoch ?? -1, endOffset: end?.offset ?? -1 });
 
-export function fetchResponseOf(answer: raft.RaftResponse) {
+export function fetchResponseOf(reply: raft.RaftResponse) {
   const head = { throttleTimeMs: 0, sessionId: 0 };
-  if (topLevelError(answer.errorCode)) {
-    return { ...head, errorCode: answer.errorCode, responses: [], nodeEndpoints: [] };
+  if (topLevelError(reply.errorCode)) {
+    return { ...head, errorCode: reply.errorCode, responses: [], nodeEndpoints: [] };
   }
-  const { fetched } = answer;
+  const { fetched } = reply;
   const partition = {
     partitionIndex: 0,
-    errorCode: answer.errorCode,
+    errorCode: reply.errorCode,
     highWatermark: fetched?.highWatermark ?? -1,
     lastStableOffset: -1,
     logStartOffset: fetched?.logStartOffset ?? -1,
     divergingEpoch: toTag(fetched?.diverging ?? null),
-    currentLeader: { leaderId: answer.leaderId, leaderEpoch: answer.epoch },
+    currentLeader: { leaderId: reply.leaderId, leaderEpoch: reply.epoch },
     snapshotId: fetched?.snapshotId ?? { endOffset: -1, epoch: -1 },
     abortedTransactions: [],
     preferredReadReplica: -1,
@@ -272,11 +272,11 @@ export function fetchResponseOf(answer: raft.RaftResponse) {
     ...head,
     errorCode: ErrorCode.NONE,
     responses: [{ topic: METADATA_TOPIC, topicId: METADATA_TOPIC_ID, partitions: [partition] }],
-    nodeEndpoints: nodeEndpoints(answer).map((node) => ({ ...node, rack: null })),
+    nodeEndpoints: nodeEndpoints(reply).map((node) => ({ ...node, rack: null })),
   };
 }
 
-export function fetchAnswerOf(response: FetchResponse): raft.RaftResponse {
+export function parseFetchResponse(response: FetchResponse): raft.RaftResponse {
   const partition = only(response.responses, byTopicId);
   if (response.errorCode !== ErrorCode.NONE || partition === null) return unreadable(response.errorCode);
   const { divergingEpoch, snapshotId, currentLeader } = partition;
@@ -333,16 +333,16 @@ export function snapshotMessageOf(request: FetchSnapshotRequest): raft.FetchSnap
   };
 }
 
-export function snapshotResponseOf(message: raft.FetchSnapshotRequest, answer: raft.RaftResponse) {
-  if (topLevelError(answer.errorCode)) {
-    return { throttleTimeMs: 0, errorCode: answer.errorCode, topics: [], nodeEndpoints: [] };
+export function snapshotResponseOf(message: raft.FetchSnapshotRequest, reply: raft.RaftResponse) {
+  if (topLevelError(reply.errorCode)) {
+    return { throttleTimeMs: 0, errorCode: reply.errorCode, topics: [], nodeEndpoints: [] };
   }
-  const { slice } = answer;
+  const { slice } = reply;
   const partition = {
     index: 0,
-    errorCode: answer.errorCode,
+    errorCode: reply.errorCode,
     snapshotId: message.id,
-    currentLeader: { leaderId: answer.leaderId, leaderEpoch: answer.epoch },
+    currentLeader: { leaderId: reply.leaderId, leaderEpoch: reply.epoch },
     size: slice?.size ?? 0,
     position: slice?.position ?? 0,
     unalignedRecords: slice?.bytes ?? NO_BYTES,
@@ -351,11 +351,11 @@ export function snapshotResponseOf(message: raft.FetchSnapshotRequest, answer: r
     throttleTimeMs: 0,
     errorCode: ErrorCode.NONE,
     topics: [{ name: METADATA_TOPIC, partitions: [partition] }],
-    nodeEndpoints: nodeEndpoints(answer),
+    nodeEndpoints: nodeEndpoints(reply),
   };
 }
 
-export function snapshotAnswerOf(response: FetchSnapshotResponse): raft.RaftResponse {
+export function parseSnapshotResponse(response: FetchSnapshotResponse): raft.RaftResponse {
   const partition = only(response.topics, byName);
   if (response.errorCode !== ErrorCode.NONE || partition === null) return unreadable(response.errorCode);
   const { errorCode, snapshotId: id, currentLeader, size, position } = partition;
@@ -403,14 +403,14 @@ export function removeVoterRequestOf(message: raft.RemoveVoterRequest) {
   return { clusterId: message.clusterId, voterId: message.voter.id, voterDirectoryId: message.voter.directoryId };
 }
 
-/** These answers do not name the leader. */
-export function voterAnswerOf({ errorCode, errorMessage }: AddRaftVoterResponse): raft.RaftResponse {
+/** These responses do not include the leader. */
+export function parseVoterResponse({ errorCode, errorMessage }: AddRaftVoterResponse): raft.RaftResponse {
   return { errorCode, errorMessage, leaderId: -1, epoch: -1, nodes: [] };
 }
 
-/** The answers to changes of the voters have the same form. */
-export function voterResponseOf(answer: raft.RaftResponse) {
-  return { throttleTimeMs: 0, errorCode: answer.errorCode, errorMessage: answer.errorMessage };
+/** The responses to voter changes all have the same shape. */
+export function voterResponseOf(reply: raft.RaftResponse) {
+  return { throttleTimeMs: 0, errorCode: reply.errorCode, errorMessage: reply.errorMessage };
 }
 
 export function updateVoterMessageOf(request: UpdateRaftVoterRequest): raft.UpdateVoterRequest {
@@ -439,18 +439,18 @@ export function updateVoterRequestOf(message: raft.UpdateVoterRequest) {
   };
 }
 
-export function updateVoterResponseOf(answer: raft.RaftResponse) {
-  const leader = answer.nodes[0];
+export function updateVoterResponseOf(reply: raft.RaftResponse) {
+  const leader = reply.nodes[0];
   const currentLeader = {
-    leaderId: answer.leaderId,
-    leaderEpoch: answer.epoch,
+    leaderId: reply.leaderId,
+    leaderEpoch: reply.epoch,
     host: leader?.host ?? '',
     port: leader?.port ?? 0,
   };
-  return { throttleTimeMs: 0, errorCode: answer.errorCode, currentLeader };
+  return { throttleTimeMs: 0, errorCode: reply.errorCode, currentLeader };
 }
 
-export function updateVoterAnswerOf({ errorCode, currentLeader }: UpdateRaftVoterResponse): raft.RaftResponse {
+export function parseUpdateVoterResponse({ errorCode, currentLeader }: UpdateRaftVoterResponse): raft.RaftResponse {
   const { leaderId, leaderEpoch: epoch, host, port } = currentLeader;
   return { errorCode, errorMessage: null, leaderId, epoch, nodes: [{ id: leaderId, host, port }] };
 }

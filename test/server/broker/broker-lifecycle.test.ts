@@ -181,7 +181,7 @@ describe('while it runs', () => {
     world.heartbeat = () => {
       throw new KafkaError(ErrorCode.REQUEST_TIMED_OUT, 'nobody leads');
     };
-    world.lifecycle.hurry();
+    world.lifecycle.sendHeartbeatNow();
     await world.pass(300);
     expect(world.heartbeats.length).toBeGreaterThan(4);
     world.lifecycle.stop();
@@ -229,17 +229,17 @@ describe('a controlled shutdown', () => {
     const answers = [Promise.withResolvers<unknown>(), Promise.withResolvers<unknown>()];
     let asked = 0;
     world.heartbeat = () => answers[asked++]?.promise ?? { ...UNFENCED, shouldShutDown: asked > 3 };
-    world.lifecycle.hurry();
+    world.lifecycle.sendHeartbeatNow();
     const released = world.lifecycle.controlledShutdown();
     // What was under way ends, and the metadata has news, of this broker's shutdown among them.
-    world.lifecycle.hurry();
+    world.lifecycle.sendHeartbeatNow();
     answers[0]?.resolve(UNFENCED);
     await world.pass(2500);
-    world.lifecycle.hurry();
+    world.lifecycle.sendHeartbeatNow();
     answers[1]?.resolve(UNFENCED);
     await world.pass(100);
     await released;
-    world.lifecycle.hurry();
+    world.lifecycle.sendHeartbeatNow();
     await world.pass(5000);
     expect(world.heartbeats.map(({ wantShutDown }) => wantShutDown)).toEqual([false, true, true, true]);
   });
@@ -249,7 +249,7 @@ describe('a controlled shutdown', () => {
     await world.running();
     world.heartbeat = ({ wantShutDown }) =>
       wantShutDown ? { ...UNFENCED, shouldShutDown: true } : new Promise(() => {});
-    world.lifecycle.hurry();
+    world.lifecycle.sendHeartbeatNow();
     const earlier = world.wanted.at(-1) as () => boolean;
     expect(earlier()).toBe(true);
     const released = world.lifecycle.controlledShutdown();
@@ -284,7 +284,7 @@ describe('a controlled shutdown', () => {
     await world.running();
     const before = Promise.withResolvers<unknown>();
     world.heartbeat = ({ wantShutDown }) => (wantShutDown ? UNFENCED : before.promise);
-    world.lifecycle.hurry();
+    world.lifecycle.sendHeartbeatNow();
     const { registrations } = world;
     const released = world.lifecycle.controlledShutdown();
     before.resolve({ ...FENCED, errorCode: ErrorCode.STALE_BROKER_EPOCH });

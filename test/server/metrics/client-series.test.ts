@@ -4,7 +4,7 @@ import type { ClientInstance } from '../../../src/broker/telemetry/client-instan
 import type { ClientMetricsManager } from '../../../src/broker/telemetry/client-metrics-manager.ts';
 import { CODEC, compress } from '../../../src/protocol/compression/compression.ts';
 import { ClientSeries } from '../../../src/server/metrics/client-series.ts';
-import { Turns } from '../../../src/server/metrics/turns.ts';
+import { TimeSlicer } from '../../../src/server/metrics/time-slicer.ts';
 import { ManualTime } from '../../support/manual-time.ts';
 import { metricsData } from '../../support/otlp.ts';
 
@@ -15,7 +15,7 @@ async function shown(pushes: readonly Buffer[]) {
   }));
   const manager = { pushed: () => pushed as unknown as ClientInstance[] } as ClientMetricsManager;
   const time = new ManualTime();
-  const series = await ClientSeries.read(manager, new Turns({ clock: time, timers: time }));
+  const series = await ClientSeries.read(manager, new TimeSlicer({ clock: time, timers: time }));
   return { series, metrics: [...series.metrics()] };
 }
 

@@ -66,8 +66,8 @@ describe('the exposition', () => {
 
   it('leaves in pieces, and gives the node its turn after some milliseconds', async () => {
     const time = new ManualTime();
-    let turns = 0;
-    const timers = { ...time, soon: (run: () => void) => ++turns && queueMicrotask(run) };
+    let slicer = 0;
+    const timers = { ...time, soon: (run: () => void) => ++slicer && queueMicrotask(run) };
     const many = gauge('many{n}', 'Many.', function* () {
       for (let i = 0; i < 10_000; i++) {
         if (i % 500 === 0) time.sleep(1);
@@ -75,7 +75,7 @@ describe('the exposition', () => {
       }
     });
     const pieces = await Array.fromAsync(exposition([many], time, timers as never).shown.text());
-    expect(turns).toBeGreaterThanOrEqual(9);
+    expect(slicer).toBeGreaterThanOrEqual(9);
     expect(pieces.length).toBeGreaterThanOrEqual(9);
     expect(pieces.join('').match(/^many\{/gm)).toHaveLength(10_000);
   });

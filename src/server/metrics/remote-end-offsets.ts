@@ -1,7 +1,7 @@
 /**
- * Finds the ends of partitions that have no replica on this broker, for the lag of the groups that it coordinates. Each
- * leader gets one request for all of its partitions. When a leader does not answer in time, its partitions are left
- * out.
+ * Looks up the end offsets of partitions with no replica on this broker, for the lag of the groups that it coordinates.
+ * Each leader gets one request for all of its partitions. If a leader does not respond in time, its partitions are
+ * omitted.
  */
 
 import type { MetadataImage } from '../../metadata/image.ts';
@@ -15,18 +15,18 @@ import { Deadline } from '../../runtime/deadline.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 
 const LIST_OFFSETS = api(listOffsetsRequest, listOffsetsResponse);
-/** Shorter than the ten seconds after which Prometheus gives up. */
+/** Shorter than Prometheus's ten-second scrape timeout. */
 const TIMEOUT_MS = 3_000;
 const LATEST = -1n;
 const IDLE_MS = 5 * 60_000;
 
-export interface RemoteEndsOptions {
+export interface RemoteEndOffsetsOptions {
   readonly runtime: Runtime;
   readonly security: ChannelSecurity;
   readonly nodeId: number;
 }
 
-export interface EndsQuestion {
+export interface EndOffsetQuery {
   readonly topics: Iterable<string>;
   readonly image: MetadataImage;
   readonly endpointOf: (brokerId: number) => Address | undefined;
@@ -34,11 +34,11 @@ export interface EndsQuestion {
 
 type PartitionsByTopic = Map<string, number[]>;
 
-export class RemoteEnds {
-  readonly #options: RemoteEndsOptions;
+export class RemoteEndOffsets {
+  readonly #options: RemoteEndOffsetsOptions;
   readonly #client: NetworkClient;
 
-  constructor(options: RemoteEndsOptions) {
+  constructor(options: RemoteEndOffsetsOptions) {
     this.#options = options;
     this.#client = new NetworkClient({
       ...options,
@@ -53,13 +53,13 @@ export class RemoteEnds {
     this.#client.close();
   }
 
-  /** Returns the ends by `endKey`. They are the last offsets that consumers can read. */
-  async find({ topics, image, endpointOf }: EndsQuestion): Promise<ReadonlyMap<string, number>> {
+  /** Returns each partition's high watermark, keyed by `endKey`. */
+  async find({ topics, image, endpointOf }: EndOffsetQuery): Promise<ReadonlyMap<string, number>> {
     const ends = new Map<string, number>();
     await Promise.allSettled(
       Array.from(this.#elsewhere(topics, image), ([leader, partitions]) => {
         const address = endpointOf(leader);
-        return address === undefined ? undefined : this.#ask(address, partitions, ends);
+        return address === undefined ? undefined : this.#listOffsets(address, partitions, ends);
       }),
     );
     return ends;
@@ -78,7 +78,7 @@ export class RemoteEnds {
     return byLeader;
   }
 
-  async #ask(address: Address, partitions: PartitionsByTopic, ends: Map<string, number>): Promise<void> {
+  async #listOffsets(address: Address, partitions: PartitionsByTopic, ends: Map<string, number>): Promise<void> {
     const deadline = new Deadline(this.#options.runtime, TIMEOUT_MS);
     const link = await this.#client.connect(address, { deadline });
     const version = link.version(LIST_OFFSETS);
@@ -87,8 +87,8 @@ export class RemoteEnds {
       name,
       partitions: ids.map((partitionIndex) => ({ partitionIndex, timestamp: LATEST })),
     }));
-    const answer = await link.send(LIST_OFFSETS, version, { replicaId: -1, topics }, deadline.leftMs);
-    for (const topic of answer.topics) {
+    const response = await link.send(LIST_OFFSETS, version, { replicaId: -1, topics }, deadline.leftMs);
+    for (const topic of response.topics) {
       for (const { partitionIndex, errorCode, offset } of topic.partitions) {
         if (errorCode === ErrorCode.NONE) ends.set(endKey(topic.name, partitionIndex), offset);
       }

@@ -1,4 +1,4 @@
-/** AllocateProducerIds: blocks of 1000, each given once. */
+/** AllocateProducerIds: hands out blocks of 1000 ids, each only once. */
 import { metadataRecord } from '../../metadata/records.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';

@@ -1,13 +1,13 @@
-/** Chooses the listener of a node that a client on the same machine should use. */
-import type { BrokerConfig } from '../../config/broker-config.ts';
-import type { Listener } from '../../network/server/request-server.ts';
+/** Chooses the listener that a client on the same machine should use. */
+import type { BrokerConfig } from '../config/broker-config.ts';
+import type { Listener } from '../network/server/request-server.ts';
 
 const THIS_MACHINE = /^(?:localhost|127\.\d+\.\d+\.\d+|::1)$/;
 
 /**
- * The listener for clients on this machine; undefined where the node has no broker. Controller listeners are excluded,
- * since no client can use them. Listeners that are advertised as this machine come first, because another name may not
- * resolve here; then the one with the usual name; last the inter-broker listener.
+ * Returns the listener for clients on this machine, or undefined if the node has no broker. Controller listeners are
+ * excluded. Listeners advertised as this machine come first, because other names may not resolve here; then the one
+ * named PLAINTEXT; the inter-broker listener comes last.
  */
 export function clientListener(config: BrokerConfig, bound: readonly Listener[]): Listener | undefined {
   const rank = ({ name }: Listener): number => {

@@ -4,16 +4,18 @@ import { NODE_METRICS } from '../../../src/server/metrics/node-metrics.ts';
 
 it('docs/reference/metrics.md shows the rows', async () => {
   const head = [
-    '# The metrics of a node',
+    '# Metrics',
     '',
-    'Written from `src/server/metrics` by `npx vitest run test/server/metrics/documented.test.ts -u`. [Watching a node](watching.md)',
-    'says how they are served. Names below each other are the same metric, for boards that know it by either.',
+    'Every metric that a node exposes to Prometheus. [Monitoring](../guides/monitoring.md) explains how to enable the endpoint.',
+    'Names in the same row are aliases of one metric, so that dashboards built on different exporter rules all work.',
+    '',
+    'This page is generated from `src/server/metrics` by `npx vitest run test/server/metrics/reference.test.ts -u`.',
   ];
   const groups = NODE_METRICS.flatMap(({ title, metrics }) => [
     '',
     `## ${title}`,
     '',
-    '| name | labels | what it tells |',
+    '| Name | Labels | Description |',
     '|---|---|---|',
     ...metrics.map(({ names, labels, help }) => `| ${names.join('<br>')} | ${labels.join(', ')} | ${help} |`),
   ]);

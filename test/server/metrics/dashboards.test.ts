@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Metric } from '../../../src/server/metrics/metric.ts';
 import { NODE_METRICS } from '../../../src/server/metrics/node-metrics.ts';
-import { BOARDS } from './facts/boards.ts';
+import { BOARDS } from './facts/dashboards.ts';
 
 /** What a board reads and no node here has, with the reason. */
 const ABSENT: Readonly<Record<string, string>> = {

@@ -1,4 +1,4 @@
-/** The dynamic configs of a node apart from its broker, which follows them in step with its logs. */
+/** Follows a node's dynamic configs outside of its broker, which follows them in step with its logs. */
 import type { Logger } from '../base/logger.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import { withDynamicConfigs } from '../config/config-layers.ts';
@@ -6,7 +6,10 @@ import { changesBrokerConfigs, dynamicBrokerConfigs, misplacedConfigs } from '..
 import type { MetadataImage } from '../metadata/image.ts';
 import type { QuorumNode } from './quorum/quorum-node.ts';
 
-/** A node that starts reads older metadata first, with configs that are gone: `changed` hears of none of those. */
+/**
+ * A starting node first replays older metadata with obsolete configs, so `changed` is called only once it has caught
+ * up.
+ */
 function follow(quorum: QuorumNode, changed: (image: MetadataImage) => void): void {
   let hasCaughtUp = false;
   quorum.loader.addPublisher({
@@ -26,15 +29,18 @@ export function followCaughtUpConfigs(
   follow(quorum, (image) => changed(withDynamicConfigs(config, dynamicBrokerConfigs(image, config.nodeId))));
 }
 
-/** The controller's listener accepts what a broker would refuse, and no description shows it: only the log can tell. */
-export function tellMisplacedConfigs(quorum: QuorumNode, nodeId: number, logger: Logger): void {
-  let told = '';
+/**
+ * The controller listener accepts configs that a broker would reject, and DescribeConfigs does not show them, so log
+ * them.
+ */
+export function logMisplacedConfigs(quorum: QuorumNode, nodeId: number, logger: Logger): void {
+  let lastLogged = '';
   follow(quorum, (image) => {
     const names = misplacedConfigs(image, nodeId).join(', ');
-    if (names !== '' && names !== told) {
-      const way = 'alter them for one node, and stores with the prefix listener.name.NAME.';
-      logger.named('kafka.server.DynamicBrokerConfig').error(`Dynamic configs are ignored: ${names}; ${way}`);
+    if (names !== '' && names !== lastLogged) {
+      const hint = 'alter them for one node, and stores with the prefix listener.name.NAME.';
+      logger.named('kafka.server.DynamicBrokerConfig').error(`Dynamic configs are ignored: ${names}; ${hint}`);
     }
-    told = names;
+    lastLogged = names;
   });
 }

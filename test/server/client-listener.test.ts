@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { BrokerConfig } from '../../../src/config/broker-config.ts';
-import { clientListener } from '../../../src/server/channel/client-address.ts';
+import { BrokerConfig } from '../../src/config/broker-config.ts';
+import { clientListener } from '../../src/server/client-listener.ts';
 
 function chosen(listeners: string, advertised: string, between = 'INNER', roles = 'broker,controller') {
   const config = BrokerConfig.from(

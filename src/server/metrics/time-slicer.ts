@@ -1,12 +1,12 @@
 /**
- * Shares the event loop between reading the metrics of a node, which may be hundreds of thousands, and the node's own
- * work.
+ * Splits reading a node's metrics, which may be hundreds of thousands of series, into short slices between the node's
+ * own work.
  */
 import type { Clock, Timers } from '../../runtime/runtime.ts';
 
-const TURN_MS = 2;
+const SLICE_MS = 2;
 
-export class Turns {
+export class TimeSlicer {
   readonly #clock: Clock;
   readonly #timers: Timers;
   #sinceMs: number;
@@ -17,8 +17,8 @@ export class Turns {
     this.#sinceMs = clock.monotonicMs();
   }
 
-  get isOver(): boolean {
-    return this.#clock.monotonicMs() - this.#sinceMs >= TURN_MS;
+  get shouldYield(): boolean {
+    return this.#clock.monotonicMs() - this.#sinceMs >= SLICE_MS;
   }
 
   async next(): Promise<void> {
