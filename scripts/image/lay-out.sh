@@ -11,7 +11,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 owned='/var/lib/kts /var/lib/kafka/data /var/lib/zookeeper/data /var/lib/zookeeper/log /bitnami/kafka/data
   /bitnami/kafka/config /kafka /tmp/kraft-combined-logs /tmp/kafka-logs /usr/logs /opt/kafka /etc/kafka/docker
   /etc/kafka/secrets /etc/confluent/docker /mnt/shared/config /home/appuser /docker-entrypoint-initdb.d'
-mkdir -p $owned /opt/kafka/logs /opt/kafka/config/kraft /opt/bitnami/scripts/kafka
+mkdir -p $owned /opt/kafka/logs /opt/kafka/config/kraft /opt/kafka/config/certs /opt/bitnami/scripts/kafka
 
 kts shims /opt/kafka/bin >/dev/null
 for script in /opt/kafka/bin/*; do ln -sf "$script" "/usr/bin/${script##*/}"; done
@@ -23,8 +23,8 @@ cp "$here"/config/* /opt/kafka/config/
 cp "$here/config/server.properties" /opt/kafka/config/kraft/
 for folder in /etc/kafka/docker /etc/confluent/docker; do cp "$here"/docker/* "$folder/"; done
 chmod 755 /etc/kafka/docker/* /etc/confluent/docker/*
-for name in /usr/bin/start-kafka.sh /opt/bitnami/scripts/kafka/run.sh; do ln -sf /etc/kafka/docker/launch "$name"; done
-ln -sf /etc/kafka/docker/command /opt/bitnami/scripts/kafka/entrypoint.sh
+for name in /usr/bin/start-kafka.sh /opt/bitnami/scripts/kafka/run.sh /run.sh; do ln -sf /etc/kafka/docker/launch "$name"; done
+for name in /opt/bitnami/scripts/kafka/entrypoint.sh /entrypoint.sh; do ln -sf /etc/kafka/docker/command "$name"; done
 
 chown -R "$user:0" $owned /etc/kafka /etc/confluent
 chmod -R g=u $owned /etc/kafka /etc/confluent

@@ -10,10 +10,12 @@ import type { Properties } from './config-values.ts';
 import { BROKER_KEYS, DYNAMIC_BROKER_KEYS } from './keys/broker-keys.ts';
 import { isIneffective } from './keys/ineffective-keys.ts';
 import { OWN_BROKER_KEYS } from './keys/kts-keys.ts';
+import { OLD_LISTENER_KEYS } from './keys/old-listener-keys.ts';
+import { isSecretKey } from './keys/secret-keys.ts';
 import { TOPIC_KEYS } from './keys/topic-keys.ts';
+import { unsupportedRestriction } from './rules/access-restrictions.ts';
 import { listenerWarnings, logWarnings } from './rules/broker-config-rules.ts';
 import { coordinatorWarnings } from './rules/coordinator-rules.ts';
-import { brokenPromise } from './rules/security-promises.ts';
 import { literalValues } from './sources/literal-values.ts';
 
 export interface ConfigReport {
@@ -47,7 +49,7 @@ export function configReport(config: BrokerConfig, asked: Properties = config.va
     if (row !== undefined) {
       const text = config.values.given.get(name) as string;
       // A node refuses to start when a security key cannot have its effect, so that such keys need no line here.
-      const isKept = brokenPromise(name, text, config.values.given) === undefined;
+      const isKept = unsupportedRestriction(name, text, config) === undefined;
       if (isKept && isIneffective(name, text, config)) withoutEffect.push(name);
     } else if (AUTHORIZER_KEYS.has(name)) {
       if (config['authorizer.class.name'] === '') withoutEffect.push(name);
@@ -65,8 +67,26 @@ export function configReport(config: BrokerConfig, asked: Properties = config.va
   if (withoutEffect.length > 0) warnings.push(`set, but without effect in kts so far: ${withoutEffect.join(', ')}`);
   if (config.isBroker)
     warnings.push(...heartbeatWarning(config), ...coordinatorWarnings(config), ...logWarnings(config));
-  warnings.push(...listenerWarnings(config));
+  warnings.push(...listenerWarnings(config), ...clientAuthWarnings(config));
   return { withoutEffect, unknown, warnings };
+}
+
+/** Whether the value of a node's key may be printed. The value of an unknown key may be a password. */
+export function hasPrintableValue(name: string): boolean {
+  const row = brokerKey(name);
+  if (isSecretKey(name) || row?.type === 'PASSWORD') return false;
+  const isOld = KEYS_BEFORE_KAFKA_4.test(name) || OLD_LISTENER_KEYS.includes(name);
+  return row !== undefined || isOld || AUTHORIZER_KEYS.has(name) || /^config\.providers\.[^.]+\.class$/.test(name);
+}
+
+/** As in Kafka, the key without a prefix does not apply to SASL_SSL listeners, which users rarely expect. */
+function clientAuthWarnings(config: BrokerConfig): string[] {
+  if (config['ssl.client.auth'] === 'none') return [];
+  return config.listeners.flatMap(({ listener, securityProtocol }) => {
+    const key = `listener.name.${listener.toLowerCase()}.ssl.client.auth`;
+    if (securityProtocol !== 'SASL_SSL' || config.values.given.has(key)) return [];
+    return `ssl.client.auth does not apply to the SASL_SSL listener ${listener}: set ${key} to request client certificates`;
+  });
 }
 
 function nearestKey(name: string): string | undefined {

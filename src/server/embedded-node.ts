@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import type { Logger } from '../base/logger.ts';
 import { BrokerConfig } from '../config/broker-config.ts';
+import { configReport } from '../config/config-report.ts';
 import { resolveProviders } from '../config/sources/config-providers.ts';
 import { nodeProcesses } from '../runtime/processes.ts';
 import type { Runtime } from '../runtime/runtime.ts';
@@ -22,6 +23,10 @@ export interface EmbeddedNodeOptions {
   readonly configured?: (defaults: ReadonlyMap<string, string>) => Map<string, string>;
   /** The cluster id to use if this start formats the directory. Defaults to a new random id. */
   readonly clusterId?: string;
+  /** SCRAM credentials for a directory that this start formats, in the syntax of `storage format --add-scram`. */
+  readonly addScram?: readonly string[];
+  /** Java system properties, such as the path of the JAAS file. */
+  readonly systemProperties?: ReadonlyMap<string, string>;
   readonly runtime: Runtime;
   readonly logger: Logger;
   readonly hostname: string;
@@ -43,14 +48,17 @@ export async function startEmbeddedNode(options: EmbeddedNodeOptions): Promise<E
   const defaults = embeddedProperties(dataDirectory, { port, controllerPort, ipv6 }, overrides);
   const world = { env: nodeProcesses.env, files: runtime.files };
   const config = BrokerConfig.from(options.configured?.(defaults) ?? resolveProviders(defaults, world));
+  if (overrides !== undefined && overrides.size > 0) {
+    for (const warning of configReport(config, overrides).warnings) logger.warn(warning);
+  }
   const isNew = runtime.files.statSync(join(config.metadataLogDir, META_PROPERTIES)) === null;
   if (isNew) {
     const { formatNewNode } = await import('./format/format-new-node.ts');
-    formatNewNode(runtime, config, options.clusterId);
+    formatNewNode(runtime, config, options.clusterId, options.addScram);
   }
-  const { whenAskedToStop } = options;
+  const { whenAskedToStop, systemProperties = new Map() } = options;
   const asked = whenAskedToStop === undefined ? {} : { whenAskedToStop };
-  const node = await startNode({ config, runtime, logger, hostname, onFatal, ...asked });
+  const node = await startNode({ config, runtime, logger, hostname, onFatal, systemProperties, ...asked });
   const bound = clientListener(config, node.listeners)?.port;
   return {
     config,

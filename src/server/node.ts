@@ -11,8 +11,9 @@ import { randomUuid } from '../base/uuid.ts';
 import { KAFKA_VERSION } from '../base/versions.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import { ENSEMBLE_LISTENER } from '../config/listeners.ts';
+import { checkAccessRestrictions, checkStoredRestrictions } from '../config/rules/access-restrictions.ts';
 import { ConfigRules } from '../config/rules/config-rules.ts';
-import { refuseBrokenPromises } from '../config/rules/security-promises.ts';
+import { dynamicBrokerConfigs } from '../metadata/dynamic-broker-configs.ts';
 import type { ClientQuotas } from '../network/quotas/client-quotas.ts';
 import type { ApiRow } from '../network/server/handler.ts';
 import type { Listener } from '../network/server/request-server.ts';
@@ -150,7 +151,7 @@ class Node implements RunningNode {
 
   async start(): Promise<void> {
     const { config, runtime } = this.#options;
-    refuseBrokenPromises(config.values.given);
+    checkAccessRestrictions(config, this.#options.systemProperties);
     const roles = await loadRoles(config);
     const identity = loadNodeIdentity(config, runtime, this.#logger);
     this.#identity = identity;
@@ -163,6 +164,10 @@ class Node implements RunningNode {
     await this.#serveMetrics();
     this.#quorum?.start();
     await this.#startRoles();
+    // Only a broker has read all of the metadata by now.
+    if (this.#broker !== null && this.#quorum !== null) {
+      checkStoredRestrictions(config, dynamicBrokerConfigs(this.#quorum.loader.image, config.nodeId));
+    }
     this.#started = true;
     this.#gate.open();
     this.#logStarted();

@@ -30,8 +30,9 @@ export async function oldBrokerFile(properties: Properties): Promise<OldBrokerFi
 export async function withController(
   container: ContainerConfig,
   env: Readonly<Record<string, string | undefined>>,
+  files: Pick<Runtime['files'], 'readFileSync'>,
 ): Promise<ContainerConfig> {
   const { properties } = container;
   if (!properties.has('zookeeper.connect') || properties.has('process.roles')) return container;
-  return (await import('./config/container.ts')).withControllerInside(container, env);
+  return (await import('./config/container.ts')).withControllerInside(container, env, files);
 }

@@ -12,6 +12,7 @@ import { BrokerConfig } from '../config/broker-config.ts';
 import { ConfigError } from '../config/config-error.ts';
 import type { Properties } from '../config/config-values.ts';
 import type { HostAndPort } from '../config/quorum-voters.ts';
+import { canRestrictAccess } from '../config/rules/access-restrictions.ts';
 import { QuorumStateFile } from '../raft/quorum-state.ts';
 import { BOOTSTRAP_SNAPSHOT, snapshotFileName } from '../raft/snapshot-files.ts';
 import type { Files, Runtime } from '../runtime/runtime.ts';
@@ -41,8 +42,6 @@ const CONNECTION_TIMEOUT_MS = 18_000;
 const FIRST_WAIT_MS = 1_500;
 const WAIT_STEP_MS = 100;
 const UUID_BYTES = 16;
-/** Keys whose default could be less strict than the invalid value was meant to be. */
-const SECURITY_KEY = /ssl\.|sasl\.|security|authorizer|principal|listeners|reauth|delegation\.token|max\.connection/;
 
 /** The configuration of the broker. New directories are formatted. */
 export async function prepareBroker(given: Properties, runtime: Runtime, logger: Logger): Promise<BrokerConfig> {
@@ -125,7 +124,7 @@ function lenientConfig(properties: Map<string, string>, warn: (line: string) => 
       return BrokerConfig.from(kept);
     } catch (error) {
       const key = error instanceof ConfigError ? /for configuration (\S+?)(?::|$)/.exec(error.message)?.[1] : undefined;
-      if (key === undefined || SECURITY_KEY.test(key) || !kept.delete(key)) throw error;
+      if (key === undefined || canRestrictAccess(key) || !kept.delete(key)) throw error;
       warn(`${(error as Error).message}; its default is used`);
     }
   }

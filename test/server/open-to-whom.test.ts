@@ -67,6 +67,6 @@ describe('a node that should have an authorizer of others', () => {
   it('does not start, and has touched nothing', async () => {
     home = new Home({ formatted: false });
     const started = home.start({ 'authorizer.class.name': 'com.example.Authorizer' });
-    await expect(started).rejects.toThrow(/^authorizer\.class\.name asks for a class of Java, and kts runs none: /);
+    await expect(started).rejects.toThrow(/^authorizer\.class\.name=\S+ needs a Java plugin, which kts cannot load: /);
   });
 });

@@ -1,10 +1,25 @@
 /** `kts jps`: lists kts among the Java programs, for scripts that look for a broker there. */
+import { HIDDEN, isSecretKey } from '../../config/keys/secret-keys.ts';
+import { javaOptions } from '../../config/sources/java-options.ts';
 import { Command } from '../../console/command.ts';
+import { logDirectory } from '../../console/data-directory.ts';
 import { classOfTool } from '../../console/java-classes.ts';
 import { type KtsProcess, ktsProcesses } from '../../console/nodes/kts-processes.ts';
 import { jpsTable } from '../../console/options/shims.ts';
+
 import { SHIM_MARK } from '../../console/shim-files.ts';
-import { findProgram, ownProcesses, runProgram } from '../../runtime/node/node-children.ts';
+import { environmentOf, findProgram, ownProcesses, runProgram } from '../../runtime/node/node-children.ts';
+import { nodeProcesses } from '../../runtime/processes.ts';
+
+/** The JVM options that kafka-run-class.sh would have passed, which stop scripts search for. */
+function vmArguments(pid: number): string[] {
+  const env = environmentOf(pid) ?? {};
+  const logs = logDirectory(env, nodeProcesses.homeDirectory);
+  return [`-Dkafka.logs.dir=${logs}`, ...javaOptions(env)].map((option) => {
+    const name = option.split('=')[0] as string;
+    return name !== option && isSecretKey(name) ? `${name}=${HIDDEN}` : option;
+  });
+}
 
 export default class Jps extends Command<readonly string[]> {
   static readonly table = jpsTable;
@@ -22,7 +37,7 @@ export default class Jps extends Command<readonly string[]> {
     if (this.#has('q')) return String(pid);
     const name = classOfTool(tool) ?? tool;
     const shown = this.#has('l') ? name : name.slice(name.lastIndexOf('.') + 1);
-    return [pid, shown, ...(this.#has('m') ? words : [])].join(' ');
+    return [pid, shown, ...(this.#has('m') ? words : []), ...(this.#has('v') ? vmArguments(pid) : [])].join(' ');
   }
 
   render(lines: readonly string[]): void {

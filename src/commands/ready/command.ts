@@ -27,19 +27,22 @@ export default class Ready extends Command<void> {
     if (/^\d+$/.test(text) && timeoutMs > 0 && timeoutMs < SHORT_MS) {
       context.output.err(`kts: --timeout ${text} is ${text} ms; ${text}s are seconds\n`);
     }
-    const { localNode } = context;
     const properties = await clientProperties(context, options.value('command-config'));
     const checked = await checkProperties(context, 'admin', properties);
-    if (localNode?.isController && !options.has('bootstrap-server')) {
-      const security = await checked?.settings.security?.(context.runtime);
-      return this.#untilQuorum(localNode.address, timeoutMs, security);
+    const local = options.has('bootstrap-server') ? undefined : context.localNode;
+    // Without client properties, the container's own node is checked with the node's credentials.
+    const own = local !== undefined && checked === undefined ? await this.#ownListener() : undefined;
+    const security = own?.security ?? checked?.settings.security;
+    if (local?.isController) {
+      return this.#untilQuorum(local.address, timeoutMs, await security?.(context.runtime));
     }
-    const bootstrap = await bootstrapOf(context, options, '--bootstrap-server must be specified');
+    const bootstrap = own?.address ?? (await bootstrapOf(context, options, '--bootstrap-server must be specified'));
     const cluster = connect(context, {
       bootstrap,
       clientId: 'adminclient-1',
       checked,
       settings: {
+        security,
         apiTimeoutMs: timeoutMs,
         bootstrapPatienceMs: timeoutMs,
         requestTimeoutMs: Math.max(1, timeoutMs),
@@ -71,6 +74,16 @@ export default class Ready extends Command<void> {
       spinner.stop();
       cluster.close();
     }
+  }
+
+  /** Returns undefined if a profile or a variable selects another cluster, which must not get the node's credentials. */
+  async #ownListener(): Promise<{ address: string; security: () => Promise<ChannelSecurity> } | undefined> {
+    const { context, options } = this;
+    if ((await bootstrapOf(context, options, '')) !== context.localNode?.address) return undefined;
+    const { healthCheckListener } = await import('../../console/image/node-address.ts');
+    const { localNodeSecurity } = await import('../../console/image/node-credentials.ts');
+    const target = healthCheckListener(context.env, context.runtime.files);
+    return { address: target.address, security: () => localNodeSecurity(target, context.runtime) };
   }
 
   /** For a container with only a controller: waits until it knows the leader of the quorum. */

@@ -1,15 +1,13 @@
 /** `kts server-start`: kafka-server-start.sh when a file is given; without one, a broker for trying things out. */
 
 import { join } from 'node:path';
-import { addressText } from '../../base/address-text.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { causeText, createLogger, type Logger, logTimestamp } from '../../base/logger.ts';
 import { BrokerConfig } from '../../config/broker-config.ts';
-import { configReport } from '../../config/config-report.ts';
-import { HIDDEN, isSecretKey } from '../../config/keys/secret-keys.ts';
+import { configReport, hasPrintableValue } from '../../config/config-report.ts';
+import { HIDDEN } from '../../config/keys/secret-keys.ts';
 import { resolveProviders } from '../../config/sources/config-providers.ts';
-import type { ContainerConfig } from '../../config/sources/container-environment.ts';
-import { systemProperties } from '../../config/sources/java-options.ts';
+import { ignoredJavaOptions, JAAS_FILE_PROPERTY, nodeSystemProperties } from '../../config/sources/java-options.ts';
 import { formatProperties } from '../../config/sources/properties.ts';
 import { Command, type StopReason, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError } from '../../console/command-error.ts';
@@ -18,28 +16,16 @@ import { parsePairs, readProperties, readPropertiesFile } from '../../console/fi
 import { NODE_CLASS } from '../../console/java-classes.ts';
 import { serverStartTable } from '../../console/options/server.ts';
 import type { ToolTable } from '../../console/options/table.ts';
-import type { Listener } from '../../network/server/request-server.ts';
 import { LogFile } from '../../runtime/log-file.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
-import { clientListener } from '../../server/client-listener.ts';
-import { embeddedProperties } from '../../server/embedded-default.ts';
-import { type EmbeddedNode, startEmbeddedNode } from '../../server/embedded-node.ts';
+
 import { type RunningNode, startNode } from '../../server/node.ts';
 import { oldBrokerFile } from '../../zookeeper/detect.ts';
-import { firstSteps } from './first-steps.ts';
-import { imageDataDirectory } from './image/data-places.ts';
+import { DefaultNode } from './default-node.ts';
 import { LogOutput, orDrop } from './log-output.ts';
 
-const EMBEDDED_PORT = 9092;
-const EMBEDDED_CONTROLLER_PORT = 9093;
-const CONTROLLER_SUFFIX = `:${EMBEDDED_CONTROLLER_PORT}`;
 /** The message of Kafka's script when no file is given. */
 const USAGE = 'USAGE: kafka-server-start.sh [-daemon] server.properties [--override property=value]*';
-
-/** The address of a listener for clients on this machine. */
-function addressOfBound({ host, port }: Listener): string {
-  return addressText({ host: /^(?:|0\.0\.0\.0|::)$/.test(host) ? 'localhost' : host, port });
-}
 
 export default class ServerStart extends Command<void> {
   static readonly table: ToolTable = serverStartTable;
@@ -78,21 +64,27 @@ export default class ServerStart extends Command<void> {
     }
     const overrides = parsePairs(options.values('override'));
     if (options.has('show-config')) {
-      const properties =
-        file === undefined ? await this.#withoutFile(overrides) : await readPropertiesFile(this.context, file);
-      const shown = [...properties, ...overrides].map(
-        ([key, value]) => [key, isSecretKey(key) ? HIDDEN : value] as const,
-      );
-      this.context.output.out(formatProperties(new Map(shown)));
+      await this.#showConfig(file, overrides);
       return;
     }
     try {
-      if (file === undefined) await this.#embedded(overrides);
+      if (file === undefined) await this.#withoutFile(overrides);
       else await this.#fromFile(file, overrides);
     } catch (error) {
-      const { explainRefusal } = await import('./refused-folder.ts');
+      const { explainRefusal } = await import('./directory-errors.ts');
       throw explainRefusal(error);
     }
+  }
+
+  async #showConfig(file: string | undefined, overrides: ReadonlyMap<string, string>): Promise<void> {
+    const properties =
+      file === undefined
+        ? await (await this.#defaultNode(overrides)).properties()
+        : await readPropertiesFile(this.context, file);
+    const shown = [...properties, ...overrides].map(
+      ([key, value]) => [key, hasPrintableValue(key) ? value : HIDDEN] as const,
+    );
+    this.context.output.out(formatProperties(new Map(shown)));
   }
 
   async #fromFile(file: string, overrides: ReadonlyMap<string, string>): Promise<void> {
@@ -102,9 +94,10 @@ export default class ServerStart extends Command<void> {
       const config = await this.nodeConfig(file, overrides, logger);
       const { runtime } = this.context;
       const { hostname } = nodeProcesses;
-      const ofJava = systemProperties(this.context.env['KAFKA_OPTS']);
+      const systemProperties = nodeSystemProperties(this.context.env);
+      this.#warnOfJavaOptions(systemProperties, logger);
       await this.#serve((onFatal, whenAskedToStop) =>
-        startNode({ config, runtime, logger, hostname, onFatal, whenAskedToStop, systemProperties: ofJava }),
+        startNode({ config, runtime, logger, hostname, onFatal, whenAskedToStop, systemProperties }),
       );
     } catch (error) {
       // The mode determines where the error is printed. The log always contains it.
@@ -123,16 +116,10 @@ export default class ServerStart extends Command<void> {
   ): Promise<BrokerConfig> {
     const given = await readProperties(this.context, file);
     for (const [key, value] of overrides) given.set(key, value);
-    const properties = this.#resolved(given);
+    const properties = resolveProviders(given, { env: this.context.env, files: this.context.runtime.files });
     const config = await this.#brokerConfig(properties, logger);
     for (const warning of configReport(config, properties).warnings) logger.warn(warning);
     return config;
-  }
-
-  /** Replaces values that are kept in the environment and in other files. */
-  #resolved(properties: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
-    const { env, runtime } = this.context;
-    return resolveProviders(properties, { env, files: runtime.files });
   }
 
   async #brokerConfig(properties: ReadonlyMap<string, string>, logger: Logger): Promise<BrokerConfig> {
@@ -155,79 +142,41 @@ export default class ServerStart extends Command<void> {
     }
   }
 
-  async #embedded(overrides: ReadonlyMap<string, string>): Promise<void> {
-    const { context } = this;
-    const container = await this.#container();
-    const dataDirectory = this.#dataDirectory(overrides, container);
-    this.print(`data directory: ${dataDirectory}`);
-    let clusterId: string | undefined;
-    if (container !== undefined) {
-      const { sayEnvironment } = await import('./image/environment-node.ts');
-      sayEnvironment(context, container);
-      clusterId = (await import('../../config/sources/container-environment.ts')).clusterIdOf(container);
+  #warnOfJavaOptions(systemProperties: ReadonlyMap<string, string>, logger: Logger): void {
+    const { env, runtime } = this.context;
+    const jaasFile = systemProperties.get(JAAS_FILE_PROPERTY);
+    let jaasText = '';
+    try {
+      if (jaasFile !== undefined) jaasText = runtime.files.readFileSync(jaasFile).toString('utf8');
+    } catch {
+      // A SASL listener reports an unreadable file; other nodes do not need the file.
     }
-    context.output.flush();
-    const toError = (line: string): void => orDrop(() => context.output.err(line));
-    const logger = container === undefined ? this.#logger('WARN', toError) : this.#nodeLog();
-    await this.#serve(async (onFatal, whenAskedToStop) => {
-      const start = async (): Promise<EmbeddedNode> => {
-        const configured = container === undefined ? undefined : await this.#contained(container, overrides);
-        return startEmbeddedNode({
-          dataDirectory,
-          port: this.#port(),
-          controllerPort: await this.#controllerPort(container),
-          ...(configured === undefined ? { overrides } : { configured }),
-          ...(clusterId === undefined ? {} : { clusterId }),
-          runtime: context.runtime,
-          logger,
-          hostname: nodeProcesses.hostname,
-          onFatal,
-          whenAskedToStop,
-        });
-      };
-      const node = await start().catch(async (error: unknown) => {
-        // Another server that starts beside the node may take this port after the node has found it free.
-        const port = container?.extraListener?.port;
-        if (port === undefined || (await this.#isFree('', port))) throw error;
-        return start();
-      });
-      if (container !== undefined) await this.#contain(container, node, logger);
-      this.#sayReady(node);
-      return node;
-    });
-    // Ctrl-C is the usual end of such a broker, and no failure.
+    for (const warning of ignoredJavaOptions(env, jaasText)) logger.warn(warning);
+  }
+
+  #defaultNode(overrides: ReadonlyMap<string, string>): Promise<DefaultNode> {
+    const dataDirectory = this.options.value('data-dir');
+    return DefaultNode.open(this.context, { port: this.#port(), dataDirectory, overrides });
+  }
+
+  async #withoutFile(overrides: ReadonlyMap<string, string>): Promise<void> {
+    const { output } = this.context;
+    const node = await this.#defaultNode(overrides);
+    this.print(`data directory: ${node.dataDirectory}`);
+    node.container?.describe();
+    output.flush();
+    const toStderr = (line: string): void => orDrop(() => output.err(line));
+    const logger = node.container === undefined ? this.#logger('WARN', toStderr) : this.#nodeLog();
+    this.#warnOfJavaOptions(node.systemProperties, logger);
+    await this.#serve((onFatal, whenAskedToStop) => node.start({ logger, onFatal, whenAskedToStop }));
+    // Ctrl-C is the usual way to stop this node, so it is not a failure.
     this.exitCode = EXIT.ok;
   }
 
-  /** The node that a container's environment describes. The code for that is loaded only where there may be one. */
-  async #container(): Promise<ContainerConfig | undefined> {
-    const { context } = this;
-    const isMeant = (name: string): boolean => name.startsWith('KAFKA_') || name === 'KTS_CONTAINER';
-    if (!Object.keys(context.env).some(isMeant)) return undefined;
-    const { configuredByEnvironment } = await import('./image/environment-node.ts');
-    return configuredByEnvironment(context);
-  }
-
-  /** The properties of the node that starts without a file. */
-  async #withoutFile(overrides: ReadonlyMap<string, string>): Promise<Map<string, string>> {
-    const container = await this.#container();
-    const address = { port: this.#port(), controllerPort: await this.#controllerPort(container), ipv6: false };
-    const defaults = embeddedProperties(this.#dataDirectory(overrides, container), address, overrides);
-    return container === undefined ? defaults : (await this.#contained(container, overrides))(defaults);
-  }
-
-  #port(): number {
-    const port = this.options.integer('port') ?? EMBEDDED_PORT;
-    if (port >= 0 && port < 65_536) return port;
-    throw usageError(`${port} is no port`, 'one from 1 to 65535, or 0 for any that is free');
-  }
-
-  #dataDirectory(overrides: ReadonlyMap<string, string>, container: ContainerConfig | undefined): string {
-    const named = overrides.get('log.dirs') ?? container?.properties.get('log.dirs') ?? this.options.value('data-dir');
-    if (named !== undefined) return named;
-    const { env, runtime } = this.context;
-    const ofImage = env['KTS_CONTAINER'] ? imageDataDirectory(runtime.files) : undefined;
-    return ofImage ?? defaultDataDirectory(env, nodeProcesses.homeDirectory);
+  #port(): number | undefined {
+    const port = this.options.integer('port');
+    if (port === undefined || (port >= 0 && port < 65_536)) return port;
+    throw usageError(`invalid port ${port}`, 'use a port from 1 to 65535, or 0 for any free port');
   }
 
   /** The log of a running node, like Kafka's. */
@@ -239,69 +188,6 @@ export default class ServerStart extends Command<void> {
       (line) => log.write(line),
       () => log.flush(),
     );
-  }
-
-  /** The controller's usual port, unless another program or a listener of the environment uses it. */
-  async #controllerPort(container: ContainerConfig | undefined): Promise<number> {
-    const isNamed = container?.properties
-      .get('listeners')
-      ?.match(/:\d+(?=\s*(?:,|$))/g)
-      ?.includes(CONTROLLER_SUFFIX);
-    return !isNamed && (await this.#isFree('127.0.0.1', EMBEDDED_CONTROLLER_PORT)) ? EMBEDDED_CONTROLLER_PORT : 0;
-  }
-
-  /** Fulfils the requests of a container's environment once the node runs. */
-  async #contain(container: ContainerConfig, node: EmbeddedNode, logger: Logger): Promise<void> {
-    // Scripts and test libraries that know this listener wait for this line.
-    const isOld = container.extraListener !== undefined;
-    if (isOld) logger.named('kafka.server.KafkaServer').info(`[KafkaServer id=${node.nodeId}] started`);
-    // The advertised address may be invalid within the container, for example behind a published port.
-    const own = node.listeners.find(({ name }) => name === node.config.interBrokerListenerName);
-    if (own === undefined) return;
-    const { createEnvironmentTopics } = await import('./image/environment-node.ts');
-    await createEnvironmentTopics(this.context, container, addressOfBound(own));
-  }
-
-  /** Combines the defaults with the container's environment, and prints warnings. */
-  async #contained(container: ContainerConfig, overrides: ReadonlyMap<string, string>) {
-    const { overDefaults } = await import('../../config/sources/container-environment.ts');
-    const { extraListener: wanted } = container;
-    const extraListener = wanted !== undefined && (await this.#isFree('', wanted.port)) ? wanted : undefined;
-    return (defaults: ReadonlyMap<string, string>) => {
-      const properties = new Map(
-        this.#resolved(new Map([...overDefaults({ ...container, extraListener }, defaults), ...overrides])),
-      );
-      const { warnings } = configReport(BrokerConfig.from(properties), container.properties);
-      for (const warning of warnings) this.context.output.err(`kts: ${warning}\n`);
-      return properties;
-    };
-  }
-
-  /** Whether the port is free. Tools expect a controller at its usual port, but another program may use it. */
-  async #isFree(host: string, port: number): Promise<boolean> {
-    try {
-      const probe = await this.context.runtime.sockets.listen({ host, port }, (connection) => connection.destroy());
-      await probe.close();
-      return true;
-    } catch {
-      return false;
-    }
-  }
-
-  #sayReady({ config, listeners }: EmbeddedNode): void {
-    const listener = clientListener(config, listeners);
-    if (listener === undefined) {
-      this.print('this controller is ready; clients ask the brokers');
-      this.context.output.flush();
-      return;
-    }
-    const advertised = config.advertisedListeners.find((one) => one.listener === listener.name);
-    // From outside of a container the node is reached at the published port.
-    const isPublished = advertised?.host === 'localhost' && advertised.port !== 0;
-    const bootstrap = `localhost:${isPublished ? advertised.port : listener.port}`;
-    // `npm start` runs in a clone, where `kts` is not on the path.
-    this.context.output.out(firstSteps(this.context.env['KTS_COMMAND'] ?? 'kts', bootstrap));
-    this.context.output.flush();
   }
 
   #logger(level: 'INFO' | 'WARN', write: (line: string) => void, flush = (): void => {}): Logger {
@@ -352,9 +238,11 @@ export default class ServerStart extends Command<void> {
     if (!this.strict && file !== undefined) await readProperties(context, file);
     const directory = logDirectory(context.env, nodeProcesses.homeDirectory);
     const dataDirectory = options.value('data-dir') ?? defaultDataDirectory(context.env, nodeProcesses.homeDirectory);
+    const port = this.#port();
     const words = [
       this.nodeClass,
-      ...(file === undefined ? ['--data-dir', dataDirectory, '--port', String(this.#port())] : [file]),
+      ...(file === undefined ? ['--data-dir', dataDirectory] : [file]),
+      ...(port === undefined ? [] : ['--port', String(port)]),
       ...options.values('override').flatMap((pair) => ['--override', pair]),
     ];
     const outputFile = join(directory, this.outputName);

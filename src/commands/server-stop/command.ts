@@ -3,15 +3,12 @@
  * ignored.
  */
 
-import { resolve } from 'node:path';
 import { EXIT } from '../../base/kts-error.ts';
-import { parseProperties } from '../../config/sources/properties.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
-import { parsePairs } from '../../console/files/properties-file.ts';
-import { type KtsProcess, ktsNodes } from '../../console/nodes/kts-processes.ts';
+import { type KtsProcess, ktsNodes, nodeArguments } from '../../console/nodes/kts-processes.ts';
 import { serverStopTable } from '../../console/options/server.ts';
-import { ownProcesses, terminate, workingDirectoryOf } from '../../runtime/node/node-children.ts';
+import { ownProcesses, terminate } from '../../runtime/node/node-children.ts';
 
 /** The older name of the id, since the newer one counts for more. */
 const DEFAULTS = [
@@ -62,16 +59,9 @@ export default class ServerStop extends Command<readonly number[]> {
   }
 
   /** The properties of a running node: those of its file and of its command line; none where that cannot be read here. */
-  #propertiesOf({ pid, words }: KtsProcess): Map<string, string> {
-    const overrides = words.filter((_, at) => words[at - 1] === '--override');
-    const file = words.find((word, at) => !word.startsWith('-') && !words[at - 1]?.startsWith('--'));
-    try {
-      const path = file === undefined ? undefined : resolve(workingDirectoryOf(pid) ?? '.', file);
-      const given = path === undefined ? [] : parseProperties(this.context.runtime.files.readFileSync(path));
-      return new Map([...DEFAULTS, ...given, ...parsePairs(overrides)]);
-    } catch {
-      return new Map();
-    }
+  #propertiesOf(node: KtsProcess): Map<string, string> {
+    const given = nodeArguments(node, this.context.runtime.files);
+    return new Map(given === undefined ? [] : [...DEFAULTS, ...(given.fileProperties ?? []), ...given.overrides]);
   }
 
   render(pids: readonly number[]): void {

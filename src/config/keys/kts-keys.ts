@@ -34,8 +34,15 @@ export const TOPOLOGY_DESCRIPTIONS = 'kts.streams.topology.descriptions';
  */
 export const SECURITY_LEVEL = 'kts.ssl.security.level';
 
+/**
+ * Lets a broker start although the metadata holds a dynamic config that restricts access and that kts cannot apply, so
+ * that an operator can delete the config.
+ */
+export const IGNORE_DYNAMIC_ACCESS_CONFIGS = 'kts.ignore.dynamic.access.configs';
+
 const ROWS = [
   key(SECURITY_LEVEL, 'INT', null, 'LOW', { effect: true, internal: true }),
+  key(IGNORE_DYNAMIC_ACCESS_CONFIGS, 'BOOLEAN', 'false', 'LOW', { effect: true, internal: true }),
   key(FAST_FAILURE_DETECTION, 'BOOLEAN', 'true', 'MEDIUM', { effect: true, internal: true }),
   key(CLIENT_METRICS, 'BOOLEAN', 'false', 'MEDIUM', { effect: true, internal: true }),
   key(TOPOLOGY_DESCRIPTIONS, 'BOOLEAN', 'false', 'MEDIUM', { effect: true, internal: true }),

@@ -4,7 +4,7 @@
  */
 import type { Properties } from '../config-values.ts';
 
-const OLD_LISTENER_KEYS = ['host.name', 'port', 'advertised.host.name', 'advertised.port'] as const;
+export const OLD_LISTENER_KEYS: readonly string[] = ['host.name', 'port', 'advertised.host.name', 'advertised.port'];
 const DEFAULT_PORT = '9092';
 
 export function namesOldListener(properties: Properties): boolean {

@@ -21,7 +21,7 @@ import { CLIENT_METRICS_KEYS, GROUP_KEYS, GROUP_SYNONYMS } from '../keys/group-k
 import { ONLY_IN_FILE } from '../keys/ineffective-keys.ts';
 import { TOPIC_KEYS } from '../keys/topic-keys.ts';
 import { topicValue } from '../topic-config.ts';
-import { brokenPromise } from './security-promises.ts';
+import { unappliedRestriction } from './access-restrictions.ts';
 import { checkThreadCounts, refuseReconfiguration } from './thread-counts.ts';
 
 const INVALID_CONFIG = 40;
@@ -158,8 +158,8 @@ export class ConfigRules {
           `${name} cannot be altered while the node runs: alter it in the properties file of node ${this.#config.nodeId}, and restart it`,
         );
       }
-      const broken = brokenPromise(name, text, this.#config.values.given);
-      if (broken !== undefined) throw new KafkaError(INVALID_REQUEST, broken.message);
+      const unapplied = unappliedRestriction(name, text, this.#config);
+      if (unapplied !== undefined) throw new KafkaError(INVALID_REQUEST, unapplied.message);
       // A limit of 0 in the file may be intended. Set by a request, it would also refuse the connection that could undo
       // it.
       if (withoutListenerPrefix(name) === 'max.connections' && Number(text) === 0) {

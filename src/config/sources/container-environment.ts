@@ -1,70 +1,82 @@
 /**
- * The environments that people configure containers of Kafka with, told apart by their variables: Apache's and
- * Confluent's image, Bitnami's, wurstmeister's. What they mean comes out as properties of a node; what they ask beyond
- * that (a cluster id, topics to create) beside them.
+ * Converts the environment of a Kafka container to broker properties. The dialects of the Apache, Confluent, Bitnami
+ * and wurstmeister images are merged: every variable counts, whichever image it was written for. In increasing order
+ * of precedence, the sources are a mounted server.properties, settings derived from Bitnami's variables, `KAFKA_*`,
+ * `KAFKA_CFG_*`, and the files in /etc/kafka/secrets.
  */
 
-import { addListeners, namesOldListener } from '../keys/old-listener-keys.ts';
-import { isSecretKey } from '../keys/secret-keys.ts';
-import { keyOfVariable, propertiesFromEnvironment } from './environment.ts';
+import type { Properties } from '../config-values.ts';
+import { addListeners, namesOldListener, OLD_LISTENER_KEYS } from '../keys/old-listener-keys.ts';
+import { pairsOf } from '../listeners.ts';
+import {
+  BITNAMI_PREFIX,
+  bitnamiSettings,
+  hasBitnamiListeners,
+  isBitnamiVariable,
+  resolveBitnamiVariables,
+  type ScramUser,
+} from './bitnami-environment.ts';
+import { type Environment, propertiesFromEnvironment, restoreListenerNames } from './environment.ts';
+import { applySecretFiles, SECRET_FILE_VARIABLES, type SecretFiles } from './image-secrets.ts';
+import { JAAS_FILE_PROPERTY, nodeSystemProperties } from './java-options.ts';
 
+/** The image that an environment was most likely written for. It selects defaults, never which variables count. */
 export type Dialect = 'apache' | 'confluent' | 'bitnami' | 'wurstmeister';
 
 export interface TopicToCreate {
   readonly name: string;
   readonly partitions: number;
   readonly replicationFactor: number;
-  /** The fourth word of wurstmeister's, a cleanup.policy. */
+  /** The optional fourth field of a KAFKA_CREATE_TOPICS entry. */
   readonly cleanupPolicy: string | undefined;
 }
 
 export interface ContainerConfig {
   readonly dialect: Dialect;
   readonly properties: Map<string, string>;
-  /** For a directory that is formatted on first use. */
+  /** The Java system properties, including a JAAS file that the image would find by its path. */
+  readonly systemProperties: Properties;
+  /** The cluster id and SCRAM credentials are used when the data directory is formatted. */
   readonly clusterId: string | undefined;
+  readonly scramUsers: readonly ScramUser[];
   readonly topics: readonly TopicToCreate[];
-  /** An additional listener of the controller, for tools that expect it at a separate port. */
-  readonly extraListener?: { readonly name: string; readonly port: number } | undefined;
-  /** One line for each setting that has another effect than intended. */
+  /** An additional controller listener, for tools that expect one on a separate port. */
+  readonly extraListener?: ExtraListener | undefined;
+  /** Warnings about variables that are ignored or interpreted in an unexpected way. */
   readonly notes: readonly string[];
 }
 
-type Environment = Readonly<Record<string, string | undefined>>;
+export interface ExtraListener {
+  readonly name: string;
+  readonly port: number;
+  /** Defaults to the host of the first listener. */
+  readonly host?: string;
+}
 
-const BITNAMI_PREFIX = 'KAFKA_CFG_';
-/** Variables that Bitnami's image also accepts without its prefix. */
-const OF_BITNAMI: ReadonlySet<string> = new Set([
-  'listeners',
-  'advertised.listeners',
-  'broker.id',
-  'zookeeper.connect',
-]);
-/** Variables of the images themselves, which are not keys of a broker. */
-const OF_IMAGES: ReadonlySet<string> = new Set([
-  'KAFKA_CREATE_TOPICS',
-  'KAFKA_CREATE_TOPICS_SEPARATOR',
-  'KAFKA_KRAFT_CLUSTER_ID',
-  'KAFKA_START_TIMEOUT',
-  'KAFKA_ENABLE_KRAFT',
-]);
-/** Variables that hold commands have no prefix (container-commands.ts); with a prefix they never had an effect. */
-const COMMAND = /^KAFKA_(.*_COMMAND)$/;
+export interface ContainerSources {
+  /** A mounted server.properties, whose values the environment overrides. */
+  readonly file?: { readonly path: string; readonly properties: Properties } | undefined;
+  /** Provides the key stores and password files that the variables refer to. */
+  readonly files: SecretFiles;
+  /** The value of `--port`. */
+  readonly port?: number | undefined;
+}
 
-/**
- * Set by kts's own image. Clients come from outside the container and reach the published port as localhost, so that
- * listening on loopback is not enough there.
- */
+/** Variables of wurstmeister's start script, which are not broker properties. */
+const SCRIPT_VARIABLES = /^KAFKA_(?:CREATE_TOPICS|CREATE_TOPICS_SEPARATOR|START_TIMEOUT)$/;
+/** Command variables are run only without the prefix (see container-commands.ts). */
+const PREFIXED_COMMAND = /^KAFKA_(.*_COMMAND)$/;
+const LOG4J_VARIABLES = ['KAFKA_LOG4J_ROOT_LOGLEVEL', 'KAFKA_LOG4J_LOGGERS'];
+
+/** Set by the kts image, where clients connect from outside the container and listening on loopback is not enough. */
 const IN_IMAGE = 'KTS_CONTAINER';
-const IMAGE_LISTENERS = [
-  ['listeners', 'PLAINTEXT://:9092,CONTROLLER://127.0.0.1:9093'],
-  ['advertised.listeners', 'PLAINTEXT://localhost:9092'],
-] as const;
+const DEFAULT_PORT = 9092;
 
 export function dialectOf(env: Environment): Dialect {
-  const names = Object.keys(env);
-  const isBitnami = names.some((name) => name.startsWith(BITNAMI_PREFIX)) || 'ALLOW_PLAINTEXT_LISTENER' in env;
-  if (isBitnami || 'KAFKA_KRAFT_CLUSTER_ID' in env) return 'bitnami';
+  const isBitnamiName = (name: string): boolean =>
+    name.startsWith(BITNAMI_PREFIX) || name === 'ALLOW_PLAINTEXT_LISTENER' || name === 'KAFKA_KRAFT_CLUSTER_ID';
+  const hasApacheRoles = 'KAFKA_PROCESS_ROLES' in env && !('KAFKA_CFG_PROCESS_ROLES' in env);
+  if (hasBitnamiListeners(env) || (!hasApacheRoles && Object.keys(env).some(isBitnamiName))) return 'bitnami';
   if ('KAFKA_CREATE_TOPICS' in env || ('KAFKA_ZOOKEEPER_CONNECT' in env && !('KAFKA_PROCESS_ROLES' in env))) {
     return 'wurstmeister';
   }
@@ -72,143 +84,130 @@ export function dialectOf(env: Environment): Dialect {
   return isConfluent ? 'confluent' : 'apache';
 }
 
-/** A properties file whose values the environment overrides. */
-export interface BaseFile {
-  readonly path: string;
-  readonly properties: ReadonlyMap<string, string>;
+/** Returns undefined if neither the environment nor the file configures a node. Throws a ConfigError. */
+export function containerConfig(variables: Environment, sources: ContainerSources): ContainerConfig | undefined {
+  const { file, files } = sources;
+  const dialect = dialectOf(variables);
+  const env = resolveBitnamiVariables(variables, files, dialect === 'bitnami');
+  const { topics, notes } = parseTopics(env['KAFKA_CREATE_TOPICS'] ?? '', env['KAFKA_CREATE_TOPICS_SEPARATOR']);
+  const direct = directProperties(env, notes);
+  dropApplicationAddress(direct, env, sources.port, notes);
+  const properties = new Map([...(file?.properties ?? []), ...direct]);
+  addDefaultListeners(properties, dialect, env, sources.port ?? DEFAULT_PORT);
+  restoreListenerNames(properties);
+  notes.push(...applySecretFiles(properties, env, files));
+
+  const systemProperties = new Map(nodeSystemProperties(env));
+  const hasJaasOption = systemProperties.has(JAAS_FILE_PROPERTY);
+  const bitnami = bitnamiSettings({ env, files, given: properties }, hasJaasOption);
+  for (const [key, value] of bitnami.properties) {
+    // An explicit client authentication variable overrides the mounted file, like any other variable.
+    const isExplicit = key === 'ssl.client.auth' ? Boolean(env['KAFKA_TLS_CLIENT_AUTH']) : key.endsWith('.client.auth');
+    const current = properties.get(key);
+    if (current === undefined || (isExplicit && !direct.has(key))) properties.set(key, value);
+    else if (isExplicit && current !== value) notes.push(`${key}=${current} overrides the KAFKA_TLS_* value ${value}`);
+  }
+  if (!hasJaasOption && bitnami.jaasFile !== undefined) systemProperties.set(JAAS_FILE_PROPERTY, bitnami.jaasFile);
+  notes.push(...bitnami.notes);
+
+  if (properties.size === 0 && topics.length === 0 && notes.length === 0) return undefined;
+  notes.push(...ignoredVariables(env));
+  if (file !== undefined) notes.push(`using ${file.path}; environment variables override its properties`);
+  const bitnamiClusterId = env['KAFKA_KRAFT_CLUSTER_ID'] || (dialect === 'bitnami' && env['KAFKA_CLUSTER_ID']);
+  const clusterId = env['CLUSTER_ID'] || bitnamiClusterId || undefined;
+  return { dialect, properties, systemProperties, clusterId, scramUsers: bitnami.scramUsers, topics, notes };
 }
 
-/** Undefined when neither the environment nor the file configures a node. */
-export function containerConfig(env: Environment, file?: BaseFile): ContainerConfig | undefined {
-  const dialect = dialectOf(env);
-  const properties = new Map([...(file?.properties ?? []), ...propertiesOf(dialect, env)]);
-  const { topics, faults } = parseTopics(env['KAFKA_CREATE_TOPICS'] ?? '', env['KAFKA_CREATE_TOPICS_SEPARATOR']);
-  addDefaultListeners(properties, dialect, env);
-  if (properties.size === 0 && topics.length === 0 && faults.length === 0) return undefined;
-  const commands = Object.keys(env).flatMap((name) => COMMAND.exec(name)?.[1] ?? []);
-  const notes = [...faults, ...commands.map((name) => `KAFKA_${name} is not run: write ${name}, without KAFKA_`)];
-  if (file !== undefined) notes.push(`the properties of ${file.path} count where no variable says otherwise`);
-  if (env['CUSTOM_INIT_SCRIPT']) notes.push('CUSTOM_INIT_SCRIPT is not run: give it to the container as its command');
-  const clusterId = env['CLUSTER_ID'] || env['KAFKA_KRAFT_CLUSTER_ID'] || undefined;
-  return { dialect, properties, clusterId, topics, notes };
-}
-
-function propertiesOf(dialect: Dialect, env: Environment): Map<string, string> {
-  const own = Object.fromEntries(Object.entries(env).filter(([name]) => !OF_IMAGES.has(name) && !COMMAND.test(name)));
-  if (dialect === 'bitnami') return bitnamiProperties(own);
-  // In wurstmeister's image every underscore stands for a dot.
-  return dialect === 'wurstmeister' ? propertiesFromEnvironment(own, '.') : propertiesFromEnvironment(own);
-}
-
-/** `KAFKA_CFG_A_B` is a.b; doubled underscores have the same meaning as in Apache's image. */
-function bitnamiProperties(env: Environment): Map<string, string> {
-  // Bitnami's image has defaults of its own, which the environment overrides.
-  const properties = new Map([...propertiesFromEnvironment(env)].filter(([key]) => OF_BITNAMI.has(key)));
-  for (const name of Object.keys(env).sort()) {
-    const value = env[name];
-    if (value === undefined || !name.startsWith(BITNAMI_PREFIX)) continue;
-    properties.set(keyOfVariable(`KAFKA_${name.slice(BITNAMI_PREFIX.length)}`), value);
+/** The properties that variables set by name, with or without Bitnami's prefix. */
+function directProperties(env: Environment, notes: string[]): Map<string, string> {
+  const isProperty = (name: string): boolean =>
+    !name.startsWith(BITNAMI_PREFIX) &&
+    !isBitnamiVariable(name) &&
+    !SECRET_FILE_VARIABLES.has(name) &&
+    !SCRIPT_VARIABLES.test(name) &&
+    !PREFIXED_COMMAND.test(name);
+  const properties = propertiesFromEnvironment(
+    Object.fromEntries(Object.entries(env).filter(([name]) => isProperty(name))),
+  );
+  for (const [key, value] of propertiesFromEnvironment(env, BITNAMI_PREFIX)) {
+    if ((properties.get(key) ?? value) !== value) notes.push(`${key} is set twice; the KAFKA_CFG_ variable is used`);
+    properties.set(key, value);
   }
   return properties;
 }
 
 /**
- * Adds listeners to an environment that names none: from the keys of earlier versions, from the advertised listeners,
- * or those of kts's own image.
+ * Applications often keep the address of their broker in KAFKA_PORT. Treating it as the old `port` key would open a
+ * trial node on all interfaces, so it counts only in the image or next to another old key, and never against `--port`.
  */
-function addDefaultListeners(properties: Map<string, string>, dialect: Dialect, env: Environment): void {
-  const isWhole = properties.has('process.roles');
-  if (!isWhole && namesOldListener(properties)) addListeners(properties);
-  const advertised = properties.get('advertised.listeners');
+function dropApplicationAddress(
+  properties: Map<string, string>,
+  env: Environment,
+  port: number | undefined,
+  notes: string[],
+): void {
+  if (!properties.has('port')) return;
+  const isOldBroker = [...OLD_LISTENER_KEYS, 'zookeeper.connect'].some((key) => key !== 'port' && properties.has(key));
+  if (env[IN_IMAGE] || isOldBroker) {
+    if (port !== undefined) properties.set('port', String(port));
+    return;
+  }
+  properties.delete('port');
+  notes.push('ignoring KAFKA_PORT: choose the port with --port or KAFKA_LISTENERS');
+}
+
+function ignoredVariables(env: Environment): string[] {
+  const commands = Object.keys(env).flatMap((name) => PREFIXED_COMMAND.exec(name)?.[1] ?? []);
+  const notes = commands.map((name) => `ignoring KAFKA_${name}: only command variables without KAFKA_ are run`);
+  if (env['CUSTOM_INIT_SCRIPT']) notes.push("ignoring CUSTOM_INIT_SCRIPT: run it in the container's command");
+  const log4j = LOG4J_VARIABLES.filter((name) => env[name]);
+  if (log4j.length > 0) {
+    notes.push(`ignoring ${log4j.join(', ')}: change log levels with kts configs --alter --entity-type broker-loggers`);
+  }
+  return notes;
+}
+
+/** Derives missing listeners from the old host and port keys or the advertised listeners, or uses the image's default. */
+function addDefaultListeners(properties: Map<string, string>, dialect: Dialect, env: Environment, port: number): void {
+  const hasRoles = properties.has('process.roles');
+  if (!hasRoles && namesOldListener(properties)) addListeners(properties);
   if (properties.has('listeners')) return;
-  if (advertised !== undefined && (!isWhole || dialect === 'confluent')) {
-    const ofAdvertised = advertised.split(',').map((word) => word.trim().replace(/:\/\/.*:/, '://:'));
-    properties.set('listeners', ofAdvertised.join(','));
-  } else if (!isWhole && env[IN_IMAGE]) {
-    for (const [key, value] of IMAGE_LISTENERS) properties.set(key, value);
+  const advertised = pairsOf(properties.get('advertised.listeners') ?? '');
+  // Kafka's default of PLAINTEXT://:9092 can serve only an advertised listener of that name.
+  const fitsDefault = hasRoles && dialect !== 'confluent' && advertised.every((one) => one.startsWith('PLAINTEXT:'));
+  if (advertised.length > 0 && !fitsDefault) {
+    properties.set('listeners', advertised.map((listener) => listener.replace(/:\/\/.*:/, '://:')).join(','));
+  } else if (!hasRoles && env[IN_IMAGE]) {
+    properties.set('listeners', `PLAINTEXT://:${port},CONTROLLER://127.0.0.1:9093`);
+    properties.set('advertised.listeners', `PLAINTEXT://localhost:${port}`);
   }
 }
 
-/** Parses `name:partitions:replicas[:policy],…`. Invalid entries are left out and reported. */
+/** Parses `name:partitions:replicas[:policy],…`. Invalid entries are skipped and reported. */
 function parseTopics(text: string, separator = ',') {
-  // Compose files pass the shell's notation of a line break literally.
-  const between = /^(?:\$'\\n'|\\n)$/.test(separator) ? '\n' : separator || ',';
+  // Compose files pass the shell's notation for a newline literally.
+  const delimiter = /^(?:\$'\\n'|\\n)$/.test(separator) ? '\n' : separator || ',';
   const topics: TopicToCreate[] = [];
-  const faults: string[] = [];
-  for (const word of text.split(between).map((each) => each.trim())) {
-    if (word === '') continue;
-    const [name = '', partitions = '1', replicas = '1', cleanupPolicy] = word.split(':').map((each) => each.trim());
+  const notes: string[] = [];
+  for (const entry of text.split(delimiter).map((each) => each.trim())) {
+    if (entry === '') continue;
+    const [name = '', partitions = '1', replicas = '1', cleanupPolicy] = entry.split(':').map((each) => each.trim());
     const counts = [Number(partitions), Number(replicas)] as const;
     if (name === '' || !counts.every((count) => Number.isInteger(count) && count > 0)) {
-      faults.push(`KAFKA_CREATE_TOPICS: '${word}' is no NAME:PARTITIONS:REPLICAS[:POLICY], and left out`);
+      notes.push(`ignoring '${entry}' in KAFKA_CREATE_TOPICS: expected NAME:PARTITIONS:REPLICAS[:POLICY]`);
       continue;
     }
     const [count, replicationFactor] = counts;
     topics.push({ name, partitions: count, replicationFactor, cleanupPolicy: cleanupPolicy || undefined });
   }
-  return { topics, faults };
+  return { topics, notes };
 }
 
 /** The cluster id that Apache's image uses when none is given. */
 const APACHE_CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw';
-const CONTROLLER = 'CONTROLLER';
 
-/** Combines the defaults of a single node with the environment, which takes precedence. */
-export function overDefaults(container: ContainerConfig, defaults: ReadonlyMap<string, string>): Map<string, string> {
-  const { properties, extraListener } = container;
-  const id = properties.get('node.id') ?? properties.get('broker.id') ?? '1';
-  // As in Apache's image, an environment that sets the roles has to configure the whole node.
-  if (properties.has('process.roles')) {
-    return new Map([['log.dirs', defaults.get('log.dirs') as string], ...properties]);
-  }
-  const merged = new Map([...defaults, ...properties]);
-  merged.delete('broker.id');
-  merged.set('node.id', id);
-  merged.set('controller.quorum.voters', (defaults.get('controller.quorum.voters') as string).replace(/^\d+/, id));
-  const listeners = properties.get('listeners');
-  if (listeners !== undefined) addControllerTo(merged, defaults);
-  if (extraListener !== undefined) addExtraListener(merged, extraListener);
-  return merged;
-}
-
-/** The additional listener uses the host of the first listener. */
-function addExtraListener(merged: Map<string, string>, { name, port }: { name: string; port: number }): void {
-  const listeners = merged.get('listeners') as string;
-  if (listeners.split(',').some((word) => word.trim().startsWith(`${name}:`))) return;
-  const host = /:\/\/(.*):/.exec(listeners.split(',')[0] as string)?.[1] ?? '';
-  merged.set('listeners', `${listeners},${name}://${host}:${port}`);
-  merged.set('controller.listener.names', `${merged.get('controller.listener.names')},${name}`);
-  const map = merged.get('listener.security.protocol.map') as string;
-  merged.set('listener.security.protocol.map', `${map},${name}:PLAINTEXT`);
-}
-
-/** Environments from before KRaft name no listener for the controller. */
-function addControllerTo(merged: Map<string, string>, defaults: ReadonlyMap<string, string>): void {
-  const own = hasController(merged)
-    ? undefined
-    : (defaults.get('listeners') as string).split(',').find((word) => word.startsWith(`${CONTROLLER}:`));
-  if (own !== undefined) merged.set('listeners', `${merged.get('listeners')},${own}`);
-  const map = merged.get('listener.security.protocol.map') as string;
-  if (!map.includes(`${CONTROLLER}:`)) merged.set('listener.security.protocol.map', `${map},${CONTROLLER}:PLAINTEXT`);
-  const first = (merged.get('listeners') as string).split('://')[0]?.trim() as string;
-  const names = (merged.get('listeners') as string).split(',').map((word) => word.split('://')[0]?.trim());
-  if (!names.includes(merged.get('inter.broker.listener.name'))) merged.set('inter.broker.listener.name', first);
-  // Advertised listeners of the defaults are only valid together with the listeners of the defaults.
-  if (merged.get('advertised.listeners') === defaults.get('advertised.listeners'))
-    merged.delete('advertised.listeners');
-}
-
-function hasController(properties: ReadonlyMap<string, string>): boolean {
-  return (properties.get('listeners') ?? '').split(',').some((word) => word.trim().startsWith(`${CONTROLLER}:`));
-}
-
-/** Undefined asks for a new id. */
+/** The cluster id for a new data directory; undefined if a random one should be generated. */
 export function clusterIdOf({ clusterId, dialect, properties }: ContainerConfig): string | undefined {
-  const isWhole = properties.has('process.roles') && (dialect === 'apache' || dialect === 'confluent');
-  return clusterId ?? (isWhole ? APACHE_CLUSTER_ID : undefined);
-}
-
-/** The properties for the log, with secret values hidden. */
-export function masked(properties: ReadonlyMap<string, string>): string[] {
-  return [...properties].sort().map(([key, value]) => `${key}=${isSecretKey(key) ? '******' : value}`);
+  const usesApacheId = properties.has('process.roles') && (dialect === 'apache' || dialect === 'confluent');
+  return clusterId ?? (usesApacheId ? APACHE_CLUSTER_ID : undefined);
 }

@@ -1,52 +1,89 @@
 /**
- * `KAFKA_*` of the environment as Apache's container image reads it: `KAFKA_A_B` is `a.b`, `__` is `_`, `___` is `-`.
- * Names that steer the JVM and the image itself are no keys. The caller decides whether the environment counts at all:
- * only where no properties file is given.
+ * Converts `KAFKA_*` variables to broker properties as Apache's container image does: `KAFKA_A_B` is `a.b`, `__` is `_`
+ * and `___` is `-`. The environment is used only when no properties file is given.
  */
+import type { Properties } from '../config-values.ts';
+import { isSecurityProtocol, pairsOf, type SecurityProtocol } from '../listeners.ts';
+import { unescapeValue } from './properties.ts';
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
 const PREFIX = 'KAFKA_';
 
-const EXCLUDED = new Set([
-  'KAFKA_VERSION',
-  'KAFKA_HEAP_OPTS',
-  'KAFKA_LOG4J_OPTS',
-  'KAFKA_OPTS',
-  'KAFKA_JMX_OPTS',
-  'KAFKA_JVM_PERFORMANCE_OPTS',
-  'KAFKA_GC_LOG_OPTS',
-  'KAFKA_LOG4J_ROOT_LOGLEVEL',
-  'KAFKA_LOG4J_LOGGERS',
-  'KAFKA_TOOLS_LOG4J_LOGLEVEL',
-  'KAFKA_JMX_HOSTNAME',
-]);
+/** Variables that configure the JVM, logging or Kafka's shell scripts rather than the broker. */
+const NOT_PROPERTIES =
+  /^KAFKA_(?:VERSION|HOME|DEBUG|CLASSPATH|CLUSTER_ID|(?:\w+_)?OPTS|JMX_(?:HOSTNAME|PORT)|LOG4J_(?:ROOT_LOGLEVEL|LOGGERS)|TOOLS_LOG4J_LOGLEVEL)$/;
 
-/** Variables that are set for the shell's scripts; they are not keys, and have no effect. */
-const SHELL_ONLY = new Set(['KAFKA_HOME', 'KAFKA_DEBUG', 'KAFKA_JMX_PORT', 'KAFKA_CLUSTER_ID', 'KAFKA_CLASSPATH']);
+/** Kubernetes and `docker --link` inject these for every service whose name starts with `kafka`. */
+const SERVICE_LINK = /_SERVICE_(?:HOST|PORT)(?:_|$)|_PORT_\d+_(?:TCP|UDP|SCTP)(?:_|$)/;
 
-/** `KAFKA_LOG_RETENTION__X___Y` is `log.retention_x-y`. */
-export function keyOfVariable(name: string): string {
-  return name
-    .slice(PREFIX.length)
-    .replace(/_{1,3}/g, (run) => (run.length === 1 ? '.' : run.length === 2 ? '_' : '-'))
-    .toLowerCase();
+function isServiceLink(name: string, value: string): boolean {
+  return SERVICE_LINK.test(name) || (name.endsWith('_PORT') && /^(?:tcp|udp|sctp):\/\//.test(value));
+}
+
+/** `LOG_RETENTION__X___Y` is `log.retention_x-y`. */
+function keyOf(name: string): string {
+  return name.replace(/_{1,3}/g, (run) => (run.length === 1 ? '.' : run.length === 2 ? '_' : '-')).toLowerCase();
 }
 
 /**
- * `separator` is what every underscore stands for, in dialects in which a run of underscores has no meaning of its own.
+ * The other images write each value to a properties file, so compose files rely on its escapes and line continuations.
+ * Outside the image a backslash is literal, as in a Windows path, unless the value is visibly continued.
  */
-export function propertiesFromEnvironment(
-  env: Readonly<Record<string, string | undefined>>,
-  separator?: string,
-): Map<string, string> {
+function propertyValue(key: string, text: string, isInImage: boolean): string {
+  const isContinued = /\\\r?\n/.test(text) || (key.endsWith('sasl.jaas.config') && text.includes(' \\ '));
+  return isInImage || isContinued ? unescapeValue(key, text) : text;
+}
+
+/** Returns the properties that the variables with the prefix set. */
+export function propertiesFromEnvironment(env: Environment, prefix = PREFIX): Map<string, string> {
   const properties = new Map<string, string>();
   for (const name of Object.keys(env).sort()) {
     const value = env[name];
-    if (value === undefined || !name.startsWith(PREFIX) || name === PREFIX) continue;
-    if (EXCLUDED.has(name) || SHELL_ONLY.has(name)) continue;
-    const key =
-      separator === undefined
-        ? keyOfVariable(name)
-        : name.slice(PREFIX.length).toLowerCase().replaceAll('_', separator);
-    properties.set(key, value);
+    if (value === undefined || !name.startsWith(prefix) || name === prefix) continue;
+    if (NOT_PROPERTIES.test(name) || isServiceLink(name, value)) continue;
+    const key = keyOf(name.slice(prefix.length));
+    properties.set(key, propertyValue(key, value, Boolean(env['KTS_CONTAINER'])));
   }
   return properties;
+}
+
+/** The protocol of each listener in properties that have not been validated yet. Unknown listeners are omitted. */
+export function listenerProtocols(properties: Properties): Map<string, SecurityProtocol> {
+  const mapped = new Map(
+    pairsOf((properties.get('listener.security.protocol.map') ?? '').toUpperCase()).map(
+      (pair) => pair.split(/\s*:\s*/) as [string, string],
+    ),
+  );
+  const names = ['listeners', 'advertised.listeners', 'controller.listener.names']
+    .flatMap((key) => pairsOf(properties.get(key) ?? ''))
+    .map((listener) => (listener.split('://')[0] as string).toUpperCase());
+  return new Map(
+    names.flatMap((name) => {
+      const protocol = mapped.get(name) ?? name;
+      return isSecurityProtocol(protocol) ? [[name, protocol] as const] : [];
+    }),
+  );
+}
+
+/**
+ * Restores the `_` and `-` in listener and mechanism names that a variable spells with a single underscore:
+ * `listener.name.sasl.ssl.scram.sha.512.x` becomes `listener.name.sasl_ssl.scram-sha-512.x`. Otherwise the key would
+ * not apply to any listener. A key that is spelled exactly takes precedence.
+ */
+export function restoreListenerNames(properties: Map<string, string>): void {
+  const prefix = 'listener.name.';
+  const dotted = (text: string): string => text.replace(/[_-]/g, '.');
+  // Longest first, so that SSL_EXTERNAL is not taken for SSL.
+  const names = [...listenerProtocols(properties).keys()]
+    .map((name) => `${prefix}${name.toLowerCase()}.`)
+    .sort((a, b) => b.length - a.length);
+  for (const [key, value] of [...properties]) {
+    const start = names.find((name) => dotted(key).startsWith(dotted(name)));
+    if (start === undefined) continue;
+    const restored = start + key.slice(start.length).replace(/^scram[._]sha[._](\d+)\./, 'scram-sha-$1.');
+    if (restored === key) continue;
+    properties.delete(key);
+    if (!properties.has(restored)) properties.set(restored, value);
+  }
 }

@@ -17,7 +17,7 @@ export function parseProperties(text: string | Uint8Array): Map<string, string> 
   for (const line of logicalLines(whole)) {
     const [key, value] = splitLine(line);
     if (CUT_PEM.test(value)) throw cutPem(unescaped(key));
-    properties.set(unescaped(key), unescaped(value));
+    properties.set(unescaped(key), unescaped(value, key));
   }
   return properties;
 }
@@ -82,7 +82,14 @@ function splitLine(line: string): [string, string] {
   return [line.slice(0, end), line.slice(start)];
 }
 
-function unescaped(text: string): string {
+/** Resolves the line continuations and escapes in a value. Unlike in a file, a plain newline does not end the value. */
+export function unescapeValue(key: string, text: string): string {
+  const joined = text.replace(/\\(?:\\|\r?\n[ \t\f]*)/g, (escaped) => (escaped === '\\\\' ? escaped : ''));
+  return unescaped(joined, key);
+}
+
+/** The error names `key` and never the text, which may be a password. */
+function unescaped(text: string, key?: string): string {
   if (!text.includes('\\')) return text;
   let plain = '';
   for (let at = 0; at < text.length; at++) {
@@ -100,7 +107,7 @@ function unescaped(text: string): string {
     if (!/^[0-9a-fA-F]{4}$/.test(digits)) {
       throw new ConfigError('Malformed \\uxxxx encoding.', {
         exception: ILLEGAL_ARGUMENT,
-        hint: `\\u wants four hexadecimal digits; write a backslash twice to mean itself: ${text}`,
+        hint: `${key === undefined ? 'a key' : `the value of ${key}`} has \\u without four hexadecimal digits; write \\\\ for a literal backslash`,
       });
     }
     plain += String.fromCharCode(Number.parseInt(digits, 16));

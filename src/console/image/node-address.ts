@@ -1,19 +1,25 @@
 /**
- * Finds the address of the node in this container, so that its health check and other commands need no address. As for
- * the node itself, its properties file takes precedence over the environment.
+ * Finds the node that runs in this container, so that the health check and other commands need no address. As for the
+ * node itself, a properties file on its command line takes precedence over the environment.
  */
-import { resolve } from 'node:path';
+import { KtsError } from '../../base/kts-error.ts';
+import type { Properties } from '../../config/config-values.ts';
+import { pairsOf } from '../../config/listeners.ts';
+import { resolveProviders } from '../../config/sources/config-providers.ts';
 import { containerConfig } from '../../config/sources/container-environment.ts';
-import { parseProperties } from '../../config/sources/properties.ts';
-import { type OtherProcess, ownProcesses, workingDirectoryOf } from '../../runtime/node/node-children.ts';
+import { type Environment, listenerProtocols } from '../../config/sources/environment.ts';
+import { nodeSystemProperties } from '../../config/sources/java-options.ts';
+import { environmentOf, ownProcesses } from '../../runtime/node/node-children.ts';
 import type { Files } from '../../runtime/runtime.ts';
-import { ktsNodes } from '../nodes/kts-processes.ts';
+import { ktsNodes, nodeArguments } from '../nodes/kts-processes.ts';
 import { mountedConfig } from './mounted-config.ts';
+import type { LocalListener } from './node-credentials.ts';
 
 export interface NodeAddress {
-  /** host:port, valid within the container. */
+  /** host:port, valid inside the container. */
   readonly address: string;
-  /** The node has no broker, so that only commands for controllers work. */
+  readonly listener: string;
+  /** True if the node has no broker, so that only controller commands work. */
   readonly isController: boolean;
 }
 
@@ -21,47 +27,54 @@ const DEFAULT_LISTENERS = 'PLAINTEXT://:9092';
 const ANY_HOST = /^(?:|0\.0\.0\.0|\[::\])$/;
 
 /**
- * The address of the inter-broker listener, which is valid within the container; else that of the first listener for
- * clients.
+ * Returns the inter-broker listener, which is reachable inside the container, or else the first broker listener. With
+ * `preferPlaintext`, a broker listener that needs no credentials comes first.
  */
-export function addressOf(properties: ReadonlyMap<string, string>): NodeAddress {
-  const ofControllers = (properties.get('controller.listener.names') ?? 'CONTROLLER').split(',').map(upper);
-  const between = upper(properties.get('inter.broker.listener.name') ?? 'PLAINTEXT');
-  const listeners = (properties.get('listeners') ?? DEFAULT_LISTENERS).split(',').flatMap((text) => {
-    const [, name, host, port] = /^\s*(.+?):\/\/(.*):(\d+)\s*$/.exec(text) ?? [];
+export function addressOf(properties: Properties, preferPlaintext = false): NodeAddress {
+  const upper = (key: string): string | undefined => properties.get(key)?.trim().toUpperCase();
+  const controllerNames = pairsOf(upper('controller.listener.names') ?? 'CONTROLLER');
+  const interBroker = upper('inter.broker.listener.name') ?? upper('security.inter.broker.protocol') ?? 'PLAINTEXT';
+  const listeners = pairsOf(properties.get('listeners') ?? DEFAULT_LISTENERS).flatMap((text) => {
+    const [, name, host, port] = /^(.+?):\/\/(.*):(\d+)$/.exec(text) ?? [];
     if (name === undefined || host === undefined) return [];
-    return [{ name: upper(name), address: `${ANY_HOST.test(host) ? 'localhost' : host}:${port}` }];
+    return [{ listener: name.toUpperCase(), address: `${ANY_HOST.test(host) ? 'localhost' : host}:${port}` }];
   });
-  const ofBroker = listeners.filter(({ name }) => !ofControllers.includes(name));
-  const chosen = ofBroker.find(({ name }) => name === between) ?? ofBroker[0];
-  const { address } = chosen ?? listeners[0] ?? { address: 'localhost:9092' };
-  return { address, isController: chosen === undefined && listeners.length > 0 };
+  const brokerListeners = listeners.filter(({ listener }) => !controllerNames.includes(listener));
+  const protocols = listenerProtocols(properties);
+  const plaintext = brokerListeners.filter(({ listener }) => protocols.get(listener) === 'PLAINTEXT');
+  const candidates = preferPlaintext && plaintext.length > 0 ? plaintext : brokerListeners;
+  const chosen = candidates.find(({ listener }) => listener === interBroker) ?? candidates[0];
+  const found = chosen ?? listeners[0] ?? { listener: 'PLAINTEXT', address: 'localhost:9092' };
+  return { ...found, isController: chosen === undefined && listeners.length > 0 };
 }
 
-function upper(name: string): string {
-  return name.trim().toUpperCase();
+/** The configuration of the running node or, if there is none yet, of the node that the environment describes. */
+function localConfig(ownEnv: Environment, files: Files): Pick<LocalListener, 'properties' | 'systemProperties'> {
+  const [node] = ktsNodes(ownProcesses());
+  // A start script may have exported variables that this process does not have.
+  const env = (node && environmentOf(node.pid)) ?? ownEnv;
+  const { fileProperties, overrides = [], port } = (node && nodeArguments(node, files)) ?? {};
+  const container = fileProperties ? undefined : containerConfig(env, { file: mountedConfig(files), files, port });
+  const given = new Map([...(fileProperties ?? container?.properties ?? []), ...overrides]);
+  return {
+    properties: resolveProviders(given, { env, files }),
+    systemProperties: container?.systemProperties ?? nodeSystemProperties(env),
+  };
 }
 
-/** The properties of the running node's file; undefined when it has none. */
-function propertiesOfFile(processes: readonly OtherProcess[], files: Files): Map<string, string> | undefined {
-  const node = ktsNodes(processes)[0];
-  const file = node?.words.find((word, at) => !word.startsWith('-') && !node.words[at - 1]?.startsWith('--'));
-  if (node === undefined || file === undefined) return undefined;
+/** The default address for commands in the container. */
+export function nodeAddress(env: Environment, files: Files): NodeAddress {
   try {
-    const properties = parseProperties(files.readFileSync(resolve(workingDirectoryOf(node.pid) ?? '/', file)));
-    for (const [at, word] of node.words.entries()) {
-      const [, key, value] = /^([^=]+)=(.*)$/s.exec(node.words[at - 1] === '--override' ? word : '') ?? [];
-      if (key !== undefined && value !== undefined) properties.set(key, value);
-    }
-    return properties;
-  } catch {
-    // The file belongs to another user, or was deleted.
-    return undefined;
+    return addressOf(localConfig(env, files).properties);
+  } catch (error) {
+    // The node reports an invalid configuration itself. Other commands, such as a shell, must still run.
+    if (error instanceof KtsError) return addressOf(new Map());
+    throw error;
   }
 }
 
-export function nodeAddress(env: Readonly<Record<string, string | undefined>>, files: Files): NodeAddress {
-  return addressOf(
-    propertiesOfFile(ownProcesses(), files) ?? containerConfig(env, mountedConfig(files))?.properties ?? new Map(),
-  );
+/** The listener that the health check connects to. Throws a ConfigError if the configuration is invalid. */
+export function healthCheckListener(env: Environment, files: Files): NodeAddress & LocalListener {
+  const config = localConfig(env, files);
+  return { ...addressOf(config.properties, true), ...config };
 }

@@ -2,8 +2,11 @@
  * Finds the user's processes that run kts, and their tools, by their command lines, as other programs find Kafka's. A
  * program that only has kts among its arguments (a shell, an editor, grep) does not count.
  */
-import { basename } from 'node:path';
-import type { OtherProcess } from '../../runtime/node/node-children.ts';
+import { basename, resolve } from 'node:path';
+import { parseProperties } from '../../config/sources/properties.ts';
+import { type OtherProcess, workingDirectoryOf } from '../../runtime/node/node-children.ts';
+import type { Files } from '../../runtime/runtime.ts';
+import { parsePairs } from '../files/properties-file.ts';
 import { classOfTool, toolOfClass } from '../java-classes.ts';
 
 export interface KtsProcess {
@@ -39,4 +42,30 @@ export function ktsProcesses(all: readonly OtherProcess[]): KtsProcess[] {
 
 export function ktsNodes(all: readonly OtherProcess[]): KtsProcess[] {
   return ktsProcesses(all).filter(({ tool }) => tool === 'server-start');
+}
+
+export interface NodeArguments {
+  /** The content of the node's properties file; undefined if the node was started without one. */
+  readonly fileProperties: Map<string, string> | undefined;
+  readonly overrides: Map<string, string>;
+  readonly port: number | undefined;
+}
+
+/** Reads the command line of a running node. Returns undefined if its properties file cannot be read. */
+export function nodeArguments(
+  { pid, words }: KtsProcess,
+  files: Pick<Files, 'readFileSync'>,
+): NodeArguments | undefined {
+  const valuesOf = (option: string): string[] => words.filter((_, at) => words[at - 1] === option);
+  const file = words.find((word, at) => !word.startsWith('-') && !words[at - 1]?.startsWith('--'));
+  const path = file === undefined ? undefined : resolve(workingDirectoryOf(pid) ?? '.', file);
+  try {
+    return {
+      fileProperties: path === undefined ? undefined : parseProperties(files.readFileSync(path)),
+      overrides: parsePairs(valuesOf('--override')),
+      port: valuesOf('--port').map(Number)[0],
+    };
+  } catch {
+    return undefined;
+  }
 }

@@ -18,7 +18,10 @@ export const jpsTable = tool({
   parser: 'joptsimple',
   hidden: true,
   summary: 'list the running nodes and tools of this user, and then what a real jps lists',
-  word: { name: '-- WORDS', help: "jps's own: -q pids alone, -l whole class names, -m the words of each" },
+  word: {
+    name: '-- WORDS',
+    help: "jps's own: -q pids alone, -l whole class names, -m program arguments, -v JVM arguments",
+  },
   options: [HELP, VERSION],
   examples: [{ what: 'with the words of each', line: 'kts jps -- -m' }],
 });

@@ -99,6 +99,17 @@ export function workingDirectoryOf(pid: number): string | null {
   }
 }
 
+/** The environment that a process was started with; undefined if the system does not expose it. */
+export function environmentOf(pid: number): Record<string, string> | undefined {
+  try {
+    const entries = fs.readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0');
+    const pairs = entries.map((entry) => /^([^=]+)=(.*)$/s.exec(entry)).filter((pair) => pair !== null);
+    return pairs.length === 0 ? undefined : Object.fromEntries(pairs.map(([, name, value]) => [name, value]));
+  } catch {
+    return undefined;
+  }
+}
+
 /** Asks a process to end. Returns false when it does not exist any more. */
 export function terminate(pid: number): boolean {
   return signal(pid, 'SIGTERM');

@@ -95,10 +95,11 @@ const usersOf = (module: JaasModule): [string, string][] => [...plainUsers(modul
 function givenModules(
   mechanism: string,
   values: ListenerValues,
-  { jaasFile }: SaslSurroundings,
+  surroundings: SaslSurroundings,
 ): readonly JaasModule[] | undefined {
   const text = values.ofMechanism(mechanism, JAAS);
   if (text === undefined) {
+    const { jaasFile } = surroundings;
     return jaasFile?.get(`${values.listener.toLowerCase()}.KafkaServer`) ?? jaasFile?.get('KafkaServer');
   }
   const modules = parseJaas(text);

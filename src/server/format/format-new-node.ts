@@ -9,6 +9,12 @@ export function formatNewNode(
   runtime: Runtime,
   config: BrokerConfig,
   clusterId: string = randomClusterId(runtime),
+  addScram: readonly string[] = [],
 ): void {
-  formatDirectories({ ...runtime }, config, { ...NO_FORMAT_OPTIONS, clusterId, ignoreFormatted: true }, () => {});
+  formatDirectories(
+    { ...runtime },
+    config,
+    { ...NO_FORMAT_OPTIONS, clusterId, addScram, ignoreFormatted: true },
+    () => {},
+  );
 }

@@ -45,8 +45,12 @@ export class SaslListeners {
    */
   authenticator(listener: string, isReady: () => boolean | Promise<boolean>): Authenticator {
     const { config, runtime, logger, clusterId, image } = this.#options;
+    const readJaasFile = () => this.#readJaasFile();
     const mechanisms = saslMechanisms(new ListenerValues(config.values.given, listener), {
-      jaasFile: this.#readJaasFile(),
+      // As in Java, the file is read only if a mechanism has no JAAS config of its own.
+      get jaasFile() {
+        return readJaasFile();
+      },
       accounts: scramAccounts(image, this.#tokens),
       random: runtime.random,
       secret: clusterId,

@@ -2,28 +2,72 @@
  * The environment of a container that names a ZooKeeper. No other container runs a controller for it, so that its own
  * node gets one. The controller also listens at ZooKeeper's port, for tools that look for it there.
  */
-
+import type { Properties } from '../../config/config-values.ts';
+import { ListenerValues } from '../../config/listener-values.ts';
 import { ENSEMBLE_LISTENER } from '../../config/listeners.ts';
+import type { ScramUser } from '../../config/sources/bitnami-environment.ts';
 import type { ContainerConfig } from '../../config/sources/container-environment.ts';
+import { type Environment, listenerProtocols } from '../../config/sources/environment.ts';
+import type { Files } from '../../runtime/runtime.ts';
 import { joinAddresses, parseZookeeperConnect } from '../addresses.ts';
 import { CONNECT } from './copied-properties.ts';
 
 const BITNAMI_VARIABLE = 'KAFKA_CFG_ZOOKEEPER_CONNECT';
 
-export function withControllerInside(
+export async function withControllerInside(
   container: ContainerConfig,
-  env: Readonly<Record<string, string | undefined>>,
-): ContainerConfig {
+  env: Environment,
+  files: Pick<Files, 'readFileSync'>,
+): Promise<ContainerConfig> {
   const properties = new Map(container.properties);
   const { servers } = parseZookeeperConnect(properties.get(CONNECT) ?? '');
   properties.delete(CONNECT);
   const [first] = servers;
   const variable = BITNAMI_VARIABLE in env ? BITNAMI_VARIABLE : 'KAFKA_ZOOKEEPER_CONNECT';
   const note = `${variable}=${joinAddresses(servers)}: kts does not use ZooKeeper; the controller runs in this node`;
+  // The extra listener has no authentication, so a secured node must not expose it to other hosts.
+  const host = isSecured(properties, env) ? { host: '127.0.0.1' } : {};
   return {
     ...container,
     properties,
-    extraListener: first && { name: ENSEMBLE_LISTENER, port: first.port },
+    extraListener: first && { name: ENSEMBLE_LISTENER, port: first.port, ...host },
+    scramUsers: [...container.scramUsers, ...(await interBrokerScramUser(container, files))],
     notes: [...container.notes, note],
   };
+}
+
+function isSecured(properties: Properties, env: Environment): boolean {
+  return (
+    [...listenerProtocols(properties).values()].some((protocol) => protocol !== 'PLAINTEXT') ||
+    Boolean(properties.get('authorizer.class.name')) ||
+    properties.get('zookeeper.set.acl')?.toLowerCase() === 'true' ||
+    /SASL|SSL/.test(env['KAFKA_ZOOKEEPER_PROTOCOL'] ?? '')
+  );
+}
+
+/** Compose files store the broker's own SCRAM credential in the ZooKeeper container, which this node never reads. */
+async function interBrokerScramUser(
+  { properties, systemProperties, scramUsers }: ContainerConfig,
+  files: Pick<Files, 'readFileSync'>,
+): Promise<ScramUser[]> {
+  const mechanism = properties.get('sasl.mechanism.inter.broker.protocol')?.trim() ?? '';
+  const listener =
+    properties.get('inter.broker.listener.name') ?? properties.get('security.inter.broker.protocol') ?? '';
+  const usesSasl = listenerProtocols(properties).get(listener.toUpperCase())?.startsWith('SASL_');
+  if (!usesSasl || !mechanism.startsWith('SCRAM-')) return [];
+  const { nodeModule } = await import('../../security/sasl/node-jaas.ts');
+  try {
+    const { options } = nodeModule({
+      values: new ListenerValues(properties, listener),
+      mechanism,
+      systemProperties,
+      files,
+    });
+    const [name, password] = [options.get('username'), options.get('password')];
+    const isListed = scramUsers.some((user) => user.name === name && user.mechanism === mechanism);
+    return name === undefined || password === undefined || isListed ? [] : [{ mechanism, name, password }];
+  } catch {
+    // The node reports a missing or invalid JAAS config when it starts.
+    return [];
+  }
 }

@@ -16,8 +16,15 @@ describe('the port of the node without a file', () => {
     expect(stdout).toMatch(/^advertised\.listeners=PLAINTEXT\\?:\/\/localhost\\?:19192$/m);
   });
 
+  it("ignores an application's variables and does not print their values", async () => {
+    const env = { KAFKA_PORT: '1234', KAFKA_SASL_PASS: 'hunter2' };
+    const { stdout } = await runTool('server-start --port 19192 --data-dir /nowhere --show-config'.split(' '), { env });
+    expect(stdout).toMatch(/^listeners=PLAINTEXT\\?:\/\/127\.0\.0\.1\\?:19192,/m);
+    expect(stdout).toContain('sasl.pass=[hidden]');
+  });
+
   it.each([
-    ['server-start --port 70000', '70000 is no port'],
+    ['server-start --port 70000', 'invalid port 70000'],
     ['server-start --port 19192 server.properties', '--port is for a node without a file'],
   ])('%s is refused', async (line, message) => {
     expect(await runTool(line.split(' '))).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(message) });

@@ -4,7 +4,7 @@ import { BrokerConfig } from '../../../src/config/broker-config.ts';
 import { configReport } from '../../../src/config/config-report.ts';
 import { CLIENT_SECURITY_ROWS } from '../../../src/config/keys/client-security-keys.ts';
 import { isIneffectiveWhileRunning, OF_TOKENS } from '../../../src/config/keys/ineffective-keys.ts';
-import { refuseBrokenPromises } from '../../../src/config/rules/security-promises.ts';
+import { checkAccessRestrictions } from '../../../src/config/rules/access-restrictions.ts';
 import { NODE } from '../node-properties.ts';
 
 const withKeys = (more: Readonly<Record<string, string>>) => new Map([...NODE, ...Object.entries(more)]);
@@ -96,27 +96,31 @@ const KAFKA = 'org.apache.kafka.metadata.authorizer';
 describe('a key that keeps people out', () => {
   it('is refused by its name when it is not kept', () => {
     const given = withKeys({ 'authorizer.class.name': 'com.example.Authorizer' });
-    expect(() => refuseBrokenPromises(given)).toThrow(/^authorizer\.class\.name asks for a class of Java, /);
+    expect(() => checkAccessRestrictions(BrokerConfig.from(given))).toThrow(
+      /^authorizer\.class\.name=\S+ needs a Java plugin/,
+    );
     expect(configReport(BrokerConfig.from(given)).withoutEffect).toEqual([]);
   });
 
   it('is refused where ACLs would not find their users without it', () => {
     const builder = { 'listener.name.plaintext.principal.builder.class': 'com.example.Names' };
-    expect(() => refuseBrokenPromises(withKeys(builder))).not.toThrow();
+    expect(() => checkAccessRestrictions(BrokerConfig.from(withKeys(builder)))).not.toThrow();
     const given = withKeys({ ...builder, 'authorizer.class.name': `${KAFKA}.StandardAuthorizer` });
-    expect(() => refuseBrokenPromises(given)).toThrow(/principal\.builder\.class asks for a class of Java that names/);
+    expect(() => checkAccessRestrictions(BrokerConfig.from(given))).toThrow(
+      /principal\.builder\.class=\S+ needs a Java plugin/,
+    );
   });
 
   it('has its effect with the settings that belong to it', () => {
     const users = { 'super.users': 'User:admin' };
     const given = withKeys({ ...users, 'authorizer.class.name': `${KAFKA}.StandardAuthorizer` });
-    expect(() => refuseBrokenPromises(given)).not.toThrow();
+    expect(() => checkAccessRestrictions(BrokerConfig.from(given))).not.toThrow();
     expect(configReport(BrokerConfig.from(given)).withoutEffect).toEqual([]);
     expect(configReport(BrokerConfig.from(withKeys(users))).withoutEffect).toEqual(['super.users']);
   });
 
   it('may stand there when it asks for nothing', () => {
     const open = { 'authorizer.class.name': '', 'ssl.client.auth': 'none' };
-    expect(() => refuseBrokenPromises(withKeys(open))).not.toThrow();
+    expect(() => checkAccessRestrictions(BrokerConfig.from(withKeys(open)))).not.toThrow();
   });
 });

@@ -1,6 +1,7 @@
 /** What java.util.Properties makes of each text. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { ConfigError } from '../../../src/config/config-error.ts';
 import { formatProperties, parseProperties } from '../../../src/config/sources/properties.ts';
 import { fc } from '../../support/fast-check.ts';
 
@@ -54,5 +55,51 @@ describe('PEM in a value', () => {
     expect(read('\\n\\\n')).toBe(pem.join('\n'));
     expect(read('\\\n')).toBe(pem.join(''));
     expect(() => read('\n')).toThrow(/^ssl.keystore.key has only the first line of its PEM/);
+  });
+});
+
+describe('a corrupt properties file', () => {
+  const TEXT = [
+    '# comment \\',
+    'node.id : 1',
+    'log.dirs=C\\:\\\\data\\u00e4',
+    'jaas=Module required \\\r\n  password="hunter2\\u0021";',
+    'ssl.keystore.key=-----BEGIN PRIVATE KEY-----\\n\\\n  hunter2\\n\\\n  -----END PRIVATE KEY-----',
+    'last=1',
+  ].join('\n');
+  const FILES = [Buffer.from(TEXT, 'latin1'), Buffer.from(`\uFEFF${TEXT}`), Buffer.from(`\uFEFF${TEXT}`, 'utf16le')];
+
+  /** Returns undefined for a rejected file. A rejection must be a ConfigError that reveals no value. */
+  function parsed(bytes: Uint8Array): Map<string, string> | undefined {
+    try {
+      return parseProperties(bytes);
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error;
+      expect(`${error.message} ${error.hint}`).not.toContain('hunter2');
+      return undefined;
+    }
+  }
+
+  it('keeps the entries before the cut when it is truncated at any byte', () => {
+    for (const file of FILES) {
+      const whole = [...parseProperties(file)];
+      for (let length = 0; length < file.length; length++) {
+        const complete = [...(parsed(file.subarray(0, length)) ?? [])].slice(0, -1);
+        expect(complete).toEqual(whole.slice(0, complete.length));
+      }
+    }
+  });
+
+  it('is parsed or rejected after any mutation', () => {
+    const byte = fc.oneof(fc.nat(255), fc.constantFrom(...Buffer.from('\\\r\n=: #u')));
+    const edits = fc.array(fc.tuple(fc.nat(), byte), { minLength: 1, maxLength: 8 });
+    fc.assert(
+      fc.property(fc.constantFrom(...FILES), edits, (file, changes) => {
+        const bytes = Buffer.from(file);
+        for (const [at, value] of changes) bytes[at % bytes.length] = value;
+        for (const entry of parsed(bytes) ?? [])
+          expect([...parseProperties(formatProperties([entry]))]).toEqual([entry]);
+      }),
+    );
   });
 });

@@ -1,6 +1,6 @@
 /** What a container's node finds out by itself: where its data is, whose configuration lies there, where it listens. */
 import { describe, expect, it } from 'vitest';
-import { imageDataDirectory } from '../../../src/commands/server-start/image/data-places.ts';
+import { imageDataDirectory } from '../../../src/commands/server-start/image-data-directory.ts';
 import { mountedConfig } from '../../../src/console/image/mounted-config.ts';
 import { addressOf } from '../../../src/console/image/node-address.ts';
 
@@ -58,15 +58,26 @@ describe("the address of a container's node", () => {
   it('is that of the listener for brokers, and never that of the controller beside them', () => {
     const names = { 'controller.listener.names': 'CTRL', 'inter.broker.listener.name': 'inner' };
     const expected = { address: 'localhost:9095', isController: false };
-    expect(of('CTRL://:9093,OUTER://0.0.0.0:9094,INNER://:9095', names)).toEqual(expected);
-    expect(of('CONTROLLER://:9093,PLAINTEXT://queue:9092')).toEqual({ address: 'queue:9092', isController: false });
+    expect(of('CTRL://:9093,OUTER://0.0.0.0:9094,INNER://:9095', names)).toMatchObject(expected);
+    expect(of('CONTROLLER://:9093,PLAINTEXT://queue:9092')).toMatchObject({
+      address: 'queue:9092',
+      isController: false,
+    });
   });
 
   it('is the controller where there is no broker', () => {
-    expect(of('CONTROLLER://:9093')).toEqual({ address: 'localhost:9093', isController: true });
+    expect(of('CONTROLLER://:9093')).toMatchObject({ address: 'localhost:9093', isController: true });
   });
 
   it('is the usual one where nothing is said', () => {
-    expect(addressOf(new Map())).toEqual({ address: 'localhost:9092', isController: false });
+    expect(addressOf(new Map())).toMatchObject({ address: 'localhost:9092', isController: false });
+  });
+
+  it('prefers a plaintext listener for the health check', () => {
+    const properties = new Map([
+      ['listeners', 'PLAINTEXT://:9092,SSL://:9094'],
+      ['security.inter.broker.protocol', 'SSL'],
+    ]);
+    expect([addressOf(properties).listener, addressOf(properties, true).listener]).toEqual(['SSL', 'PLAINTEXT']);
   });
 });

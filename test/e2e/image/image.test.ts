@@ -1,5 +1,6 @@
 /** Compose files of other images of which only the image's name was changed: volumes, health checks, commands. */
 import { describe, expect, it } from 'vitest';
+import { certificate } from '../../support/certificates/certificates.ts';
 import { hasImage, IMAGE_TIMEOUT_MS, inImage } from '../../support/image.ts';
 
 /** As Docker makes one: what the image has there comes first, with its owner. */
@@ -82,5 +83,51 @@ echo ruok | nc localhost 2181
       'ensemble',
       'imok',
     ]);
+  });
+});
+
+describe.runIf(hasImage())('a secured container', { timeout: IMAGE_TIMEOUT_MS }, () => {
+  const TRUST = `ssl.truststore.type=PEM\nssl.truststore.location=/authority.pem\n`;
+  /** `client LINE…` prints whether a client with those properties can list topics. */
+  const SETUP = `
+echo '${certificate('authority').cert}' >/authority.pem
+echo '${certificate('node').cert}' >/node.pem
+echo '${certificate('node').key}' >/node.key
+cat /node.key /node.pem >/both.pem
+client() {
+  printf '%s\\n' '${TRUST}' "$@" >/client.properties
+  kts topics --list --bootstrap-server localhost:9092 --command-config /client.properties 2>/dev/null || echo rejected
+}
+`;
+
+  it("enforces Bitnami's default of client certificates, passes its health check and creates topics", async () => {
+    const { text } = await inImage(`${SETUP}
+certs=/opt/bitnami/kafka/config/certs
+cp /node.pem $certs/kafka.keystore.pem; cp /node.key $certs/kafka.keystore.key; cp /authority.pem $certs/kafka.truststore.pem
+container KAFKA_CFG_LISTENERS=SSL://:9092 KAFKA_CFG_ADVERTISED_LISTENERS=SSL://localhost:9092 KAFKA_TLS_TYPE=PEM \
+  KAFKA_CREATE_TOPICS=orders --
+until_said 'listening on'
+healthy && echo healthy
+client security.protocol=SSL
+client security.protocol=SSL ssl.keystore.type=PEM ssl.keystore.location=/both.pem
+`);
+    expect(text).toBe('healthy\nrejected\norders\n');
+  });
+
+  it('reads a JAAS file, passes its health check with SASL, and shows its JVM options in jps', async () => {
+    const { text } = await inImage(`${SETUP}
+plain=org.apache.kafka.common.security.plain.PlainLoginModule
+echo "KafkaServer { $plain required username=node password=n user_node=n user_ann=a; };" >/jaas.conf
+container KAFKA_ZOOKEEPER_CONNECT=localhost:2181 KAFKA_ADVERTISED_LISTENERS=SASL_PLAINTEXT://localhost:9092 \
+  KAFKA_SECURITY_INTER_BROKER_PROTOCOL=SASL_PLAINTEXT KAFKA_SASL_ENABLED_MECHANISMS=PLAIN KAFKA_CREATE_TOPICS=orders \
+  KAFKA_SASL_MECHANISM_INTER_BROKER_PROTOCOL=PLAIN 'KAFKA_OPTS=-Djava.security.auth.login.config=/jaas.conf -Dpassword=x' --
+until_said 'listening on'
+healthy && echo healthy
+for password in wrong a; do
+  client security.protocol=SASL_PLAINTEXT sasl.mechanism=PLAIN "sasl.jaas.config=$plain required username=ann password=$password;"
+done
+as_user kts jps -- -v | grep -o 'Djava.security.*'
+`);
+    expect(text).toBe('healthy\nrejected\norders\nDjava.security.auth.login.config=/jaas.conf -Dpassword=[hidden]\n');
   });
 });

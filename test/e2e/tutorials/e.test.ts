@@ -21,12 +21,12 @@ describe.skipIf(isolated === undefined)('the environments of containers', () => 
     expect(shown).toMatchObject({
       wurstmeister: [
         `data directory: ${made.root}/data`,
-        "configured by the environment, as wurstmeister's image is:",
+        'configured from the environment (wurstmeister conventions):',
         `  advertised.listeners=PLAINTEXT://127.0.0.1:${port}`,
         '  broker.id=0',
         `  listeners=PLAINTEXT://0.0.0.0:${port}`,
-        '  num.partition=2',
-        "kts: KAFKA_CREATE_TOPICS: 'broken:x' is no NAME:PARTITIONS:REPLICAS[:POLICY], and left out",
+        '  num.partition=******',
+        "kts: ignoring 'broken:x' in KAFKA_CREATE_TOPICS: expected NAME:PARTITIONS:REPLICAS[:POLICY]",
         expect.stringMatching(/^kts: KAFKA_ZOOKEEPER_CONNECT=.*: kts does not use ZooKeeper; the controller runs/),
         'kts: unknown configuration num.partition is ignored; did you mean num.partitions?',
         'kept',

@@ -1,15 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
-import { containerConfig, overDefaults } from '../../../src/config/sources/container-environment.ts';
+import { overDefaults } from '../../../src/config/sources/container-defaults.ts';
+import { containerConfig } from '../../../src/config/sources/container-environment.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { embeddedProperties } from '../../../src/server/embedded-default.ts';
 import { withController } from '../../../src/zookeeper/detect.ts';
 
 const DEFAULTS = embeddedProperties('/data', { port: 9092, controllerPort: 9093, ipv6: true });
 
 async function node(env: Record<string, string>) {
-  const given = containerConfig(env);
+  const given = containerConfig(env, nodeRuntime);
   if (given === undefined) return expect.unreachable();
-  const container = await withController(given, env);
+  const container = await withController(given, env, nodeRuntime.files);
   return { container, config: BrokerConfig.from(overDefaults(container, DEFAULTS)) };
 }
 
@@ -37,7 +39,7 @@ describe('container environments that name a ZooKeeper', () => {
       { name: 'kept', partitions: 1, replicationFactor: 1, cleanupPolicy: 'compact' },
     ]);
     expect(container.notes).toEqual([
-      "KAFKA_CREATE_TOPICS: 'broken:x:1' is no NAME:PARTITIONS:REPLICAS[:POLICY], and left out",
+      "ignoring 'broken:x:1' in KAFKA_CREATE_TOPICS: expected NAME:PARTITIONS:REPLICAS[:POLICY]",
       expect.stringContaining('KAFKA_ZOOKEEPER_CONNECT=172.17.0.1:2181: kts does not use ZooKeeper'),
     ]);
   });
@@ -50,5 +52,20 @@ describe('container environments that name a ZooKeeper', () => {
     });
     expect([config.nodeId, config.isController]).toEqual([3, true]);
     expect(container.notes[0]).toContain('KAFKA_CFG_ZOOKEEPER_CONNECT=zookeeper:2181');
+  });
+
+  it('supports a secured inter-broker protocol, and keeps the unauthenticated listener on loopback', async () => {
+    const { config, container } = await node({
+      KAFKA_BROKER_ID: '-1',
+      KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',
+      KAFKA_ADVERTISED_LISTENERS: 'SSL://broker:9091,SASL_SSL://broker:9092',
+      KAFKA_SECURITY_INTER_BROKER_PROTOCOL: 'SASL_SSL',
+      KAFKA_SASL_MECHANISM_INTER_BROKER_PROTOCOL: 'SCRAM-SHA-256',
+      KAFKA_LISTENER_NAME_SASL__SSL_SCRAM___SHA___256_SASL_JAAS_CONFIG: 'M required username="node" password="pw";',
+    });
+    expect(config.interBrokerListenerName).toBe('SASL_SSL');
+    expect(config.brokerListeners.map(({ securityProtocol }) => securityProtocol)).toEqual(['SSL', 'SASL_SSL']);
+    expect(config.controllerListeners.map(({ host }) => host)).toEqual(['127.0.0.1', '127.0.0.1']);
+    expect(container.scramUsers).toEqual([{ mechanism: 'SCRAM-SHA-256', name: 'node', password: 'pw' }]);
   });
 });

@@ -3,16 +3,18 @@ import { Admin } from '../../client/admin/admin.ts';
 import type { TopicToCreate } from '../../config/sources/container-environment.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { connect } from '../../console/connection/connect.ts';
+import { type LocalListener, localNodeSecurity } from '../../console/image/node-credentials.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 
 /** Returns a line with the outcome for each topic. Existing topics are left unchanged. */
-export async function createNamedTopics(
+export async function createTopics(
   context: CommandContext,
-  bootstrap: string,
+  target: LocalListener,
   topics: readonly TopicToCreate[],
 ): Promise<string[]> {
-  const admin = new Admin(connect(context, { bootstrap, clientId: 'kts' }));
+  const settings = { security: () => localNodeSecurity(target, context.runtime) };
+  const admin = new Admin(connect(context, { bootstrap: target.address, clientId: 'kts', settings }));
   try {
     const asked = topics.map(({ cleanupPolicy, ...topic }) => ({
       ...topic,

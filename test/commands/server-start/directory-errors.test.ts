@@ -1,6 +1,6 @@
 import fs from 'node:fs';
 import { expect, it } from 'vitest';
-import { explainRefusal } from '../../../src/commands/server-start/refused-folder.ts';
+import { explainRefusal } from '../../../src/commands/server-start/directory-errors.ts';
 
 function failureOf(call: () => unknown): unknown {
   try {

@@ -4,8 +4,8 @@
  * volume.
  */
 
-import { mountPoints } from '../../../console/image/mount-points.ts';
-import type { Files } from '../../../runtime/runtime.ts';
+import { mountPoints } from '../../console/image/mount-points.ts';
+import type { Files } from '../../runtime/runtime.ts';
 
 /** The path of our own image, and the only volume that it declares. Any other mount was made on purpose. */
 const OWN = '/var/lib/kts';

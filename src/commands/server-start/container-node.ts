@@ -1,0 +1,127 @@
+/** The part of `server-start` that applies the variables of a container to the default node. */
+import { addressText } from '../../base/address-text.ts';
+import { KtsError } from '../../base/kts-error.ts';
+import type { Logger } from '../../base/logger.ts';
+import { BrokerConfig } from '../../config/broker-config.ts';
+import { configReport, hasPrintableValue } from '../../config/config-report.ts';
+import type { Properties } from '../../config/config-values.ts';
+import { resolveProviders } from '../../config/sources/config-providers.ts';
+import { hasCommands, withCommandValues } from '../../config/sources/container-commands.ts';
+import { overDefaults } from '../../config/sources/container-defaults.ts';
+import { type ContainerConfig, clusterIdOf, containerConfig } from '../../config/sources/container-environment.ts';
+import type { CommandContext } from '../../console/command.ts';
+import { mountedConfig } from '../../console/image/mounted-config.ts';
+import type { EmbeddedNode, EmbeddedNodeOptions } from '../../server/embedded-node.ts';
+import { withController } from '../../zookeeper/detect.ts';
+import { imageDataDirectory } from './image-data-directory.ts';
+
+interface CommandLine {
+  readonly port: number | undefined;
+  readonly dataDirectory: string | undefined;
+  readonly overrides: Properties;
+}
+
+export class ContainerNode {
+  readonly config: ContainerConfig;
+  readonly #context: CommandContext;
+  readonly #commandLine: CommandLine;
+
+  private constructor(context: CommandContext, config: ContainerConfig, commandLine: CommandLine) {
+    this.#context = context;
+    this.config = config;
+    this.#commandLine = commandLine;
+  }
+
+  /** Returns undefined if the variables do not configure a node. */
+  static async open(context: CommandContext, commandLine: CommandLine): Promise<ContainerNode | undefined> {
+    const { files } = context.runtime;
+    const file = context.env['KTS_CONTAINER'] ? mountedConfig(files) : undefined;
+    const env = hasCommands(context.env) ? await withCommandOutput(context.env) : context.env;
+    const config = containerConfig(env, { file, files, port: commandLine.port });
+    return config && new ContainerNode(context, await withController(config, env, files), commandLine);
+  }
+
+  /** Returns undefined outside the image. */
+  imageDataDirectory(): string | undefined {
+    const { env, runtime } = this.#context;
+    return env['KTS_CONTAINER'] ? imageDataDirectory(runtime.files) : undefined;
+  }
+
+  /** Prints how the variables were interpreted. */
+  describe(): void {
+    const { output } = this.#context;
+    const { dialect, properties } = this.config;
+    output.out(`configured from the environment (${dialect} conventions):\n`);
+    for (const [key, value] of [...properties].sort()) {
+      output.out(`  ${key}=${hasPrintableValue(key) ? value : '******'}\n`);
+    }
+    for (const note of [...this.config.notes, ...this.#overriddenSettings()]) output.err(`kts: ${note}\n`);
+  }
+
+  #overriddenSettings(): string[] {
+    const { properties } = this.config;
+    const { port, dataDirectory } = this.#commandLine;
+    const [listeners, logDirs] = [properties.get('listeners'), properties.get('log.dirs')];
+    const notes: string[] = [];
+    if (port !== undefined && listeners !== undefined && !new RegExp(`:${port}\\b`).test(listeners)) {
+      notes.push(`ignoring --port ${port}: the environment sets the listeners`);
+    }
+    if (dataDirectory !== undefined && (logDirs ?? dataDirectory) !== dataDirectory) {
+      notes.push(`ignoring --data-dir ${dataDirectory}: the environment sets log.dirs`);
+    }
+    if (logDirs === undefined && properties.has('log.dir')) notes.push('ignoring log.dir: set KAFKA_LOG_DIRS instead');
+    return notes;
+  }
+
+  /** Merges the environment and the overrides over `defaults`, and prints warnings about the result. */
+  merge(defaults: Properties, hasExtraListener: boolean): Map<string, string> {
+    const { env, runtime, output } = this.#context;
+    const { overrides } = this.#commandLine;
+    const container = hasExtraListener ? this.config : { ...this.config, extraListener: undefined };
+    const given = new Map([...overDefaults(container, defaults), ...overrides]);
+    const properties = new Map(resolveProviders(given, { env, files: runtime.files }));
+    const { warnings } = configReport(BrokerConfig.from(properties), new Map([...container.properties, ...overrides]));
+    for (const warning of warnings) output.err(`kts: ${warning}\n`);
+    return properties;
+  }
+
+  nodeOptions(hasExtraListener: boolean): Pick<EmbeddedNodeOptions, 'configured' | 'clusterId' | 'addScram'> {
+    const clusterId = clusterIdOf(this.config);
+    return {
+      configured: (defaults) => this.merge(defaults, hasExtraListener),
+      ...(clusterId === undefined ? {} : { clusterId }),
+      addScram: this.config.scramUsers.map(
+        ({ mechanism, name, password }) => `${mechanism}=[name="${name}",password="${password}"]`,
+      ),
+    };
+  }
+
+  /** Logs the line that ZooKeeper-era scripts wait for, and creates the topics of KAFKA_CREATE_TOPICS. */
+  async afterStart(node: EmbeddedNode, logger: Logger): Promise<void> {
+    const { extraListener, topics, systemProperties } = this.config;
+    if (extraListener !== undefined) {
+      logger.named('kafka.server.KafkaServer').info(`[KafkaServer id=${node.nodeId}] started`);
+    }
+    const bound = node.listeners.find(({ name }) => name === node.config.interBrokerListenerName);
+    if (bound === undefined || topics.length === 0) return;
+    const { createTopics } = await import('./create-topics.ts');
+    // The advertised address may not work inside the container, for example if it names a published port.
+    const address = addressText({ ...bound, host: /^(?:|0\.0\.0\.0|::)$/.test(bound.host) ? 'localhost' : bound.host });
+    const target = { address, listener: bound.name, properties: node.config.values.given, systemProperties };
+    // `giveUp` ends a command if an advertised address is unreachable. Here it would end the node.
+    const { giveUp: _, ...context } = this.#context;
+    for (const line of await createTopics(context, target, topics)) context.output.out(`${line}\n`);
+  }
+}
+
+/** Replaces the variables that hold a command with the command's output. */
+async function withCommandOutput(env: CommandContext['env']): Promise<CommandContext['env']> {
+  const { shellOutput } = await import('../../runtime/node/node-children.ts');
+  return withCommandValues(env, (name, command) => {
+    try {
+      return shellOutput(command);
+    } catch (cause) {
+      throw new KtsError(`${name} failed: ${command}`, { hint: 'fix the command, or set the value directly', cause });
+    }
+  });
+}

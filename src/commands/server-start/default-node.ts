@@ -1,0 +1,131 @@
+/**
+ * The node that `server-start` runs without a properties file: the embedded default, changed by `--override` and by the
+ * variables of a container. The container code is loaded only if the environment has such variables.
+ */
+import type { Logger } from '../../base/logger.ts';
+import { nodeSystemProperties } from '../../config/sources/java-options.ts';
+import type { CommandContext } from '../../console/command.ts';
+import { defaultDataDirectory } from '../../console/data-directory.ts';
+import { nodeProcesses } from '../../runtime/processes.ts';
+import { clientListener } from '../../server/client-listener.ts';
+import { embeddedProperties } from '../../server/embedded-default.ts';
+import { type EmbeddedNode, type EmbeddedNodeOptions, startEmbeddedNode } from '../../server/embedded-node.ts';
+import type { ContainerNode } from './container-node.ts';
+
+const DEFAULT_PORT = 9092;
+const CONTROLLER_PORT = 9093;
+
+export interface DefaultNodeOptions {
+  readonly port: number | undefined;
+  readonly dataDirectory: string | undefined;
+  readonly overrides: ReadonlyMap<string, string>;
+}
+
+export class DefaultNode {
+  /** Undefined if the environment does not configure the node. */
+  readonly container: ContainerNode | undefined;
+  readonly dataDirectory: string;
+  readonly #context: CommandContext;
+  readonly #options: DefaultNodeOptions;
+
+  private constructor(context: CommandContext, options: DefaultNodeOptions, container: ContainerNode | undefined) {
+    this.#context = context;
+    this.#options = options;
+    this.container = container;
+    this.dataDirectory =
+      options.overrides.get('log.dirs') ??
+      container?.config.properties.get('log.dirs') ??
+      options.dataDirectory ??
+      container?.imageDataDirectory() ??
+      defaultDataDirectory(context.env, nodeProcesses.homeDirectory);
+  }
+
+  static async open(context: CommandContext, options: DefaultNodeOptions): Promise<DefaultNode> {
+    const hasVariables = Object.keys(context.env).some((name) => name.startsWith('KAFKA_') || name === 'KTS_CONTAINER');
+    const module = hasVariables ? await import('./container-node.ts') : undefined;
+    return new DefaultNode(context, options, await module?.ContainerNode.open(context, options));
+  }
+
+  /** The Java system properties that the node runs with. */
+  get systemProperties(): ReadonlyMap<string, string> {
+    return this.container?.config.systemProperties ?? nodeSystemProperties(this.#context.env);
+  }
+
+  /** The properties that `start` would use. */
+  async properties(): Promise<Map<string, string>> {
+    const address = { ...(await this.#ports()), ipv6: false };
+    const defaults = embeddedProperties(this.dataDirectory, address, this.#options.overrides);
+    return this.container?.merge(defaults, await this.#hasFreeExtraPort()) ?? defaults;
+  }
+
+  async start(hooks: Pick<EmbeddedNodeOptions, 'logger' | 'onFatal' | 'whenAskedToStop'>): Promise<EmbeddedNode> {
+    const attempt = async (): Promise<EmbeddedNode> =>
+      startEmbeddedNode({
+        ...hooks,
+        ...(this.container?.nodeOptions(await this.#hasFreeExtraPort()) ?? { overrides: this.#options.overrides }),
+        ...(await this.#ports()),
+        dataDirectory: this.dataDirectory,
+        runtime: this.#context.runtime,
+        hostname: nodeProcesses.hostname,
+        systemProperties: this.systemProperties,
+      });
+    const node = await attempt().catch(async (error: unknown) => {
+      // A server that starts at the same time may take the extra port after it was found to be free.
+      if (this.container?.config.extraListener === undefined || (await this.#hasFreeExtraPort())) throw error;
+      return attempt();
+    });
+    await this.#announce(node, hooks.logger);
+    return node;
+  }
+
+  async #announce(node: EmbeddedNode, logger: Logger): Promise<void> {
+    await this.container?.afterStart(node, logger);
+    const { env, output } = this.#context;
+    // `npm start` runs in a clone, where `kts` is not on the PATH.
+    output.out(readyMessage(node, env['KTS_COMMAND'] ?? 'kts'));
+    output.flush();
+  }
+
+  /** Tools expect the controller on its usual port, which is used unless a listener or another program has it. */
+  async #ports(): Promise<{ readonly port: number; readonly controllerPort: number }> {
+    const listeners = this.container?.config.properties.get('listeners') ?? '';
+    const isListed = listeners.split(',').some((listener) => listener.trim().endsWith(`:${CONTROLLER_PORT}`));
+    const isAvailable = !isListed && (await this.#isFree('127.0.0.1', CONTROLLER_PORT));
+    return { port: this.#options.port ?? DEFAULT_PORT, controllerPort: isAvailable ? CONTROLLER_PORT : 0 };
+  }
+
+  async #hasFreeExtraPort(): Promise<boolean> {
+    const extra = this.container?.config.extraListener;
+    return extra !== undefined && this.#isFree(extra.host ?? '', extra.port);
+  }
+
+  async #isFree(host: string, port: number): Promise<boolean> {
+    try {
+      const probe = await this.#context.runtime.sockets.listen({ host, port }, (connection) => connection.destroy());
+      await probe.close();
+      return true;
+    } catch {
+      return false;
+    }
+  }
+}
+
+/** The node's address and the commands to try next. */
+function readyMessage({ config, listeners }: EmbeddedNode, kts: string): string {
+  const listener = clientListener(config, listeners);
+  if (listener === undefined) return 'this controller is ready; clients connect to the brokers\n';
+  const advertised = config.advertisedListeners.find((one) => one.listener === listener.name);
+  // From outside a container, the node is reached on the published port.
+  const isPublished = advertised?.host === 'localhost' && advertised.port !== 0;
+  const bootstrap = `localhost:${isPublished ? advertised.port : listener.port}`;
+  const server = bootstrap === `localhost:${DEFAULT_PORT}` ? '' : ` --bootstrap-server ${bootstrap}`;
+  return `listening on ${bootstrap}
+
+in another terminal:
+  ${kts} topics --create orders --partitions 3${server}
+  ${kts} console-producer --topic orders${server} < FILE
+  ${kts} console-consumer --topic orders --from-beginning${server}
+
+Press Ctrl-C to stop the node. Its data is kept.
+`;
+}
