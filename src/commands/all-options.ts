@@ -1,7 +1,5 @@
 /** All option tables, for help and completion, which need them without running a command. */
 
-import { exportTable, importTable } from '../console/options/record-files.ts';
-import { grepTable, tailTable } from '../console/options/records.ts';
 import { readyTable, serverStartTable, serverStopTable } from '../console/options/server.ts';
 import { jpsTable, shimsTable } from '../console/options/shims.ts';
 import type { ToolTable } from '../console/options/table.ts';
@@ -22,9 +20,12 @@ import { delegationTokensTable } from './delegation-tokens/options.ts';
 import { deleteRecordsTable } from './delete-records/options.ts';
 import { dumpLogTable } from './dump-log/options.ts';
 import { e2eLatencyTable } from './e2e-latency/options.ts';
+import { exportTable } from './export/options.ts';
 import { featuresTable } from './features/options.ts';
 import { getOffsetsTable } from './get-offsets/options.ts';
+import { grepTable } from './grep/options.ts';
 import { groupsTable } from './groups/options.ts';
+import { importTable } from './import/options.ts';
 import { lagTable } from './lag/options.ts';
 import { leaderElectionTable } from './leader-election/options.ts';
 import { logDirsTable } from './log-dirs/options.ts';
@@ -39,6 +40,7 @@ import { shareGroupsTable } from './share-groups/options.ts';
 import { storageTable } from './storage/options.ts';
 import { streamsApplicationResetTable } from './streams-application-reset/options.ts';
 import { streamsGroupsTable } from './streams-groups/options.ts';
+import { tailTable } from './tail/options.ts';
 import { topTable } from './top/options.ts';
 import { topicsTable } from './topics/options.ts';
 import { transactionsTable } from './transactions/options.ts';

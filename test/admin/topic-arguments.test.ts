@@ -1,6 +1,5 @@
 /** Names, gaps and expressions: what a word of the command line means among the topics there are. */
 import { describe, expect, it } from 'vitest';
-import { newestOf } from '../../src/admin/newest-records.ts';
 import { topicsOfWords } from '../../src/admin/topic-arguments.ts';
 
 const ALL = ['orders', 'orders-eu', 'orders.us', 'payments', '__consumer_offsets'].map((name) => {
@@ -28,11 +27,4 @@ describe('a word', () => {
   it('and another name each topic once', () => {
     expect(topicsOfWords(ALL, ['orders*', 'orders']).topics).toHaveLength(3);
   });
-});
-
-it('the newest records keep the order of their partition, also where its times do not', () => {
-  const at = (timestamp: number, name: string) => ({ timestamp, name });
-  const partitions = [[at(1, 'a'), at(9, 'b'), at(3, 'c')], [at(2, 'x'), at(4, 'y')], []];
-  expect(newestOf(partitions, 3).map(({ name }) => name)).toEqual(['b', 'c', 'y']);
-  expect(newestOf(partitions, 99).map(({ name }) => name)).toEqual(['a', 'x', 'b', 'c', 'y']);
 });

@@ -1,14 +1,12 @@
 /** `tail` and `grep` against the embedded broker: which records they print, how, and with which exit code they end. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { RecordBrowser } from '../../src/admin/records/browser.ts';
 import { candidates } from '../../src/commands/completion/candidates.ts';
-import type { Command } from '../../src/console/command.ts';
-import { ParsedOptions } from '../../src/console/parser/parsed-options.ts';
-import { withReading } from '../../src/console/records/reading.ts';
 import { type Broker, startBroker } from '../../src/entry/broker.ts';
 import { type Client, type ClientEvents, connect } from '../../src/entry/client.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
-import { MemoryOutput, runTool, type ToolOptions } from '../support/run-tool.ts';
+import { runTool, type ToolOptions } from '../support/run-tool.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -57,16 +55,41 @@ describe('records that are deleted while a command is on its way to them', () =>
     const producer = client.producer();
     for (let i = 0; i < 10; i++) await producer.send({ topic, value: `${i}` });
     await producer.close();
-    const onStop = () => () => undefined;
-    const context = { mode: 'default', env, output: new MemoryOutput({}), runtime: nodeRuntime, onStop };
-    const command = { context, options: new ParsedOptions([], new Map(), []) } as unknown as Command<unknown>;
     const seen: number[] = [];
-    await withReading(command, { words: [topic], clientId: 'test' }, async (reading) => {
-      const range = await reading.range({ follows: false });
-      expect((await kts(['delete-records', deleted])).exitCode).toBe(0);
-      await reading.read({ ...range, format: { format: ({ offset }) => seen.push(offset) } });
-    });
+    const browser = await RecordBrowser.open(producer.cluster, { topics: [topic] });
+    const range = await browser.plan({ from: undefined, to: { kind: 'latest' } });
+    expect((await kts(['delete-records', deleted])).exitCode).toBe(0);
+    await browser.read(range, { visit: ({ offset }) => seen.push(offset), progress: { count: 0, stopped: false } });
+    browser.close();
     expect(seen).toEqual(left);
+  });
+});
+
+describe('a number after --from', () => {
+  it('is a time if it has 13 digits', async () => {
+    const run = await kts(['grep', '-c', 'order', 'orders-eu', '--from', '1000000000000']);
+    expect(run).toMatchObject({ stdout: (await kts(['grep', '-c', 'order', 'orders-eu'])).stdout, exitCode: 0 });
+  });
+
+  it('is reported if it is beyond the end of every partition', async () => {
+    expect((await kts(['tail', 'orders-eu', '--from', '20260131'])).stderr).toContain('beyond the end of every partition');
+    const seconds = await kts(['tail', 'orders-eu', '--from', '1700000000']);
+    expect(seconds).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('write @1700000000') });
+  });
+});
+
+describe('a line that is far too long for console-producer', () => {
+  it.each(['default', 'strict'] as const)('is skipped in %s mode with the error of the producer', async (mode) => {
+    const topic = `long-line-${mode}`;
+    await kts(['topics', '--create', topic]);
+    const stdin = `first\n${'x'.repeat(20 << 20)}\r\nlast\n${'y'.repeat(9 << 20)}`;
+    const run = await kts(['console-producer', '--bootstrap-server', broker.bootstrapServers, '--topic', topic], {
+      stdin,
+      mode,
+    });
+    expect(run.stderr).toContain('2 records were not delivered');
+    expect(run.stderr).toContain(`The message is ${(20 << 20) + 88} bytes when serialized`);
+    expect((await kts(['tail', topic, '--values'])).stdout).toBe('first\nlast\n');
   });
 });
 
@@ -220,12 +243,12 @@ describe('tail', () => {
   });
 
   it.each([
-    [['tail'], 2, 'of which topic?'],
+    [['tail'], 2, 'missing topic name'],
     [['tail', 'order-eu'], 3, 'did you mean orders-eu?'],
-    [['tail', '('], 2, 'this is no pattern'],
+    [['tail', '('], 2, 'invalid topic pattern'],
     [['tail', 'orders-eu', 'orders['], 2, 'orders['],
     [['tail', 'orders-eu', '--partition', '7'], 3, 'orders-eu has no partition 7'],
-    [['tail', 'orders-eu', '-n', '3', '--from', '1h'], 2, '-n and --from'],
+    [['tail', 'orders-eu', '-n', '3', '--from', '1h'], 2, '-n cannot be combined with --from'],
     [['tail', 'orders-eu', '-x'], 2, 'unknown option -x\n'],
     [['tail', 'orders-eu', '--bootstrap', 'b:1'], 2, 'did you mean --bootstrap-server?'],
     [['tail', 'orders-eu', '-f', '--from', '1h', '--to', 'now'], 2, '--to and --follow'],

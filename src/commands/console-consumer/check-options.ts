@@ -1,9 +1,10 @@
 /** Checks which records console-consumer is to read, with the messages of Kafka's tool. */
+
+import type { Range } from '../../admin/records/range.ts';
 import type { StartOffset } from '../../client/consumer/fetch/fetcher.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { defaultTopic } from '../../console/connection/profiles.ts';
-import type { Range } from '../../console/consumer/range.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { patternOf } from '../../console/topics/select.ts';
@@ -71,6 +72,14 @@ export async function planConsume(context: CommandContext, options: ParsedOption
 
 async function rangeOf(context: CommandContext, options: ParsedOptions): Promise<Range | undefined> {
   if (!options.has('from') && !options.has('to')) return undefined;
-  const { rangeOf: parseRange } = await import('../../console/consumer/range.ts');
-  return parseRange(options, context.runtime.clock.nowMs());
+  for (const other of ['group', 'offset', 'from-beginning']) {
+    if (!options.has(other) || (other === 'from-beginning' && !options.has('from'))) continue;
+    const hint =
+      other === 'group'
+        ? 'a group resumes from its committed offsets; use kts consumer-groups --reset-offsets to move them'
+        : `use --from instead of --${other}`;
+    throw usageError(`--${options.has('from') ? 'from' : 'to'} cannot be combined with --${other}`, hint);
+  }
+  const { parseRangeOptions } = await import('../../console/records/range-options.ts');
+  return parseRangeOptions(options, context.runtime.clock.nowMs());
 }

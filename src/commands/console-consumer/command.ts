@@ -12,7 +12,7 @@ import { BulkOutput } from '../../console/consumer/bulk-output.ts';
 import { consumeTo } from '../../console/consumer/consume.ts';
 import { consumerOptionNames, planConsumer } from '../../console/consumer/consumer-settings.ts';
 import { makeFormatter } from '../../console/consumer/formatter.ts';
-import { Printed } from '../../console/consumer/printed.ts';
+import { PrintedOffsets } from '../../console/consumer/printed-offsets.ts';
 import type { RecordFormat } from '../../console/consumer/record-formats.ts';
 import { isClosedPipe } from '../../console/output.ts';
 import { gatherProperties } from '../../console/parser/property-options.ts';
@@ -83,7 +83,7 @@ export default class ConsoleConsumer extends Command<void> {
     const { context, options } = this;
     const output = new BulkOutput(context.output);
     const grep = options.value('grep');
-    const accepts = grep === undefined ? undefined : (await import('../../console/consumer/grep.ts')).grepFilter(grep);
+    const accepts = grep === undefined ? undefined : (await import('../../admin/records/search.ts')).grepFilter(grep);
     if (options.has('output')) {
       const { makeRecordFormat } = await import('../../console/consumer/own-output.ts');
       const made = await makeRecordFormat(context, options, output);
@@ -119,7 +119,7 @@ export default class ConsoleConsumer extends Command<void> {
       ? undefined
       : startProgress(context, () => `${counted(progress.count, 'record')} so far`);
     try {
-      const printed = new Printed(work.output, consumer, work.gathering);
+      const printed = new PrintedOffsets(work.output, consumer, work.gathering);
       const listener = { onRevoked: () => printed.flush() };
       const starting = startConsumer(context, consumer, work.plan, { waitMs: work.timeoutMs, listener });
       // When no broker answers, the start may take a minute, which a stop must not wait for.

@@ -1,6 +1,8 @@
 /**
  * Starts a consumer at the requested records: with the partitions of its group, with one partition, or with a range.
  */
+
+import type { Range } from '../../admin/records/range.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { Consumer } from '../../client/consumer/consumer.ts';
@@ -11,7 +13,6 @@ import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../.
 import { isUnreachable } from '../../client/unreachable-error.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
-import type { Range } from '../../console/consumer/range.ts';
 import { noSuchTopic } from '../../console/topics/select.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ConsumePlan } from './check-options.ts';
@@ -85,14 +86,16 @@ async function startRange(
   plan: ConsumePlan,
   range: Range,
 ): Promise<EndOffsets> {
-  const { planRange } = await import('../../console/consumer/range.ts');
+  const { planRange } = await import('../../admin/records/range.ts');
+  const { warnIfBeyondEnd } = await import('../../console/records/range-options.ts');
   const partitions =
     plan.include === undefined
       ? await rangePartitions(context, consumer, plan)
       : await matching(consumer, plan.include);
-  const { starts, ends } = await planRange(consumer, partitions, range);
-  consumer.assign(starts);
-  return ends;
+  const planned = await planRange(consumer, partitions, range);
+  warnIfBeyondEnd(context.output, planned);
+  consumer.assign(planned.starts);
+  return planned.ends;
 }
 
 async function rangePartitions(context: CommandContext, consumer: Consumer, plan: ConsumePlan) {

@@ -63,7 +63,7 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
     try {
       const topic = named ?? (await this.#ask(cluster));
       if (options.has('dry-run')) {
-        const { rehearse } = await import('./rehearsal.ts');
+        const { rehearse } = await import('./dry-run.ts');
         await rehearse({ context, cluster, topic, settings: plan.settings, parser });
         return undefined;
       }

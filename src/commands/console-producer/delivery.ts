@@ -3,11 +3,14 @@
  * broker counts as not delivered, also when the command is stopped.
  */
 import { KtsError } from '../../base/kts-error.ts';
+import { toKafkaError } from '../../client/error-text.ts';
+import { batchSizeBound } from '../../client/producer/batch-writer.ts';
 import type { BulkWriter, Producer } from '../../client/producer/producer.ts';
 import type { BulkResult } from '../../client/producer/record.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { lineStart } from '../../console/output.ts';
 import { counted, startProgress } from '../../console/progress.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
 import { Feed, type FeedOptions } from './feed.ts';
@@ -96,6 +99,13 @@ export class Delivery {
   #feedOptions(bulk: BulkWriter): FeedOptions {
     const { context, syncError, parser, pieces, inBackground } = this.#options;
     const input = context.input();
+    const { maxRequestBytes } = this.#options.producer.settings;
+    const onRefused = (error: unknown) => {
+      if (!(error instanceof KafkaError)) throw error;
+      this.#refused++;
+      this.#failed(error);
+      if (syncError !== undefined) throw syncError(error);
+    };
     return {
       input,
       bulk,
@@ -107,11 +117,12 @@ export class Delivery {
       onBeginning: (bytes) => bytesBeforeText(context, bytes),
       prompt: input.isTerminal ? () => context.output.bytes(PROMPT, 0, 1) : () => undefined,
       afterRecord: syncError === undefined ? undefined : () => this.#sync(syncError),
-      onRefused: (error) => {
-        if (!(error instanceof KafkaError)) throw error;
-        this.#refused++;
-        this.#failed(error);
-        if (syncError !== undefined) throw syncError(error);
+      onRefused,
+      maxRequestBytes,
+      onTooLong: (lineBytes) => {
+        const size = batchSizeBound(null, { source: Buffer.alloc(0), start: 0, end: lineBytes }, []);
+        const message = `The message is ${size} bytes when serialized which is larger than ${maxRequestBytes}, which is the value of the max.request.size configuration.`;
+        onRefused(toKafkaError(ErrorCode.MESSAGE_TOO_LARGE, message));
       },
     };
   }

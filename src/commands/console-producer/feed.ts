@@ -16,6 +16,8 @@ import type { LineParser } from './line-parser.ts';
 const SLICE_BYTES = 1 << 20;
 const SLICES_PER_TURN = 4;
 const PIECES_PER_TURN = 16;
+/** A line may exceed `max.request.size` by this much and still be parsed, because separators are not part of the record. */
+export const LINE_SLACK_BYTES = 4 << 20;
 const NEWLINE = 10;
 const CARRIAGE_RETURN = 13;
 
@@ -39,6 +41,10 @@ export interface FeedOptions {
   readonly afterRecord: (() => Promise<void>) | undefined;
   /** Called for a record that cannot be sent at all. The feed continues when it returns. */
   readonly onRefused: (error: unknown, valueBytes: number) => void;
+  /** The producer's `max.request.size`. A much longer line is discarded while it is read, instead of being buffered. */
+  readonly maxRequestBytes: number;
+  /** Called for a discarded line. The feed continues when it returns. */
+  readonly onTooLong: (lineBytes: number) => void;
 }
 
 export class Feed {
@@ -51,6 +57,8 @@ export class Feed {
   #buffer = Buffer.allocUnsafeSlow(SLICE_BYTES);
   #held = 0;
   #hasBegun = false;
+  /** The number of bytes that were discarded from the current line because it is too long. */
+  #discarded = 0;
   /** The range of the current block that was not given to the producer yet. */
   #givenTo = 0;
   #end = 0;
@@ -63,6 +71,7 @@ export class Feed {
     const pieces = this.#options.pieces ?? (await this.#read());
     if (pieces !== undefined) await this.#takePieces(pieces).finally(() => pieces.abandon());
     const isCut = pieces === undefined ? this.#options.input.isStopped === true : pieces.isCut;
+    if (this.#discarded > 0 && !isCut) this.#options.onTooLong(this.#discarded);
     const start = this.#held > 0 && !isCut ? this.#begin(this.#held) : this.#held;
     if (start === this.#held) return;
     this.#leftBehind = 1;
@@ -97,7 +106,7 @@ export class Feed {
       await this.#took(bytes);
       if (slices % SLICES_PER_TURN !== 0) continue;
       await this.#turn();
-      const pieces = inBackground(total, this.#held > 0);
+      const pieces = inBackground(total, this.#held > 0 || this.#discarded > 0);
       if (pieces !== undefined) return pieces;
     }
   }
@@ -154,13 +163,44 @@ export class Feed {
 
   /** This number of bytes was added to the buffer. */
   async #took(bytes: number): Promise<void> {
-    const end = this.#held + bytes;
+    const end = this.#discarded > 0 ? this.#discard(bytes) : this.#held + bytes;
+    if (end === 0) return;
     this.#givenTo = 0;
     this.#end = end;
     const rest = await this.#lines(this.#buffer, end);
     if (rest > 0) this.#buffer.copyWithin(0, rest, end);
     this.#held = end - rest;
     this.#end = 0;
+    if (this.#held > this.#options.maxRequestBytes + LINE_SLACK_BYTES) await this.#startDiscarding();
+  }
+
+  async #startDiscarding(): Promise<void> {
+    const start = this.#begin(this.#held);
+    // In Java, a carriage return ends a line too, so the buffer may hold several lines. A final one may precede a line feed.
+    const lastReturn = this.#options.asJava ? this.#buffer.lastIndexOf(CARRIAGE_RETURN, this.#held - 2) : -1;
+    if (lastReturn < 0) {
+      this.#discarded = this.#held - start;
+      this.#held = 0;
+      return;
+    }
+    await this.#line(this.#buffer, start, lastReturn + 1);
+    this.#buffer.copyWithin(0, lastReturn + 1, this.#held);
+    this.#held -= lastReturn + 1;
+  }
+
+  /** Drops the bytes up to the end of the discarded line. Returns the number of bytes that remain in the buffer. */
+  #discard(bytes: number): number {
+    const read = this.#buffer.subarray(0, bytes);
+    const newline = read.indexOf(NEWLINE);
+    if (newline < 0) {
+      this.#discarded += bytes;
+      return 0;
+    }
+    const lineBytes = this.#discarded + (read[newline - 1] === CARRIAGE_RETURN ? newline - 1 : newline);
+    this.#discarded = 0;
+    this.#options.onTooLong(lineBytes);
+    this.#buffer.copyWithin(0, newline + 1, bytes);
+    return bytes - newline - 1;
   }
 
   /** Sends the whole lines of buffer[0, end). Returns the start of the rest. */

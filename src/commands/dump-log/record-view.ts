@@ -3,8 +3,9 @@
  * a part of the data, not a string.
  */
 
+import { recordData } from '../../admin/records/record-view.ts';
 import type { BulkOutput } from '../../console/consumer/bulk-output.ts';
-import { recordData, recordFormat, type TableSettings } from '../../console/consumer/record-formats.ts';
+import { recordFormat, type TableSettings } from '../../console/consumer/record-formats.ts';
 import type { Format } from '../../console/show/shown.ts';
 import { yamlText } from '../../console/show/yaml.ts';
 import type { RecordHeader } from '../../protocol/batch/record.ts';

@@ -3,10 +3,11 @@
  * records of a large log are found at once.
  */
 
-import { grepPattern } from '../../console/consumer/grep.ts';
-import { type Bound, parseBound } from '../../console/consumer/range.ts';
+import type { Bound } from '../../admin/records/range.ts';
+import { grepPattern } from '../../admin/records/search.ts';
 import { type LogBatch, LogFile, NoBatchError } from '../../console/dump/log-file.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { parseBoundOption } from '../../console/records/range-options.ts';
 import { lastOffsetAt, MAGIC_V2, magicAt, maxTimestampAt } from '../../protocol/batch/batch.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { firstOffsetOf, lastOffsetOf } from './batch-offsets.ts';
@@ -77,8 +78,8 @@ export class Selection {
 
   constructor(options: ParsedOptions, nowMs: number) {
     const [from, to, grep] = ['from', 'to', 'grep'].map((name) => options.value(name));
-    this.#from = from === undefined ? undefined : parseBound('from', from, nowMs);
-    this.#to = to === undefined ? undefined : parseBound('to', to, nowMs);
+    this.#from = from === undefined ? undefined : parseBoundOption('from', from, nowMs);
+    this.#to = to === undefined ? undefined : parseBoundOption('to', to, nowMs);
     this.#pattern = grep === undefined ? undefined : grepPattern(grep);
   }
 

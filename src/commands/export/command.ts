@@ -1,65 +1,85 @@
-/** `kts export`: the records of topics as lines of JSON that keep everything, for `kts import` and other programs. */
+/** `kts export`: writes the records of topics as JSON lines, for `kts import` and other programs. */
+import { ExportEncoder } from '../../admin/records/export-format.ts';
+import { describeTopicSettings, type TopicSettings } from '../../admin/records/topic-settings.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { BulkOutput } from '../../console/consumer/bulk-output.ts';
-import { recordFormat } from '../../console/consumer/record-formats.ts';
-import { exportTable } from '../../console/options/record-files.ts';
 import { counted } from '../../console/progress.ts';
-import { type Reading, topicWords, withReading } from '../../console/records/reading.ts';
-import { RecordFile } from '../../console/records/record-file.ts';
+import { type RecordReader, topicArguments, withRecordReader } from '../../console/records/record-reader.ts';
+import { ExportFile } from './export-file.ts';
+import { exportTable } from './options.ts';
 
-const PLAIN = { paint: (_: unknown, text: string) => text, columns: undefined };
+const STANDARD_OUTPUT = ['/dev/stdout', '/dev/fd/1'];
 
 export default class Export extends Command<void> {
   static readonly table = exportTable;
   static readonly handlesOutput = true;
 
   async run(): Promise<void> {
-    const words = topicWords(this.context, this.options.words, 'kts export TOPIC > FILE');
-    // Records of transactions that were aborted are in the log, but were never there for anyone.
+    const topics = topicArguments(this.context, this.options.words, 'kts export TOPIC > FILE');
+    // Records of aborted transactions are in the log, but are not part of the topic's data.
     const settings = { readCommitted: true };
-    await withReading(this, { words, clientId: 'kts-export', settings }, async (reading) => {
+    await withRecordReader(this, { topics, clientId: 'kts-export', settings }, async (reader) => {
       const path = this.options.value('file');
-      if (path === undefined) await this.#write(reading, reading.output);
-      else await this.#writeFile(reading, path);
+      if (path === undefined || STANDARD_OUTPUT.includes(path)) await this.#write(reader, reader.output);
+      else await this.#writeFile(reader, path);
     });
   }
 
-  async #write(reading: Reading, output: BulkOutput): Promise<void> {
-    const { starts, ends } = await reading.range({ follows: false });
-    if (starts.length > 0) await reading.read({ starts, ends, format: recordFormat('json', output, PLAIN) });
+  async #write(reader: RecordReader, output: BulkOutput): Promise<void> {
+    const range = await reader.range({ follows: false });
+    if (range.starts.length === 0) return;
+    const encoder = new ExportEncoder(await this.#describe(reader), new Set(range.starts.map(({ topic }) => topic)));
+    await reader.print(range, {
+      format: (record, partition, topic) => {
+        const line = Buffer.from(encoder.encode(record, partition, topic));
+        output.bytes(line, 0, line.length);
+      },
+      flush: () => undefined,
+    });
   }
 
-  async #writeFile(reading: Reading, path: string): Promise<void> {
+  async #describe({ topics, browser }: RecordReader): Promise<readonly TopicSettings[]> {
+    if (this.options.has('records-only')) return [];
+    const described = await Promise.all(topics.map((name) => describeTopicSettings(browser.consumer.cluster, name)));
+    const unreadable = described.filter(({ configs }) => configs === undefined).map(({ name }) => name);
+    if (unreadable.length > 0) {
+      const reason = 'reading them requires the DescribeConfigs permission';
+      this.context.output.err(`kts: the configs of ${unreadable.join(', ')} are not exported: ${reason}\n`);
+    }
+    return described;
+  }
+
+  async #writeFile(reader: RecordReader, path: string): Promise<void> {
     const { output, runtime } = this.context;
     const file = this.#open(path);
-    let isWhole = false;
+    let isComplete = false;
     try {
       const bulk = new BulkOutput(file);
-      await this.#write(reading, bulk);
+      await this.#write(reader, bulk);
       bulk.flush();
-      isWhole = !reading.progress.stopped;
+      isComplete = !reader.progress.stopped;
     } finally {
-      file.close(isWhole);
-      const records = counted(reading.progress.count, 'record');
-      const what = `${records} of ${reading.topics.join(', ')}`;
-      const size = runtime.files.statSync(isWhole ? path : file.part)?.size ?? 0;
-      const place = isWhole ? path : `${file.part}, which is not all`;
-      output.err(`kts: ${what} in ${place} (${size.toLocaleString('en-US')} bytes)\n`);
+      file.close(isComplete);
+      const records = `${counted(reader.progress.count, 'record')} of ${reader.topics.join(', ')}`;
+      const size = runtime.files.statSync(isComplete ? path : file.partPath)?.size ?? 0;
+      const target = isComplete ? path : `the incomplete file ${file.partPath}`;
+      output.err(`kts: wrote ${records} to ${target} (${size.toLocaleString('en-US')} bytes)\n`);
     }
   }
 
-  #open(path: string): RecordFile {
+  #open(path: string): ExportFile {
     const { files } = this.context.runtime;
-    const present = files.statSync(path);
-    // The file takes the place of what is there, which must not be /dev/null.
-    if (present?.isDirectory || present?.isSpecial) {
-      throw usageError(`${path} is ${present.isDirectory ? 'a directory' : 'no file'}`, 'kts export TOPIC > FILE');
+    const existing = files.statSync(path);
+    // The finished file is renamed over the path, which must not replace a device such as /dev/null.
+    if (existing?.isDirectory || existing?.isSpecial) {
+      const problem = existing.isDirectory ? 'a directory' : 'not a regular file';
+      throw usageError(`${path} is ${problem}`, 'name a regular file, or redirect the output: kts export TOPIC > FILE');
     }
     try {
-      return new RecordFile(files, path);
+      return new ExportFile(files, path);
     } catch (error) {
-      throw new CommandError(`${path} cannot be written: ${(error as Error).message}`, { stage: 'run', cause: error });
+      throw new CommandError(`cannot write ${path}: ${(error as Error).message}`, { stage: 'run', cause: error });
     }
   }
 

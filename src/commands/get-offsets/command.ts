@@ -1,6 +1,7 @@
 /** `kts get-offsets`: kafka-get-offsets.sh. */
 
 import { compareNames, inOrder, partitionText } from '../../admin/partition-list.ts';
+import { DATE_TIME_FORMS, parseTime } from '../../admin/records/time.ts';
 import { type TopicOffset, topicOffsets } from '../../admin/topic-offsets.ts';
 import { withNamesAsTheyAre } from '../../admin/topic-pattern.ts';
 import { EXIT } from '../../base/kts-error.ts';
@@ -79,10 +80,12 @@ export default class GetOffsets extends Command<readonly TopicOffset[]> {
     const known = TIMES.get(this.strict ? text : text.toLowerCase());
     if (known !== undefined) return known;
     if (/^[+-]?\d+$/.test(text)) return Number(text);
+    const ms = this.strict ? undefined : parseTime(text, this.context.runtime.clock.nowMs());
+    if (ms !== undefined && ms >= 0) return ms;
     const names = [...TIMES].map(([name, number]) => `${number} or ${name}`).join(' / ');
     throw usageError(
-      `'${text}' is not a time`,
-      `one of ${[...TIMES.keys()].join(', ')}, or milliseconds since 1970`,
+      `invalid value '${text}' for --time`,
+      `use ${[...TIMES.keys()].join(', ')}, an age (10m), or a time: ${DATE_TIME_FORMS}`,
       `Malformed time argument ${text}. Please use ${names}, or a specified long format timestamp`,
     );
   }

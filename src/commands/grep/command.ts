@@ -1,13 +1,15 @@
 /** `kts grep`: searches the records of many topics, with grep's options and exit codes. */
+
+import type { RecordFilter } from '../../admin/records/scan.ts';
+import { grepPattern, ignoringCase } from '../../admin/records/search.ts';
 import { type RecordPart, RecordSearch } from '../../client/consumer/record-search.ts';
 import { Command } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
-import { grepPattern, inAnyCase } from '../../console/consumer/grep.ts';
-import type { RecordFormat, ShownRecord } from '../../console/consumer/record-formats.ts';
-import { grepTable } from '../../console/options/records.ts';
-import { ownFormat } from '../../console/records/own-format.ts';
-import { type Reading, topicWords, withReading } from '../../console/records/reading.ts';
+import type { RecordFormat } from '../../console/consumer/record-formats.ts';
+import { chooseFormat } from '../../console/records/line-format.ts';
+import { type RecordReader, topicArguments, withRecordReader } from '../../console/records/record-reader.ts';
 import { type ContextSizes, GrepContext } from './grep-context.ts';
+import { grepTable } from './options.ts';
 
 /** As grep ends: with 0 when something was found. */
 const NOT_FOUND = 1;
@@ -18,8 +20,6 @@ interface Found {
   readonly counts: ReadonlyMap<string, number>;
 }
 
-type Accepts = (record: ShownRecord, partition: number, topic: string) => boolean;
-
 export default class Grep extends Command<Found> {
   static readonly table = grepTable;
   static readonly handlesOutput = true;
@@ -28,26 +28,23 @@ export default class Grep extends Command<Found> {
 
   async run(): Promise<Found> {
     const { context, options } = this;
-    const [word, ...words] = options.words;
+    const [text, ...args] = options.words;
     const usage = "kts grep PATTERN TOPIC, for example kts grep timeout 'orders-*'";
-    if (word === undefined) throw usageError('what shall be found?', usage);
-    const pattern = this.#pattern(word);
+    if (text === undefined) throw usageError('missing search pattern', `usage: ${usage}`);
+    const pattern = this.#pattern(text);
     const search = new RecordSearch(pattern, this.#parts());
-    const topics = topicWords(context, words, usage);
-    return withReading(this, { words: topics, clientId: 'kts-grep' }, async (reading) => {
-      const { starts, ends } = await reading.range({ follows: options.has('follow') });
-      const format = await this.#format(reading, pattern);
-      const counts = new Map(reading.topics.map((topic) => [topic, 0]));
+    const topics = topicArguments(context, args, usage);
+    return withRecordReader(this, { topics, clientId: 'kts-grep' }, async (reader) => {
+      const range = await reader.range({ follows: options.has('follow') });
+      const format = await this.#format(reader, pattern);
+      const counts = new Map(reader.topics.map((topic) => [topic, 0]));
       const matches = this.#matches(search, counts);
       const sizes = this.#context();
-      const around = new GrepContext(sizes, (one) => format.format(one.record, one.partition, one.topic));
-      const accepts = this.#withContext(reading, around, matches);
+      const around = new GrepContext(sizes, format.format);
+      const accepts = this.#withContext(reader, around, matches);
       const isDirect = !options.has('invert-match') && sizes.before + sizes.after === 0;
-      if (starts.length > 0) {
-        await reading.read({
-          starts,
-          ends,
-          format,
+      if (range.starts.length > 0) {
+        await reader.print(range, format, {
           accepts: isDirect ? matches : accepts,
           acceptsBatch: isDirect ? search.mayMatch : undefined,
           // The records behind a match are printed, too, and do not count.
@@ -59,7 +56,7 @@ export default class Grep extends Command<Found> {
   }
 
   /** Reading ends with the last match and what belongs to it. */
-  #withContext({ progress }: Reading, around: GrepContext, matches: Accepts): Accepts {
+  #withContext({ progress }: RecordReader, around: GrepContext, matches: RecordFilter): RecordFilter {
     let left = this.options.integer('max-count') ?? Number.POSITIVE_INFINITY;
     return (...record) => {
       const isMatch = left > 0 && matches(...record);
@@ -70,7 +67,7 @@ export default class Grep extends Command<Found> {
     };
   }
 
-  #matches(search: RecordSearch, counts: Map<string, number>): Accepts {
+  #matches(search: RecordSearch, counts: Map<string, number>): RecordFilter {
     const isInverted = this.options.has('invert-match');
     return (record, _, topic) => {
       if (search.matches(record) === isInverted) return false;
@@ -79,17 +76,17 @@ export default class Grep extends Command<Found> {
     };
   }
 
-  #pattern(word: string): RegExp {
-    const pattern = grepPattern(word);
-    return this.options.has('ignore-case') && !pattern.ignoreCase ? inAnyCase(pattern) : pattern;
+  #pattern(text: string): RegExp {
+    const pattern = grepPattern(text);
+    return this.options.has('ignore-case') && !pattern.ignoreCase ? ignoringCase(pattern) : pattern;
   }
 
   #parts(): readonly RecordPart[] {
-    const words = this.options.value('in')?.split(',') ?? PARTS;
-    return words.map((word) => {
-      const part = PARTS.find((one) => one.startsWith(word.toLowerCase().replace(/s$/, '')));
-      if (word !== '' && part !== undefined) return part;
-      throw usageError(`--in does not know '${word}'`, `one or more of ${PARTS.join(', ')}`);
+    const names = this.options.value('in')?.split(',') ?? PARTS;
+    return names.map((name) => {
+      const part = PARTS.find((one) => one.startsWith(name.toLowerCase().replace(/s$/, '')));
+      if (name !== '' && part !== undefined) return part;
+      throw usageError(`invalid value '${name}' for --in`, `use one or more of ${PARTS.join(', ')}`);
     });
   }
 
@@ -101,15 +98,15 @@ export default class Grep extends Command<Found> {
       after: options.integer('after-context') ?? both,
     };
     if (Math.min(sizes.before, sizes.after) < 0)
-      throw usageError('a context is a number from 0 on', 'for example -C 2');
+      throw usageError('the number of context records must be 0 or greater', 'for example -C 2');
     return sizes;
   }
 
-  async #format(reading: Reading, pattern: RegExp): Promise<RecordFormat> {
+  async #format(reader: RecordReader, pattern: RegExp): Promise<RecordFormat> {
     const { context, options } = this;
     if (options.has('count') || options.has('quiet')) return { format: () => undefined, flush: () => undefined };
     const found = options.has('invert-match') ? undefined : new RegExp(pattern.source, `${pattern.flags}g`);
-    return ownFormat(context, options, reading.output, { withTopic: reading.hasManyTopics, found });
+    return chooseFormat(context, options, reader.output, { withTopic: reader.hasManyTopics, found });
   }
 
   render({ counts }: Found): void {

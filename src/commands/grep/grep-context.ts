@@ -1,10 +1,10 @@
 /** The records around a match, as grep prints lines around one: those of the same partition. */
+
+import { copyRecord, type RecordView, type RecordVisitor } from '../../admin/records/record-view.ts';
 import { partitionKey } from '../../client/offsets.ts';
-import type { ShownRecord } from '../../console/consumer/record-formats.ts';
-import { copyOf, type HeldRecord } from '../../console/records/held-records.ts';
 
 interface Around {
-  before: HeldRecord[];
+  before: RecordView[];
   /** How many of the next records belong to the last match. */
   open: number;
 }
@@ -16,11 +16,11 @@ export interface ContextSizes {
 
 export class GrepContext {
   readonly #sizes: ContextSizes;
-  readonly #print: (record: HeldRecord) => void;
+  readonly #print: RecordVisitor;
   readonly #partitions = new Map<string, Around>();
 
   /** `print` gets the records before a match; the caller prints the others. */
-  constructor(sizes: ContextSizes, print: (record: HeldRecord) => void) {
+  constructor(sizes: ContextSizes, print: RecordVisitor) {
     this.#sizes = sizes;
     this.#print = print;
   }
@@ -31,10 +31,10 @@ export class GrepContext {
   }
 
   /** Whether the record is printed. */
-  isShown(isMatch: boolean, record: ShownRecord, partition: number, topic: string): boolean {
+  isShown(isMatch: boolean, record: RecordView, partition: number, topic: string): boolean {
     const around = this.#around(topic, partition);
     if (isMatch) {
-      for (const one of around.before.splice(0)) this.#print(one);
+      for (const one of around.before.splice(0)) this.#print(one, partition, topic);
       around.open = this.#sizes.after;
       return true;
     }
@@ -42,7 +42,7 @@ export class GrepContext {
       around.open--;
       return true;
     }
-    if (this.#sizes.before > 0) around.before.push(copyOf(record, partition, topic));
+    if (this.#sizes.before > 0) around.before.push(copyRecord(record));
     if (around.before.length > this.#sizes.before) around.before.shift();
     return false;
   }

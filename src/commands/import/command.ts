@@ -1,152 +1,162 @@
-/** `kts import`: sends records that are lines of JSON to their topics. */
+/** `kts import`: restores topics from JSON lines. */
+import { CorruptInputError } from '../../admin/records/import/decompress.ts';
+import {
+  Importer,
+  type ImportOptions,
+  MAX_REPORTED_LINES,
+  UnreadableFormatError,
+} from '../../admin/records/import/importer.ts';
+import { inferPartitionCounts } from '../../admin/records/import/partitioning.ts';
+import { UnsupportedVersionError } from '../../admin/records/import/record-lines.ts';
+import { textLines } from '../../admin/records/import/text-lines.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { Producer } from '../../client/producer/producer.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connect } from '../../console/connection/connect.ts';
 import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
-import { importTable } from '../../console/options/record-files.ts';
+import { parsePairs } from '../../console/files/properties-file.ts';
 import { producerPlan } from '../../console/producer/producer-settings.ts';
 import { counted, startProgress } from '../../console/progress.ts';
-import { fileChunks } from '../../console/records/record-file.ts';
-import { type Chunks, textLines } from '../../console/records/text-lines.ts';
-import { Importing, NotRecordsError } from './importing.ts';
+import { noticeText } from './notice-text.ts';
+import { importTable } from './options.ts';
+import { type Source, sourcesOf } from './sources.ts';
 
-const CHUNK_BYTES = 1 << 18;
+type UserOptions = Pick<ImportOptions, 'topic' | 'partitions' | 'configs' | 'partitionBy' | 'resetTimestamps'>;
 
-interface Source {
-  readonly name: string;
-  readonly chunks: Chunks;
-}
-
-export default class Import extends Command<Importing> {
+export default class Import extends Command<Importer> {
   static readonly table = importTable;
   static readonly handlesOutput = true;
-  #isStopped = false;
+  readonly #stop = new AbortController();
 
-  async run(): Promise<Importing> {
+  async run(): Promise<Importer> {
     const { context, options } = this;
-    const sources = this.#sources();
-    const partitions = options.integer('partitions');
-    if (partitions !== undefined && partitions < 1) throw usageError('--partitions takes a number from 1 on');
+    const { signal } = this.#stop;
+    const sources = sourcesOf(context, options.words, signal);
+    const userOptions = this.#userOptions();
     const plan = await producerPlan(context, await clientProperties(context, options.value('command-config')));
     const bootstrap = await bootstrapOf(context, options, '');
     const cluster = connect(context, { bootstrap, clientId: 'kts-import', checked: plan.checked });
-    const producer = new Producer(cluster, plan.settings);
-    const say = (line: string) => context.output.err(`kts: ${line}\n`);
-    const importing = new Importing({ cluster, producer, topic: options.value('topic'), partitions, say });
-    await this.#import(importing, sources, { cluster, producer });
-    return importing;
+    const files = sources.every(({ isRegularFile }) => isRegularFile) ? sources.map(({ open }) => open) : [];
+    const importer = new Importer({
+      ...userOptions,
+      cluster,
+      producerSettings: plan.settings,
+      inferPartitions: () => inferPartitionCounts(files, () => signal.aborted),
+      notify: (notice) => this.#report(noticeText(notice)),
+    });
+    await this.#import(importer, sources).finally(() => cluster.close());
+    return importer;
   }
 
-  async #import(
-    importing: Importing,
-    sources: readonly Source[],
-    { cluster, producer }: { readonly cluster: ClusterClient; readonly producer: Producer },
-  ): Promise<void> {
+  #userOptions(): UserOptions {
+    const { options } = this;
+    const partitions = options.integer('partitions');
+    if (partitions !== undefined && partitions < 1) throw usageError('--partitions must be 1 or greater');
+    const partitionBy = options.value('partition-by');
+    if (partitionBy !== undefined && partitionBy !== 'key' && partitionBy !== 'number') {
+      throw usageError(`invalid value '${partitionBy}' for --partition-by`, 'use key or number');
+    }
+    const invalid = options.values('config').find((pair) => !pair.includes('='));
+    if (invalid !== undefined)
+      throw usageError(`--config takes KEY=VALUE, not '${invalid}'`, 'for example --config retention.ms=-1');
+    const configs = Object.fromEntries(parsePairs(options.values('config')));
+    return {
+      topic: options.value('topic'),
+      partitions,
+      configs,
+      partitionBy,
+      resetTimestamps: options.has('reset-timestamps'),
+    };
+  }
+
+  #report(line: string): void {
+    this.context.output.err(`kts: ${line}\n`);
+  }
+
+  async #import(importer: Importer, sources: readonly Source[]): Promise<void> {
     const { context } = this;
-    const release = context.onStop((why) => {
-      this.#isStopped = true;
-      this.exitCode = why === 'SIGINT' ? 130 : 143;
+    const release = context.onStop((reason) => {
+      this.#stop.abort();
+      this.exitCode = reason === 'SIGINT' ? 130 : 143;
       context.input().stop();
     });
-    const spinner = startProgress(context, () => `${counted(importing.storedCount, 'record')} stored`);
+    const spinner = startProgress(context, () => `${counted(importer.storedCount, 'record')} stored`);
+    let current = '';
     try {
       for (const source of sources) {
-        if (!this.#isStopped) await this.#take(importing, source);
+        current = source.name;
+        if (!this.#stop.signal.aborted) await this.#send(importer, source);
       }
-      await producer.close();
+      await importer.close();
     } catch (error) {
-      // What was read before is stored, and counted.
-      await producer.close();
-      if (importing.storedCount > 0) context.output.err(`kts: ${storedText(importing)}\n`);
-      throw error;
+      // The records before the failure are stored and counted.
+      await importer.close();
+      if (importer.storedCount > 0) this.#report(storedText(importer));
+      throw inputError(error, current, importer.storedCount > 0) ?? error;
     } finally {
       spinner.stop();
       release();
-      cluster.close();
     }
   }
 
-  async #take(importing: Importing, { name, chunks }: Source): Promise<void> {
+  async #send(importer: Importer, { name, open }: Source): Promise<void> {
+    const { signal } = this.#stop;
     let last = 0;
     try {
-      for await (const lines of textLines(chunks)) {
-        await importing.take(lines, name);
+      for await (const lines of textLines(open())) {
+        // A stop may have cut the last line short.
+        if (signal.aborted) break;
+        await importer.send(lines, name);
         last = lines.at(-1)?.number ?? last;
-        if (!this.#isStopped) continue;
-        const place = last === 0 ? 'before the first line' : `behind line ${last}`;
-        this.context.output.err(`kts: stopped ${place} of ${name}\n`);
-        return;
       }
     } catch (error) {
-      if (error instanceof NotRecordsError) throw notRecords(error);
-      const { code } = error as NodeJS.ErrnoException;
-      // Errors of brokers have numbers.
-      if (typeof code !== 'string') throw error;
-      // The exit code tells whether anything was stored.
-      await importing.settled();
-      const isPacked = code.startsWith('Z_') || code.startsWith('ZSTD') || code.startsWith('ERR_');
-      const cause = isPacked ? 'is compressed and damaged' : 'cannot be read';
-      throw new CommandError(`${name} ${cause}: ${(error as Error).message}`, {
-        stage: 'run',
-        exitCode: importing.storedCount > 0 ? EXIT.partial : EXIT.failed,
-        cause: error,
-      });
+      if (!signal.aborted || !(error instanceof CorruptInputError)) throw error;
     }
+    if (signal.aborted)
+      this.#report(`stopped ${last === 0 ? 'before the first line' : `after line ${last}`} of ${name}`);
   }
 
-  #sources(): readonly Source[] {
-    const { files } = this.context.runtime;
-    const words = this.options.words.length === 0 ? ['-'] : this.options.words;
-    return words.map((path) => {
-      if (path === '-') return { name: 'standard input', chunks: this.#standardInput() };
-      const stat = files.statSync(path);
-      if (stat !== null && !stat.isDirectory) return { name: path, chunks: fileChunks(files, path) };
-      const what = stat === null ? `there is no file ${path}` : `${path} is a directory`;
-      throw new CommandError(what, { stage: 'run', exitCode: stat === null ? EXIT.notFound : EXIT.usage });
-    });
-  }
-
-  async *#standardInput(): Chunks {
-    const input = this.context.input();
-    if (input.isTerminal) this.context.output.err('kts: reading lines of JSON from the terminal; Ctrl-D ends them\n');
-    for (;;) {
-      const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
-      const size = await input.read(chunk, 0);
-      if (size === 0) return;
-      yield chunk.subarray(0, size);
-    }
-  }
-
-  render(importing: Importing): void {
-    const { faulty, refused, storedCount, firstError } = importing;
-    this.context.output.err(`kts: ${storedText(importing)}\n`);
-    if (faulty + refused === 0) return;
-    const lines =
-      faulty === 0 ? [] : [`${counted(faulty, 'line')} ${faulty === 1 ? 'was no record' : 'were no records'}`];
-    if (refused > 0) lines.push(`${counted(refused, 'record')} ${refused === 1 ? 'was' : 'were'} not acknowledged`);
-    throw new CommandError(lines.join(', '), {
+  render(importer: Importer): void {
+    const { invalidLines, rejectedRecords, storedCount } = importer;
+    this.#report(storedText(importer));
+    if (invalidLines + rejectedRecords === 0) return;
+    const failures = [
+      ...(invalidLines === 0
+        ? []
+        : [`${counted(invalidLines, 'line')} ${invalidLines === 1 ? 'was' : 'were'} invalid`]),
+      ...(rejectedRecords === 0
+        ? []
+        : [`${counted(rejectedRecords, 'record')} ${rejectedRecords === 1 ? 'was' : 'were'} not acknowledged`]),
+    ];
+    const isComplete = Math.max(invalidLines, rejectedRecords) <= MAX_REPORTED_LINES;
+    const listed = isComplete ? 'the failed lines are listed above' : 'the first failed lines are listed above';
+    const isPartial = storedCount > 0;
+    throw new CommandError(failures.join(', '), {
       stage: 'run',
-      exitCode:
-        this.exitCode || (storedCount > 0 ? EXIT.partial : firstError === undefined ? EXIT.usage : EXIT.refused),
-      hint: 'the lines are named above; the others are stored',
+      exitCode: this.exitCode || (isPartial ? EXIT.partial : rejectedRecords === 0 ? EXIT.usage : EXIT.refused),
+      hint: isPartial ? `${listed}; importing the whole input again would duplicate the stored records` : listed,
     });
   }
 }
 
-function storedText({ stored, storedCount }: Importing): string {
-  const places = [...stored].map(([topic, count]) => (stored.size === 1 ? topic : `${topic} (${count})`));
-  return places.length === 0
-    ? 'nothing was stored'
-    : `stored ${counted(storedCount, 'record')} in ${places.join(', ')}`;
+function storedText({ stored, storedCount }: Importer): string {
+  if (storedCount === 0) return 'nothing was stored';
+  const topics = [...stored].map(([topic, count]) => (stored.size === 1 ? topic : `${topic} (${count})`));
+  return `stored ${counted(storedCount, 'record')} in ${topics.join(', ')}`;
 }
 
-function notRecords(error: Error): CommandError {
-  return new CommandError(`these are no records: ${error.message}`, {
-    stage: 'run',
-    exitCode: EXIT.usage,
-    hint: 'a line for each record: {"topic": "orders", "key": "a", "value": "text"}, as kts export writes them',
-  });
+/** Returns the error to show if the input is at fault, and undefined for any other failure. */
+function inputError(error: unknown, name: string, isPartial: boolean): CommandError | undefined {
+  const fail = (message: string, exitCode: number, hint?: string) =>
+    new CommandError(message, { stage: 'run', exitCode: isPartial ? EXIT.partial : exitCode, hint, cause: error });
+  if (error instanceof UnreadableFormatError) {
+    if (error.cause instanceof UnsupportedVersionError)
+      return fail(error.message, EXIT.usage, 'upgrade kts to import this file');
+    const hint = 'write one record per line, as kts export does: {"topic": "orders", "key": "a", "value": "text"}';
+    return fail(`the input does not contain records: ${error.message}`, EXIT.usage, hint);
+  }
+  if (error instanceof CorruptInputError) return fail(`${name} is corrupt or truncated: ${error.message}`, EXIT.failed);
+  // File system errors have a string as their code, and broker errors have a number.
+  if (typeof (error as NodeJS.ErrnoException).code !== 'string') return undefined;
+  return fail(`cannot read ${name}: ${(error as Error).message}`, EXIT.failed);
 }

@@ -1,6 +1,8 @@
 /** `kts lag`: how far groups are behind, and whether that grows. */
-import { isCopyGroup } from '../../admin/copy-progress.ts';
+
 import { type GroupDelay, GroupDelays, type PartitionDelay } from '../../admin/group-delays.ts';
+import { isCopyGroup } from '../../admin/records/copy/progress.ts';
+import { parseSpan } from '../../admin/records/time.ts';
 import { wordPattern } from '../../admin/topic-arguments.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
@@ -9,7 +11,6 @@ import { CommandError, usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { countText, growthText, spanText } from '../../console/show/quantity.ts';
 import type { Cell, Column, Mark, Sheet, Shown } from '../../console/show/shown.ts';
-import { parseSpan } from '../../console/time.ts';
 import { lagTable } from './options.ts';
 
 type Limit = { readonly records: number } | { readonly ms: number };

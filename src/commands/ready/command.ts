@@ -1,4 +1,6 @@
 /** `kts ready`: waits until a broker answers and knows its cluster; for scripts and health checks. Prints nothing. */
+
+import { parsePeriod } from '../../admin/records/time.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
@@ -6,7 +8,6 @@ import { checkProperties, connect } from '../../console/connection/connect.ts';
 import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
 import { readyTable } from '../../console/options/server.ts';
 import { startProgress } from '../../console/progress.ts';
-import { parsePeriod } from '../../console/time.ts';
 import { parseAddresses } from '../../network/address.ts';
 import { askController, EndpointType } from '../../network/client/ask-controller.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';

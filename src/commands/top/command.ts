@@ -1,6 +1,6 @@
 /** `kts top`: topics by their rate, groups by their lag, and brokers; live in a terminal, else one look as a table. */
 import { ActivityWatch, type ClusterActivity } from '../../admin/cluster-activity.ts';
-import { isCopyGroup } from '../../admin/copy-progress.ts';
+import { isCopyGroup } from '../../admin/records/copy/progress.ts';
 import { Command } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { checkProperties, connect } from '../../console/connection/connect.ts';

@@ -1,7 +1,7 @@
 /** `kts top` in a terminal: looks at the cluster every few seconds, and follows the keys at once. */
 
 import type { ActivityWatch, ClusterActivity } from '../../admin/cluster-activity.ts';
-import { isCopyGroup } from '../../admin/copy-progress.ts';
+import { isCopyGroup } from '../../admin/records/copy/progress.ts';
 import { asError } from '../../base/as-error.ts';
 import { printable } from '../../base/printable.ts';
 import { Cancellation } from '../../console/cancellation.ts';

@@ -68,13 +68,13 @@ export class BulkOutput {
   }
 
   /** Hands over everything so far. */
-  hand(): void {
+  submit(): void {
     if (this.#used > 0) this.#turn();
   }
 
   /** Writes everything so far. */
   flush(): void {
-    this.hand();
+    this.submit();
     this.#background?.drain();
   }
 

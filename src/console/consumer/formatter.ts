@@ -2,15 +2,16 @@
  * The formatters of records: Kafka's default one with all of its properties, one that prints nothing, and those of
  * internal topics.
  */
+
+import { DeserializationError, type Deserialize, deserializerOf } from '../../admin/records/deserializers.ts';
+import type { RecordView } from '../../admin/records/record-view.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import type { RecordCursor } from '../../protocol/batch/record.ts';
-import { usageError } from '../command-error.ts';
+import { CommandError, usageError } from '../command-error.ts';
 import type { BulkOutput } from './bulk-output.ts';
-import { type Deserialize, deserializerOf } from './deserializers.ts';
-import type { ShownRecord } from './record-formats.ts';
 
 /** The fields that are printed. The value stands in `bytes`. */
-export interface PrintedRecord extends ShownRecord, Pick<RecordCursor, 'bytes' | 'valueStart' | 'valueLength'> {
+export interface PrintedRecord extends RecordView, Pick<RecordCursor, 'bytes' | 'valueStart' | 'valueLength'> {
   /** Of records of share groups. */
   readonly deliveryCount?: number;
 }
@@ -107,9 +108,20 @@ function warnOfMisspelt({ properties, warn }: FormatterOptions): void {
 
 function pick(options: FormatterOptions, className: string | undefined): Deserialize | undefined {
   if (className === undefined) return undefined;
-  const known = deserializerOf(className);
-  if (known === undefined) options.warn(`there is no deserializer ${className}; bytes are printed as they are`);
-  return known;
+  const deserialize = deserializerOf(className);
+  if (deserialize === undefined) {
+    options.warn(`unknown deserializer ${className}; printing the raw bytes`);
+    return undefined;
+  }
+  return (bytes) => {
+    try {
+      return deserialize(bytes);
+    } catch (error) {
+      if (!(error instanceof DeserializationError)) throw error;
+      const hint = 'use --skip-message-on-error to skip such records';
+      throw new CommandError(error.message, { stage: 'run', strictText: error.kafkaMessage, hint });
+    }
+  };
 }
 
 /** The fast path for printing only values. */

@@ -3,8 +3,7 @@
  * record. A missing value is null, an empty one an empty text, and binary data is marked as such, so that the three can
  * be told apart.
  */
-import { isUtf8 } from 'node:buffer';
-import type { RecordCursor } from '../../protocol/batch/record.ts';
+import { type JsonBytes, type RecordVisitor, recordData } from '../../admin/records/record-view.ts';
 import { csvLine } from '../show/csv.ts';
 import type { Paint } from '../show/paint.ts';
 import type { Format } from '../show/shown.ts';
@@ -15,41 +14,12 @@ import type { BulkOutput } from './bulk-output.ts';
 /** The number of rows that are drawn together, with columns of the same width. */
 const ROWS_TOGETHER = 500;
 
-type Datum = string | null | { readonly base64: string };
-
-function datum(bytes: Buffer | null): Datum {
-  if (bytes === null) return null;
-  return isUtf8(bytes) ? bytes.toString() : { base64: bytes.toString('base64') };
-}
-
-/** A time beyond the range of dates is printed as a number. */
-function timeText(ms: number): string | number | null {
-  if (ms < 0) return null;
-  return ms > 8.64e15 ? ms : new Date(ms).toISOString();
-}
-
-/** The fields of a record that are shown. The record may come from a broker or from a file. */
-export type ShownRecord = Pick<RecordCursor, 'offset' | 'timestamp' | 'isLogAppendTime' | 'headers' | 'key' | 'value'>;
-
-export function recordData(record: ShownRecord, partition: number, topic: string) {
-  return {
-    topic,
-    partition,
-    offset: record.offset,
-    timestamp: timeText(record.timestamp),
-    timestampType: record.isLogAppendTime ? 'LogAppendTime' : 'CreateTime',
-    headers: record.headers.map((header) => ({ key: header.key, value: datum(header.value) })),
-    key: datum(record.key),
-    value: datum(record.value),
-  };
-}
-
-function cell(value: Datum): string | null {
+function cell(value: JsonBytes): string | null {
   return value === null || typeof value === 'string' ? value : `base64:${value.base64}`;
 }
 
 export interface RecordFormat {
-  readonly format: (record: ShownRecord, partition: number, topic: string) => void;
+  readonly format: RecordVisitor;
   /** Prints the collected records. */
   readonly flush: () => void;
   /** Whether there are collected records. */

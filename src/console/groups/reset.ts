@@ -9,6 +9,7 @@ import {
   type ResetPlan,
   type ResetTarget,
 } from '../../admin/offset-reset.ts';
+import { DATE_TIME_FORMS, parseDateTime, parseDuration, parseSpan } from '../../admin/records/time.ts';
 import { inSetOrder, partitionsInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { commitOffsets, describeGroup } from '../../client/admin/groups.ts';
@@ -19,7 +20,6 @@ import { CommandError, usageError } from '../command-error.ts';
 import { javaText } from '../errors/java-exceptions.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { longest } from '../show/longest.ts';
-import { parseDuration, parseSpan } from '../time.ts';
 import { noSuchTopic } from '../topics/select.ts';
 import { checkOfConsumers } from './group-error.ts';
 import { type NewOffset, readOffsetsFile } from './offsets-file.ts';
@@ -81,7 +81,15 @@ function nothingCommitted(partitions: readonly TopicPartition[]): CommandError {
   });
 }
 
-function parseDateTime(text: string): number {
+/** As in Kafka's tool, a time without a zone is UTC. */
+function timestampOf(text: string, mode: CommandContext['mode']): number {
+  if (mode === 'strict') return parseKafkaDateTime(text);
+  const ms = parseDateTime(text, 'utc');
+  if (ms === undefined) throw usageError(`'${text}' is not a time`, `use ${DATE_TIME_FORMS}; the default zone is UTC`);
+  return ms;
+}
+
+function parseKafkaDateTime(text: string): number {
   const refuse = (strictText: string) =>
     new CommandError(`'${text}' is not a time`, {
       stage: 'run',
@@ -117,7 +125,7 @@ export function targetOf(options: ParsedOptions, mode: CommandContext['mode']): 
   if (options.has('to-latest')) return 'latest';
   const offset = options.integer('to-offset');
   if (offset !== undefined) return { offset };
-  if (options.has('to-datetime')) return { timestamp: parseDateTime(options.value('to-datetime') ?? '') };
+  if (options.has('to-datetime')) return { timestamp: timestampOf(options.value('to-datetime') ?? '', mode) };
   if (options.has('by-duration')) return { durationMs: durationOf(options.value('by-duration') ?? '', mode) };
   const shiftBy = options.integer('shift-by');
   return shiftBy === undefined ? 'current' : { shiftBy };

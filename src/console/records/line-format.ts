@@ -3,19 +3,24 @@
  * tabs between. Control characters are shown instead of obeyed, so that no record disturbs a terminal or the columns.
  */
 
-import { printable } from '../../base/printable.ts';
+import type { RecordView } from '../../admin/records/record-view.ts';
+import type { CommandContext } from '../command.ts';
+import { usageError } from '../command-error.ts';
 import type { BulkOutput } from '../consumer/bulk-output.ts';
-import type { RecordFormat, ShownRecord } from '../consumer/record-formats.ts';
-import type { Paint } from '../show/paint.ts';
+import { type RecordFormat, recordFormat } from '../consumer/record-formats.ts';
+import type { ParsedOptions } from '../parser/parsed-options.ts';
+import { formatOf } from '../show/format.ts';
+import { type Paint, paints } from '../show/paint.ts';
+import { printable } from '../../base/printable.ts';
 
-export interface LineSettings {
+interface LineSettings {
   readonly paint: Paint;
   /** What is emphasised, with the flag g. */
   readonly found?: RegExp | undefined;
 }
 
 /** Local time, in a form that --from accepts. */
-export function localTime(ms: number): string {
+function localTime(ms: number): string {
   if (ms < 0 || ms > 8.64e15) return '-';
   const time = new Date(ms);
   const local = new Date(ms - time.getTimezoneOffset() * 60_000);
@@ -26,10 +31,10 @@ function shownBytes(bytes: Buffer | null): string {
   return bytes === null ? 'null' : printable(bytes.toString());
 }
 
-export function lineFormat(output: BulkOutput, { paint, found }: LineSettings): RecordFormat {
+function lineFormat(output: BulkOutput, { paint, found }: LineSettings): RecordFormat {
   const marked = (text: string) => (found === undefined ? text : text.replace(found, (part) => paint('bad', part)));
   const part = (bytes: Buffer | null) => (bytes === null ? paint('dim', 'null') : marked(shownBytes(bytes)));
-  const headersOf = ({ headers }: ShownRecord) =>
+  const headersOf = ({ headers }: RecordView) =>
     headers.map(({ key, value }) => `${marked(printable(key))}=${part(value)}`).join(' ');
   return {
     format: (record, partition, topic) => {
@@ -44,7 +49,7 @@ export function lineFormat(output: BulkOutput, { paint, found }: LineSettings): 
 }
 
 /** The values alone, each with a line break: as they are, but for a terminal without control characters. */
-export function valueFormat(output: BulkOutput, isForTerminal: boolean): RecordFormat {
+function valueFormat(output: BulkOutput, isForTerminal: boolean): RecordFormat {
   return {
     format: ({ value }) => {
       const bytes = isForTerminal ? Buffer.from(shownBytes(value)) : (value ?? Buffer.alloc(0));
@@ -52,4 +57,22 @@ export function valueFormat(output: BulkOutput, isForTerminal: boolean): RecordF
     },
     flush: () => undefined,
   };
+}
+
+/** Returns the format that `--output` or `--values` selects. The default is one line for each record. */
+export async function chooseFormat(
+  context: CommandContext,
+  options: ParsedOptions,
+  output: BulkOutput,
+  { withTopic, found }: { readonly withTopic: boolean; readonly found?: RegExp | undefined },
+): Promise<RecordFormat> {
+  const format = options.has('output') ? formatOf(context, options) : 'text';
+  if (options.has('values')) {
+    if (options.has('output')) throw usageError('--values cannot be combined with --output');
+    return valueFormat(output, context.output.outIsTerminal);
+  }
+  const paint = await paints(context.output.colour);
+  if (format === 'text') return lineFormat(output, { paint, found: context.output.colour ? found : undefined });
+  const columns = context.output.outIsTerminal ? context.terminal?.columns : undefined;
+  return recordFormat(format, output, { paint, columns, withTopic, isRawCsv: options.has('raw-csv') });
 }

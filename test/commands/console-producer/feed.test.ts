@@ -111,6 +111,8 @@ const PLAIN: Omit<FeedOptions, 'input' | 'bulk'> = {
   asJava: false,
   prompt: () => {},
   afterRecord: undefined,
+  maxRequestBytes: 1 << 20,
+  onTooLong: () => undefined,
   onRefused: (error) => {
     throw error;
   },

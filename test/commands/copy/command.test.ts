@@ -1,7 +1,7 @@
 /** `copy` against embedded brokers: everything arrives, once, also after an interruption. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { copiedOf, copyGroup, offsetsOf, progressOf, readCopied } from '../../../src/admin/copy-progress.ts';
-import { TopicCopy } from '../../../src/admin/topic-copy.ts';
+import { copiedOf, copyGroup, offsetsOf, progressOf, readCopied } from '../../../src/admin/records/copy/progress.ts';
+import { TopicCopy } from '../../../src/admin/records/copy/topic-copy.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
 import { TransactionError } from '../../../src/client/producer/transaction/transaction-error.ts';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
@@ -58,7 +58,7 @@ describe('copy', () => {
   it('brings everything to the same partitions of a topic that it makes like the first one', async () => {
     const run = await kts('copy orders same');
     expect(run).toMatchObject({ exitCode: 0, stdout: '' });
-    expect(run.stderr).toContain('kts: created topic same like the first one: 3 partitions, retention.ms=-1\n');
+    expect(run.stderr).toContain('kts: created topic same with 3 partitions, retention.ms=-1\n');
     expect(run.stderr).toContain('kts: copied 200 records to same (');
     expect(await recordsOf('same')).toEqual(await recordsOf('orders'));
     const [described] = JSON.parse((await kts('topics --describe same --output json')).stdout);
@@ -204,7 +204,7 @@ describe('copy', () => {
     const partitions = [0, 1, 2];
     await producer.initTransactions();
     const copy = new TopicCopy({
-      ...{ consumer, producer, source: 'orders', target: 'safe', partitions: 3, isSame: true, group },
+      ...{ consumer, producer, source: 'orders', target: 'safe', partitions: 3, keepsPartitions: true, group },
       copied: new Map(partitions.map((partition) => [partition, { first: 0, next: 0 }])),
       ends: new Map(partitions.map((partition) => [partition, 1_000])),
     });
@@ -232,12 +232,20 @@ describe('copy', () => {
     await using producer = client.producer({ transactionalId: 'kts-copy.fading' });
     await producer.initTransactions();
     const copy = new TopicCopy({
-      ...{ consumer, producer, source: 'fading', target: 'left', partitions: 2, isSame: true, group: 'kts-copy.left' },
+      ...{
+        consumer,
+        producer,
+        source: 'fading',
+        target: 'left',
+        partitions: 2,
+        keepsPartitions: true,
+        group: 'kts-copy.remaining',
+      },
       copied: new Map([0, 1].map((partition) => [partition, { first: 0, next: 0 }])),
       ends: new Map(ends.entries()),
     });
     await copy.run();
-    expect([copy.left, copy.records]).toEqual([0, ends[1]]);
+    expect([copy.remaining, copy.records]).toEqual([0, ends[1]]);
   });
 
   it('says what to allow where the second cluster refuses its transactions', async () => {

@@ -79,7 +79,7 @@ describe('bulk output', () => {
       expect(turns, 'the thread starts').toBeLessThan(10_000);
       for (let i = 0; turns < 1 && i < 400_000; i++) output.line(line, 0, line.length, 10);
       output.line(line, 0, line.length, 10);
-      output.hand();
+      output.submit();
       await new Promise<void>((resolve) => setImmediate(resolve));
     }
     const { ticket } = output;

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { StopReason } from '../../../src/console/command.ts';
 import { BulkOutput } from '../../../src/console/consumer/bulk-output.ts';
 import { consumeTo } from '../../../src/console/consumer/consume.ts';
-import { Printed } from '../../../src/console/consumer/printed.ts';
+import { PrintedOffsets } from '../../../src/console/consumer/printed-offsets.ts';
 import { BatchBuilder } from '../../../src/protocol/batch/batch-builder.ts';
 import { commandContext, MemoryOutput, runTool } from '../../support/run-tool.ts';
 
@@ -38,6 +38,7 @@ it('leaves records that come behind the stop to the next member of its group', a
   const progress = { count: 0, stopped: false, quiet: false };
   const marks: number[] = [];
   const consumer = {
+    cluster: { runtime: nodeRuntime },
     settings: { checkCrcs: true },
     nextPiece: async (waitMs: number) => {
       if (waitMs === 0) return undefined;
@@ -52,7 +53,7 @@ it('leaves records that come behind the stop to the next member of its group', a
     context: commandContext({ output }),
     ...{ consumer, progress, maxMessages: -1, timeoutMs: -1, skipErrors: false },
     formatter: () => undefined,
-    printed: new Printed(new BulkOutput(output), consumer),
+    printed: new PrintedOffsets(new BulkOutput(output), consumer),
   });
   expect([progress.count, marks]).toEqual([0, [0]]);
 });

@@ -1,0 +1,86 @@
+/** Reads the records of topics without joining a group or committing offsets. */
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { Consumer } from '../../client/consumer/consumer.ts';
+import type { ConsumerSettings } from '../../client/consumer/settings.ts';
+import type { OffsetAnswer, TopicPartition } from '../../client/offsets.ts';
+import { visitNewestRecords } from './newest-records.ts';
+import { PartitionWatcher } from './partition-watcher.ts';
+import { type Offsets, offsetIn, type PlannedRange, planRange, type Range } from './range.ts';
+import type { RecordVisitor } from './record-view.ts';
+import { type ScanOptions, type ScanProgress, scanRecords } from './scan.ts';
+import { type SelectedTopics, selectPartitions } from './topic-selection.ts';
+
+const STANDALONE: Partial<ConsumerSettings> = {
+  groupId: undefined,
+  autoCommit: false,
+  allowAutoCreate: false,
+  // If records are deleted before they are read, continue with the oldest remaining record instead of the log end.
+  offsetReset: 'earliest',
+};
+
+export interface BrowserOptions {
+  /** Topic names, wildcards such as `orders-*`, or regular expressions. */
+  readonly topics: readonly string[];
+  /** Restricts reading to this partition of each topic. */
+  readonly partition?: number | undefined;
+  readonly settings?: Partial<ConsumerSettings>;
+}
+
+/** A browser runs one read at a time. Closing it leaves the cluster client open. */
+export class RecordBrowser {
+  readonly consumer: Consumer;
+  readonly selection: SelectedTopics;
+
+  private constructor(consumer: Consumer, selection: SelectedTopics) {
+    this.consumer = consumer;
+    this.selection = selection;
+  }
+
+  static async open(cluster: ClusterClient, { topics, partition, settings }: BrowserOptions): Promise<RecordBrowser> {
+    const selection = await selectPartitions(cluster, topics, partition);
+    return new RecordBrowser(new Consumer(cluster, { ...settings, ...STANDALONE }), selection);
+  }
+
+  /** Resolves a range to offsets in the selected partitions. */
+  plan(range: Range): Promise<PlannedRange> {
+    return planRange(this.consumer, this.selection.partitions, range);
+  }
+
+  /** Reads a range. A range without an end also covers partitions that are created later. */
+  async read({ starts, ends }: PlannedRange, options: Omit<ScanOptions, 'ends'>): Promise<void> {
+    this.consumer.assign(starts);
+    this.consumer.resume(starts);
+    const watcher = ends === undefined ? this.watchPartitions() : undefined;
+    try {
+      await scanRecords(this.consumer, { ...options, ends });
+    } finally {
+      watcher?.stop();
+    }
+  }
+
+  /** Visits the newest `count` records of each topic, oldest first. Returns the range of the records that follow them. */
+  async readNewest(count: number, visit: RecordVisitor, progress: ScanProgress): Promise<PlannedRange> {
+    const { partitions } = this.selection;
+    const end = offsetsOf(await this.consumer.endOffsets(partitions));
+    if (count > 0) {
+      const logs = { first: offsetsOf(await this.consumer.beginningOffsets(partitions)), end };
+      const read = (range: PlannedRange, visitor: RecordVisitor) => this.read(range, { visit: visitor, progress });
+      await visitNewestRecords({ partitions, logs, count, read, progress }, visit);
+    }
+    return { starts: partitions.map((one) => ({ ...one, offset: offsetIn(end, one) })), ends: undefined };
+  }
+
+  /** Starts watching for new partitions. Returns undefined if the selection cannot grow. */
+  watchPartitions(onAdded?: (added: readonly TopicPartition[]) => void): PartitionWatcher | undefined {
+    const { partitions: known, refresh: find } = this.selection;
+    return find && new PartitionWatcher({ consumer: this.consumer, known, find, onAdded });
+  }
+
+  close(): void {
+    this.consumer.abort();
+  }
+}
+
+function offsetsOf(results: ReadonlyMap<string, OffsetAnswer>): Offsets {
+  return new Map([...results].map(([key, { offset }]) => [key, offset]));
+}

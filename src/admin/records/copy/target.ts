@@ -1,0 +1,39 @@
+/** Creates the topic that another one is copied to, as similar as its cluster allows. */
+import { createTopics, describeTopics, type TopicDescription } from '../../../client/admin/topics.ts';
+import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { KafkaError } from '../../../protocol/kafka-error.ts';
+import { checkTopicName } from '../../../protocol/topic-name.ts';
+import { portableConfigs, readTopicConfigs } from '../topic-settings.ts';
+
+export interface CopyTarget {
+  readonly partitions: number;
+  /** What the topic was created with; undefined when it was there. */
+  readonly created?: { readonly replicationFactor: number; readonly configs: Readonly<Record<string, string>> };
+}
+
+export async function describeOne(cluster: ClusterClient, name: string): Promise<TopicDescription | undefined> {
+  const topic = (await describeTopics(cluster, [name])).get(name);
+  if (!(topic instanceof KafkaError)) return topic;
+  if (topic.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return undefined;
+  throw topic;
+}
+
+export async function prepareTarget(
+  source: { readonly cluster: ClusterClient; readonly topic: TopicDescription },
+  target: { readonly cluster: ClusterClient; readonly name: string },
+): Promise<CopyTarget> {
+  // Brokers only say that the name is invalid.
+  checkTopicName(target.name);
+  const present = await describeOne(target.cluster, target.name);
+  if (present !== undefined) return { partitions: present.partitions.length };
+  const { topic } = source;
+  const partitions = topic.partitions.length;
+  const wanted = topic.partitions[0]?.replicas.length ?? 1;
+  const replicationFactor = Math.min(wanted, target.cluster.metadata.brokers.length || wanted);
+  const configs = portableConfigs(await readTopicConfigs(source.cluster, topic.name));
+  const results = await createTopics(target.cluster, [{ name: target.name, partitions, replicationFactor, configs }]);
+  const error = results.get(target.name);
+  if (error) throw error;
+  return { partitions, created: { replicationFactor, configs } };
+}

@@ -1,0 +1,236 @@
+/**
+ * Copies records from topic to topic, also between clusters. Whole batches go as they are, without a look at their
+ * records, wherever nothing about them changes; only small ones are joined. Records and the progress of the copy are
+ * written in one transaction, so that a copy which was interrupted, by whatever, goes on without gaps and without doubles.
+ */
+import type { Consumer } from '../../../client/consumer/consumer.ts';
+import { type FetchedPartition, visitRecords } from '../../../client/consumer/fetch/fetched-partition.ts';
+import { isWorthJoining, type MergedBatch, mergedSizeBound } from '../../../client/producer/merged-batch.ts';
+import { partitionForKey } from '../../../client/producer/partitioner.ts';
+import type { BulkWriter, Producer, WholeBatchWriter } from '../../../client/producer/producer.ts';
+import {
+  ATTRIBUTES_AT,
+  baseOffsetAt,
+  batchSizeAt,
+  codecAt,
+  isLogAppendTimeAt,
+  lastOffsetAt,
+  lastOffsetDeltaAt,
+  recordCountAt,
+} from '../../../protocol/batch/batch.ts';
+import { BatchBuilder } from '../../../protocol/batch/batch-builder.ts';
+import { RecordCursor } from '../../../protocol/batch/record.ts';
+import { type CopiedRanges, progressOf } from './progress.ts';
+
+/** A transaction ends after so much time. */
+const COMMIT_INTERVAL_MS = 5_000;
+const WAIT_MS = 100;
+/** In place of the time of the first record such a batch has another one. */
+const DELETE_HORIZON_BIT = 0x40;
+
+export interface TopicCopyOptions {
+  readonly consumer: Consumer;
+  /** In the target's cluster, and ready for transactions. */
+  readonly producer: Producer;
+  readonly source: string;
+  readonly target: string;
+  /** Those of the target. */
+  readonly partitions: number;
+  /** Whether each partition is copied to the one with the same number. */
+  readonly keepsPartitions: boolean;
+  /** The group that keeps the progress. */
+  readonly group: string;
+  /** What earlier copies have brought of each partition, and where this one begins. */
+  readonly copied: CopiedRanges;
+  /** The first offset of each partition that is not copied; undefined to wait for more. */
+  readonly ends: ReadonlyMap<number, number> | undefined;
+}
+
+export class TopicCopy {
+  readonly #options: TopicCopyOptions;
+  readonly #positions: Map<number, number>;
+  #writer: (BulkWriter & WholeBatchWriter) | undefined;
+  /** Small batches of one partition, which go before whatever follows them. */
+  #merged: { readonly partition: number; readonly batch: MergedBatch } | undefined;
+  #inTransaction = false;
+  #transactionStartMs = 0;
+  #roundRobin = 0;
+  records = 0;
+  bytes = 0;
+  /** Set to end the copy with the transaction that is open. */
+  isStopped = false;
+
+  constructor(options: TopicCopyOptions) {
+    this.#options = options;
+    this.#positions = new Map([...options.copied].map(([partition, { next }]) => [partition, next]));
+  }
+
+  /** The offsets that are left; undefined without an end. */
+  get remaining(): number | undefined {
+    const { ends } = this.#options;
+    if (ends === undefined) return undefined;
+    return [...ends].reduce((sum, [partition, end]) => sum + Math.max(0, end - this.#position(partition)), 0);
+  }
+
+  #position(partition: number): number {
+    return this.#positions.get(partition) ?? 0;
+  }
+
+  async run(): Promise<void> {
+    const { consumer, producer, source, target } = this.#options;
+    const open = [...this.#positions].filter(([partition, offset]) => offset < this.#endOf(partition));
+    if (open.length === 0) return;
+    consumer.assign(open.map(([partition, offset]) => ({ topic: source, partition, offset })));
+    this.#writer = await producer.bulk(target, () => undefined);
+    while (!this.isStopped && this.remaining !== 0) {
+      const fetched = await consumer.nextPiece(this.#inTransaction ? WAIT_MS : 2 * WAIT_MS);
+      if (fetched === undefined) await this.#skipDeleted();
+      else await this.#copyFetched(fetched);
+      if (this.#inTransaction && (fetched === undefined || this.#shouldCommit())) await this.#commit();
+    }
+    if (this.#inTransaction) await this.#commit();
+  }
+
+  #endOf(partition: number): number {
+    const { ends } = this.#options;
+    return ends === undefined ? Number.POSITIVE_INFINITY : (ends.get(partition) ?? 0);
+  }
+
+  #shouldCommit(): boolean {
+    const ageMs = this.#options.consumer.cluster.runtime.clock.monotonicMs() - this.#transactionStartMs;
+    return ageMs >= COMMIT_INTERVAL_MS;
+  }
+
+  #begin(): void {
+    if (this.#inTransaction) return;
+    this.#options.producer.beginTransaction();
+    this.#inTransaction = true;
+    this.#transactionStartMs = this.#options.consumer.cluster.runtime.clock.monotonicMs();
+  }
+
+  async #commit(): Promise<void> {
+    const { producer, target, partitions, group, copied } = this.#options;
+    this.#sendMerged();
+    const ranges = new Map([...copied].map(([at, { first }]) => [at, { first, next: this.#position(at) }]));
+    // The commit tells of a failure.
+    for (const [groupId, offsets] of progressOf(group, ranges, target, partitions)) {
+      producer.sendOffsetsToTransaction(offsets, { groupId }).catch(() => undefined);
+    }
+    await producer.commitTransaction();
+    this.#inTransaction = false;
+  }
+
+  /** Records may be deleted before they are copied, and then none leads to the end. */
+  async #skipDeleted(): Promise<void> {
+    const { consumer } = this.#options;
+    for (const { topic, partition } of consumer.assignment) {
+      if (consumer.currentLag(topic, partition) === undefined) continue;
+      const position = Math.min(this.#endOf(partition), await consumer.position(topic, partition));
+      if (position > this.#position(partition)) this.#positions.set(partition, position);
+    }
+  }
+
+  async #copyFetched(fetched: FetchedPartition): Promise<void> {
+    const { consumer } = this.#options;
+    const { partition, records } = fetched;
+    const end = this.#endOf(partition);
+    const batches: number[] = [];
+    // No record is visited. Batches are checked, because they get a new checksum, and those of aborted transactions left out.
+    visitRecords(
+      fetched,
+      true,
+      () => true,
+      (_, at) => {
+        if (baseOffsetAt(records, at) < end) batches.push(at);
+        return false;
+      },
+    );
+    this.#begin();
+    for (const at of batches) await this.#copy(records, at, { partition, start: fetched.offset, end });
+    this.#positions.set(partition, Math.min(end, fetched.nextOffset));
+    consumer.recycle(fetched);
+    if (fetched.nextOffset >= end) consumer.pause([fetched]);
+  }
+
+  async #copy(
+    records: Buffer,
+    at: number,
+    range: { readonly partition: number; readonly start: number; readonly end: number },
+  ): Promise<void> {
+    if (this.#options.keepsPartitions && canSendUnchanged(records, at, range)) {
+      if (isWorthJoining(records, at)) await this.#join(range.partition, records, at);
+      else await this.#write(range.partition, records, at);
+      return;
+    }
+    for (const [partition, batch] of this.#rebuild(records, at, range)) await this.#write(partition, batch, 0);
+  }
+
+  async #join(partition: number, records: Buffer, at: number): Promise<void> {
+    if (this.#merged?.partition === partition && this.#merged.batch.add(records, at)) return;
+    this.#sendMerged();
+    const writer = this.#writer as BulkWriter & WholeBatchWriter;
+    const size = mergedSizeBound(records, at);
+    let batch = writer.merged(size);
+    for (; batch === undefined; batch = writer.merged(size)) await writer.room();
+    this.#merged = { partition, batch };
+    batch.add(records, at);
+  }
+
+  #sendMerged(): void {
+    if (this.#merged === undefined) return;
+    const { partition, batch } = this.#merged;
+    this.#merged = undefined;
+    this.records += batch.count;
+    this.bytes += batch.end - batch.start;
+    (this.#writer as WholeBatchWriter).sendMerged(partition, batch);
+  }
+
+  async #write(partition: number, batch: Buffer, at: number): Promise<void> {
+    this.#sendMerged();
+    const writer = this.#writer as BulkWriter & WholeBatchWriter;
+    while (!writer.whole(partition, batch, at)) await writer.room();
+    this.records += recordCountAt(batch, at);
+    this.bytes += batchSizeAt(batch, at);
+  }
+
+  /** The records of the range as new batches, one for each partition that they go to. */
+  #rebuild(
+    records: Buffer,
+    at: number,
+    { partition, start, end }: { readonly partition: number; readonly start: number; readonly end: number },
+  ): Map<number, Buffer> {
+    const { keepsPartitions, partitions } = this.#options;
+    const codec = codecAt(records, at);
+    const builders = new Map<number, BatchBuilder>();
+    const keylessPartition = this.#roundRobin++ % partitions;
+    const cursor = RecordCursor.open(records, at);
+    while (cursor.next()) {
+      if (cursor.offset < start || cursor.offset >= end) continue;
+      const { key, value, headers, timestamp } = cursor;
+      const to = keepsPartitions
+        ? partition
+        : key === null
+          ? keylessPartition
+          : partitionForKey(key, 0, key.length, partitions);
+      let builder = builders.get(to);
+      if (builder === undefined) {
+        builder = new BatchBuilder({ compression: codec });
+        builders.set(to, builder);
+      }
+      builder.append({ key, value, headers, timestamp });
+    }
+    return new Map([...builders].map(([to, builder]) => [to, builder.seal()]));
+  }
+}
+
+/** Whether the batch can be sent as it is: brokers take no gaps, and no times that a broker has given. */
+function canSendUnchanged(
+  records: Buffer,
+  at: number,
+  { start, end }: { readonly start: number; readonly end: number },
+): boolean {
+  if (baseOffsetAt(records, at) < start || lastOffsetAt(records, at) >= end) return false;
+  if (isLogAppendTimeAt(records, at) || ((records[at + ATTRIBUTES_AT + 1] as number) & DELETE_HORIZON_BIT) !== 0)
+    return false;
+  return recordCountAt(records, at) === lastOffsetDeltaAt(records, at) + 1;
+}

@@ -1,0 +1,57 @@
+/**
+ * The format of `kts export`: one JSON object for each record, and no other lines, so that tools such as jq see only
+ * records. The first record of each topic has an additional field, `ktsExport`, with the format version and the topic's
+ * settings. The first line also describes the topics that have no records. Files without the field remain valid.
+ */
+import { type JsonBytes, type RecordView, recordData } from './record-view.ts';
+import type { TopicSettings } from './topic-settings.ts';
+
+export const EXPORT_FIELD = 'ktsExport';
+export const EXPORT_VERSION = 1;
+
+/** The longest line that import reads. In Base64, it holds a record of 96 MiB. */
+export const MAX_IMPORT_LINE_BYTES = 128 << 20;
+/** JSON escapes a control character as six bytes. */
+const MAX_ESCAPE_FACTOR = 6;
+
+export class ExportEncoder {
+  readonly #undescribed: Map<string, TopicSettings>;
+  #empty: readonly TopicSettings[];
+
+  /** `withRecords` names the topics that have offsets in the exported range. */
+  constructor(topics: readonly TopicSettings[], withRecords: ReadonlySet<string>) {
+    this.#undescribed = new Map(topics.map((topic) => [topic.name, topic]));
+    this.#empty = topics.filter(({ name }) => !withRecords.has(name));
+  }
+
+  /** Returns the line of a record, including the line feed. */
+  encode(record: RecordView, partition: number, topic: string): string {
+    let data: object = recordData(record, partition, topic);
+    const { value } = record;
+    // Escaped text could exceed the line limit of import where Base64 does not.
+    if (
+      value !== null &&
+      value.length * MAX_ESCAPE_FACTOR > MAX_IMPORT_LINE_BYTES &&
+      escapedSize(value) > MAX_IMPORT_LINE_BYTES
+    ) {
+      data = { ...data, value: { base64: value.toString('base64') } satisfies JsonBytes };
+    }
+    const settings = this.#undescribed.get(topic);
+    if (settings !== undefined) {
+      data = { ...data, [EXPORT_FIELD]: { version: EXPORT_VERSION, topics: [settings, ...this.#empty] } };
+      this.#undescribed.delete(topic);
+      this.#empty = [];
+    }
+    return `${JSON.stringify(data)}\n`;
+  }
+}
+
+/** Returns an upper bound for the size of text as a JSON string. */
+function escapedSize(text: Buffer): number {
+  let size = 0;
+  for (let i = 0; i < text.length; i++) {
+    const byte = text[i] as number;
+    size += byte < 0x20 ? MAX_ESCAPE_FACTOR : byte === 0x22 || byte === 0x5c ? 2 : 1;
+  }
+  return size;
+}

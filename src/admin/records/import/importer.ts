@@ -1,0 +1,286 @@
+/**
+ * Sends the records of JSON lines to their topics. Every line has exactly one outcome: stored, rejected by the brokers,
+ * or invalid. Lines that are not stored are counted, and the first few are reported with their line numbers.
+ */
+import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
+import { Producer } from '../../../client/producer/producer.ts';
+import type { ProducerRecord } from '../../../client/producer/record.ts';
+import type { ProducerSettings } from '../../../client/producer/settings.ts';
+import { CODEC } from '../../../protocol/compression/compression.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { KafkaError } from '../../../protocol/kafka-error.ts';
+import { MAX_IMPORT_LINE_BYTES } from '../export-format.ts';
+import type { TopicSettings } from '../topic-settings.ts';
+import type { ImportNotice } from './notices.ts';
+import { isMisplaced, type PartitionBy, Placement } from './partitioning.ts';
+import { type ImportedRecord, InvalidLineError, parseRecordLine, UnsupportedVersionError } from './record-lines.ts';
+import { TargetTopic } from './target-topic.ts';
+import type { TextLine } from './text-lines.ts';
+
+/** The number of invalid lines, and of rejected records, that are reported individually. */
+export const MAX_REPORTED_LINES = 10;
+/** If this many lines at the start are all invalid, the input is assumed to be another kind of file. */
+const MAX_LEADING_INVALID_LINES = 10;
+/** Limits on unacknowledged records and bytes. */
+const MAX_PENDING_RECORDS = 50_000;
+const MAX_PENDING_BYTES = 1 << 26;
+/** Upper bounds for what a batch of one record, and each header, add to the data. */
+const BATCH_OVERHEAD_BYTES = 128;
+const HEADER_OVERHEAD_BYTES = 10;
+/** The size limit is left to the topic. A request must stay below the broker's `socket.request.max.bytes` of 100 MiB. */
+const PRODUCER_DEFAULTS: Partial<ProducerSettings> = { maxRequestBytes: 99 << 20, bufferBytes: 99 << 20 };
+
+export interface ImportOptions {
+  readonly cluster: ClusterClient;
+  readonly producerSettings: Partial<ProducerSettings>;
+  /** The topic of all records, overriding the topics that the lines name. */
+  readonly topic: string | undefined;
+  /** The partition count of created topics, overriding the exported count. */
+  readonly partitions: number | undefined;
+  /** Configs of created topics, overriding the exported configs. */
+  readonly configs: Readonly<Record<string, string>>;
+  readonly partitionBy: PartitionBy | undefined;
+  readonly resetTimestamps: boolean;
+  /** Infers the partition counts of the source topics. Called at most once, for input that does not state them. */
+  readonly inferPartitions: () => Promise<ReadonlyMap<string | undefined, number>>;
+  readonly notify: (notice: ImportNotice) => void;
+}
+
+/** The input as a whole cannot be imported. `cause` is the error of the line that showed it. */
+export class UnreadableFormatError extends Error {}
+
+/** The path of the records of one source topic. */
+interface Route {
+  readonly target: TargetTopic;
+  /** Undefined while the source's partition count is unknown and every record is in the partition of its key. */
+  placement: Placement | undefined;
+}
+
+function sizeOf(data: unknown): number {
+  if (typeof data === 'string') return Buffer.byteLength(data);
+  return data instanceof Uint8Array ? data.length : 0;
+}
+
+function batchSizeOf({ key, value, headers }: ImportedRecord): number {
+  let size = BATCH_OVERHEAD_BYTES + sizeOf(key) + sizeOf(value);
+  for (const header of headers) size += HEADER_OVERHEAD_BYTES + sizeOf(header.key) + sizeOf(header.value);
+  return size;
+}
+
+export class Importer {
+  readonly #options: ImportOptions;
+  readonly #producer: Producer;
+  #compressingProducer: Producer | undefined;
+  /** By name. A topic that the brokers reject is remembered with its error. */
+  readonly #targets = new Map<string, TargetTopic | KafkaError>();
+  /** By the name of the source topic. */
+  readonly #routes = new Map<string | undefined, Route | KafkaError>();
+  #inferredPartitions: ReadonlyMap<string | undefined, number> | undefined;
+  #pendingRecords = 0;
+  #pendingBytes = 0;
+  #hasRecords = false;
+  #wake: () => void = () => undefined;
+  /** The number of acknowledged records, by topic. */
+  readonly stored = new Map<string, number>();
+  invalidLines = 0;
+  /** The number of valid records that were not stored. */
+  rejectedRecords = 0;
+
+  constructor(options: ImportOptions) {
+    this.#options = options;
+    this.#producer = new Producer(options.cluster, { ...PRODUCER_DEFAULTS, ...options.producerSettings });
+  }
+
+  get storedCount(): number {
+    return this.stored.values().reduce((sum, count) => sum + count, 0);
+  }
+
+  /** Sends lines without waiting for their acknowledgement. `file` is the name of the input in notices. */
+  async send(lines: readonly TextLine[], file: string): Promise<void> {
+    for (const line of lines) {
+      const where = `${file}, line ${line.number}`;
+      const record = this.#parse(line, where);
+      if (record === undefined) continue;
+      const route =
+        (record.topics === undefined && this.#routes.get(record.topic)) || (await this.#route(record, where));
+      if (route instanceof KafkaError) {
+        this.#reject(route, where);
+        continue;
+      }
+      const { target } = route;
+      if (route.placement === undefined && isMisplaced(record, target.partitions)) {
+        route.placement = this.#placement(target, await this.#inferPartitions(record));
+      }
+      const timestamp = this.#options.resetTimestamps ? undefined : record.timestamp;
+      if (timestamp !== undefined && timestamp < target.protectBeforeMs) await target.protect();
+      if (this.#exceeds(1)) await this.#someAcknowledged();
+      const { key, value, headers } = record;
+      const outgoing = {
+        topic: target.name,
+        partition: this.#partitionOf(route, record),
+        key,
+        value,
+        headers,
+        timestamp,
+      };
+      const bytes = batchSizeOf(record);
+      if (bytes <= target.maxMessageBytes) this.#track(this.#producer.send(outgoing), target.name, bytes, where);
+      else await this.#sendOversized(outgoing, target, bytes, where);
+    }
+  }
+
+  /** Waits for all acknowledgements, and applies the configs that had to wait for the last record. */
+  async close(): Promise<void> {
+    await this.#producer.close();
+    await this.#compressingProducer?.close();
+    await this.#allAcknowledged();
+    for (const target of this.#targets.values()) if (target instanceof TargetTopic) await target.finish();
+  }
+
+  #parse({ text, isTooLong }: TextLine, where: string): ImportedRecord | undefined {
+    try {
+      if (isTooLong) throw new InvalidLineError(`is longer than the limit of ${MAX_IMPORT_LINE_BYTES >> 20} MiB`);
+      if (text === undefined) throw new InvalidLineError('is not UTF-8');
+      const record = parseRecordLine(text);
+      if ((record.topic ?? this.#options.topic) === undefined) {
+        throw new InvalidLineError('has no "topic"; use --topic NAME to set it for all lines');
+      }
+      this.#hasRecords = true;
+      return record;
+    } catch (error) {
+      if (!(error instanceof InvalidLineError)) throw error;
+      this.invalidLines++;
+      const isOtherFormat = !this.#hasRecords && this.invalidLines >= MAX_LEADING_INVALID_LINES;
+      if (isOtherFormat || error instanceof UnsupportedVersionError) {
+        throw new UnreadableFormatError(`${where} ${error.message}`, { cause: error });
+      }
+      if (this.invalidLines <= MAX_REPORTED_LINES)
+        this.#options.notify({ kind: 'invalid-line', where, reason: error.message });
+      return undefined;
+    }
+  }
+
+  async #route(record: ImportedRecord, where: string): Promise<Route | KafkaError> {
+    const { topic, partitionBy } = this.#options;
+    // The record's own topic comes first, even if the user has edited the line's "topic".
+    const [source, ...emptyTopics] = record.topics ?? [];
+    const name = topic ?? (record.topic as string);
+    const target = await this.#target(name, source, () => this.#inferPartitions(record));
+    for (const empty of topic === undefined ? emptyTopics : []) {
+      const result = await this.#target(empty.name, empty, async () => undefined);
+      if (result instanceof KafkaError) {
+        this.#options.notify({
+          kind: 'not-stored',
+          where: `${where}: the empty topic ${empty.name}`,
+          reason: result.message,
+        });
+      }
+    }
+    const sourcePartitions = source?.partitions ?? this.#inferredPartitions?.get(record.topic);
+    const isDecided = sourcePartitions !== undefined || partitionBy !== undefined || !record.isExported;
+    const route =
+      target instanceof KafkaError
+        ? target
+        : { target, placement: isDecided ? this.#placement(target, sourcePartitions) : undefined };
+    this.#routes.set(record.topic, route);
+    return route;
+  }
+
+  /** If the brokers reject a topic that a line names, only the lines of that topic fail. */
+  async #target(
+    name: string,
+    source: TopicSettings | undefined,
+    infer: () => Promise<number | undefined>,
+  ): Promise<TargetTopic | KafkaError> {
+    const { topic, configs, notify } = this.#options;
+    const partitions = async () => this.#options.partitions ?? source?.partitions ?? infer();
+    const target =
+      this.#targets.get(name) ??
+      (await TargetTopic.open({ name, source, partitions }, { producer: this.#producer, configs, notify }).catch(
+        (error: unknown) => {
+          if (topic === undefined && error instanceof KafkaError && !error.retriable) return error;
+          throw error;
+        },
+      ));
+    this.#targets.set(name, target);
+    return target;
+  }
+
+  async #inferPartitions({ topic, isExported }: ImportedRecord): Promise<number | undefined> {
+    if (!isExported) return undefined;
+    this.#inferredPartitions ??= await this.#options.inferPartitions();
+    return this.#inferredPartitions.get(topic);
+  }
+
+  #placement({ name: topic, partitions }: TargetTopic, sourcePartitions: number | undefined): Placement {
+    const { partitionBy, notify } = this.#options;
+    return new Placement({ topic, partitions, sourcePartitions, partitionBy, notify });
+  }
+
+  #partitionOf({ placement, target }: Route, record: ImportedRecord): number | undefined {
+    if (placement !== undefined) return placement.partitionOf(record);
+    return record.partition !== undefined && record.partition < target.partitions ? record.partition : undefined;
+  }
+
+  /**
+   * The source topic may have accepted such a record because it was compressed, so compression is tried before the
+   * limit is raised. No other record is in flight meanwhile, which preserves the order.
+   */
+  async #sendOversized(record: ProducerRecord, target: TargetTopic, bytes: number, where: string): Promise<void> {
+    const { cluster, settings } = this.#producer;
+    this.#compressingProducer ??= new Producer(cluster, {
+      ...settings,
+      lingerMs: 0,
+      compression: settings.compression || CODEC.gzip,
+    });
+    await this.#allAcknowledged();
+    const sent = this.#compressingProducer.send(record).catch(async (error: unknown) => {
+      const isTooLarge = error instanceof KafkaError && error.code === ErrorCode.MESSAGE_TOO_LARGE;
+      if (!isTooLarge || bytes > settings.maxRequestBytes || !(await target.allowSize(bytes))) throw error;
+      return this.#producer.send(record);
+    });
+    this.#track(sent, target.name, bytes, where);
+    await this.#allAcknowledged();
+  }
+
+  #track(sent: Promise<unknown>, topic: string, bytes: number, where: string): void {
+    this.#pendingRecords++;
+    this.#pendingBytes += bytes;
+    const settle = () => {
+      this.#pendingRecords--;
+      this.#pendingBytes -= bytes;
+      if (!this.#exceeds(1 / 2)) this.#wake();
+    };
+    sent.then(
+      () => {
+        this.stored.set(topic, (this.stored.get(topic) ?? 0) + 1);
+        settle();
+      },
+      (error: Error) => {
+        this.#reject(error, where);
+        settle();
+      },
+    );
+  }
+
+  #reject(error: Error, where: string): void {
+    this.rejectedRecords++;
+    if (this.rejectedRecords <= MAX_REPORTED_LINES)
+      this.#options.notify({ kind: 'not-stored', where, reason: error.message });
+  }
+
+  /** Returns whether the unacknowledged records reach this fraction of either limit. */
+  #exceeds(fraction: number): boolean {
+    return this.#pendingRecords >= MAX_PENDING_RECORDS * fraction || this.#pendingBytes >= MAX_PENDING_BYTES * fraction;
+  }
+
+  #someAcknowledged(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#wake = resolve;
+    });
+  }
+
+  async #allAcknowledged(): Promise<void> {
+    while (this.#pendingRecords > 0) await this.#someAcknowledged();
+  }
+}

@@ -1,0 +1,34 @@
+/** The events of an import that the user should know about. None of them ends the import. */
+
+type Configs = Readonly<Record<string, string>>;
+
+type TopicNotice = { readonly topic: string } & (
+  | {
+      readonly kind: 'created';
+      readonly partitions: number;
+      readonly configs: Configs;
+      /** The broker chose the partition count. */
+      readonly hasDefaultPartitions: boolean;
+    }
+  /** The cluster rejected the exported settings, so the topic was created with the data configs only. */
+  | { readonly kind: 'settings-rejected'; readonly reason: string }
+  /** An existing topic has another cleanup policy than the exported topic. */
+  | { readonly kind: 'policy-differs'; readonly policy: string; readonly sourcePolicy: string }
+  | { readonly kind: 'repartitioned'; readonly partitions: number; readonly sourcePartitions: number }
+  | { readonly kind: 'missing-partition'; readonly partition: number }
+  /** Records keep partitions that do not match their keys, and the partition count of the source is unknown. */
+  | { readonly kind: 'keys-may-split'; readonly partitions: number }
+  /** Records are older than the retention time. `isLifted` means that the time limit has been removed. */
+  | { readonly kind: 'expired'; readonly retentionMs: number; readonly isLifted: boolean }
+  /** Records are older than Kafka's default retention time, and the topic's configs cannot be read. */
+  | { readonly kind: 'may-expire' }
+  | { readonly kind: 'timestamps-replaced' }
+  | { readonly kind: 'size-limit-raised'; readonly maxMessageBytes: number }
+  /** Configs that are applied after the last record could not be set. */
+  | { readonly kind: 'configs-not-set'; readonly configs: Configs }
+);
+
+export type ImportNotice =
+  | TopicNotice
+  /** `where` names the file and the line. */
+  | { readonly kind: 'invalid-line' | 'not-stored'; readonly where: string; readonly reason: string };

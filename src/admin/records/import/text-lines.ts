@@ -1,0 +1,98 @@
+/**
+ * Splits a stream into lines of text. The stream may be compressed, start with a byte-order mark, be UTF-16, use Windows
+ * line endings, or lack the final line ending. A line that exceeds the limit is dropped while it is being read.
+ */
+import { isUtf8 } from 'node:buffer';
+import { looksLikeUtf16, textMark } from '../../../base/text-encoding.ts';
+import { MAX_IMPORT_LINE_BYTES } from '../export-format.ts';
+import { ChunkReader, type Chunks, decompress } from './decompress.ts';
+
+export interface TextLine {
+  /** The first line is 1. */
+  readonly number: number;
+  /** Undefined if the line is too long or is not UTF-8. */
+  readonly text: string | undefined;
+  readonly isTooLong?: true;
+}
+
+const NEWLINE = 10;
+const CARRIAGE_RETURN = 13;
+const MARK_BYTES = 4;
+
+/** Converts UTF-16 to UTF-8 and removes the byte-order mark. Other input is passed on unchanged. */
+async function* toUtf8(chunks: Chunks): Chunks {
+  const reader = new ChunkReader(chunks);
+  const head = await reader.peek(MARK_BYTES);
+  const mark = textMark(head);
+  const encoding = mark?.encoding ?? looksLikeUtf16(head) ?? 'UTF-8';
+  reader.skip(mark?.size ?? 0);
+  if (encoding === 'UTF-8') return yield* reader.rest();
+  const decoder = new TextDecoder(encoding);
+  for await (const chunk of reader.rest()) yield Buffer.from(decoder.decode(chunk, { stream: true }));
+  yield Buffer.from(decoder.decode());
+}
+
+class LineSplitter {
+  readonly #maxBytes: number;
+  /** The parts of the current line that arrived in earlier chunks. */
+  #parts: Buffer[] = [];
+  #lineBytes = 0;
+  #number = 1;
+
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes;
+  }
+
+  split(chunk: Buffer, separator = NEWLINE): TextLine[] {
+    const lines: TextLine[] = [];
+    let start = 0;
+    for (let end = chunk.indexOf(separator); end >= 0; end = chunk.indexOf(separator, start)) {
+      this.#append(chunk.subarray(start, end));
+      this.#endLine(lines);
+      start = end + 1;
+    }
+    if (start < chunk.length) this.#append(chunk.subarray(start));
+    return lines;
+  }
+
+  finish(): TextLine[] {
+    // Input without any line feed may use the line endings of classic Mac OS.
+    const mayUseReturns = this.#number === 1 && this.#lineBytes <= this.#maxBytes;
+    const parts = mayUseReturns ? this.#parts.splice(0) : [];
+    if (mayUseReturns) this.#lineBytes = 0;
+    const lines = parts.flatMap((part) => this.split(part, CARRIAGE_RETURN));
+    this.#endLine(lines);
+    return lines;
+  }
+
+  #append(part: Buffer): void {
+    this.#lineBytes += part.length;
+    if (this.#lineBytes <= this.#maxBytes) this.#parts.push(part);
+    else this.#parts = [];
+  }
+
+  #endLine(lines: TextLine[]): void {
+    const number = this.#number++;
+    if (this.#lineBytes > this.#maxBytes) lines.push({ number, text: undefined, isTooLong: true });
+    else {
+      const bytes = this.#parts.length === 1 ? (this.#parts[0] as Buffer) : Buffer.concat(this.#parts);
+      const text = isUtf8(bytes) ? bytes.toString() : undefined;
+      if (text?.trim() !== '') lines.push({ number, text });
+    }
+    this.#parts = [];
+    this.#lineBytes = 0;
+  }
+}
+
+/** Yields the non-blank lines, one array for each chunk. The source must not reuse the memory of its chunks. */
+export async function* textLines(
+  chunks: Chunks,
+  maxBytes = MAX_IMPORT_LINE_BYTES,
+): AsyncGenerator<readonly TextLine[]> {
+  const splitter = new LineSplitter(maxBytes);
+  for await (const chunk of toUtf8(decompress(chunks))) {
+    const lines = splitter.split(chunk);
+    if (lines.length > 0) yield lines;
+  }
+  yield splitter.finish();
+}

@@ -1,0 +1,128 @@
+/** The loop that passes a consumer's records to a callback, without copying them, until a limit or an end is reached. */
+import type { Consumer } from '../../client/consumer/consumer.ts';
+import {
+  type AcceptsBatch,
+  type FetchedPartition,
+  visitRecords,
+} from '../../client/consumer/fetch/fetched-partition.ts';
+import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
+import type { RecordCursor } from '../../protocol/batch/record.ts';
+import type { Offsets } from './range.ts';
+import type { RecordView } from './record-view.ts';
+
+/** The longest single wait for records, and so the longest delay before a stop takes effect. */
+const WAIT_MS = 200;
+
+export interface ScanProgress {
+  /** The number of records that have been visited. */
+  count: number;
+  /** Set this to end the scan. */
+  stopped: boolean;
+}
+
+export type RecordFilter = (record: RecordView, partition: number, topic: string) => boolean;
+
+export interface ScanOptions {
+  readonly visit: (record: RecordCursor, partition: number, topic: string) => void;
+  readonly progress: ScanProgress;
+  /** The scan ends when every partition has reached its end offset. If undefined, the scan waits for new records. */
+  readonly ends?: Offsets | undefined;
+  /** The scan ends when `progress.count` reaches this number. */
+  readonly maxRecords?: number | undefined;
+  /** The scan ends when no record has arrived for this long. */
+  readonly idleTimeoutMs?: number | undefined;
+  /** Returns false to skip a record. */
+  readonly accepts?: RecordFilter | undefined;
+  /** Returns false to skip a whole batch. */
+  readonly acceptsBatch?: AcceptsBatch | undefined;
+  /** Called when the records of a fetched partition have been handled up to, but not including, `offset`. */
+  readonly onConsumed?: (fetched: FetchedPartition, offset: number) => void;
+  /** Called before the scan waits for the next fetch response. */
+  readonly onWait?: () => void;
+  /** Called after a wait that returned no records. */
+  readonly onIdle?: () => void;
+}
+
+/** Tracks the partitions that have not reached their end offset. */
+class RemainingPartitions {
+  readonly #ends: Offsets | undefined;
+  readonly #keys: Set<string>;
+
+  constructor(ends: Offsets | undefined) {
+    this.#ends = ends;
+    this.#keys = new Set(ends?.keys());
+  }
+
+  get isEmpty(): boolean {
+    return this.#ends !== undefined && this.#keys.size === 0;
+  }
+
+  endOf({ topic, partition }: TopicPartition): number {
+    return this.#ends?.get(partitionKey(topic, partition)) ?? Number.POSITIVE_INFINITY;
+  }
+
+  finish(consumer: Consumer, finished: TopicPartition): void {
+    this.#keys.delete(partitionKey(finished.topic, finished.partition));
+    consumer.pause([finished]);
+  }
+
+  /** Finishes partitions whose remaining records were deleted during the scan, so that no fetch reaches their end. */
+  async finishDeleted(consumer: Consumer): Promise<void> {
+    for (const assigned of this.#keys.size === 0 ? [] : consumer.assignment) {
+      const { topic, partition } = assigned;
+      const hasPosition = consumer.currentLag(topic, partition) !== undefined;
+      if (!hasPosition || !this.#keys.has(partitionKey(topic, partition))) continue;
+      if ((await consumer.position(topic, partition)) >= this.endOf(assigned)) this.finish(consumer, assigned);
+    }
+  }
+}
+
+/** Reads from a consumer that is already assigned or subscribed. */
+export async function scanRecords(consumer: Consumer, options: ScanOptions): Promise<void> {
+  const {
+    progress,
+    accepts,
+    maxRecords = Number.POSITIVE_INFINITY,
+    idleTimeoutMs = Number.POSITIVE_INFINITY,
+  } = options;
+  const remaining = new RemainingPartitions(options.ends);
+  const { clock } = consumer.cluster.runtime;
+  let lastRecordAtMs = clock.monotonicMs();
+  const isDone = () => progress.stopped || progress.count >= maxRecords;
+  while (!isDone() && !remaining.isEmpty) {
+    let fetched = await consumer.nextPiece(0);
+    if (fetched === undefined) {
+      options.onWait?.();
+      const leftMs = idleTimeoutMs - (clock.monotonicMs() - lastRecordAtMs);
+      if (leftMs <= 0) return;
+      fetched = await consumer.nextPiece(Math.min(WAIT_MS, leftMs));
+    }
+    if (fetched === undefined) {
+      options.onIdle?.();
+      if (!progress.stopped) await remaining.finishDeleted(consumer);
+      continue;
+    }
+    const end = remaining.endOf(fetched);
+    const { topic, partition } = fetched;
+    let hasRecords = false;
+    // The first offset that was decoded but not visited. Committing a later offset would skip that record.
+    let unvisited: number | undefined;
+    const visit = (record: RecordCursor): boolean => {
+      if (progress.stopped || record.offset >= end) {
+        unvisited = record.offset;
+        return false;
+      }
+      hasRecords = true;
+      if (accepts !== undefined && !accepts(record, partition, topic)) return true;
+      options.visit(record, partition, topic);
+      return ++progress.count < maxRecords;
+    };
+    const visitedTo = visitRecords(fetched, consumer.settings.checkCrcs, visit, options.acceptsBatch);
+    const next = unvisited ?? visitedTo;
+    const fetchedTo = Math.max(next, fetched.nextOffset);
+    options.onConsumed?.(fetched, isDone() ? next : fetchedTo);
+    consumer.recycle(fetched);
+    if (hasRecords) lastRecordAtMs = clock.monotonicMs();
+    if (fetchedTo >= end) remaining.finish(consumer, fetched);
+  }
+}

@@ -1,0 +1,77 @@
+/** Resolves topic names and patterns to partitions. */
+import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { type ListedTopic, listTopics } from '../../client/admin/topics.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import type { TopicPartition } from '../../client/offsets.ts';
+import { topicsOfWords } from '../topic-arguments.ts';
+
+export interface SelectedTopics {
+  readonly topics: readonly string[];
+  readonly partitions: readonly TopicPartition[];
+  /** Whether topics that are created later can match. */
+  readonly hasPattern: boolean;
+  /** Resolves the selection again. Undefined if the selection cannot grow. */
+  readonly refresh: (() => Promise<readonly TopicPartition[]>) | undefined;
+}
+
+/** A name or pattern matches no topic. */
+export class NoMatchingTopicError extends KtsError {
+  readonly pattern: string;
+  /** The names of the topics that exist, for suggestions. */
+  readonly existing: readonly string[];
+
+  constructor(pattern: string, existing: readonly string[]) {
+    super(`topic '${pattern}' does not exist`, { exitCode: EXIT.notFound });
+    this.pattern = pattern;
+    this.existing = existing;
+  }
+}
+
+const namesOf = (topics: readonly ListedTopic[]) => topics.map(({ name }) => name);
+
+/** Every pattern must match at least one topic. If `only` is given, the other partitions are omitted. */
+export async function selectPartitions(
+  cluster: ClusterClient,
+  patterns: readonly string[],
+  only?: number | undefined,
+): Promise<SelectedTopics> {
+  const all = await listTopics(cluster);
+  const matched = match(all, patterns);
+  const [missing] = matched.missing;
+  if (missing !== undefined) throw new NoMatchingTopicError(missing, namesOf(all));
+  const topics = namesOf(matched.topics);
+  const partitions = partitionsOf(cluster, topics, only);
+  if (partitions.length === 0) {
+    throw new KtsError(`${topics.join(', ')} ${topics.length === 1 ? 'has' : 'have'} no partition ${only}`, {
+      exitCode: EXIT.notFound,
+      hint: 'run kts topics --describe to list the partitions',
+    });
+  }
+  const hasPattern = patterns.some((pattern) => !topics.includes(pattern));
+  if (!hasPattern && only !== undefined) return { topics, partitions, hasPattern, refresh: undefined };
+  const refresh = async () => {
+    if (hasPattern) return partitionsOf(cluster, namesOf(match(await listTopics(cluster), patterns).topics), only);
+    await cluster.refresh(topics);
+    return partitionsOf(cluster, topics, only);
+  };
+  return { topics, partitions, hasPattern, refresh };
+}
+
+function partitionsOf(cluster: ClusterClient, topics: readonly string[], only: number | undefined): TopicPartition[] {
+  return topics
+    .flatMap((topic) =>
+      (cluster.metadata.topic(topic)?.partitions ?? []).map(({ partition }) => ({ topic, partition })),
+    )
+    .filter(({ partition }) => only === undefined || partition === only);
+}
+
+function match(all: readonly ListedTopic[], patterns: readonly string[]): ReturnType<typeof topicsOfWords> {
+  try {
+    return topicsOfWords(all, patterns);
+  } catch (error) {
+    throw new KtsError(`invalid topic pattern: ${(error as Error).message}`, {
+      exitCode: EXIT.usage,
+      hint: "use a topic name, a wildcard such as 'orders-*', or a regular expression",
+    });
+  }
+}

@@ -1,0 +1,29 @@
+/** The options of `kts export`. */
+import { FROM, PARTITION, TO, TOPIC_PATTERNS } from '../../console/options/records.ts';
+import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, tool, VERSION, value } from '../../console/options/table.ts';
+
+export const exportTable = tool({
+  name: 'export',
+  parser: 'joptsimple',
+  summary: 'write the records of topics as JSON lines that kts import can restore',
+  word: { name: 'TOPIC…', help: TOPIC_PATTERNS },
+  options: [
+    value('--file', 'FILE', 'write to this file, compressed if its name ends in .gz or .zst', {
+      type: 'file',
+      ktsOnly: true,
+    }),
+    flag('--records-only', "omit each topic's partition count and configs from its first record", { ktsOnly: true }),
+    FROM,
+    TO,
+    PARTITION,
+    BOOTSTRAP,
+    COMMAND_CONFIG,
+    HELP,
+    VERSION,
+  ],
+  examples: [
+    { what: 'back up a topic', line: 'kts export orders --file orders.json.gz' },
+    { what: 'export several topics to one file', line: "kts export 'orders-*' payments > all.json" },
+    { what: 'print the values of the last hour', line: 'kts export orders --from 1h | jq -r .value' },
+  ],
+});

@@ -1,0 +1,40 @@
+/** The options of `kts grep`. */
+import { FOLLOW, FROM, PARTITION, RECORD_OUTPUT, TO, TOPIC_PATTERNS, VALUES } from '../../console/options/records.ts';
+import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, tool, VERSION, value } from '../../console/options/table.ts';
+
+const count = (name: string, short: string, help: string) =>
+  value(name, 'N', help, { short, type: 'int32', ktsOnly: true });
+
+export const grepTable = tool({
+  name: 'grep',
+  exitCodes: '0 a record matched, 1 no record matched, 2 error',
+  parser: 'joptsimple',
+  summary: 'search the records of topics',
+  word: { name: 'PATTERN TOPIC…', help: `a regular expression, followed by ${TOPIC_PATTERNS}` },
+  options: [
+    flag('--ignore-case', 'match case-insensitively', { short: '-i', ktsOnly: true }),
+    flag('--invert-match', 'select the records that do not match', { short: '-v', ktsOnly: true }),
+    value('--in', 'PART,…', 'search only these parts of each record: key, value, headers', { ktsOnly: true }),
+    FROM,
+    TO,
+    FOLLOW,
+    PARTITION,
+    flag('--count', 'print only the number of matches in each topic', { short: '-c', ktsOnly: true }),
+    count('--max-count', '-m', 'stop after N matches'),
+    flag('--quiet', 'print nothing and stop at the first match; use the exit code', { short: '-q', ktsOnly: true }),
+    count('--before-context', '-B', 'also print N records of the same partition before each match'),
+    count('--after-context', '-A', 'also print N records of the same partition after each match'),
+    count('--context', '-C', 'also print N records before and after each match'),
+    VALUES,
+    RECORD_OUTPUT,
+    BOOTSTRAP,
+    COMMAND_CONFIG,
+    HELP,
+    VERSION,
+  ],
+  examples: [
+    { what: 'search a whole topic', line: 'kts grep timeout orders' },
+    { what: 'search the last ten minutes of several topics', line: "kts grep -i error 'orders-*' --from 10m" },
+    { what: 'test for a key in a script', line: "kts grep -q --in key '^42$' orders && echo yes" },
+  ],
+});

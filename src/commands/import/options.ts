@@ -1,0 +1,41 @@
+/** The options of `kts import`. */
+import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, tool, VERSION, value } from '../../console/options/table.ts';
+
+export const importTable = tool({
+  name: 'import',
+  parser: 'joptsimple',
+  summary: 'restore topics from kts export, kcat -J or other JSON lines',
+  word: { name: 'FILE…', help: 'files or pipes, optionally compressed with gzip or zstd (default: standard input)' },
+  options: [
+    value('--topic', 'NAME', 'send all records to this topic instead of the topics that they name', { ktsOnly: true }),
+    value('--partitions', 'N', 'the partition count of created topics (default: as exported)', {
+      type: 'int32',
+      ktsOnly: true,
+    }),
+    value('--config', 'KEY=VALUE', 'a config of created topics, overriding the exported value', {
+      many: true,
+      ktsOnly: true,
+    }),
+    value(
+      '--partition-by',
+      'HOW',
+      'key: hash each key; number: keep the exported partition number (default: number if the partition counts match, otherwise key)',
+      { ktsOnly: true },
+    ),
+    flag('--reset-timestamps', 'give every record the current time instead of its exported timestamp', {
+      ktsOnly: true,
+    }),
+    BOOTSTRAP,
+    COMMAND_CONFIG,
+    HELP,
+    VERSION,
+  ],
+  examples: [
+    { what: 'restore the exported topics', line: 'kts import orders.json.gz' },
+    { what: 'restore under another name', line: 'kts import --topic orders-copy orders.json.gz' },
+    {
+      what: 'send a record written by hand',
+      line: `echo '{"key": "a", "value": {"id": 1}}' | kts import --topic orders`,
+    },
+  ],
+});

@@ -1,0 +1,57 @@
+/** The inputs of `kts import`: regular files, pipes and standard input. */
+import type { Chunks } from '../../admin/records/import/decompress.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import type { CommandContext } from '../../console/command.ts';
+import { CommandError } from '../../console/command-error.ts';
+import type { Files } from '../../runtime/runtime.ts';
+import { readSpecialFile } from '../../runtime/terminal/special-file.ts';
+
+const CHUNK_BYTES = 1 << 20;
+const STANDARD_INPUT = ['-', '/dev/stdin', '/dev/fd/0'];
+
+export interface Source {
+  readonly name: string;
+  readonly open: () => Chunks;
+  /** Whether `open` may be called more than once. */
+  readonly isRegularFile: boolean;
+}
+
+/** Checks that every path exists before anything is imported. `signal` ends the reading of pipes. */
+export function sourcesOf(context: CommandContext, paths: readonly string[], signal: AbortSignal): readonly Source[] {
+  const { files } = context.runtime;
+  return (paths.length === 0 ? ['-'] : paths).map((name): Source => {
+    if (STANDARD_INPUT.includes(name)) {
+      return { name: 'standard input', open: () => standardInputChunks(context), isRegularFile: false };
+    }
+    const stat = files.statSync(name);
+    if (stat === null) throw new CommandError(`file ${name} does not exist`, { stage: 'run', exitCode: EXIT.notFound });
+    if (stat.isDirectory) throw new CommandError(`${name} is a directory`, { stage: 'run', exitCode: EXIT.usage });
+    if (stat.isSpecial) return { name, open: () => readSpecialFile(name, signal), isRegularFile: false };
+    return { name, open: () => fileChunks(files, name), isRegularFile: true };
+  });
+}
+
+async function* fileChunks(files: Files, path: string): Chunks {
+  const file = files.openSync(path, 'r');
+  try {
+    for (let position = 0; ; ) {
+      const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
+      const size = await file.read(chunk, 0, CHUNK_BYTES, position);
+      if (size === 0) return;
+      position += size;
+      yield chunk.subarray(0, size);
+    }
+  } finally {
+    file.close();
+  }
+}
+
+async function* standardInputChunks(context: CommandContext): Chunks {
+  const input = context.input();
+  if (input.isTerminal) context.output.err('kts: reading JSON lines from the terminal; press Ctrl-D to finish\n');
+  const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
+  // Each chunk is a copy of its exact size, because a pipe delivers little at a time and a long line retains its chunks.
+  for (let size = await input.read(buffer, 0); size > 0; size = await input.read(buffer, 0)) {
+    yield Buffer.from(buffer.subarray(0, size));
+  }
+}

@@ -1,0 +1,42 @@
+/** The options of `kts tail`. */
+import {
+  FOLLOW,
+  FROM,
+  PARTITION,
+  POSITIONS,
+  RECORD_OUTPUT,
+  TO,
+  TOPIC_PATTERNS,
+  VALUES,
+} from '../../console/options/records.ts';
+import { BOOTSTRAP, COMMAND_CONFIG, HELP, tool, VERSION, value } from '../../console/options/table.ts';
+
+export const tailTable = tool({
+  name: 'tail',
+  parser: 'joptsimple',
+  summary: 'print the newest records of topics',
+  word: { name: 'TOPIC…', help: TOPIC_PATTERNS },
+  options: [
+    value('--lines', 'N', 'print the last N records of each topic', {
+      short: '-n',
+      type: 'int32',
+      default: '10',
+      ktsOnly: true,
+    }),
+    FOLLOW,
+    { ...FROM, help: `print all records from here on, instead of -n: ${POSITIONS}` },
+    TO,
+    PARTITION,
+    VALUES,
+    RECORD_OUTPUT,
+    BOOTSTRAP,
+    COMMAND_CONFIG,
+    HELP,
+    VERSION,
+  ],
+  examples: [
+    { what: 'print the last ten records', line: 'kts tail orders' },
+    { what: 'follow several topics', line: "kts tail -f 'orders-*' payments" },
+    { what: 'pipe the last hour to another program', line: 'kts tail orders --from 1h --output json | jq .key' },
+  ],
+});

@@ -1,0 +1,36 @@
+/** The `--from` and `--to` options. */
+import { type Bound, type PlannedRange, parseBound, type Range } from '../../admin/records/range.ts';
+import { DATE_TIME_FORMS } from '../../admin/records/time.ts';
+import { usageError } from '../command-error.ts';
+import type { Output } from '../output.ts';
+import type { ParsedOptions } from '../parser/parsed-options.ts';
+
+export function parseBoundOption(option: 'from' | 'to', text: string, nowMs: number): Bound {
+  const bound = parseBound(text, nowMs);
+  if (bound === undefined) {
+    throw usageError(
+      `invalid value '${text}' for --${option}`,
+      `use an offset (120), a count from the end (-10), an age (10m), earliest, latest, or a time: ${DATE_TIME_FORMS}`,
+    );
+  }
+  if (option === 'to' && bound.kind === 'time' && !bound.mayBeOffset && bound.ms > nowMs) {
+    throw usageError(`--to ${text} is in the future`, 'use --to latest to stop at the last record that exists now');
+  }
+  return bound;
+}
+
+export function parseRangeOptions(options: ParsedOptions, nowMs: number): Range {
+  const [from, to] = (['from', 'to'] as const).map((name) => {
+    const text = options.value(name);
+    return text === undefined ? undefined : parseBoundOption(name, text, nowMs);
+  });
+  return { from, to };
+}
+
+/** Explains why a `--from` offset that no partition has reached selects no existing record. */
+export function warnIfBeyondEnd(output: Output, { exceededEnd }: PlannedRange): void {
+  if (exceededEnd === undefined) return;
+  output.err(
+    `kts: the --from offset is beyond the end of every partition (the highest end offset is ${exceededEnd})\n`,
+  );
+}

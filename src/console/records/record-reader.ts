@@ -1,0 +1,149 @@
+/** Connects a `RecordBrowser` to a command's options, signals and output. Used by tail, grep, export and copy. */
+import { RecordBrowser } from '../../admin/records/browser.ts';
+import type { PlannedRange } from '../../admin/records/range.ts';
+import type { ScanOptions } from '../../admin/records/scan.ts';
+import { NoMatchingTopicError } from '../../admin/records/topic-selection.ts';
+import type { ConsumerSettings } from '../../client/consumer/settings.ts';
+import type { Command, CommandContext } from '../command.ts';
+import { usageError } from '../command-error.ts';
+import { checkProperties, connect } from '../connection/connect.ts';
+import { bootstrapOf, clientProperties } from '../connection/target.ts';
+import { defaultTopic } from '../connection/profiles.ts';
+import { BulkOutput } from '../consumer/bulk-output.ts';
+import { type ConsumeProgress, outputCallbacks } from '../consumer/consume.ts';
+import { PrintedOffsets } from '../consumer/printed-offsets.ts';
+import type { RecordFormat } from '../consumer/record-formats.ts';
+import { isClosedPipe } from '../output.ts';
+import type { ParsedOptions } from '../parser/parsed-options.ts';
+import { counted, startProgress } from '../progress.ts';
+import { noSuchTopic } from '../topics/select.ts';
+import { parseRangeOptions, warnIfBeyondEnd } from './range-options.ts';
+
+export type PrintOptions = Pick<ScanOptions, 'accepts' | 'acceptsBatch' | 'maxRecords'>;
+
+export class RecordReader {
+  readonly browser: RecordBrowser;
+  readonly topics: readonly string[];
+  readonly output: BulkOutput;
+  readonly progress: ConsumeProgress = { count: 0, stopped: false, quiet: false };
+  readonly #command: Command<unknown>;
+
+  constructor(command: Command<unknown>, browser: RecordBrowser) {
+    this.#command = command;
+    this.browser = browser;
+    this.topics = browser.selection.topics;
+    this.output = new BulkOutput(command.context.output);
+  }
+
+  /** Whether records must be labelled with their topic, because several topics match now or may match later. */
+  get hasManyTopics(): boolean {
+    return this.topics.length > 1 || (this.browser.selection.hasPattern && this.#command.options.has('follow'));
+  }
+
+  /** Resolves `--from` and `--to`. Unless the command follows, the range ends at the current log end by default. */
+  async range({ follows }: { readonly follows: boolean }): Promise<PlannedRange> {
+    const { options, context } = this.#command;
+    const { from, to } = parseRangeOptions(options, context.runtime.clock.nowMs());
+    if (follows && to !== undefined) throw usageError('--to cannot be combined with --follow');
+    const range = await this.browser.plan({ from, to: follows ? undefined : (to ?? { kind: 'latest' }) });
+    warnIfBeyondEnd(context.output, range);
+    return range;
+  }
+
+  /** Prints the records of a range. */
+  async print(range: PlannedRange, format: RecordFormat, options: PrintOptions = {}): Promise<void> {
+    const { browser, progress } = this;
+    const printed = new PrintedOffsets(this.output, browser.consumer, format);
+    const callbacks = outputCallbacks(this.#command.context.output, printed, progress);
+    await this.#run(format, () => browser.read(range, { ...options, ...callbacks, visit: format.format, progress }));
+  }
+
+  /** Prints the newest records of each topic. Returns the range that follows them, unless the command was stopped. */
+  async printNewest(count: number, format: RecordFormat): Promise<PlannedRange | undefined> {
+    const rest = await this.#run(format, () => this.browser.readNewest(count, format.format, this.progress));
+    return this.progress.stopped ? undefined : rest;
+  }
+
+  /** Runs `read` until it ends, the command is stopped or the output is closed, and then flushes the output. */
+  async #run<Result>(format: RecordFormat, read: () => Promise<Result>): Promise<Result | undefined> {
+    const { progress } = this;
+    const release = this.#command.context.onStop((reason) => {
+      progress.stopped = true;
+      progress.quiet = reason === 'EPIPE';
+      if (reason === 'SIGINT') this.#command.exitCode = 130;
+      if (reason === 'SIGTERM') this.#command.exitCode = 143;
+    });
+    const flush = () => {
+      if (progress.quiet) return;
+      format.flush();
+      this.output.flush();
+    };
+    try {
+      const result = await read();
+      flush();
+      return result;
+    } catch (error) {
+      if (!isClosedPipe(error)) {
+        flush();
+        throw error;
+      }
+      progress.stopped = true;
+      progress.quiet = true;
+      return undefined;
+    } finally {
+      release();
+    }
+  }
+}
+
+export interface RecordReaderOptions {
+  /** Topic names or patterns. */
+  readonly topics: readonly string[];
+  readonly clientId: string;
+  readonly settings?: Partial<ConsumerSettings>;
+}
+
+/** Returns the topic arguments, or else the default topic of the environment or the profile. */
+export function topicArguments(context: CommandContext, args: readonly string[], usage: string): readonly string[] {
+  if (args.length > 0) return args;
+  const topic = defaultTopic(context);
+  if (topic === undefined) throw usageError('missing topic name', `usage: ${usage}`);
+  return [topic];
+}
+
+async function configuredSettings(context: CommandContext, options: ParsedOptions) {
+  const properties = await clientProperties(context, options.value('command-config'));
+  const checked = await checkProperties(context, 'consumer', properties);
+  if (checked === undefined) return { checked, settings: {} };
+  const { consumerSettings } = await import('../../client/config/consumer-config.ts');
+  return { checked, settings: consumerSettings(checked.values) };
+}
+
+/** Connects, calls `work` with a reader, and disconnects. */
+export async function withRecordReader<Result>(
+  command: Command<unknown>,
+  { topics, clientId, settings = {} }: RecordReaderOptions,
+  work: (reader: RecordReader) => Promise<Result>,
+): Promise<Result> {
+  const { context, options } = command;
+  const bootstrap = await bootstrapOf(context, options, '');
+  const configured = await configuredSettings(context, options);
+  const cluster = connect(context, { bootstrap, clientId, checked: configured.checked });
+  let reader: RecordReader | undefined;
+  // On a terminal, the printed records already show the progress.
+  const spinner = context.output.outIsTerminal
+    ? undefined
+    : startProgress(context, () => `${counted(reader?.progress.count ?? 0, 'record')} so far`);
+  try {
+    const partition = options.integer('partition');
+    const browserOptions = { topics, partition, settings: { ...configured.settings, ...settings } };
+    reader = new RecordReader(command, await RecordBrowser.open(cluster, browserOptions));
+    return await work(reader);
+  } catch (error) {
+    throw error instanceof NoMatchingTopicError ? noSuchTopic(error.pattern, error.existing) : error;
+  } finally {
+    spinner?.stop();
+    reader?.browser.close();
+    cluster.close();
+  }
+}

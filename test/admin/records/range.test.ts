@@ -1,0 +1,42 @@
+import { describe, expect, it } from 'vitest';
+import { parseBoundOption } from '../../../src/console/records/range-options.ts';
+
+const NOW = Date.parse('2026-01-31T12:00:00Z');
+
+describe('bounds', () => {
+  it.each([
+    ['120', { kind: 'offset', offset: 120 }],
+    ['1700000000000', { kind: 'time', ms: 1_700_000_000_000, mayBeOffset: true }],
+    ['offset:1700000000000', { kind: 'offset', offset: 1_700_000_000_000 }],
+    ['@1700000000', { kind: 'time', ms: 1_700_000_000_000 }],
+    ['-10', { kind: 'last', count: 10 }],
+    ['earliest', { kind: 'earliest' }],
+    ['Now', { kind: 'latest' }],
+    ['10m', { kind: 'time', ms: NOW - 600_000 }],
+    ['PT1H', { kind: 'time', ms: NOW - 3_600_000 }],
+    ['2026-01-31T11:00Z', { kind: 'time', ms: NOW - 3_600_000 }],
+    ['2026-01-31T13:00:00.5+02:00', { kind: 'time', ms: NOW - 3_600_000 + 500 }],
+  ])('%s', (text, bound) => {
+    expect(parseBoundOption('from', text, NOW)).toEqual(bound);
+  });
+
+  it.each([
+    '',
+    'soon',
+    'constructor',
+    '01.12.2026',
+    '10 months',
+    '2026-13-01',
+    '2026-06-31',
+    '25:00',
+    '1.5',
+    '9007199254740993',
+  ])('refuses %j', (text) => {
+    expect(() => parseBoundOption('from', text, NOW)).toThrow(/invalid value/);
+  });
+
+  it('an end in the future would never come', () => {
+    expect(() => parseBoundOption('to', '2027-01-01', NOW)).toThrow(/future/);
+    expect(parseBoundOption('from', '2027-01-01T00:00Z', NOW)).toMatchObject({ kind: 'time' });
+  });
+});

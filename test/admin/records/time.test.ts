@@ -1,0 +1,69 @@
+import { describe, expect, it } from 'vitest';
+import { parseDateTime, parseSpan, parseTime } from '../../../src/admin/records/time.ts';
+
+const NOW = Date.parse('2026-01-31T12:00:00Z');
+
+describe('spans and times', () => {
+  it.each([
+    ['500ms', 500],
+    ['1h30m', 5_400_000],
+    ['1.5h', 5_400_000],
+    ['2d', 172_800_000],
+    ['1w', 604_800_000],
+  ])('%s', (text, ms) => {
+    expect(parseSpan(text)).toBe(ms);
+  });
+
+  it('a time of day is the last one, here', () => {
+    const clock = (ms: number) => new Date(ms).toTimeString().slice(0, 5);
+    expect(parseTime(clock(NOW - 3_600_000), NOW)).toBe(NOW - 3_600_000);
+    // Half an hour after midnight 23:30 was yesterday.
+    expect(parseTime(clock(NOW + 3_600_000), NOW)).toBe(NOW - 23 * 3_600_000);
+    expect(parseTime('2026-01-31 09:30', NOW)).toBe(Date.parse('2026-01-31T09:30'));
+  });
+});
+
+describe('parseDateTime', () => {
+  it.each([
+    '2026-01-31T12:00:00.000Z',
+    '2026-01-31t12:00z',
+    '2026-01-31 12:00',
+    '2026/1/31 12:00:00 UTC',
+    '2026-01-31 13:00:00+01',
+    '2026-01-31T17:30:00,000123+0530',
+    '2026-01-31T13:00+01:00[Europe/Berlin]',
+    'Sat, 31 Jan 2026 12:00:00 GMT',
+    'January 31, 2026 12:00 PM',
+    'Sat Jan 31 12:00:00 UTC 2026',
+    'Sat Jan 31 2026 13:00:00 GMT+0100 (Central European Standard Time)',
+    `${NOW}`,
+    `@${NOW / 1000}`,
+  ])('accepts %s', (text) => {
+    expect(parseDateTime(text, 'utc')).toBe(NOW);
+  });
+
+  it.each([
+    '01.12.2026',
+    '01/12/2026',
+    '12-01-26',
+    'batch 7',
+    '7',
+    '2026',
+    '20260131',
+    '1700000000',
+    '2026-02-30',
+    '2026-02-30T00:00:00.000Z',
+    '2026-13-01',
+    '2026-01-31 25:00',
+    '2026-01-31 13:00 PM',
+    '2026-01-31 12:00 CST',
+    '31 Foo 2026',
+    '',
+  ])('rejects %j', (text) => {
+    expect(parseDateTime(text, 'utc')).toBeUndefined();
+  });
+
+  it.each([0, NOW, 253_402_300_800_000, 8.64e15])('reads back the exported form of %d', (ms) => {
+    expect(parseDateTime(new Date(ms).toISOString(), 'local')).toBe(ms);
+  });
+});
