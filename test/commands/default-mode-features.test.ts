@@ -153,11 +153,11 @@ describe('a dry run', () => {
     });
     expect((await kts(keyed, { stdin: 'no key\n' })).exitCode).not.toBe(0);
     const nowhere = await kts('console-producer nowhere-yet --dry-run', { stdin: 'x\n' });
-    expect(nowhere.stdout).toBe('Would send 1 record (1 bytes) to topic nowhere-yet, which is not there yet.\n');
+    expect(nowhere.stdout).toBe('Would send 1 record (1 bytes) to topic nowhere-yet, which does not exist yet.\n');
     const large = await kts('console-producer rehearsed --dry-run --command-property max.request.size=1000', {
       stdin: 'x'.repeat(2_000),
     });
-    expect(large.stderr).toContain('1 record would be refused: larger than max.request.size');
+    expect(large.stderr).toContain('1 record would be rejected: larger than max.request.size');
     expect((await kts('console-consumer rehearsed --to now')).stdout).toBe('');
     expect((await kts('topics --list')).stdout).not.toContain('nowhere-yet');
     await kts('topics --delete rehearsed');

@@ -72,7 +72,9 @@ describe('a number after --from', () => {
   });
 
   it('is reported if it is beyond the end of every partition', async () => {
-    expect((await kts(['tail', 'orders-eu', '--from', '20260131'])).stderr).toContain('beyond the end of every partition');
+    expect((await kts(['tail', 'orders-eu', '--from', '20260131'])).stderr).toContain(
+      'beyond the end of every partition',
+    );
     const seconds = await kts(['tail', 'orders-eu', '--from', '1700000000']);
     expect(seconds).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('write @1700000000') });
   });

@@ -1,10 +1,10 @@
 /** Reads the options that several subcommands of `kts cluster` share. */
 import { join, resolve } from 'node:path';
+import { parsePeriod } from '../../admin/records/time.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { defaultDataDirectory } from '../../console/data-directory.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { parsePeriod } from '../../admin/records/time.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
 import { chosenNodes, type LocalNode, type NodeRoles } from './layout.ts';
 

@@ -27,8 +27,8 @@ function parseOffset(options: ParsedOptions): number | 'earliest' | 'latest' {
   if (word === 'earliest' || word === 'latest') return word;
   if (/^\d+$/.test(text) && Number.isSafeInteger(Number(text))) return Number(text);
   throw usageError(
-    `--offset takes a number, earliest or latest, not '${text}'`,
-    'offsets begin with 0',
+    `invalid value '${text}' for --offset`,
+    'use a number of 0 or greater, earliest or latest',
     `The provided offset value '${text}' is incorrect. Valid values are 'earliest', 'latest', or a non-negative long.`,
   );
 }
@@ -42,21 +42,21 @@ export async function planConsume(context: CommandContext, options: ParsedOption
   const hasTopic = options.has('topic') || word !== undefined;
   if (strict ? hasTopic === hasPattern : hasTopic && hasPattern) {
     throw usageError(
-      hasTopic ? '--topic and --include do not go together' : 'which topic shall be read?',
-      hasTopic ? 'give one of them' : 'kts console-consumer --topic NAME',
+      hasTopic ? '--topic cannot be combined with --include' : 'missing topic name',
+      hasTopic ? 'use only one of them' : 'usage: kts console-consumer --topic NAME',
       'Exactly one of the following arguments is required: [topic], [include]',
     );
   }
   if (options.has('partition') && !hasTopic && (strict || hasPattern)) {
-    throw usageError('--partition needs --topic', undefined, 'The topic is required when partition is specified.');
+    throw usageError('--partition requires --topic', undefined, 'The topic is required when partition is specified.');
   }
   if (options.has('offset') && !options.has('partition')) {
-    const hint = 'add --partition, or use --from-beginning for all of them';
-    throw usageError('--offset needs --partition', hint, 'The partition is required when offset is specified.');
+    const hint = 'add --partition, or use --from-beginning to read all partitions';
+    throw usageError('--offset requires --partition', hint, 'The partition is required when offset is specified.');
   }
   if (options.has('offset') && options.has('from-beginning')) {
     const strictText = 'Options from-beginning and offset cannot be specified together.';
-    throw usageError('--from-beginning and --offset do not go together', 'give one of them', strictText);
+    throw usageError('--from-beginning cannot be combined with --offset', 'use only one of them', strictText);
   }
   const offset = parseOffset(options);
   const topic = options.value('topic') ?? word;

@@ -40,7 +40,7 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
     const named = options.value('topic') ?? word;
     if (named === undefined && this.strict) {
       throw usageError(
-        'which topic shall the lines go to?',
+        'missing topic name',
         'kts console-producer --topic NAME',
         'Missing required argument "[topic]"',
       );
@@ -113,11 +113,11 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
     const reader = options.value('line-reader') ?? LINE_READER;
     if (reader !== LINE_READER) {
       const isJava = reader.startsWith('java.');
-      throw new CommandError(`there is no line reader ${reader}`, {
+      throw new CommandError(`unknown line reader ${reader}`, {
         stage: 'usage',
         strictText: isJava ? 'The reader must implement org.apache.kafka.tools.api.RecordReader interface' : reader,
         exception: isJava ? 'java.lang.IllegalArgumentException' : 'java.lang.ClassNotFoundException',
-        hint: `the only one is ${LINE_READER}`,
+        hint: `the only supported reader is ${LINE_READER}`,
       });
     }
     const file = options.value('reader-config');

@@ -148,7 +148,7 @@ export class Delivery {
     const { mode, output, runtime } = this.#options.context;
     // The command has logged it in Kafka's words already.
     if (mode === 'strict') return;
-    const tell = () => output.err(`${lineStart(output)}kts: records are not delivered: ${message}\n`);
+    const tell = () => output.err(`${lineStart(output)}kts: delivery is failing: ${message}\n`);
     this.#failureTimer = runtime.timers.after(FAILURE_MS, tell, { unref: true });
   }
 
@@ -161,7 +161,7 @@ export class Delivery {
     }
     context.input().stop();
     context.runtime.timers.after(TELL_MS, () => this.#tellRest(), { unref: true });
-    const late = () => this.giveUp(new KtsError('no broker has acknowledged them'));
+    const late = () => this.giveUp(new KtsError('no broker acknowledged the records in time'));
     context.runtime.timers.after(STOP_MS, late, { unref: true });
   }
 
@@ -169,7 +169,7 @@ export class Delivery {
     const { mode, output } = this.#options.context;
     const { undelivered } = this;
     if (undelivered === 0) return;
-    const rest = `${counted(undelivered, 'record')} not acknowledged yet; trying for some seconds more`;
+    const rest = `${counted(undelivered, 'record')} not acknowledged yet; waiting a few more seconds`;
     output.err(`${lineStart(output)}${mode === 'strict' ? 'WARN' : 'kts:'} ${rest}\n`);
   }
 

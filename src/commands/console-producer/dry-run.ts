@@ -62,16 +62,16 @@ export async function rehearse({ context, cluster, topic, settings, parser }: Re
     `Would send ${counted(sent.records, 'record')} (${sent.bytes} bytes${keys}) to topic ${topic}${await whereTo(cluster, topic)}.\n`,
   );
   if (sent.tooLarge === 0) return;
-  throw new CommandError(`${counted(sent.tooLarge, 'record')} would be refused: larger than max.request.size`, {
+  throw new CommandError(`${counted(sent.tooLarge, 'record')} would be rejected: larger than max.request.size`, {
     stage: 'run',
-    hint: `max.request.size is ${maxRequestBytes}: --command-property max.request.size=BYTES raises it`,
+    hint: `max.request.size is ${maxRequestBytes}; raise it with --command-property max.request.size=BYTES`,
   });
 }
 
 async function whereTo(cluster: ClusterClient, topic: string): Promise<string> {
   await cluster.refresh([topic]);
   const view = cluster.metadata.topic(topic);
-  if (view?.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return ', which is not there yet';
-  if (view === undefined || view.errorCode !== 0) throw new KtsError(`${topic} cannot be looked up`);
-  return ` of ${counted(view.partitions.length, 'partition')}`;
+  if (view?.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return ', which does not exist yet';
+  if (view === undefined || view.errorCode !== 0) throw new KtsError(`cannot fetch the metadata of topic ${topic}`);
+  return ` with ${counted(view.partitions.length, 'partition')}`;
 }

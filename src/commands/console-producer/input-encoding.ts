@@ -24,19 +24,19 @@ export function bytesBeforeText({ mode, output }: CommandContext, bytes: Buffer)
   const mark = textMark(bytes);
   if (mark === undefined) {
     const encoding = looksLikeUtf16(bytes);
-    if (encoding !== undefined) say(`the input looks like ${encoding}, and is sent as it is; ${CONVERT}`);
+    if (encoding !== undefined) say(`the input looks like ${encoding} and is sent unchanged; ${CONVERT}`);
     return 0;
   }
   if (mark.encoding !== 'UTF-8') {
     if (!hasLinesOf(mark.encoding, bytes)) return 0;
     if (!isStrict) {
-      throw new CommandError(`the input is ${mark.encoding}, and records would be sent as they are`, {
+      throw new CommandError(`the input is ${mark.encoding}, but records are sent without conversion`, {
         stage: 'usage',
         exitCode: EXIT.usage,
         hint: CONVERT,
       });
     }
-    say(`the input is ${mark.encoding}, and is sent as it is; ${CONVERT}`);
+    say(`the input is ${mark.encoding} and is sent unchanged; ${CONVERT}`);
     return 0;
   }
   if (isStrict) say('the input begins with a byte-order mark, which becomes part of the first record');

@@ -37,7 +37,7 @@ function refuse(message: string, strictText: string, hint: string): CommandError
 function checkDistinct(pairs: readonly (readonly [string, string, string, string])[]): void {
   for (const [nameA, a, nameB, b] of pairs) {
     if (a !== b) continue;
-    throw new CommandError(`${nameA} and ${nameB} are the same`, {
+    throw new CommandError(`${nameA} and ${nameB} must differ`, {
       stage: 'usage',
       strictText: `${KAFKA_EXCEPTION}${nameA} and ${nameB} may not be equal`,
       hint: 'give them different values with --reader-property',
@@ -152,7 +152,7 @@ export class LineParser {
     throw refuse(
       `line ${this.#lines} has no ${name} '${what.toString()}': '${line}'`,
       `No ${name} found on line number ${this.#lines}: '${line}'`,
-      '--reader-property ignore.error=true sends such lines whole',
+      'use --reader-property ignore.error=true to send such lines as values',
     );
   }
 
@@ -167,7 +167,7 @@ export class LineParser {
         throw refuse(
           `line ${this.#lines} has a header without '${headerKeySeparator}': '${pair}'`,
           `No header key separator found in pair '${pair}' on line number ${this.#lines}`,
-          '--reader-property ignore.error=true takes it as a header without a value',
+          'use --reader-property ignore.error=true to treat it as a header with a null value',
         );
       }
       const name = pair.slice(0, found);
@@ -175,7 +175,7 @@ export class LineParser {
         throw refuse(
           `line ${this.#lines} has a header whose name is the null marker`,
           `Header keys should not be equal to the null marker '${marker}' as they can't be null`,
-          'only values of headers may be null',
+          'only header values may be null',
         );
       }
       const value = pair.slice(found + headerKeySeparator.length);

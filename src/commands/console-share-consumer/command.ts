@@ -44,7 +44,7 @@ export default class ConsoleShareConsumer extends Command {
     const topic = options.value('topic') ?? word;
     if (topic === undefined) {
       const strictText = '--topic is a required argument';
-      throw usageError('which topic shall be read?', 'kts console-share-consumer TOPIC', strictText);
+      throw usageError('missing topic name', 'kts console-share-consumer TOPIC', strictText);
     }
     const type = this.#acknowledgement();
     const names = this.#names();
@@ -91,7 +91,7 @@ export default class ConsoleShareConsumer extends Command {
     const { options } = this;
     if (options.has('reject') && options.has('release')) {
       const strictText = 'At most one of --reject and --release may be specified.';
-      throw usageError('--reject and --release do not go together', 'give one of them', strictText);
+      throw usageError('--reject cannot be combined with --release', 'use only one of them', strictText);
     }
     return options.has('reject') ? 'reject' : options.has('release') ? 'release' : 'accept';
   }

@@ -5,29 +5,32 @@ import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, tool, VERSION, value } from '../
 export const copyTable = tool({
   name: 'copy',
   parser: 'joptsimple',
-  summary: 'copy the records of a topic to another one, also in another cluster',
-  word: { name: 'FROM TO', help: 'two topics; between clusters the second may be left out when it has the same name' },
+  summary: 'copy a topic within a cluster or to another cluster',
+  word: { name: 'FROM TO', help: 'the source and target topics; when copying to another cluster, TO defaults to FROM' },
   options: [
     FROM,
     TO,
-    flag('--follow', 'go on with the records that come, until Ctrl-C', { short: '-f', ktsOnly: true }),
-    flag('--again', 'copy everything once more, also what an earlier copy has brought', { ktsOnly: true }),
-    value('--to-bootstrap-server', 'HOST:PORT,…', 'the brokers of the second topic, if they are others', {
+    flag('--follow', 'keep copying new records until Ctrl-C', { short: '-f', ktsOnly: true }),
+    flag('--again', 'copy everything again, including records that were copied earlier', { ktsOnly: true }),
+    value('--to-bootstrap-server', 'HOST:PORT,…', 'the brokers of the target cluster (default: the source cluster)', {
       ktsOnly: true,
     }),
-    value('--to-command-config', 'FILE', 'properties for the client of the second topic', {
+    value('--to-command-config', 'FILE', 'a file of client properties for the target cluster', {
       type: 'file',
       ktsOnly: true,
     }),
-    value('--to-profile', 'NAME', 'the cluster of the second topic, as kts profile knows it', { ktsOnly: true }),
+    value('--to-profile', 'NAME', 'the profile of the target cluster (see kts profile)', { ktsOnly: true }),
     BOOTSTRAP,
     COMMAND_CONFIG,
     HELP,
     VERSION,
   ],
   examples: [
-    { what: 'within a cluster', line: 'kts copy orders orders-copy' },
-    { what: 'to another cluster, and all that comes', line: 'kts copy -f orders --to-bootstrap-server other:9092' },
-    { what: 'the last day, to the cluster of a profile', line: 'kts copy orders --from 1d --to-profile test' },
+    { what: 'copy within a cluster', line: 'kts copy orders orders-copy' },
+    {
+      what: 'copy to another cluster, and follow new records',
+      line: 'kts copy -f orders --to-bootstrap-server other:9092',
+    },
+    { what: 'copy the last day to the cluster of a profile', line: 'kts copy orders --from 1d --to-profile test' },
   ],
 });

@@ -34,7 +34,8 @@ export async function connectTarget(
         : await readPropertiesFile(context, file);
   const bootstrap =
     servers ?? (profile && (await profileServers(context, profile))) ?? properties.get('bootstrap.servers');
-  if (bootstrap === undefined) throw usageError('which brokers does the second topic have?', '--to-bootstrap-server');
+  if (bootstrap === undefined)
+    throw usageError('missing brokers of the target cluster', 'add --to-bootstrap-server HOST:PORT');
   const { checked, settings } = await producerPlan(context, properties);
   const { batchBytes: _, ...others } = settings;
   return { cluster: connect(context, { bootstrap, clientId: 'kts-copy', checked }), settings: others };

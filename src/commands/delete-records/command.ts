@@ -39,7 +39,7 @@ export default class DeleteRecords extends Command<readonly DeletedRecords[]> {
     const words = this.strict ? [] : options.words.map(offsetOfWord);
     const filed = file === undefined ? [] : await readOffsetsToDelete(context, file);
     if (file !== undefined || words.length > 0) return checkOffsets([...words, ...filed]);
-    throw usageError('up to which offsets?', 'for example kts delete-records orders:0:100', NO_FILE);
+    throw usageError('missing offsets', 'for example kts delete-records orders:0:100', NO_FILE);
   }
 
   async #delete(cluster: ClusterClient, wanted: readonly RecordsToDelete[]): Promise<readonly DeletedRecords[]> {
@@ -80,7 +80,7 @@ export default class DeleteRecords extends Command<readonly DeletedRecords[]> {
     const columns = [
       { head: 'TOPIC', key: 'topic' },
       { head: 'PARTITION', key: 'partition', right: true },
-      { head: this.#dryRun ? 'WOULD BEGIN AT' : 'BEGINS AT', key: 'low_watermark', right: true },
+      { head: this.#dryRun ? 'NEW START OFFSET' : 'START OFFSET', key: 'low_watermark', right: true },
     ];
     const cells = rows.flatMap((row) => (row.error === null ? [[row.topic, row.partition, row.lowWatermark]] : []));
     const failure = this.#refused(outcomes);
@@ -92,7 +92,7 @@ export default class DeleteRecords extends Command<readonly DeletedRecords[]> {
     const lines = outcomes.flatMap((one) =>
       one.error === null ? [] : [`${partitionText(one)}: ${one.error.message.replace(/\.$/, '')}`],
     );
-    const hint = 'kts get-offsets tells how far partitions reach, and with --time earliest where they begin';
+    const hint = 'run kts get-offsets to see the end offsets, or add --time earliest for the start offsets';
     const cause = outcomes.find(({ error }) => error !== null)?.error;
     return partialFailure(this.context, lines, { of: outcomes.length, hint, cause });
   }

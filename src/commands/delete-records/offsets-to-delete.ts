@@ -24,13 +24,19 @@ const LINE = /^(?<topic>[^:\s]+):(?<partition>\d+):(?<offset>-?\d+)$/;
 export function offsetOfWord(word: string): RecordsToDelete {
   const { topic, partition, offset } = LINE.exec(word)?.groups ?? {};
   if (topic !== undefined) return { topic, partition: Number(partition), beforeOffset: Number(offset) };
-  throw usageError(`'${word}' is no TOPIC:PARTITION:OFFSET`, 'for example orders:0:100; -1 means all that there is');
+  throw usageError(
+    `'${word}' is not TOPIC:PARTITION:OFFSET`,
+    'for example orders:0:100; offset -1 deletes all records',
+  );
 }
 
 function offsetsOfJson(root: Readonly<Record<string, unknown>>): RecordsToDelete[] {
   const version = Object.hasOwn(root, 'version') ? asInteger(root['version']) : VERSION;
   if (version !== VERSION) {
-    throw fileError(`"version" is ${version}, and there is 1 only`, `Not supported version field value ${version}`);
+    throw fileError(
+      `"version" is ${version}, but only version 1 is supported`,
+      `Not supported version field value ${version}`,
+    );
   }
   if (!Object.hasOwn(root, 'partitions')) throw fileError('"partitions" is missing', 'Missing partitions field');
   return asArray(root['partitions']).map((item) => {
@@ -48,7 +54,7 @@ export function checkOffsets(offsets: readonly RecordsToDelete[]): readonly Reco
   if (double.length === 0) return offsets;
   const names = partitionsInSetOrder(eachOnce(double)).map(partitionText);
   const strict = `Offset json file contains duplicate topic partitions: ${names.join(',')}`;
-  throw fileError(`${names.join(', ')} is named twice`, strict);
+  throw fileError(`${names.join(', ')} is listed more than once`, strict);
 }
 
 export async function readOffsetsToDelete(context: CommandContext, path: string): Promise<RecordsToDelete[]> {

@@ -5,12 +5,12 @@ export const deleteRecordsTable = tool({
   name: 'delete-records',
   parser: 'joptsimple',
   summary: 'delete the oldest records of partitions, up to an offset',
-  word: { name: 'TOPIC:PARTITION:OFFSET', help: 'delete what is before that offset; may be repeated' },
+  word: { name: 'TOPIC:PARTITION:OFFSET', help: 'delete the records before this offset; may be repeated' },
   options: [
     value(
       '--offset-json-file',
       'FILE',
-      'the offsets instead: {"partitions":[{"topic":"a","partition":0,"offset":5}],"version":1}, or in default mode lines as get-offsets prints them; - is stdin',
+      'read the offsets from a file, or - for standard input: {"partitions":[{"topic":"a","partition":0,"offset":5}],"version":1} or, in default mode, the output of get-offsets',
       { required: true },
     ),
     DRY_RUN,
@@ -21,10 +21,10 @@ export const deleteRecordsTable = tool({
     VERSION,
   ],
   examples: [
-    { what: 'what is before offset 100', line: 'kts delete-records orders:0:100' },
+    { what: 'delete the records before offset 100', line: 'kts delete-records orders:0:100' },
     {
-      what: 'all that was written before today',
-      line: 'kts get-offsets orders --time 1767222000000 | kts delete-records --offset-json-file -',
+      what: 'delete the records from before today',
+      line: 'kts get-offsets orders --time today | kts delete-records --offset-json-file -',
     },
   ],
 });

@@ -58,11 +58,11 @@ export default class GetOffsets extends Command<readonly TopicOffset[]> {
       const excludeInternal = options.has('exclude-internal-topics');
       const offsets = await topicOffsets(cluster, { isMeant, excludeInternal }, this.#timestamp());
       if (offsets !== undefined) return this.strict ? inTextOrder(offsets) : inOrder(offsets);
-      throw new CommandError(topic === undefined ? 'there is no such partition' : `there is no topic '${topic}'`, {
+      throw new CommandError(topic === undefined ? 'no partition matches' : `there is no topic '${topic}'`, {
         stage: 'run',
         exitCode: EXIT.notFound,
         strictText: NOTHING,
-        hint: 'kts topics --describe shows the topics and their partitions',
+        hint: 'run kts topics --describe to list the topics and their partitions',
       });
     } finally {
       cluster.close();

@@ -4,23 +4,23 @@ import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, OUTPUT, tool, VERSION, value } f
 export const getOffsetsTable = tool({
   name: 'get-offsets',
   parser: 'joptsimple',
-  summary: 'print how far the partitions of topics reach, or where a time begins in them',
-  word: { name: 'TOPIC', help: 'the same as --topic' },
+  summary: 'print the end offsets of partitions, their start offsets, or the offsets at a time',
+  word: { name: 'TOPIC', help: 'same as --topic' },
   options: [
-    value('--topic', 'PATTERN', 'the topics: a name, or a regular expression for whole names (default: all)'),
-    value('--partitions', 'N,…', 'only these partitions of them'),
+    value('--topic', 'PATTERN', 'a topic name, or a regular expression that matches whole names (default: all topics)'),
+    value('--partitions', 'N,…', 'only these partitions'),
     value(
       '--topic-partitions',
       'TOPIC:N,…',
-      'topics with their partitions instead: a, a:1, a:0-3 (without 3), a:5-, a:-3',
+      'topics with partitions, instead of --topic and --partitions: a, a:1, a:0-3 (excluding 3), a:5-, a:-3',
     ),
     value(
       '--time',
       'TIME',
-      'latest, earliest, max-timestamp, earliest-local, latest-tiered, earliest-pending-upload, or milliseconds since 1970',
+      'latest, earliest, max-timestamp, earliest-local, latest-tiered, earliest-pending-upload, or milliseconds since 1970; in default mode also an age (10m) or a time (2026-01-31T12:00)',
       { default: 'latest' },
     ),
-    flag('--exclude-internal-topics', 'leave out topics of Kafka itself'),
+    flag('--exclude-internal-topics', 'omit internal topics'),
     OUTPUT,
     BOOTSTRAP,
     COMMAND_CONFIG,
@@ -28,7 +28,7 @@ export const getOffsetsTable = tool({
     VERSION,
   ],
   examples: [
-    { what: 'how many records were ever written', line: 'kts get-offsets orders' },
-    { what: 'where they begin', line: 'kts get-offsets --topic orders --time earliest' },
+    { what: 'print the end offsets', line: 'kts get-offsets orders' },
+    { what: 'print the start offsets', line: 'kts get-offsets --topic orders --time earliest' },
   ],
 });

@@ -13,7 +13,7 @@ export function partitionFilter(options: ParsedOptions, topic: string | undefine
   if (rules === undefined) return namedPartitions(topic, partitions);
   if (topic !== undefined || partitions !== undefined) {
     const text = '--topic-partitions cannot be used with --topic or --partitions';
-    throw usageError(text, 'give one of them', text);
+    throw usageError(text, 'use only one of them', text);
   }
   const isMeant = rules.split(',').map(parseRule);
   return (one) => isMeant.some((rule) => rule(one));
@@ -24,7 +24,7 @@ function namedPartitions(topic: string | undefined, partitions: string | undefin
   const words = partitions?.split(',').map((word) => word.trim());
   if (words?.some((word) => !/^\d+$/.test(word))) {
     const text = `--partitions expects a comma separated list of numeric partition ids, but received: ${partitions}`;
-    throw usageError(`'${partitions}' is no list of partitions`, 'for example --partitions 0,1', text);
+    throw usageError(`invalid partition list '${partitions}'`, 'for example --partitions 0,1', text);
   }
   const wanted = words === undefined ? null : new Set(words.map(Number));
   return (one) => (isTopic?.test(one.topic) ?? true) && (wanted?.has(one.partition) ?? true);
@@ -35,7 +35,7 @@ function parseRule(text: string): IsMeant {
   const found = /^([^:]*)(?::(?:(\d*)|(\d*)-(\d*)))?$/.exec(text.trim());
   if (found === null) {
     const exception = 'org.apache.kafka.tools.TerseException';
-    throw new CommandError(`'${text}' means no partitions`, {
+    throw new CommandError(`invalid value '${text}' for --topic-partitions`, {
       stage: 'usage',
       strictText: `${exception}: Invalid rule specification: ${text}`,
       hint: 'write TOPIC, TOPIC:N or TOPIC:FROM-TO',

@@ -49,14 +49,14 @@ export function groupOf(
   if (ids.size > 1) {
     const detected = [...ids].map((id) => `'${id}'`).join(', ');
     throw usageError(
-      `different groups were given: ${detected}`,
-      'give --group only',
+      `conflicting group ids: ${detected}`,
+      'set the group id only with --group',
       `The group ids provided in different places (directly using '--group', via '--consumer-property', or via '--${oldFile}') do not match. Detected group ids: ${detected}`,
     );
   }
   const [id] = ids;
   if (id !== undefined && id.trim() === '') {
-    throw new CommandError('the name of a group cannot be empty', {
+    throw new CommandError('the group id cannot be empty', {
       stage: 'start',
       strictText: 'The configured group.id should not be an empty string or whitespace.',
       exception: 'org.apache.kafka.common.errors.InvalidGroupIdException',
@@ -75,7 +75,7 @@ export async function planConsumer(
   const reset = properties.get('auto.offset.reset');
   if (options.has('from-beginning') && reset !== undefined && reset !== 'earliest') {
     const text = `Can't simultaneously specify --from-beginning and 'auto.offset.reset=${reset}', please remove one option`;
-    throw usageError(`--from-beginning contradicts auto.offset.reset=${reset}`, 'leave one of them out', text);
+    throw usageError(`--from-beginning conflicts with auto.offset.reset=${reset}`, 'remove one of them', text);
   }
   if (options.has('isolation-level')) properties.set('isolation.level', options.value('isolation-level') as string);
   const given = groupOf(options, properties);
@@ -102,8 +102,8 @@ function groupOfItsOwn(context: CommandContext, properties: ReadonlyMap<string, 
 function groupAndPartition(): Error {
   const strictText = 'Options group and partition cannot be specified together.';
   return usageError(
-    '--group and --partition do not go together',
-    'a group shares out the partitions itself',
+    '--group cannot be combined with --partition',
+    'a group assigns partitions to its members',
     strictText,
   );
 }

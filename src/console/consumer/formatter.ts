@@ -52,7 +52,7 @@ export async function makeFormatter(options: FormatterOptions, output: BulkOutpu
     const { coordinatorFormatter } = await import('./coordinator-formatter.ts');
     const ofInternalTopic = coordinatorFormatter(name, output);
     if (ofInternalTopic !== undefined) return ofInternalTopic;
-    throw usageError(`there is no formatter ${name}`, `the default is ${DEFAULT}`, name);
+    throw usageError(`unknown formatter ${name}`, `the default is ${DEFAULT}`, name);
   }
   const { properties } = options;
   if (!options.asJava) warnOfMisspelt(options);
@@ -102,7 +102,7 @@ const PROPERTIES = [
 function warnOfMisspelt({ properties, warn }: FormatterOptions): void {
   for (const key of properties.keys()) {
     const near = PROPERTIES.includes(key) ? undefined : nearestWord(key, PROPERTIES);
-    if (near !== undefined) warn(`${key} is no property of the formatter; did you mean ${near}?`);
+    if (near !== undefined) warn(`${key} is not a formatter property; did you mean ${near}?`);
   }
 }
 

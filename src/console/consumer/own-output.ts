@@ -27,7 +27,7 @@ export async function makeRecordFormat(
   if (format === 'text') return undefined;
   const other = OF_LINES.find((name) => options.has(name));
   if (other !== undefined) {
-    throw usageError(`--${other} and --output ${format} do not go together`, '--output text has the formatter');
+    throw usageError(`--${other} cannot be combined with --output ${format}`, 'formatters apply only to --output text');
   }
   const columns = context.output.outIsTerminal ? context.terminal?.columns : undefined;
   return recordFormat(format, output, {

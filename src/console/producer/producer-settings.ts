@@ -90,11 +90,11 @@ export async function producerPlan(
   const checked = await checkProperties(context, 'producer', properties);
   const given = checked === undefined ? {} : await settingsFrom(checked);
   if (given.transactionalId !== undefined && !writesTransactions) {
-    throw new CommandError('transactional.id is set, but this command writes no transactions', {
+    throw new CommandError('transactional.id is set, but this command does not use transactions', {
       stage: 'start',
       strictText: "Cannot perform a 'send' before completing a call to initTransactions when transactions are enabled.",
       exception: 'java.lang.IllegalStateException',
-      hint: 'leave transactional.id out',
+      hint: 'remove transactional.id from the client properties',
     });
   }
   return { checked, settings: { batchBytes: BULK_BATCH_BYTES, ...given } };

@@ -4,6 +4,7 @@
  */
 
 import type { RecordView } from '../../admin/records/record-view.ts';
+import { printable } from '../../base/printable.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import type { BulkOutput } from '../consumer/bulk-output.ts';
@@ -11,7 +12,6 @@ import { type RecordFormat, recordFormat } from '../consumer/record-formats.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { formatOf } from '../show/format.ts';
 import { type Paint, paints } from '../show/paint.ts';
-import { printable } from '../../base/printable.ts';
 
 interface LineSettings {
   readonly paint: Paint;

@@ -91,7 +91,7 @@ describe('a producer that is stopped', () => {
     time.advance(5_000);
     await running;
     expect(given).toMatchObject({ delivered: 1, undelivered: 2 });
-    expect(given.firstError?.message).toBe('no broker has acknowledged them');
+    expect(given.firstError?.message).toBe('no broker acknowledged the records in time');
   });
 
   it('counts lines that were read and found no room', async () => {
@@ -129,7 +129,7 @@ it('is told of a refusal while the input goes on, and once', async () => {
   acknowledge({ error });
   expect(output.errors).toBe('');
   time.advance(1_000);
-  expect(output.errors).toBe('kts: records are not delivered: Topic authorization failed.\n');
+  expect(output.errors).toBe('kts: delivery is failing: Topic authorization failed.\n');
   given.stop();
   idle.resolve();
   await running;

@@ -27,7 +27,7 @@ describe('UTF-16', () => {
   it.each(['one\n', 'ж\n'])('is named, with the way to convert it: %j', (text) => {
     expect(() => skipped('default', `\uFEFF${text}`, 'utf16le')).toThrow(
       expect.objectContaining({
-        message: 'the input is UTF-16LE, and records would be sent as they are',
+        message: 'the input is UTF-16LE, but records are sent without conversion',
         hint: expect.stringContaining('iconv -f UTF-16 -t UTF-8'),
       }),
     );

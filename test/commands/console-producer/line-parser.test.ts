@@ -69,9 +69,7 @@ describe('LineParser', () => {
   });
 
   it('wants separators that differ', () => {
-    expect(() => parse('x', { ...HEADERS, 'headers.delimiter': ',', 'headers.separator': ',' })).toThrow(
-      'are the same',
-    );
+    expect(() => parse('x', { ...HEADERS, 'headers.delimiter': ',', 'headers.separator': ',' })).toThrow('must differ');
   });
 
   it('parses nothing unless it is asked to', () => {

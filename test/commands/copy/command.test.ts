@@ -71,7 +71,7 @@ describe('copy', () => {
     await kts('copy growing grown');
     await fill('growing', 20, 10);
     const next = await kts('copy growing grown');
-    expect(next.stderr).toMatch(/going on behind the 20 records .*\nkts: copied 10 records to grown/);
+    expect(next.stderr).toMatch(/resuming after 20 records .*\nkts: copied 10 records to grown/);
     expect(await recordsOf('grown')).toEqual(await recordsOf('growing'));
     expect((await kts('copy growing grown')).stderr).toContain('copied 0 records to grown');
     expect((await kts('copy growing grown --again')).stderr).toContain('copied 30 records to grown');
@@ -85,13 +85,13 @@ describe('copy', () => {
     const groups = await client.admin.listGroups();
     const group = groups.find(({ id }) => id.startsWith('kts-copy.weekly.'))?.id as string;
     await client.admin.deleteGroups([group]);
-    expect((await kts('copy weekly kept')).stderr).toContain('kept has records, and no earlier copy is known');
+    expect((await kts('copy weekly kept')).stderr).toContain('kept already has records, but no earlier copy was found');
   });
 
   it('sends records where their keys belong when the partitions differ', async () => {
     await kts('topics --create narrow --partitions 2');
     const run = await kts('copy orders narrow');
-    expect(run.stderr).toContain('narrow has 2 partitions, not 3: records go where their keys send them');
+    expect(run.stderr).toContain('narrow has 2 partitions, but the source has 3: records are partitioned by key');
     await using producer = client.producer();
     const keyed = (await recordsOf('narrow')).map((line) => JSON.parse(line)).filter(({ key }) => key !== null);
     expect(keyed).toHaveLength(171);
@@ -167,7 +167,7 @@ describe('copy', () => {
     await kts('topics --alter wider --partitions 2');
     const run = await running;
     expect(run).toMatchObject({ exitCode: 6 });
-    expect(run.stderr).toContain('wider has got 1 new partition\n');
+    expect(run.stderr).toContain('wider has 1 new partition\n');
     await fill('wider', 10, 20);
     await kts('topics --alter widened --partitions 2');
     await kts('copy wider widened');
@@ -179,7 +179,7 @@ describe('copy', () => {
     await fill('aged', 0, 20);
     expect((await kts('copy aged young --from -5')).stderr).toContain('copied 5 records to young');
     const next = await kts('copy aged young');
-    expect(next.stderr).toMatch(/behind the 5 records .*\nkts: the earlier copy began behind 15 older records/);
+    expect(next.stderr).toMatch(/after 5 records .*\nkts: the earlier copy skipped 15 older records/);
     expect((await kts('copy aged young --again')).stderr).toContain('copied 20 records to young');
     expect((await kts('copy aged young')).stderr).not.toContain('older record');
   });
@@ -190,7 +190,7 @@ describe('copy', () => {
     expect((await kts('copy daily weekly')).stderr).toContain('copied 10 records');
     await fill('daily', 10, 10);
     const { stderr } = await kts('copy daily weekly --from -5');
-    expect(stderr).toMatch(/the earlier copy ended before --from: .*\nkts: copied 5 records to weekly/);
+    expect(stderr).toMatch(/the earlier copy ended before --from, .*\nkts: copied 5 records to weekly/);
     await fill('daily', 20, 10);
     expect((await kts('copy daily weekly --from -10')).stderr).not.toContain('before --from');
   });
@@ -218,7 +218,7 @@ describe('copy', () => {
     await expect(copy.run()).rejects.toThrow('dead');
     consumer.abort();
     const run = await kts('copy orders safe');
-    expect(run.stderr).toMatch(/going on behind the 200 records .*\nkts: copied 20 records/);
+    expect(run.stderr).toMatch(/resuming after 200 records .*\nkts: copied 20 records/);
     expect(await recordsOf('safe')).toEqual(await recordsOf('orders'));
     producer.abort(new Error('dead'));
   });
@@ -259,19 +259,19 @@ describe('copy', () => {
     start.mockRestore();
     expect(run).toMatchObject({ exitCode: 4, stdout: '' });
     expect(run.stderr).toContain(
-      'kts: the cluster of the second topic does not let this client write in transactions\n' +
-        '     allow it there: kts acls --add --allow-principal User:NAME --operation all --transactional-id kts-copy. ',
+      'kts: the target cluster does not allow this client to write transactions\n' +
+        '     grant the permission there: kts acls --add --allow-principal User:NAME --operation all --transactional-id kts-copy. ',
     );
   });
 
   it.each([
-    ['copy', 2, 'from which topic?'],
-    ['copy orders', 2, 'to which topic?'],
-    ['copy orders orders', 2, 'would be copied to itself'],
+    ['copy', 2, 'missing source topic'],
+    ['copy orders', 2, 'missing target topic'],
+    ['copy orders orders', 2, 'cannot copy orders to itself'],
     ['copy orders a b', 2, "unexpected argument 'b'"],
     ['copy order-s x', 3, 'did you mean orders?'],
     ['copy orders a:b', 4, "'a:b' contains one or more characters other than"],
-    ['copy orders --to-profile nowhere', 3, 'there is no profile nowhere'],
+    ['copy orders --to-profile nowhere', 3, 'profile nowhere does not exist'],
   ])('refuses "%s"', async (line, exitCode, text) => {
     const run = await kts(line);
     expect(run).toMatchObject({ exitCode, stdout: '' });

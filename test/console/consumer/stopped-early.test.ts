@@ -5,6 +5,7 @@ import { BulkOutput } from '../../../src/console/consumer/bulk-output.ts';
 import { consumeTo } from '../../../src/console/consumer/consume.ts';
 import { PrintedOffsets } from '../../../src/console/consumer/printed-offsets.ts';
 import { BatchBuilder } from '../../../src/protocol/batch/batch-builder.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { commandContext, MemoryOutput, runTool } from '../../support/run-tool.ts';
 
 it.each([

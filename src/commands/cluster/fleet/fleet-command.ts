@@ -1,6 +1,5 @@
 /** The subcommands of `kts cluster` for nodes on several hosts. */
 
-import { parsePeriod } from '../../../admin/records/time.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import type { ClientSettings } from '../../../client/settings.ts';
 import type { CommandContext } from '../../../console/command.ts';
