@@ -58,7 +58,7 @@ export function quotaFilter({ types, names }: Entities): QuotaFilterPart[] {
 
 export function checkEntityType(type: string): void {
   if ((ENTITY_TYPES as readonly string[]).includes(type)) return;
-  throw new ConfigError(`types takes ${ENTITY_TYPES.join(', ')}; ${shownValue(type)} is none of them`);
+  throw new ConfigError(`unknown entity type ${shownValue(type)}; valid types are ${ENTITY_TYPES.join(', ')}`);
 }
 
 /** Changes apply to a single named entity, or to a user together with one of its clients. */
@@ -66,7 +66,7 @@ export function checkChangedEntities({ types, names }: Entities): void {
   for (const type of types) checkEntityType(type);
   const isPair = types.length === 2 && types.includes('users') && types.includes('clients');
   if (types.length !== 1 && !isPair) {
-    throw new ConfigError(`types takes one type, or users and clients; it is ${shownValue(types)}`);
+    throw new ConfigError(`types must be one type, or users and clients, but is ${shownValue(types)}`);
   }
-  if (names.length !== types.length) throw new ConfigError(`names takes one for each type; it is ${shownValue(names)}`);
+  if (names.length !== types.length) throw new ConfigError(`names must have one entry per type, but is ${shownValue(names)}`);
 }

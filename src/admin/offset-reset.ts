@@ -246,7 +246,7 @@ function isTarget(value: unknown): value is ResetTarget {
 
 const RESET: OptionTable<{ readonly to: unknown; readonly topics: unknown; readonly offsets: unknown }> = {
   to: custom(
-    "'earliest', 'latest', 'current', { offset }, { shiftBy }, { timestamp } or { durationMs }, each a whole number",
+    "'earliest', 'latest', 'current', { offset }, { shiftBy }, { timestamp } or { durationMs }, each an integer",
     isTarget,
   ),
   topics: listOf('a list of { topic, partitions }', isSelection, 'topic'),
@@ -257,5 +257,5 @@ const RESET: OptionTable<{ readonly to: unknown; readonly topics: unknown; reado
 function checkResetOptions(options: ResetOptions): void {
   const given = checkFields('planOffsetReset()', RESET, options);
   if ('to' in given === 'offsets' in given) throw new ConfigError('planOffsetReset() needs either to or offsets');
-  if ('offsets' in given && 'topics' in given) throw new ConfigError('topics goes with to; offsets names its own');
+  if ('offsets' in given && 'topics' in given) throw new ConfigError('topics cannot be combined with offsets');
 }

@@ -171,7 +171,7 @@ export async function addPartitions(
 }
 
 const PARTITION_COUNT: OptionTable<PartitionCount> = {
-  count: custom('a whole number', Number.isInteger, 'totalCount', 'partitions'),
+  count: custom('an integer', Number.isInteger, 'totalCount', 'partitions'),
   assignment: listOf('a list of broker ids for each partition', Array.isArray, 'replicaAssignment', 'assignments'),
   validateOnly: flag('dryRun'),
 };

@@ -100,7 +100,7 @@ function checkNames(options: BrokerOptions): void {
     if (names.includes(name)) continue;
     const near = DIRECTORY.test(name) ? 'dataDirectory' : nearestWord(name, names);
     if (near !== undefined && !given.includes(near))
-      throw new ConfigError(`${name} is no option of startBroker(); did you mean ${near}?`);
+      throw new ConfigError(`${name} is not an option of startBroker(); did you mean ${near}?`);
   }
 }
 
@@ -109,7 +109,7 @@ function overridesOf(properties: BrokerOptions['properties'] = {}): ReadonlyMap<
   for (const [key, value] of Object.entries(properties)) {
     if (value === undefined) continue;
     if (!['string', 'number', 'boolean'].includes(typeof value)) {
-      throw new ConfigError(`the property ${key} takes text, a number, true or false`);
+      throw new ConfigError(`property ${key} must be a string, number or boolean`);
     }
     overrides.set(key, String(value));
   }

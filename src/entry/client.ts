@@ -378,7 +378,7 @@ export interface FromPropertiesOptions {
 function mapOf(properties: ClientProperties): ReadonlyMap<string, string> {
   if (typeof properties === 'string') return new Map(parseProperties(properties));
   if (!isObject(properties)) {
-    const takes = "Java's configuration is an object, a Map or the text of a .properties file";
+    const takes = "Java's configuration must be an object, a Map or the text of a .properties file";
     throw new ConfigError(`${takes}, not ${shownValue(properties)}`);
   }
   const entries: Iterable<[string, unknown]> = properties instanceof Map ? properties : Object.entries(properties);

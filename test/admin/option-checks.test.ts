@@ -31,14 +31,14 @@ const REFUSED: readonly (readonly [call: () => Promise<unknown>, text: string])[
   [() => planOffsetReset(admin, 'g', { offsets: [{ topic: 'a', partition: -1, offset: 0 }] }), 'offsets takes a list'],
   [
     () => reassignPartitions(admin, PLAN, { throttle: -1 }),
-    'throttle takes a number of bytes a second from 0 on; it is -1',
+    'throttle takes a non-negative number of bytes per second; it is -1',
   ],
   [
     () => reassignPartitions(admin, PLAN, { trottle: 1 } as never),
-    'trottle is no option of reassignPartitions(); did you',
+    'trottle is not an option of reassignPartitions(); did you',
   ],
-  [() => reassignPartitions(admin, PLAN, { timeoutMs: Number.NaN }), 'timeoutMs takes a number of ms'],
-  [() => cancelReassignment(admin, PLAN, { throttle: 1 } as never), 'throttle is no option of cancelReassignment()'],
+  [() => reassignPartitions(admin, PLAN, { timeoutMs: Number.NaN }), 'timeoutMs takes a number of milliseconds'],
+  [() => cancelReassignment(admin, PLAN, { throttle: 1 } as never), 'throttle is not an option of cancelReassignment()'],
   [() => reassignmentProgress(admin, PLAN, { onStep: 'log' as never }), 'onStep takes a function'],
   [() => clearThrottles(admin, PLAN, { isStrict: 1 as never }), 'isStrict takes true or false'],
   [() => proposeReassignment(admin, {} as never), 'proposeReassignment() needs topics'],
@@ -48,7 +48,7 @@ const REFUSED: readonly (readonly [call: () => Promise<unknown>, text: string])[
   [() => holdElections(admin, { kind: 'clean' as never }), "kind takes one of 'preferred', 'unclean'"],
   [() => holdElections(admin, { kind: 'unclean', partitions: ['a-0'] as never }), 'partitions takes a list of { topic'],
   [() => addPartitions(admin, ['a'], {} as never), 'addPartitions() needs count'],
-  [() => addPartitions(admin, ['a'], { count: '3' as never }), 'count takes a whole number'],
+  [() => addPartitions(admin, ['a'], { count: '3' as never }), 'count takes an integer'],
   [() => describeEntityConfigs(admin, 'topic' as never, ['a']), 'types takes topics, clients, users'],
   [() => alterEntityConfigs(admin, { types: ['topics'], names: [] }, NO_CHANGES), 'names takes one for each type'],
   [

@@ -21,7 +21,7 @@ afterAll(() => broker?.stop());
 
 /** Of the client, where the machine has so much else to do that an answer takes longer. It is got all the same. */
 const LATE =
-  /^\(node:\d+\) KtsWarning: .*: no answer for \d+ s \(the client goes on trying\)\n(\(Use `node --trace-warnings.*\n)?/gm;
+  /^\(node:\d+\) KtsWarning: .*: no answer for \d+ s \(the client keeps retrying\)\n(\(Use `node --trace-warnings.*\n)?/gm;
 
 /** A program that never ends by itself is stopped once `isEnough` has resolved. */
 function run(

@@ -80,7 +80,7 @@ export async function cancelReassignment(
 
 export const CANCEL_OPTIONS: OptionTable<CancelOptions> = {
   ...STEP_OPTIONS,
-  timeoutMs: custom('a number of ms', Number.isFinite, 'timeout'),
+  timeoutMs: custom('a number of milliseconds', Number.isFinite, 'timeout'),
   validateOnly: flag('dryRun'),
 };
 

@@ -63,8 +63,8 @@ export interface ReplicaPlace {
 }
 
 function awayError(id: number, live: readonly LiveBroker[]): UnreachableError {
-  const hint = `there are ${live.map((broker) => broker.id).join(', ')}`;
-  return new UnreachableError(`broker ${id} is not there`, hint, 'describeReplicaLogDirs', undefined);
+  const hint = `the live brokers are ${live.map((broker) => broker.id).join(', ')}`;
+  return new UnreachableError(`broker ${id} is not available`, hint, 'describeReplicaLogDirs', undefined);
 }
 
 /** Returns the log directories of each replica. Replicas in failed directories are omitted. */

@@ -144,7 +144,7 @@ export async function reassignPartitions(
   return startMoves(client, plan.moves, options);
 }
 
-const rate = custom('a number of bytes a second from 0 on', (value) => Number.isInteger(value) && Number(value) >= 0);
+const rate = custom('a non-negative number of bytes per second', (value) => Number.isInteger(value) && Number(value) >= 0);
 
 const REASSIGN: OptionTable<ReassignOptions> = {
   ...CANCEL_OPTIONS,

@@ -151,7 +151,7 @@ export class ClusterClient {
       return heard(apiKey, version, response, value);
     } catch (error) {
       if (!(error instanceof MissingFieldError)) throw error;
-      const text = `broker ${addressText(link.address)} is too old for this: ${error.message}`;
+      const text = `broker ${addressText(link.address)} is too old for this request: ${error.message}`;
       throw toKafkaError(ErrorCode.UNSUPPORTED_VERSION, text);
     }
   }

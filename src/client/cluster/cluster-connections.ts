@@ -28,8 +28,8 @@ export interface ClusterConnectionsOptions {
 
 /** Hints for a listener that requires TLS or SASL. */
 const WANTED: Readonly<Record<string, string>> = {
-  TLS: 'give the client `tls`, or security.protocol=SSL in properties',
-  SASL: 'give the client `sasl`, or sasl.mechanism and sasl.jaas.config in properties',
+  TLS: 'set the `tls` option, or security.protocol=SSL in properties',
+  SASL: 'set the `sasl` option, or sasl.mechanism and sasl.jaas.config in properties',
 };
 
 interface Found {
@@ -51,7 +51,7 @@ interface Attempt {
 /** If an address does not respond within this time, the next one is tried in parallel. */
 const SLOW_MS = 500;
 const SILENT = new LinkError('no answer');
-const HINT = 'kts server-start runs one; --bootstrap-server or KTS_BOOTSTRAP_SERVER name another';
+const HINT = 'start a broker with kts server-start, or select another with --bootstrap-server or KTS_BOOTSTRAP_SERVER';
 
 export class ClusterConnections {
   readonly #options: ClusterConnectionsOptions;
@@ -108,7 +108,7 @@ export class ClusterConnections {
    */
   beginAnew(): void {
     this.#options.metadata.forgetBrokers();
-    this.#network.disconnectAll(new LinkError('the client begins with its bootstrap addresses again'));
+    this.#network.disconnectAll(new LinkError('the client is reconnecting to its bootstrap addresses'));
   }
 
   async #connect(node: Address | BrokerView, options: ConnectOptions): Promise<Link> {

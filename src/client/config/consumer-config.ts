@@ -95,7 +95,7 @@ function assignorNamed(className: string): string {
   const name = ASSIGNOR_CLASSES.get(plain) ?? (ASSIGNORS.has(plain) ? plain : undefined);
   if (name !== undefined) return name;
   throw new ConfigError(`Class ${className} cannot be found`, {
-    hint: `there are ${[...ASSIGNOR_CLASSES.keys()].join(', ')}; a program gives its own in \`assignors\``,
+    hint: `supported classes are ${[...ASSIGNOR_CLASSES.keys()].join(', ')}; pass a custom assignor in \`assignors\``,
   });
 }
 

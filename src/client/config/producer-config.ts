@@ -130,6 +130,6 @@ function partitionerNamed(className: string): Partitioner {
   if (make !== undefined) return make();
   throw new ConfigError(
     `Invalid value ${className} for configuration partitioner.class: Class ${className} could not be found.`,
-    { hint: `there is ${Object.keys(PARTITIONERS).join(', ')}; a program gives its own as \`partitioner\`` },
+    { hint: `the supported class is ${Object.keys(PARTITIONERS).join(', ')}; pass a custom partitioner as \`partitioner\`` },
   );
 }

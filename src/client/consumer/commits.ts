@@ -96,7 +96,7 @@ export class Commits {
   get #groupId(): string {
     const { groupId } = this.#options.settings;
     if (groupId === undefined)
-      throw new KtsError('without a group there is nothing to commit to', { hint: 'set groupId' });
+      throw new KtsError('cannot commit offsets without a group', { hint: 'set groupId' });
     return groupId;
   }
 
@@ -115,7 +115,7 @@ export class Commits {
   /** Commits run in sequence, so that an older commit cannot overwrite a newer one. Rejects with the first error. */
   commit(offsets: readonly OffsetToCommit[] | undefined, deadline: Deadline | undefined, once = false): Promise<void> {
     const { groupId } = this.#options.settings;
-    if (groupId === undefined) return Promise.reject(new KtsError('without a group there is nothing to commit to'));
+    if (groupId === undefined) return Promise.reject(new KtsError('cannot commit offsets without a group'));
     const wanted = new Map(
       (offsets ?? this.#takePending()).map((one) => [partitionKey(one.topic, one.partition), one]),
     );

@@ -54,7 +54,7 @@ export class WakeupError extends KtsError {
 }
 
 function checkOffset(offset: number): void {
-  if (!Number.isSafeInteger(offset) || offset < NO_RECORD) throw new RangeError(`${offset} is no offset`);
+  if (!Number.isSafeInteger(offset) || offset < NO_RECORD) throw new RangeError(`${offset} is not a valid offset`);
 }
 
 /**
@@ -170,7 +170,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.#isAimed = true;
     checkList('assign', partitions);
     for (const { offset = 0 } of partitions) checkOffset(offset);
-    if (this.#subscription !== undefined) throw new KtsError('a consumer either subscribes or assigns');
+    if (this.#subscription !== undefined) throw new KtsError('subscribe() and assign() cannot be combined; call unsubscribe() first');
     for (const { topic, partition, offset } of partitions) {
       const state = this.#fetcher.states.get(partitionKey(topic, partition));
       if (state !== undefined && offset !== undefined) this.#handed.forget(state);
@@ -191,7 +191,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
       this.#subscription.change(topics, listener);
       return;
     }
-    if (this.#fetcher.states.size > 0) throw new KtsError('a consumer either subscribes or assigns');
+    if (this.#fetcher.states.size > 0) throw new KtsError('subscribe() and assign() cannot be combined; call unsubscribe() first');
     const options = {
       cluster: this.cluster,
       coordinators: this.#coordinators,
@@ -262,7 +262,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
       const { position } = this.#fetcher.state({ topic, partition });
       if (position !== undefined) return position.offset;
       this.#throwFailure();
-      if (deadline.passed) throw new KtsError(`the position of ${topic}-${partition} could not be found in time`);
+      if (deadline.passed) throw new KtsError(`the position of ${topic}-${partition} could not be determined in time`);
       await this.#signal.wait(Math.min(deadline.leftMs, LOOK_MS));
     }
   }
@@ -607,7 +607,7 @@ function checkTopics(topics: readonly string[] | RegExp): void {
   if (other === undefined) return;
   const shown = (other as unknown) instanceof RegExp ? String(other) : shownValue(other);
   throw new ConfigError(
-    `subscribe takes names of topics, or one pattern for all of them, like /^(a|b-.*)$/; not ${shown}`,
+    `subscribe expects topic names or a single regex such as /^(a|b-.*)$/, not ${shown}`,
   );
 }
 
@@ -615,5 +615,5 @@ function checkTopics(topics: readonly string[] | RegExp): void {
 function checkedPartitions(call: string, given: Iterable<TopicPartition>): TopicPartition[] {
   const partitions = [...given];
   if (partitions.every((one) => Number.isInteger(one?.partition))) return partitions;
-  throw new TypeError(`${call} takes { topic, partition } for each partition; consumer.assignment has them`);
+  throw new TypeError(`${call} expects a list of { topic, partition }, such as consumer.assignment`);
 }

@@ -23,8 +23,8 @@ export class DamagedBatchError extends KafkaError implements TopicPartition {
 
   constructor({ topic, partition, offset, nextOffset, cause }: DamagedBatch) {
     const why = cause === undefined ? '' : `: ${cause.message}`;
-    const text = `the broker sent a damaged batch of ${topic}-${partition} at offset ${offset}${why}`;
-    super(ErrorCode.CORRUPT_MESSAGE, `${text}; seek to offset ${nextOffset} to pass over it`, { cause });
+    const text = `the broker sent a corrupt batch of ${topic}-${partition} at offset ${offset}${why}`;
+    super(ErrorCode.CORRUPT_MESSAGE, `${text}; seek to offset ${nextOffset} to skip it`, { cause });
     this.topic = topic;
     this.partition = partition;
     this.offset = offset;

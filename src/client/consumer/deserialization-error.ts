@@ -23,7 +23,7 @@ export class RecordDeserializationError extends KtsError implements TopicPartiti
     const why = cause instanceof Error ? cause.message : String(cause);
     super(`the ${part} of ${topic}-${partition} at offset ${offset} cannot be deserialized: ${why}`, {
       cause,
-      hint: `seek to offset ${offset + 1} to pass over it`,
+      hint: `seek to offset ${offset + 1} to skip it`,
     });
     this.topic = topic;
     this.partition = partition;

@@ -54,7 +54,7 @@ export class ConsumerInTransaction {
   get group(): GroupMetadata {
     const { groupId } = this.#options.settings;
     if (groupId === undefined) {
-      throw new KtsError('without a group a consumer has no offsets to commit', { hint: 'set groupId' });
+      throw new KtsError('cannot commit offsets without a group', { hint: 'set groupId' });
     }
     return { groupId, ...this.#options.identity() };
   }
@@ -75,7 +75,7 @@ export class ConsumerInTransaction {
   /** Throws if the consumer has `autoCommit` on, which would commit outside the transaction. */
   checkManual(): void {
     if (!this.#options.settings.autoCommit) return;
-    throw new KtsError('the consumer also commits its offsets by itself, outside of the transaction', {
+    throw new KtsError('the consumer auto-commits its offsets outside the transaction', {
       hint: 'create it with autoCommit: false',
     });
   }
@@ -87,7 +87,7 @@ export class ConsumerInTransaction {
     for (const state of [...(handed.lost === undefined ? [] : [handed.lost]), ...handed.unsettled.keys()]) {
       const { topic, partition, position } = state;
       if (!this.#isAssigned(state)) {
-        const text = `The group gave ${topic}-${partition} to another member, and its records are a part of the transaction.`;
+        const text = `The group gave ${topic}-${partition} to another member, but its records are part of the transaction.`;
         throw toKafkaError(ErrorCode.ILLEGAL_GENERATION, text, { topic, partition });
       }
       if (position !== undefined) taken.push({ state, offset: { topic, partition, ...position } });
@@ -122,6 +122,6 @@ export class ConsumerInTransaction {
 /** Returns a consumer's group id and member identity, for `sendOffsetsToTransaction`. */
 export function groupMetadata(consumer: object): GroupMetadata {
   const found = ConsumerInTransaction.of(consumer);
-  if (found === undefined) throw new TypeError('groupMetadata takes a consumer of kts/client');
+  if (found === undefined) throw new TypeError('groupMetadata expects a consumer from kts/client');
   return found.group;
 }

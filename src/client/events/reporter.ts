@@ -86,7 +86,7 @@ export class Reporter {
    * becomes a process warning.
    */
   callbackFailed(call: string, thrown: unknown): void {
-    const line = `the callback of ${call} has thrown: ${thrown instanceof Error ? (thrown.stack ?? thrown) : thrown}`;
+    const line = `the callback of ${call} threw: ${thrown instanceof Error ? (thrown.stack ?? thrown) : thrown}`;
     if (this.#options.logger === undefined) this.#options.warn?.(line);
     else this.log('error', () => line);
   }
@@ -115,7 +115,7 @@ export class Reporter {
     this.#options.onAttempt?.({ address, error: null });
     this.#isWarned = false;
     this.log('debug', () => `connected to ${broker}`);
-    this.fine(`broker ${broker}`, 'it answers again');
+    this.fine(`broker ${broker}`, 'reachable again');
     publish('kts:client:connected', () => ({ clientId, broker, durationMs }));
   }
 
@@ -129,13 +129,13 @@ export class Reporter {
     this.#options.onAttempt?.({ address, error });
     const reason = reasonOf(error);
     const isFinal = error instanceof LinkError && error.isFinal;
-    this.trouble(`broker ${broker}`, reason, isFinal ? '' : '; trying again');
+    this.trouble(`broker ${broker}`, reason, isFinal ? '' : '; retrying');
     publish('kts:client:unreachable', () => ({ clientId, broker, reason, failures }));
     // A fatal error needs no warning, because it is thrown to the caller.
     if (isFinal || logger !== undefined || this.#isWarned || this.counts.connections > 0) return;
     if (this.#options.addresses?.().some((other) => !this.#failures.has(addressText(other)))) return;
     this.#isWarned = true;
-    warn?.(`no Kafka broker can be reached; ${broker}: ${reason} (the client goes on trying)`);
+    warn?.(`no Kafka broker can be reached; ${broker}: ${reason} (the client keeps retrying)`);
   }
 
   disconnected(address: Address, error: Error): void {
@@ -170,12 +170,12 @@ export class Reporter {
   topic(topic: string, code: number, partition?: number): void {
     const about = partition === undefined ? `topic ${topic}` : `partition ${topic}-${partition}`;
     if (code === 0) {
-      this.fine(about, 'it can be used again');
+      this.fine(about, 'available again');
       return;
     }
     const reason = errorName(code);
     const { clientId } = this.#options;
-    this.trouble(about, reason, '; trying again');
+    this.trouble(about, reason, '; retrying');
     publish('kts:client:unavailable', () => ({ clientId, topic, partition, reason }));
   }
 
@@ -217,9 +217,9 @@ export class Reporter {
   rebalanced(groupId: string, partitions: readonly TopicPartition[], isMember = true): void {
     if (isMember) this.counts.rebalances++;
     this.log(isMember ? 'info' : 'warn', () => {
-      if (!isMember) return `group ${groupId} has gone on without this consumer, which joins again`;
+      if (!isMember) return `group ${groupId} evicted this consumer; rejoining`;
       const names = partitions.map(({ topic, partition }) => `${topic}-${partition}`);
-      return `group ${groupId} gave this consumer ${names.length === 0 ? 'no partitions' : names.join(', ')}`;
+      return `group ${groupId} assigned this consumer ${names.length === 0 ? 'no partitions' : names.join(', ')}`;
     });
     publish('kts:consumer:rebalance', () => ({ clientId: this.#options.clientId, groupId, isMember, partitions }));
   }

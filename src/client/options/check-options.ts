@@ -53,21 +53,21 @@ function ownName(table: Table, name: string): string | undefined {
 export function refuseOtherAddresses(properties: ReadonlyMap<string, string>): void {
   if (properties.has('bootstrap.servers') || properties.has('bootstrap.controllers')) return;
   const name = [...properties.keys()].find((key) => ownName(CONNECT_OPTIONS, key) === 'bootstrapServers');
-  if (name !== undefined) throw new ConfigError(`${name} is no configuration of Kafka's; here it is bootstrap.servers`);
+  if (name !== undefined) throw new ConfigError(`${name} is not a Kafka configuration key; use bootstrap.servers`);
 }
 
 function unknownOption(of: string, table: Table, name: string): ConfigError {
-  const start = `${name} is no option of ${of}`;
-  if (plain(name) === 'securityprotocol') return new ConfigError(`${start}; here there are tls and sasl`);
+  const start = `${name} is not an option of ${of}`;
+  if (plain(name) === 'securityprotocol') return new ConfigError(`${start}; use tls and sasl`);
   const own = ownName(table, name);
-  if (own !== undefined) return new ConfigError(`${start}; here it is ${own}, which takes ${table[own]?.takes}`);
+  if (own !== undefined) return new ConfigError(`${start}; use ${own}, which must be ${table[own]?.takes}`);
   const near = nearestWord(name, Object.keys(table));
   if (near !== undefined) return new ConfigError(`${start}; did you mean ${near}?`);
   for (const [other, rows] of Object.entries(TABLES)) {
     const theirs = ownName(rows, name);
-    if (theirs !== undefined) return new ConfigError(`${start}; ${theirs} is one of ${other}`);
+    if (theirs !== undefined) return new ConfigError(`${start}; ${theirs} is an option of ${other}`);
   }
-  return new ConfigError(`${start}; there are ${Object.keys(table).join(', ')}`);
+  return new ConfigError(`${start}; valid options are ${Object.keys(table).join(', ')}`);
 }
 
 /** Validates the options, and returns those that are not undefined. */
@@ -78,13 +78,13 @@ export function checkOptions<T extends object>(of: Optional, options: T): T {
 /** Like `checkOptions`, with the caller's own table. `of` names the call or the created object in error messages. */
 export function checkFields<T extends object>(of: string, table: Table, options: T): T {
   if (!isObject(options) || Array.isArray(options)) {
-    throw new ConfigError(`${of} takes an object of options, not ${shownValue(options)}`);
+    throw new ConfigError(`${of} expects an options object, not ${shownValue(options)}`);
   }
   const given = Object.entries(options).filter(([, value]) => value !== undefined);
   for (const [name, value] of given) {
     const row = Object.hasOwn(table, name) ? table[name] : undefined;
     if (row === undefined) throw unknownOption(of, table, name);
-    if (!row.accepts(value)) throw new ConfigError(`${name} takes ${row.takes}; it is ${shownValue(value)}`);
+    if (!row.accepts(value)) throw new ConfigError(`${name} must be ${row.takes}, but is ${shownValue(value)}`);
   }
   return Object.fromEntries(given) as T;
 }

@@ -32,7 +32,7 @@ export function connecting(options: ConnectOptions): Connecting {
   }
   // An undefined value usually comes from an unset environment variable, and must not select the default cluster.
   if ('bootstrapServers' in options) {
-    throw new ConfigError('bootstrapServers is given and undefined; leave it out for localhost:9092');
+    throw new ConfigError('bootstrapServers is undefined; set it, or omit the option to use localhost:9092');
   }
   return { logger, settings };
 }

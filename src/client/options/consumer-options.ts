@@ -31,5 +31,5 @@ export function checkConsumer(settings: Partial<ConsumerSettings>): Partial<Cons
     return { ...settings, heartbeatIntervalMs: Math.min(usual, Math.ceil(session / BEATS_PER_SESSION)) };
   }
   if (given < session) return settings;
-  throw new ConfigError(`heartbeatIntervalMs takes less than sessionTimeoutMs, which is ${session}; it is ${given}`);
+  throw new ConfigError(`heartbeatIntervalMs must be less than sessionTimeoutMs (${session}), but is ${given}`);
 }

@@ -33,7 +33,7 @@ type ConnectRows = Omit<ClientSettings, 'security'> & SecurityOptions & { readon
 
 export const CONNECT_OPTIONS: OptionTable<ConnectRows> = {
   bootstrapServers: custom(
-    "'host:port,host:port', or a list of such",
+    "'host:port,host:port' or a list of addresses",
     (value) => isFilled(value) || (Array.isArray(value) && value.length > 0 && value.every(isFilled)),
     'bootstrap.servers',
     'metadata.broker.list',
@@ -43,7 +43,7 @@ export const CONNECT_OPTIONS: OptionTable<ConnectRows> = {
     'servers',
     'kafkaHost',
   ),
-  clientId: custom('text', isText, 'client.id'),
+  clientId: custom('a string', isText, 'client.id'),
   requestTimeoutMs: whole(1, 'request.timeout.ms', 'requestTimeout', 'socket.timeout.ms'),
   apiTimeoutMs: atLeast(0, 'default.api.timeout.ms', 'timeout'),
   bootstrapPatienceMs: atLeast(0),
@@ -52,7 +52,7 @@ export const CONNECT_OPTIONS: OptionTable<ConnectRows> = {
   reconnectBackoffMs: atLeast(0, 'reconnect.backoff.ms'),
   reconnectBackoffMaxMs: atLeast(0, 'reconnect.backoff.max.ms'),
   connectionsMaxIdleMs: custom(
-    'a number of ms, or -1 for never',
+    'a number of milliseconds, or -1 for never',
     (value) => Number(value) === value,
     'connections.max.idle.ms',
   ),
@@ -70,7 +70,7 @@ export const CONNECT_OPTIONS: OptionTable<ConnectRows> = {
   ),
   sasl: custom("an object: { mechanism: 'scram-sha-512', username, password }", isObject),
   logger: custom(
-    'null, or something with debug, info, warn and error, like console',
+    'null or an object with debug, info, warn and error methods, such as console',
     isLogger,
     'logCreator',
     'logLevel',
@@ -88,7 +88,7 @@ export const PRODUCER_OPTIONS: OptionTable<ProducerSettings> = {
   idempotent: flag('enable.idempotence'),
   compression: word(CODECS, 'compression.type', 'compression.codec'),
   compressionLevel: custom(
-    'a level of its codec',
+    'an integer level of the codec',
     Number.isInteger,
     'compression.level',
     'compression.gzip.level',
@@ -109,7 +109,7 @@ export const PRODUCER_OPTIONS: OptionTable<ProducerSettings> = {
   adaptivePartitioning: flag('partitioner.adaptive.partitioning.enable'),
   availabilityTimeoutMs: atLeast(0, 'partitioner.availability.timeout.ms'),
   rackAware: flag('partitioner.rack.aware'),
-  rack: custom('text', isText, 'client.rack', 'rackId'),
+  rack: custom('a string', isText, 'client.rack', 'rackId'),
   interceptors: listOf('a list of objects with onSend or onAcknowledgement', isObject, 'interceptor.classes'),
   transactionalId: text('transactional.id'),
   transactionTimeoutMs: whole(1, 'transaction.timeout.ms', 'transactionTimeout'),
@@ -129,7 +129,7 @@ export const CONSUMER_OPTIONS: OptionTable<ConsumerSettings> = {
   remoteAssignor: text('group.remote.assignor'),
   isAlone: flag(),
   assignors: listOf(
-    `a list of ${[...ASSIGNORS.keys()].join(', ')} or assignors of your own`,
+    `a list of ${[...ASSIGNORS.keys()].join(', ')} or custom assignors`,
     isAssignor,
     'partition.assignment.strategy',
     'partitionAssigners',
@@ -157,7 +157,7 @@ export const CONSUMER_OPTIONS: OptionTable<ConsumerSettings> = {
   checkCrcs: flag('check.crcs'),
   allowAutoCreate: flag('allow.auto.create.topics', 'allowAutoTopicCreation'),
   excludeInternalTopics: flag('exclude.internal.topics'),
-  rack: custom('text', isText, 'client.rack', 'rackId'),
+  rack: custom('a string', isText, 'client.rack', 'rackId'),
   interceptors: listOf('a list of objects with onConsume or onCommit', isObject, 'interceptor.classes'),
   keyDeserializer: callable('serdes.string.deserialize', 'key.deserializer'),
   valueDeserializer: callable('serdes.json.deserialize', 'value.deserializer', 'deserializers', 'deserializer'),
@@ -173,7 +173,7 @@ export const SHARE_CONSUMER_OPTIONS: OptionTable<ShareConsumerSettings> = {
   fetchMaxBytes: CONSUMER_OPTIONS.fetchMaxBytes,
   fetchMaxWaitMs: CONSUMER_OPTIONS.fetchMaxWaitMs,
   checkCrcs: CONSUMER_OPTIONS.checkCrcs,
-  rack: custom('text, or null', (value) => value === null || isText(value), 'client.rack', 'rackId'),
+  rack: custom('a string or null', (value) => value === null || isText(value), 'client.rack', 'rackId'),
   keyDeserializer: CONSUMER_OPTIONS.keyDeserializer,
   valueDeserializer: CONSUMER_OPTIONS.valueDeserializer,
   onAcknowledged: callable('({ topic, partition, offsets, error }) => …'),
@@ -181,8 +181,8 @@ export const SHARE_CONSUMER_OPTIONS: OptionTable<ShareConsumerSettings> = {
 
 export const TOPIC_FIELDS: OptionTable<NewTopic> = {
   name: text('topic'),
-  partitions: custom('a whole number', Number.isInteger, 'numPartitions', 'num_partitions', 'partitionCount'),
-  replicationFactor: custom('a whole number', Number.isInteger, 'replicas'),
+  partitions: custom('an integer', Number.isInteger, 'numPartitions', 'num_partitions', 'partitionCount'),
+  replicationFactor: custom('an integer', Number.isInteger, 'replicas'),
   assignment: listOf('a list of broker ids for each partition', Array.isArray, 'replicaAssignment', 'assignments'),
   configs: custom(
     "an object like { 'retention.ms': '1000' }",

@@ -28,12 +28,12 @@ function option(takes: string, accepts: (value: unknown) => boolean, also: reado
 /** A 32-bit integer, for values that are sent to brokers or size a buffer. */
 export function whole(min: number, ...also: string[]): Option {
   const accepts = (value: unknown) => Number.isInteger(value) && Number(value) >= min && Number(value) <= INT_MAX;
-  return option(`a whole number from ${min} to ${INT_MAX}`, accepts, also);
+  return option(`an integer from ${min} to ${INT_MAX}`, accepts, also);
 }
 
 /** A limit that only the client uses, so Infinity is valid. */
 export function atLeast(min: number, ...also: string[]): Option {
-  return option(`a number from ${min} on`, (value) => typeof value === 'number' && value >= min, also);
+  return option(`a number of at least ${min}`, (value) => typeof value === 'number' && value >= min, also);
 }
 
 export function flag(...also: string[]): Option {
@@ -41,7 +41,7 @@ export function flag(...also: string[]): Option {
 }
 
 export function text(...also: string[]): Option {
-  return option('text that is not empty', (value) => typeof value === 'string' && value !== '', also);
+  return option('a non-empty string', (value) => typeof value === 'string' && value !== '', also);
 }
 
 export function word(words: readonly unknown[], ...also: string[]): Option {
@@ -50,7 +50,7 @@ export function word(words: readonly unknown[], ...also: string[]): Option {
 }
 
 export function callable(example: string, ...also: string[]): Option {
-  return option(`a function, like ${example}`, (value) => typeof value === 'function', also);
+  return option(`a function such as ${example}`, (value) => typeof value === 'function', also);
 }
 
 export function custom(takes: string, accepts: (value: unknown) => boolean, ...also: string[]): Option {
@@ -63,7 +63,7 @@ export function listOf(takes: string, accepts: (entry: unknown) => boolean, ...a
 
 /** Rejects a string in place of a list, because its characters would be treated as entries. */
 export function checkList(call: string, value: unknown): void {
-  if (!Array.isArray(value)) throw new ConfigError(`${call} takes a list, not ${shownValue(value)}`);
+  if (!Array.isArray(value)) throw new ConfigError(`${call} expects a list, not ${shownValue(value)}`);
 }
 
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {

@@ -39,22 +39,22 @@ export function producerSettingsOf<K, V>(options: AnyProducerOptions<K, V>): Par
 export function checkProducer(settings: Partial<ProducerSettings>): Partial<ProducerSettings> {
   const { acks = -1, idempotent, compression = CODEC.none, compressionLevel: level, transactionalId } = settings;
   if (idempotent === true && acks !== -1) {
-    throw new ConfigError(`idempotent needs acks 'all', and acks is ${acks}; leave one of them out`);
+    throw new ConfigError(`idempotent requires acks 'all', but acks is ${acks}; remove one of the two options`);
   }
   if (transactionalId !== undefined && (acks !== -1 || idempotent === false)) {
     throw new ConfigError(
-      "transactionalId needs an idempotent producer with acks 'all'; leave acks and idempotent out",
+      "transactionalId requires an idempotent producer with acks 'all'; remove acks and idempotent",
     );
   }
   if (settings.twoPhaseCommit && settings.transactionTimeoutMs !== undefined) {
-    throw new ConfigError('transactions with twoPhaseCommit never time out; leave transactionTimeoutMs out');
+    throw new ConfigError('transactions with twoPhaseCommit never time out; remove transactionTimeoutMs');
   }
   if (level === undefined) return settings;
   const codec = codecName(compression);
   const range = LEVELS[codec];
   // As in Kafka, a level is ignored for a codec without levels, so that a program can change only its codec.
   if (range !== undefined && (level < range[0] || level > range[1])) {
-    throw new ConfigError(`compressionLevel takes ${range[0]} to ${range[1]} with ${codec}; it is ${level}`);
+    throw new ConfigError(`compressionLevel must be ${range[0]} to ${range[1]} for ${codec}, but is ${level}`);
   }
   return settings;
 }

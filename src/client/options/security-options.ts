@@ -91,8 +91,8 @@ function refuseUnknown(option: string, given: object, known: ReadonlySet<string>
   const unknown = Object.keys(given).find((name) => !known.has(name));
   if (unknown === undefined) return;
   const other = OTHER_NAMES[unknown];
-  const right = other !== undefined && known.has(other) ? `here it is ${other}` : `there are ${[...known].join(', ')}`;
-  throw new ConfigError(`${unknown} is no option of ${option}; ${right}`);
+  const right = other !== undefined && known.has(other) ? `use ${other}` : `valid options are ${[...known].join(', ')}`;
+  throw new ConfigError(`${unknown} is not an option of ${option}; ${right}`);
 }
 
 /** Error messages never include credentials. */
@@ -100,15 +100,15 @@ function checkSasl(sasl: SaslSettings): void {
   refuseUnknown('sasl', sasl, SASL_FIELDS);
   const mechanism = String(sasl.mechanism).toLowerCase();
   if (!MECHANISMS.includes(mechanism)) {
-    throw new ConfigError(`sasl.mechanism takes one of ${MECHANISMS.join(', ')}; it is ${sasl.mechanism}`);
+    throw new ConfigError(`sasl.mechanism must be one of ${MECHANISMS.join(', ')}, but is ${sasl.mechanism}`);
   }
   const fields: Readonly<Record<string, unknown>> = { ...sasl };
   if (mechanism === 'oauthbearer') {
     if (typeof fields['token'] === 'function') return;
-    throw new ConfigError('sasl.token takes a function that returns the token: async () => …');
+    throw new ConfigError('sasl.token must be a function that returns the token: async () => …');
   }
   const missing = ['username', 'password'].find((name) => typeof fields[name] !== 'string' || fields[name] === '');
-  if (missing !== undefined) throw new ConfigError(`sasl.${missing} takes text that is not empty`);
+  if (missing !== undefined) throw new ConfigError(`sasl.${missing} must be a non-empty string`);
 }
 
 /** Returns undefined for plaintext connections. Throws a ConfigError for invalid options. */
@@ -141,7 +141,7 @@ const TOKEN_MS = 30_000;
 async function tokenInTime({ token }: TokenLogin, timers: Timers): Promise<TokenAnswer> {
   const answer = token();
   const late = Promise.withResolvers<never>();
-  const refuse = () => late.reject(new Error(`sasl.token has returned nothing for ${TOKEN_MS / 1_000} s`));
+  const refuse = () => late.reject(new Error(`sasl.token did not return a token within ${TOKEN_MS / 1_000} s`));
   const timer = timers.after(TOKEN_MS, refuse);
   return Promise.race([answer, late.promise]).finally(() => timer.cancel());
 }

@@ -172,7 +172,7 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
    */
   sendAll(topic: string, records: readonly TopicRecord<K, V>[]): Promise<StoredRange[]> {
     return this.#watched((resolve, reject) => {
-      if (!Array.isArray(records)) throw new TypeError(`sendAll takes a list of records, not ${shownValue(records)}`);
+      if (!Array.isArray(records)) throw new TypeError(`sendAll expects a list of records, not ${shownValue(records)}`);
       const now = this.cluster.runtime.clock.nowMs();
       const group = new RangeWaiter(records.length, resolve, reject);
       const isPlain = this.settings.interceptors.length === 0;
@@ -233,10 +233,10 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
       if (this.#closed !== undefined) throw this.#closed;
       this.#transactions?.checkOpen();
       if (timestamp < 0 || !Number.isSafeInteger(timestamp)) {
-        throw new RangeError(`${shownValue(timestamp)} is no timestamp: it takes whole ms since 1970, like Date.now()`);
+        throw new RangeError(`${shownValue(timestamp)} is not a valid timestamp; use epoch milliseconds, as from Date.now()`);
       }
       if (typeof topicName !== 'string' || topicName === '') {
-        throw new TypeError(`the topic of a record is ${shownValue(topicName)}; it must be its name`);
+        throw new TypeError(`the topic of a record is ${shownValue(topicName)}; it must be a topic name`);
       }
       const topic = this.#accumulator.topic(topicName);
       if (topic.line === undefined && topic.partitions > 0 && this.#append(topic, record, timestamp, waiter)) return;
@@ -487,15 +487,15 @@ function producerClosed(): KtsError {
 }
 
 function withoutTransactions(): KtsError {
-  return new KtsError('the producer has no transactions', { hint: 'create it with a transactionalId' });
+  return new KtsError('the producer is not transactional', { hint: 'create it with a transactionalId' });
 }
 
 function withoutValue(record: unknown): TypeError {
   if (typeof record !== 'object' || record === null) {
     return new TypeError(`a record is ${shownValue(record)}; it must be an object: { value: 'text' }`);
   }
-  const hint = 'messages' in record ? '; for several records there is sendAll(topic, records)' : '';
-  return new TypeError(`a record has no value; it must be text, bytes or null${hint}`);
+  const hint = 'messages' in record ? '; to send several records use sendAll(topic, records)' : '';
+  return new TypeError(`a record has no value; it must be a string, bytes or null${hint}`);
 }
 
 export interface BulkWriter {
@@ -528,18 +528,18 @@ export interface WholeBatchWriter {
 function encodeHeaders(headers: readonly Header[] | undefined | null): readonly EncodedHeader[] {
   if (headers === undefined || headers === null) return NO_HEADERS;
   if (!Array.isArray(headers)) {
-    throw new TypeError(`headers is ${shownValue(headers)}; it takes a list: [{ key: 'name', value: 'text' }]`);
+    throw new TypeError(`headers is ${shownValue(headers)}; it must be a list: [{ key: 'name', value: 'text' }]`);
   }
   return headers.length === 0 ? NO_HEADERS : headers.map(encodeHeader);
 }
 
 function encodeHeader(header: Header): EncodedHeader {
   const { key, value } = header ?? {};
-  if (typeof key !== 'string') throw new TypeError(`the key of a header is ${shownValue(key)}; it must be text`);
+  if (typeof key !== 'string') throw new TypeError(`the key of a header is ${shownValue(key)}; it must be a string`);
   if (typeof value === 'string') return { key: Buffer.from(key), value: Buffer.from(value) };
   if (value === null) return { key: Buffer.from(key), value };
   if (ArrayBuffer.isView(value)) {
     return { key: Buffer.from(key), value: new Uint8Array(value.buffer, value.byteOffset, value.byteLength) };
   }
-  throw new TypeError(`header ${key} is ${shownValue(value)}; it must be text, bytes or null`);
+  throw new TypeError(`header ${key} is ${shownValue(value)}; it must be a string, bytes or null`);
 }

@@ -48,6 +48,6 @@ function fill(part: 'key' | 'value', slot: Slot, scratch: Buffer, data: Uint8Arr
 /** The error for data that is not bytes after serialization. */
 function wrongData(part: 'key' | 'value', data: unknown): TypeError {
   const way =
-    data instanceof Promise ? 'serializers answer at once' : `a ${part}Serializer makes bytes of other things`;
-  return new TypeError(`the ${part} of a record is ${shownValue(data)}; it must be text, bytes or null (${way})`);
+    data instanceof Promise ? 'serializers must be synchronous' : `set ${part}Serializer for other types`;
+  return new TypeError(`the ${part} of a record is ${shownValue(data)}; it must be a string, bytes or null (${way})`);
 }

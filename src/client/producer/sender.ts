@@ -245,7 +245,7 @@ export class Sender {
     const { runtime, reporter } = this.#cluster;
     // Report only lasting failures: a leader that has just moved is found on the next attempt.
     if (queue.failures > 1)
-      reporter.trouble(`partition ${queue.topic}-${queue.partition}`, error.message, '; records wait');
+      reporter.trouble(`partition ${queue.topic}-${queue.partition}`, error.message, '; records are queued');
     runtime.timers.after(this.#cluster.backoffMs(queue.failures++), () => {
       const goOn = () => {
         queue.resting = false;
@@ -432,7 +432,7 @@ export class Sender {
 
   #delivered(queue: PartitionQueue, out: Outgoing, delivery: Delivery): void {
     if (queue.failures > 0)
-      this.#cluster.reporter.fine(`partition ${queue.topic}-${queue.partition}`, 'it takes records again');
+      this.#cluster.reporter.fine(`partition ${queue.topic}-${queue.partition}`, 'accepting records again');
     queue.failures = 0;
     queue.lastError = null;
     queue.confirmed = true;

@@ -55,7 +55,7 @@ export class MetricsPusher {
   async instanceId(deadline: Deadline): Promise<Uuid> {
     await this.#asking?.catch(() => undefined);
     if (this.#instanceId !== ZERO_UUID) return this.#instanceId;
-    const about = { deadline, doing: 'ask for the id of this client' };
+    const about = { deadline, doing: 'getTelemetrySubscriptions' };
     const ask = () => this.#cluster.call(GET_SUBSCRIPTIONS, { clientInstanceId: this.#instanceId }, about);
     const errorCode = await this.#subscribe(ask);
     if (errorCode !== ErrorCode.NONE) throw toKafkaError(errorCode);

@@ -54,8 +54,8 @@ export class Telemetry {
   /** The id under which the brokers know this client's metrics. */
   async clientInstanceId(timeoutMs?: number): Promise<Uuid> {
     if (!this.#cluster.settings.metricsPush) {
-      throw new KtsError('this client pushes no metrics', {
-        hint: 'set metricsPush, in properties enable.metrics.push',
+      throw new KtsError('metrics push is disabled for this client', {
+        hint: 'set metricsPush, or enable.metrics.push in properties',
       });
     }
     const deadline = this.#cluster.deadline(timeoutMs);

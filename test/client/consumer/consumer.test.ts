@@ -85,11 +85,11 @@ it('ends with its client, and asks no more', async () => {
 it.each([
   ['pause', [{ topic: 't' }], 'pause takes { topic, partition } for each partition; consumer.assignment has them'],
   ['resume', 't', 'resume takes { topic, partition } for each partition; consumer.assignment has them'],
-  ['seek', 'u', 'u-undefined is not assigned; subscribe() tells onAssigned when partitions are there'],
+  ['seek', 'u', 'u-undefined is not assigned; with subscribe(), wait for onAssigned'],
   [
     'subscribe',
     ['t', /^u-/],
-    'subscribe takes names of topics, or one pattern for all of them, like /^(a|b-.*)$/; not /^u-/',
+    'subscribe expects topic names or a single regex such as /^(a|b-.*)$/, not /^u-/',
   ],
 ] as const)('says what %s(%j) should have been, which would change nothing otherwise', (call, given, message) => {
   const { consumer } = start();
@@ -130,8 +130,8 @@ describe('the answer to a time behind the last record', () => {
 
   it('is no place for anything below it', () => {
     const { consumer } = start();
-    expect(() => consumer.seek('t', 0, -2)).toThrow(new RangeError('-2 is no offset'));
-    expect(() => consumer.assign([{ topic: 't', partition: 0, offset: Number.NaN }])).toThrow('NaN is no offset');
+    expect(() => consumer.seek('t', 0, -2)).toThrow(new RangeError('-2 is not a valid offset'));
+    expect(() => consumer.assign([{ topic: 't', partition: 0, offset: Number.NaN }])).toThrow('NaN is not a valid offset');
   });
 });
 
@@ -304,7 +304,7 @@ describe('reading', () => {
     const { bytes } = log.batches[1] as { bytes: Buffer };
     bytes[bytes.length - 2] = (bytes[bytes.length - 2] as number) ^ 1;
     expect(await take(10)).toEqual(numbers(0, 10));
-    await expect(poll()).rejects.toThrow('the broker sent a damaged batch of t-0 at offset 10');
+    await expect(poll()).rejects.toThrow('the broker sent a corrupt batch of t-0 at offset 10');
   });
 
   it('can pass over a batch that is damaged or not to be inflated', async () => {

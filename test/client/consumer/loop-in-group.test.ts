@@ -293,7 +293,7 @@ describe('the callback of a commit', () => {
       if (record.offset === 3) consumer.commitAsync(undefined, callback);
       if (record.offset === 9) break;
     }
-    expect(await line.promise).toContain('kts client kts: the callback of commitAsync has thrown: Error: no');
+    expect(await line.promise).toContain('kts client kts: the callback of commitAsync threw: Error: no');
     await consumer.close();
     expect(await committed(topic)).toBe(9);
   });

@@ -65,10 +65,10 @@ describe('a consumer', () => {
     const { cluster, consumer, lines } = start();
     consumer.assign([{ topic: 't', partition: 0 }]);
     await cluster.until(consumer.poll(5_000));
-    expect(lines).toEqual(['kts client kts: partition t-0: UNKNOWN_TOPIC_OR_PARTITION; trying again']);
+    expect(lines).toEqual(['kts client kts: partition t-0: UNKNOWN_TOPIC_OR_PARTITION; retrying']);
     cluster.topic('t');
     await cluster.until(consumer.poll(5_000));
-    expect(lines.slice(1)).toEqual(['kts client kts: partition t-0: it can be used again']);
+    expect(lines.slice(1)).toEqual(['kts client kts: partition t-0: available again']);
   });
 
   it('refuses one topic in place of a list', () => {

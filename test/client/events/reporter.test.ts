@@ -47,10 +47,10 @@ describe('a broker that cannot be reached', () => {
     cluster.kill(1);
     const call = view.refresh([]);
     await cluster.run(5_000);
-    expect(lines).toEqual(['warn kts client app: broker b1:9092: connection refused; trying again']);
+    expect(lines).toEqual(['warn kts client app: broker b1:9092: connection refused; retrying']);
     cluster.restart(1);
     await cluster.until(call);
-    expect(lines.slice(1)).toEqual(['info kts client app: broker b1:9092: it answers again']);
+    expect(lines.slice(1)).toEqual(['info kts client app: broker b1:9092: reachable again']);
   });
 
   it('is an event for each attempt', async () => {
@@ -72,7 +72,7 @@ describe('a broker that cannot be reached', () => {
     view.refresh([]).catch(() => undefined);
     await cluster.run(5_000);
     expect(warnings).toEqual([
-      'no Kafka broker can be reached; b1:9092: connection refused (the client goes on trying)',
+      'no Kafka broker can be reached; b1:9092: connection refused (the client keeps retrying)',
     ]);
   });
 
@@ -105,7 +105,7 @@ describe('a broker that cannot be reached', () => {
     await cluster.run(2_900);
     expect(lines).toEqual([]);
     await cluster.run(200);
-    expect(lines).toEqual(['kts client kts: broker b1:9092: no answer for 3 s; trying again']);
+    expect(lines).toEqual(['kts client kts: broker b1:9092: no answer for 3 s; retrying']);
     view.close();
   });
 });
@@ -134,8 +134,8 @@ describe('a producer', () => {
     isRefused = false;
     await cluster.until(sent);
     expect(lines).toEqual([
-      'warn kts client app: partition t-0: Messages are rejected since there are fewer in-sync replicas than required; records wait',
-      'info kts client app: partition t-0: it takes records again',
+      'warn kts client app: partition t-0: Messages are rejected since there are fewer in-sync replicas than required; records are queued',
+      'info kts client app: partition t-0: accepting records again',
     ]);
     expect(view.reporter.metrics.sendRetries).toBeGreaterThan(2);
     producer.abort(new Error('the test is over'));
@@ -145,7 +145,7 @@ describe('a producer', () => {
     const { cluster, view, lines } = start();
     const producer = new Producer(view, { maxBlockMs: 2_000 });
     await cluster.until(producer.send({ topic: 'none', value: 'x' }).catch(() => undefined));
-    expect(lines).toEqual(['warn kts client app: topic none: UNKNOWN_TOPIC_OR_PARTITION; trying again']);
+    expect(lines).toEqual(['warn kts client app: topic none: UNKNOWN_TOPIC_OR_PARTITION; retrying']);
     expect(view.reporter.metrics.sendErrors).toBe(1);
     producer.abort(new Error('the test is over'));
   });

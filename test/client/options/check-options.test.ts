@@ -50,19 +50,19 @@ it('takes what earlier versions took: no client id, and a level beside a codec w
 
 describe('a name that is no option', () => {
   it.each([
-    [{ brokers: ['a:1'] }, 'brokers is no option of connect(); here it is bootstrapServers, which takes '],
+    [{ brokers: ['a:1'] }, 'brokers is not an option of connect(); here it is bootstrapServers, which takes '],
     [{ 'bootstrap.servers': 'a:1' }, 'here it is bootstrapServers'],
     [{ 'metadata.broker.list': 'a:1' }, 'here it is bootstrapServers'],
     [{ bootstrapServer: 'a:1' }, 'did you mean bootstrapServers?'],
     [{ client_id: 'me' }, 'here it is clientId'],
-    [{ groupId: 'g' }, 'groupId is no option of connect(); groupId is one of a consumer'],
-    [{ ssl: true }, 'ssl is no option of connect(); here it is tls, which takes true, or an object with ca, cert'],
-    [{ colour: 'red' }, 'colour is no option of connect(); there are bootstrapServers, clientId, '],
+    [{ groupId: 'g' }, 'groupId is not an option of connect(); groupId is one of a consumer'],
+    [{ ssl: true }, 'ssl is not an option of connect(); here it is tls, which takes true, or an object with ca, cert'],
+    [{ colour: 'red' }, 'colour is not an option of connect(); there are bootstrapServers, clientId, '],
     ['localhost:9092', 'connect() takes an object of options, not "localhost:9092" (a string)'],
   ])('in connect: %o', (options, line) => expect(ofConnect(options)).toContain(line));
 
   it.each([
-    [{ 'linger.ms': 5 }, 'linger.ms is no option of a producer; here it is lingerMs, which takes a number from 0 on'],
+    [{ 'linger.ms': 5 }, 'linger.ms is not an option of a producer; here it is lingerMs, which takes a number from 0 on'],
     [{ lingerMS: 5 }, 'here it is lingerMs'],
     [{ createPartitioner: () => 0 }, 'here it is partitioner'],
     [{ 'transactional.id': 'x' }, 'here it is transactionalId'],
@@ -75,7 +75,7 @@ describe('a name that is no option', () => {
     [{ 'group.id': 'g' }, 'here it is groupId'],
     [{ sessionTimeout: 6000 }, 'here it is sessionTimeoutMs'],
     [{ fromBeginning: true }, "here it is offsetReset, which takes 'earliest', 'latest', 'none' or { durationMs }"],
-    [{ toString: 1 }, 'toString is no option of a consumer'],
+    [{ toString: 1 }, 'toString is not an option of a consumer'],
   ])('of a consumer: %o', (options, line) => expect(ofConsumer(options)).toContain(line));
 
   it.each([
@@ -87,7 +87,7 @@ describe('a name that is no option', () => {
 
   it('of a new topic', async () => {
     const topic = { topic: 'x', numPartitions: 3 } as unknown as { name: string };
-    await expect(connect().createTopics([topic])).rejects.toThrow('topic is no option of a new topic; here it is name');
+    await expect(connect().createTopics([topic])).rejects.toThrow('topic is not an option of a new topic; here it is name');
     await expect(connect().deleteTopics('orders' as unknown as [])).rejects.toThrow(
       'deleteTopics takes a list, not "orders" (a string)',
     );
@@ -96,11 +96,11 @@ describe('a name that is no option', () => {
 
 describe('a value that an option cannot have', () => {
   it.each([
-    [{ requestTimeoutMs: Number.NaN }, 'requestTimeoutMs takes a whole number from 1 to 2147483647; it is NaN'],
+    [{ requestTimeoutMs: Number.NaN }, 'requestTimeoutMs takes an integer from 1 to 2147483647; it is NaN'],
     [{ retryBackoffMs: '100' }, 'retryBackoffMs takes a number from 0 on; it is "100" (a string)'],
-    [{ bootstrapServers: undefined }, 'bootstrapServers is given and undefined; leave it out for localhost:9092'],
-    [{ bootstrapServers: [] }, "bootstrapServers takes 'host:port,host:port', or a list of such; it is []"],
-    [{ logger: () => undefined }, 'logger takes null, or something with debug, info, warn and error, like console'],
+    [{ bootstrapServers: undefined }, 'bootstrapServers is undefined; set it, or omit the option to use localhost:9092'],
+    [{ bootstrapServers: [] }, "bootstrapServers takes 'host:port,host:port' or a list of addresses; it is []"],
+    [{ logger: () => undefined }, 'logger takes null or an object with debug, info, warn and error methods, such as console'],
   ])('in connect: %o', (options, line) => expect(ofConnect(options)).toContain(line));
 
   it.each([
@@ -110,7 +110,7 @@ describe('a value that an option cannot have', () => {
     [{ maxInFlight: 0 }, 'maxInFlight takes a number from 1 on; it is 0 (a number)'],
     [{ acks: 1, idempotent: true }, "idempotent needs acks 'all', and acks is 1; leave one of them out"],
     [{ acks: '1' }, 'acks takes one of \'all\', -1, 0, 1; it is "1" (a string)'],
-    [{ valueSerializer: {} }, 'valueSerializer takes a function, like serdes.json.serialize; it is an object'],
+    [{ valueSerializer: {} }, 'valueSerializer takes a function such as serdes.json.serialize; it is an object'],
   ])('of a producer: %o', (options, line) => expect(ofProducer(options)).toContain(line));
 
   it.each([
@@ -131,12 +131,12 @@ describe("beside Java's configuration", () => {
   it.each(makers)('%o checks logger and warn', (make) => {
     const given = (options: unknown) => refusal(() => make({}, options as FromPropertiesOptions));
     expect(given({ logger: {} })).toContain('logger takes null, or something with debug, info, warn and error');
-    expect(given({ warn: 'loud' })).toBe('warn takes a function, like console.warn; it is "loud" (a string)');
+    expect(given({ warn: 'loud' })).toBe('warn takes a function such as console.warn; it is "loud" (a string)');
   });
 
   it.each(makers)('%o needs the configuration', (make) => {
     expect(refusal(() => make(undefined as unknown as string))).toBe(
-      "Java's configuration is an object, a Map or the text of a .properties file, not undefined",
+      "Java's configuration must be an object, a Map or the text of a .properties file, not undefined",
     );
   });
 
@@ -145,17 +145,17 @@ describe("beside Java's configuration", () => {
     (name) => {
       for (const make of makers) {
         expect(refusal(() => make({ [name]: 'a:1' }))).toBe(
-          `${name} is no configuration of Kafka's; here it is bootstrap.servers`,
+          `${name} is not a Kafka configuration key; use bootstrap.servers`,
         );
       }
     },
   );
 
   it.each([
-    [{ loger: console }, 'loger is no option of createAdmin(); did you mean logger?'],
-    [{ logCreator: console }, 'logCreator is no option of createAdmin(); here it is logger, which takes null, or'],
-    [{ groupId: 'g' }, 'groupId is no option of createAdmin(); groupId is one of a consumer'],
-    [{ colour: 'red' }, 'colour is no option of createAdmin(); there are warn, logger'],
+    [{ loger: console }, 'loger is not an option of createAdmin(); did you mean logger?'],
+    [{ logCreator: console }, 'logCreator is not an option of createAdmin(); here it is logger, which takes null, or'],
+    [{ groupId: 'g' }, 'groupId is not an option of createAdmin(); groupId is one of a consumer'],
+    [{ colour: 'red' }, 'colour is not an option of createAdmin(); there are warn, logger'],
     ['loud', 'createAdmin() takes an object of options, not "loud" (a string)'],
   ])('createAdmin refuses %o', (options, line) => {
     expect(refusal(() => createAdmin({}, options as FromPropertiesOptions))).toContain(line);

@@ -16,5 +16,5 @@ it('waits a limited time for a token', async () => {
   const loggedIn = security?.authenticate(link as unknown as Link, { timeoutMs: 1_000, hungUp: false });
   await asked.promise;
   time.advance(30_000);
-  await expect(loggedIn).rejects.toThrow('sasl.token has returned nothing for 30 s');
+  await expect(loggedIn).rejects.toThrow('sasl.token did not return a token within 30 s');
 });

@@ -35,21 +35,21 @@ async function refusal(record: unknown, settings: Partial<ProducerSettings> = {}
 
 describe('a record from outside', () => {
   it.each([
-    [{ headers: [{ key: 'attempt', value: 1 }] }, 'header attempt is 1 (a number); it must be text, bytes or null'],
-    [{ headers: [{ key: 'when' }] }, 'header when is undefined; it must be text, bytes or null'],
-    [{ headers: [{ key: 'list', value: [1] }] }, 'header list is [1]; it must be text, bytes or null'],
+    [{ headers: [{ key: 'attempt', value: 1 }] }, 'header attempt is 1 (a number); it must be a string, bytes or null'],
+    [{ headers: [{ key: 'when' }] }, 'header when is undefined; it must be a string, bytes or null'],
+    [{ headers: [{ key: 'list', value: [1] }] }, 'header list is [1]; it must be a string, bytes or null'],
     [{ headers: [{ value: 'x' }] }, 'the key of a header is undefined; it must be text'],
     [{ headers: [null] }, 'the key of a header is undefined; it must be text'],
-    [{ headers: { attempt: '1' } }, "headers is an object; it takes a list: [{ key: 'name', value: 'text' }]"],
-    [{ value: 5 }, 'the value of a record is 5 (a number); it must be text, bytes or null (a valueSerializer makes'],
-    [{ key: { id: 1 } }, 'the key of a record is an object; it must be text, bytes or null (a keySerializer makes'],
-    [{ value: undefined }, 'a record has no value; it must be text, bytes or null'],
+    [{ headers: { attempt: '1' } }, "headers is an object; it must be a list: [{ key: 'name', value: 'text' }]"],
+    [{ value: 5 }, 'the value of a record is 5 (a number); it must be a string, bytes or null (a valueSerializer makes'],
+    [{ key: { id: 1 } }, 'the key of a record is an object; it must be a string, bytes or null (a keySerializer makes'],
+    [{ value: undefined }, 'a record has no value; it must be a string, bytes or null'],
     [{ value: undefined, messages: [] }, 'for several records there is sendAll(topic, records)'],
     [{ timestamp: Number.NaN }, 'NaN (a number) is no timestamp'],
-    [{ timestamp: new Date(0) }, 'an object is no timestamp: it takes whole ms since 1970, like Date.now()'],
+    [{ timestamp: new Date(0) }, 'an object is not a valid timestamp; use epoch milliseconds, as from Date.now()'],
     [{ partition: 1.5 }, 't has no partition 1.5'],
     [{ partition: '0' }, 't has no partition "0" (a string)'],
-    [{ topic: undefined }, 'the topic of a record is undefined; it must be its name'],
+    [{ topic: undefined }, 'the topic of a record is undefined; it must be a topic name'],
   ])('%o is refused by name, and its neighbours are delivered', async (parts, message) => {
     expect(await refusal({ topic: 't', value: 'x', ...parts })).toContain(message);
   });
@@ -75,7 +75,7 @@ describe('a record from outside', () => {
     const { producer } = start();
     const records = 'abc' as unknown as [];
     await expect(producer.sendAll('t', records)).rejects.toThrow(
-      'sendAll takes a list of records, not "abc" (a string)',
+      'sendAll expects a list of records, not "abc" (a string)',
     );
   });
 });
@@ -96,7 +96,7 @@ describe('functions of the program', () => {
   it.each([
     ['throws', () => JSON.parse('{'), 'JSON'],
     ['gives a number', () => 7, 'the value of a record is 7 (a number)'],
-    ['gives a promise', async () => 'x', 'is a promise; it must be text, bytes or null (serializers answer at once)'],
+    ['gives a promise', async () => 'x', 'is a promise; it must be a string, bytes or null (serializers must be synchronous)'],
   ])('a serializer that %s fails that record alone', async (_, odd, message) => {
     expect(await refusal({ topic: 't', value: 'odd' }, { valueSerializer: onlyOdd(odd) })).toContain(message);
   });

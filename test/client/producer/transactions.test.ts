@@ -488,8 +488,8 @@ describe('the names of Java’s producer', () => {
 
   it('need a transactional id', async () => {
     const { producer } = start(2, { transactionalId: undefined });
-    expect(() => producer.beginTransaction()).toThrow('the producer has no transactions');
-    await expect(producer.transaction(() => {})).rejects.toThrow('the producer has no transactions');
+    expect(() => producer.beginTransaction()).toThrow('the producer is not transactional');
+    await expect(producer.transaction(() => {})).rejects.toThrow('the producer is not transactional');
   });
 });
 

@@ -204,7 +204,7 @@ describe('the id of a client', () => {
 
   it('is refused where no metrics are pushed', async () => {
     const silent = await start({}, { metricsPush: false });
-    await expect(clientInstanceId(silent.producer)).rejects.toThrow('this client pushes no metrics');
+    await expect(clientInstanceId(silent.producer)).rejects.toThrow('metrics push is disabled for this client');
     const { cluster, producer } = await start();
     cluster.newest.set('GetTelemetrySubscriptions', -1);
     const refused = cluster.until(clientInstanceId(producer));

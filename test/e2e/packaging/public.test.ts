@@ -30,9 +30,9 @@ describe('the package as a program uses it', () => {
   });
 
   it.each([
-    [{ directory: 'data' }, 'directory is no option of startBroker(); did you mean dataDirectory?'],
-    [{ 'log.dirs': 'data' }, 'log.dirs is no option of startBroker(); did you mean dataDirectory?'],
-    [{ prot: 9092 }, 'prot is no option of startBroker(); did you mean port?'],
+    [{ directory: 'data' }, 'directory is not an option of startBroker(); did you mean dataDirectory?'],
+    [{ 'log.dirs': 'data' }, 'log.dirs is not an option of startBroker(); did you mean dataDirectory?'],
+    [{ prot: 9092 }, 'prot is not an option of startBroker(); did you mean port?'],
     [{ properties: { 'log.dirs': ['data'] } }, 'the property log.dirs takes text, a number, true or false'],
     // The node itself reads the number, and refuses it.
     [{ properties: { 'num.partitions': 0 } }, 'num.partitions'],

@@ -85,7 +85,7 @@ export class Fetcher {
     const state = this.#states.get(partitionKey(topic, partition));
     if (state !== undefined) return state;
     throw new RangeError(
-      `${topic}-${partition} is not assigned; subscribe() tells onAssigned when partitions are there`,
+      `${topic}-${partition} is not assigned; with subscribe(), wait for onAssigned`,
     );
   }
 
@@ -537,12 +537,12 @@ export class Fetcher {
 }
 
 function madeAgain({ topic, partition, position }: TopicPartitionState): Error {
-  const text = `Topic ${topic} was deleted and made again, and the position ${position?.offset} was one of the former: seek tells where to go on`;
+  const text = `Topic ${topic} was deleted and recreated, and position ${position?.offset} refers to the old topic; call seek() to continue`;
   return toKafkaError(ErrorCode.OFFSET_OUT_OF_RANGE, text, { topic, partition });
 }
 
 function tooLarge({ topic, partition }: TopicPartition, offset: number): Error {
-  const text = `The batch of ${topic}-${partition} at offset ${offset} is larger than the fetch size, and the broker sent a part of it`;
+  const text = `The batch of ${topic}-${partition} at offset ${offset} is larger than the fetch size, so the broker sent only part of it`;
   return toKafkaError(ErrorCode.MESSAGE_TOO_LARGE, text, { topic, partition });
 }
 

@@ -80,6 +80,6 @@ export function truncated(state: TopicPartitionState, cutAt: Place | undefined):
   const where = cutAt === undefined ? 'an unknown offset' : `offset ${cutAt.offset}`;
   return toKafkaError(
     ErrorCode.OFFSET_OUT_OF_RANGE,
-    `The log of ${topic}-${partition} was cut at ${where}, and the position is ${position?.offset} of epoch ${position?.leaderEpoch}`,
+    `The log of ${topic}-${partition} was truncated at ${where}, and the position is ${position?.offset} of epoch ${position?.leaderEpoch}`,
   );
 }

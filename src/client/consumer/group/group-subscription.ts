@@ -60,7 +60,7 @@ export class GroupSubscription {
 
   constructor(options: GroupSubscriptionOptions, topics: readonly string[] | RegExp, listener: RebalanceListener) {
     const { groupId } = options.settings;
-    if (groupId === undefined) throw new KtsError('a subscription needs a group', { hint: 'set groupId, or assign' });
+    if (groupId === undefined) throw new KtsError('a subscription needs a group', { hint: 'set groupId, or use assign()' });
     this.#options = options;
     this.#topics = topics;
     this.#listener = listener;
@@ -306,7 +306,7 @@ function assignorOf(assignor: string | GroupAssignor): GroupAssignor {
   if (typeof assignor !== 'string') return assignor;
   const known = ASSIGNORS.get(assignor);
   if (known === undefined) {
-    throw new KtsError(`there is no assignor ${assignor}`, { hint: `there are ${[...ASSIGNORS.keys()].join(', ')}` });
+    throw new KtsError(`unknown assignor ${assignor}`, { hint: `valid assignors are ${[...ASSIGNORS.keys()].join(', ')}` });
   }
   return known;
 }

@@ -77,12 +77,12 @@ function messageOf(outcome: TransactionOutcome, cause: Error, transaction: Trans
   switch (outcome) {
     case 'aborted':
       return cause instanceof KafkaError && TIMED_OUT.has(cause.code)
-        ? `The brokers have ended the transaction (${cause.errorName}), probably because it was open for more than ${transaction.timeoutMs} ms, its transactionTimeoutMs. It may be run again.`
+        ? `The brokers aborted the transaction (${cause.errorName}), probably because it was open for more than ${transaction.timeoutMs} ms, its transactionTimeoutMs. It may be run again.`
         : `${reason} The transaction was aborted and may be run again.`;
     case 'mustAbort':
-      return `${reason} The transaction cannot be committed any more: abort it, then run it again.`;
+      return `${reason} The transaction can no longer be committed: abort it, then run it again.`;
     case 'unknown':
-      return `${reason} Whether the transaction has ended is unknown: the same call, or the next transaction, finds out.`;
+      return `${reason} The transaction's outcome is unknown: repeat the call, or start the next transaction, to resolve it.`;
     case 'over':
       return overMessage(cause, reason, transaction);
   }
@@ -94,13 +94,13 @@ function overMessage(cause: Error, reason: string, { transactionalId, timeoutMs 
     case ErrorCode.INVALID_PRODUCER_EPOCH:
       return (
         `Another producer has taken over the transactional id ${transactionalId}, or the transaction was open for more ` +
-        `than ${timeoutMs} ms. Close this producer; a new one goes on where the last committed transaction ended.`
+        `than ${timeoutMs} ms. Close this producer; a new one continues where the last committed transaction ended.`
       );
     case ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED:
-      return `The broker does not let this client use the transactional id ${transactionalId}: it needs the operations WRITE and DESCRIBE on it.`;
+      return `The broker does not let this client use the transactional id ${transactionalId}: it needs the WRITE and DESCRIBE permissions on it.`;
     case ErrorCode.INVALID_TRANSACTION_TIMEOUT:
-      return `The broker allows no transaction of ${timeoutMs} ms: choose a shorter transactionTimeoutMs, or raise its transaction.max.timeout.ms.`;
+      return `The broker does not allow a transaction timeout of ${timeoutMs} ms: choose a shorter transactionTimeoutMs, or raise its transaction.max.timeout.ms.`;
     default:
-      return `${reason} This producer can write nothing more: close it, and create another one.`;
+      return `${reason} This producer has failed permanently: close it and create a new one.`;
   }
 }

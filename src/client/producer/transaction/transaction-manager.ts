@@ -143,7 +143,7 @@ export class TransactionManager implements IdentitySource {
     this.#checkGoing();
     // The commit would not wait for this record, which would then be sent after the transaction has ended.
     if (!this.#isFlushing) return;
-    const late = outOfTurn('the transaction is being committed', 'await all that belongs to it before it ends');
+    const late = outOfTurn('the transaction is being committed', 'await all of its sends before committing');
     this.refused(late);
     throw late;
   }
@@ -177,8 +177,8 @@ export class TransactionManager implements IdentitySource {
     if (this.#state === 'over') throw this.#failure;
     if (this.#state === 'new')
       throw outOfTurn('the producer is not ready for transactions', 'await initTransactions()');
-    if (this.#state === 'open') throw outOfTurn('a transaction is open', 'a producer has one at a time');
-    if (this.#state === 'ending') throw outOfTurn('the former transaction has not ended', 'call its end again');
+    if (this.#state === 'open') throw outOfTurn('a transaction is open', 'a producer runs one transaction at a time');
+    if (this.#state === 'ending') throw outOfTurn('the previous transaction has not ended', 'repeat its commit or abort');
     this.#state = 'open';
   }
 
@@ -306,7 +306,7 @@ export class TransactionManager implements IdentitySource {
   }
 
   get #owner(): ProducerIdentity {
-    if (this.#identity === undefined) throw outOfTurn('the producer has no identity yet');
+    if (this.#identity === undefined) throw outOfTurn('the producer has no producer id yet');
     return this.#identity;
   }
 

@@ -63,7 +63,7 @@ export class TransactionRunner<K, V> {
 
   async run<T>(work: (transaction: Transaction<K, V>) => Promise<T> | T): Promise<T> {
     if (this.#finished !== undefined)
-      throw new KtsError('a transaction is open', { hint: 'a producer has one at a time' });
+      throw new KtsError('a transaction is open', { hint: 'a producer runs one transaction at a time' });
     const finished = Promise.withResolvers<void>();
     this.#finished = finished.promise;
     const retained = new Set<ConsumerInTransaction>();
@@ -224,7 +224,7 @@ class RunningTransaction<K, V> implements Transaction<K, V> {
       await this.#manager.sendOffsets(consumer?.group ?? groupOf(from), offsets);
       return;
     }
-    if (consumer === undefined) throw new TypeError('sendOffsets takes a consumer, or a group with a list of offsets');
+    if (consumer === undefined) throw new TypeError('sendOffsets expects a consumer, or a group with a list of offsets');
     consumer.checkManual();
     this.#manager.checkOpen();
     this.followed.add(consumer);
@@ -232,11 +232,11 @@ class RunningTransaction<K, V> implements Transaction<K, V> {
 
   #check(): void {
     if (this.isOver)
-      throw new KtsError('the transaction is over', { hint: 'await in its function what belongs to it' });
+      throw new KtsError('the transaction has ended', { hint: 'await all of its work inside the transaction function' });
   }
 }
 
 export function groupOf(from: object): GroupMetadata {
   if (typeof (from as Partial<GroupMetadata>).groupId === 'string') return from as GroupMetadata;
-  throw new TypeError('offsets are committed for a consumer, or for a group: { groupId }');
+  throw new TypeError('offsets need a consumer or a group: { groupId }');
 }
