@@ -13,7 +13,7 @@ const plan = proposal.proposed;
 const { outcome } = await reassignPartitions(admin, plan, { throttle: 10_000_000 });
 console.log(outcome);
 
-while ((await reassignmentProgress(admin, plan)).anyUnderWay) await pause(500);
+while ((await reassignmentProgress(admin, plan)).anyInProgress) await pause(500);
 await clearThrottles(admin, plan);
 const { partitions } = await reassignmentProgress(admin, plan);
 for (const { topic, partition, state, replicas } of partitions)

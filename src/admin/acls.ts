@@ -109,7 +109,7 @@ export interface AddedAcls extends ResourceAcls {
 }
 
 /** A resource for which only some entries were created. Brokers accept or reject each entry separately. */
-export interface BegunAcls extends AddedAcls {
+export interface PartiallyAddedAcls extends AddedAcls {
   readonly created: readonly AclEntry[];
 }
 
@@ -118,7 +118,7 @@ export interface AclAdditions {
   /** The resources that were completed. */
   readonly steps: readonly AddedAcls[];
   /** The resource at which the call failed, with the entries that were created for it. */
-  readonly begun?: BegunAcls;
+  readonly begun?: PartiallyAddedAcls;
   /** The error that stopped the call, if any. */
   readonly failure?: unknown;
 }
@@ -133,7 +133,7 @@ export async function addAcls(
   { validateOnly = false }: { readonly validateOnly?: boolean } = {},
 ): Promise<AclAdditions> {
   const steps: AddedAcls[] = [];
-  let begun: BegunAcls | undefined;
+  let begun: PartiallyAddedAcls | undefined;
   try {
     for (const { resource, entries } of acls) {
       const there = await findAcls(client, [{ resource }]);

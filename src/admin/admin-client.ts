@@ -7,7 +7,7 @@ import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { toKafkaError } from '../client/error-text.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 
-const NOT_OF_CONTROLLERS =
+const NOT_SUPPORTED_BY_CONTROLLERS =
   'This Admin API is not yet supported when communicating directly with the controller quorum.';
 
 /** The connection that the admin functions use. Pass `client.admin`, which is connected to brokers. */
@@ -22,6 +22,6 @@ export function clusterNodes({ cluster, ofControllers = false }: AdminClient): P
 }
 
 /** Throws the error of Kafka's client if a broker-only request would be sent to controllers. */
-export function needsBrokers({ ofControllers }: AdminClient): void {
-  if (ofControllers) throw toKafkaError(ErrorCode.UNSUPPORTED_ENDPOINT_TYPE, NOT_OF_CONTROLLERS);
+export function requireBrokers({ ofControllers }: AdminClient): void {
+  if (ofControllers) throw toKafkaError(ErrorCode.UNSUPPORTED_ENDPOINT_TYPE, NOT_SUPPORTED_BY_CONTROLLERS);
 }

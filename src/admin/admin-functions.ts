@@ -3,7 +3,7 @@
  * loaded on first use.
  */
 
-import { ofGroup } from '../client/admin/error-context.ts';
+import { withGroupContext } from '../client/admin/error-context.ts';
 import type { ControllerEndpoint, Voter } from '../client/admin/nodes.ts';
 import type { DeletedShareOffsets, ShareGroupDescription, ShareGroupOffset } from '../client/admin/share-groups.ts';
 import type { StreamsGroupDescription } from '../client/admin/streams-groups.ts';
@@ -111,13 +111,13 @@ export async function expireDelegationToken(
 /** Returns the state and members of a share group. */
 export async function describeShareGroup({ cluster }: AdminClient, group: string): Promise<ShareGroupDescription> {
   const { describeShareGroup } = await shareGroups();
-  return ofGroup(group, describeShareGroup(cluster, new Coordinators(cluster), group));
+  return withGroupContext(group, describeShareGroup(cluster, new Coordinators(cluster), group));
 }
 
 /** Returns the start offset and lag of each partition of a share group. */
 export async function shareGroupOffsets({ cluster }: AdminClient, group: string): Promise<ShareGroupOffset[]> {
   const { shareGroupOffsets } = await shareGroups();
-  return ofGroup(group, shareGroupOffsets(new Coordinators(cluster), group));
+  return withGroupContext(group, shareGroupOffsets(new Coordinators(cluster), group));
 }
 
 /** Sets the start offsets of a share group. The group must be empty. */
@@ -127,7 +127,7 @@ export async function alterShareGroupOffsets(
   offsets: readonly (TopicPartition & { readonly offset: number })[],
 ): Promise<void> {
   const { alterShareGroupOffsets } = await shareGroups();
-  return ofGroup(group, alterShareGroupOffsets(new Coordinators(cluster), group, offsets));
+  return withGroupContext(group, alterShareGroupOffsets(new Coordinators(cluster), group, offsets));
 }
 
 /** Deletes a share group's offsets for the given topics. The group must be empty. */
@@ -137,7 +137,7 @@ export async function deleteShareGroupOffsets(
   topics: readonly string[],
 ): Promise<DeletedShareOffsets> {
   const { deleteShareGroupOffsets } = await shareGroups();
-  return ofGroup(group, deleteShareGroupOffsets(new Coordinators(cluster), group, topics));
+  return withGroupContext(group, deleteShareGroupOffsets(new Coordinators(cluster), group, topics));
 }
 
 /** Returns the state, members and tasks of a streams group. `withTopology` adds the topology description. */
@@ -147,7 +147,7 @@ export async function describeStreamsGroup(
   options: { readonly withTopology?: boolean } = {},
 ): Promise<StreamsGroupDescription> {
   const { describeStreamsGroup } = await streamsGroups();
-  return ofGroup(group, describeStreamsGroup(cluster, new Coordinators(cluster), group, options));
+  return withGroupContext(group, describeStreamsGroup(cluster, new Coordinators(cluster), group, options));
 }
 
 // ---- nodes ----

@@ -27,7 +27,7 @@ export interface BrokerApis {
 }
 
 /** All APIs that are served on broker listeners. */
-const OF_BROKERS = APIS.filter(({ listeners }) => listeners.includes('broker')).map(({ key }) => key);
+const BROKER_APIS = APIS.filter(({ listeners }) => listeners.includes('broker')).map(({ key }) => key);
 
 export function brokerApi(key: number, range: VersionRange | undefined): BrokerApi {
   const api = apiOf(key);
@@ -39,7 +39,7 @@ export function brokerApi(key: number, range: VersionRange | undefined): BrokerA
 }
 
 export async function brokerApis(cluster: ClusterClient): Promise<BrokerApis[]> {
-  await cluster.refresh([], { doing: 'METADATA' });
+  await cluster.refresh([], { operation: 'METADATA' });
   const brokers = [...cluster.metadata.brokers].sort((a, b) => a.id - b.id);
   return Promise.all(
     brokers.map(async (broker) => {
@@ -54,12 +54,12 @@ export async function apisOf(cluster: ClusterClient, node?: number): Promise<Bro
   const software = { clientSoftwareName: 'kts', clientSoftwareVersion: KTS_VERSION };
   const response = await cluster.call(API_VERSIONS, software, {
     ...(node === undefined ? {} : { node }),
-    doing: 'apiVersions',
+    operation: 'apiVersions',
   });
   if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
   const ranges = new Map(
     response.apiKeys.map(({ apiKey, minVersion: min, maxVersion: max }) => [apiKey, { min, max }]),
   );
-  const keys = new Set([...ranges.keys(), ...OF_BROKERS]);
+  const keys = new Set([...ranges.keys(), ...BROKER_APIS]);
   return [...keys].sort((a, b) => a - b).map((key) => brokerApi(key, ranges.get(key)));
 }

@@ -9,7 +9,7 @@ import { listTopics } from '../client/admin/topics.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { listOffsets, OffsetSpec, partitionKey } from '../client/offsets.ts';
 import { isUnreachable } from '../client/unreachable-error.ts';
-import { atMost } from '../client/wait-at-most.ts';
+import { waitAtMost } from '../client/wait-at-most.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import { type GroupDelay, GroupDelays } from './group-delays.ts';
@@ -51,23 +51,23 @@ export interface ClusterActivity {
   readonly groups: readonly GroupDelay[];
 }
 
-interface PartitionLook {
+interface PartitionSample {
   readonly topic: string;
   readonly leader: number;
-  readonly isInTrouble: boolean;
+  readonly isUnhealthy: boolean;
   readonly end: number | undefined;
   readonly sizeBytes: number | undefined;
 }
 
-interface Look {
+interface Sample {
   readonly atMs: number;
-  readonly partitions: ReadonlyMap<string, PartitionLook>;
+  readonly partitions: ReadonlyMap<string, PartitionSample>;
 }
 
 export class ActivityWatch {
   readonly #cluster: ClusterClient;
   readonly #delays = new GroupDelays();
-  #last: Look | undefined;
+  #last: Sample | undefined;
   #controllerId = -1;
   #isAsking = false;
   /** Rotates through the brokers that are asked for the controller. */
@@ -84,9 +84,9 @@ export class ActivityWatch {
       if (isUnreachable(error)) silent.add(node);
     };
     const [look, groups] = await Promise.all([
-      lookAt(cluster, leaveOut),
+      takeSample(cluster, leaveOut),
       this.#delays.look(cluster, { isMeant, leaveOut }),
-      this.#isAsking ? undefined : atMost(cluster.runtime.timers, CONTROLLER_MS, this.#findController()),
+      this.#isAsking ? undefined : waitAtMost(cluster.runtime.timers, CONTROLLER_MS, this.#findController()),
     ]);
     const before = this.#last;
     this.#last = look;
@@ -95,7 +95,7 @@ export class ActivityWatch {
     const topics = [...Map.groupBy(all, ([, { topic }]) => topic)].map(([topic, list]) => ({
       topic,
       partitions: list.length,
-      inTrouble: list.filter(([, { isInTrouble }]) => isInTrouble).length,
+      inTrouble: list.filter(([, { isUnhealthy }]) => isUnhealthy).length,
       ...ratesOf(list.map(([key]) => key)),
     }));
     const brokers = cluster.metadata.brokers.map(({ id, host, port }) => {
@@ -127,7 +127,7 @@ export class ActivityWatch {
   }
 }
 
-async function lookAt(cluster: ClusterClient, leaveOut: LeaveOut): Promise<Look> {
+async function takeSample(cluster: ClusterClient, leaveOut: LeaveOut): Promise<Sample> {
   const names = (await listTopics(cluster)).filter(({ isInternal }) => !isInternal).map(({ name }) => name);
   const places = names.flatMap((topic) =>
     (cluster.metadata.topic(topic)?.partitions ?? []).map((view) => ({ topic, ...view })),
@@ -139,12 +139,12 @@ async function lookAt(cluster: ClusterClient, leaveOut: LeaveOut): Promise<Look>
     listOffsets(cluster, queries, { failFast: true }),
     sizesOnLeaders(cluster, leaveOut),
   ]);
-  const partitions = places.map(({ topic, partition, leader, isr, replicas }): [string, PartitionLook] => {
+  const partitions = places.map(({ topic, partition, leader, isr, replicas }): [string, PartitionSample] => {
     const key = partitionKey(topic, partition);
     const end = ends.get(key);
-    const isInTrouble = leader < 0 || isr.length < replicas.length;
+    const isUnhealthy = leader < 0 || isr.length < replicas.length;
     const offset = end === undefined || end.errorCode !== 0 ? undefined : end.offset;
-    return [key, { topic, leader, isInTrouble, end: offset, sizeBytes: sizes.get(`${key} ${leader}`) }];
+    return [key, { topic, leader, isUnhealthy, end: offset, sizeBytes: sizes.get(`${key} ${leader}`) }];
   });
   return { atMs: cluster.runtime.clock.monotonicMs(), partitions: new Map(partitions) };
 }
@@ -166,7 +166,7 @@ async function sizesOnLeaders(cluster: ClusterClient, leaveOut: LeaveOut): Promi
   }
 }
 
-function rates(keys: readonly string[], before: Look | undefined, now: Look): Rates {
+function rates(keys: readonly string[], before: Sample | undefined, now: Sample): Rates {
   let messages = 0;
   let bytes = 0;
   let size = 0;

@@ -10,7 +10,7 @@ import {
   type ScramMechanism,
   type ScramUpsertion,
 } from '../client/admin/scram.ts';
-import { type AdminClient, needsBrokers } from './admin-client.ts';
+import { type AdminClient, requireBrokers } from './admin-client.ts';
 import {
   checkChangedEntities,
   type Entities,
@@ -126,10 +126,11 @@ function userFault({ types, names }: Entities, { set, removed }: ConfigChanges):
     ...keys.filter((key) => !isKnown(key) && !isScram(key)),
     ...keys.filter((key) => !isKnown(key) && isScram(key)),
   ];
-  const badlySet = unexpected([...set.keys()]);
-  if (badlySet.length > 0) return { fault: 'unexpected keys', type, operation: 'set', keys: badlySet };
-  const badlyRemoved = unexpected(removed);
-  if (badlyRemoved.length > 0) return { fault: 'unexpected keys', type, operation: 'remove', keys: badlyRemoved };
+  const unexpectedSet = unexpected([...set.keys()]);
+  if (unexpectedSet.length > 0) return { fault: 'unexpected keys', type, operation: 'set', keys: unexpectedSet };
+  const unexpectedRemoved = unexpected(removed);
+  if (unexpectedRemoved.length > 0)
+    return { fault: 'unexpected keys', type, operation: 'remove', keys: unexpectedRemoved };
   const all = [...set.keys(), ...removed];
   if (!all.some(isScram)) return null;
   if (names.includes('')) return { fault: 'credential of all users' };
@@ -154,7 +155,7 @@ async function alterQuotas(
   { set, removed }: ConfigChanges,
   { validateOnly = false }: AlterOptions,
 ): Promise<ConfigFault | null> {
-  needsBrokers(client);
+  requireBrokers(client);
   const filter = quotaFilter(entities);
   const [before] = await describeClientQuotas(client.cluster, filter);
   const absent = removed.filter((key) => !before?.values.has(key));
@@ -198,7 +199,7 @@ async function alterCredentials(
     if (wanted !== undefined && 'fault' in wanted) return wanted;
     if (wanted !== undefined) upsertions.push(wanted);
   }
-  needsBrokers(client);
+  requireBrokers(client);
   // AlterUserScramCredentials has no validate-only mode.
   if (!validateOnly) {
     await alterScramCredentials(client.cluster, user, { upsertions, deletions: removed.filter(isScram) });

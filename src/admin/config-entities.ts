@@ -4,7 +4,7 @@
  */
 import { ResourceType } from '../client/admin/configs.ts';
 import type { QuotaEntityType, QuotaFilterPart } from '../client/admin/quotas.ts';
-import { shownValue } from '../client/describe-value.ts';
+import { describeValue } from '../client/describe-value.ts';
 import { ConfigError } from '../config/config-error.ts';
 
 /** The types in the order in which Kafka's tool lists them. */
@@ -58,7 +58,7 @@ export function quotaFilter({ types, names }: Entities): QuotaFilterPart[] {
 
 export function checkEntityType(type: string): void {
   if ((ENTITY_TYPES as readonly string[]).includes(type)) return;
-  throw new ConfigError(`unknown entity type ${shownValue(type)}; valid types are ${ENTITY_TYPES.join(', ')}`);
+  throw new ConfigError(`unknown entity type ${describeValue(type)}; valid types are ${ENTITY_TYPES.join(', ')}`);
 }
 
 /** Changes apply to a single named entity, or to a user together with one of its clients. */
@@ -66,7 +66,8 @@ export function checkChangedEntities({ types, names }: Entities): void {
   for (const type of types) checkEntityType(type);
   const isPair = types.length === 2 && types.includes('users') && types.includes('clients');
   if (types.length !== 1 && !isPair) {
-    throw new ConfigError(`types must be one type, or users and clients, but is ${shownValue(types)}`);
+    throw new ConfigError(`types must be one type, or users and clients, but is ${describeValue(types)}`);
   }
-  if (names.length !== types.length) throw new ConfigError(`names must have one entry per type, but is ${shownValue(names)}`);
+  if (names.length !== types.length)
+    throw new ConfigError(`names must have one entry per type, but is ${describeValue(names)}`);
 }

@@ -13,7 +13,7 @@ import { listGroups } from '../client/admin/groups.ts';
 import { type ClientQuotas, describeClientQuotas } from '../client/admin/quotas.ts';
 import { describeScramCredentials, type UserScramCredentials } from '../client/admin/scram.ts';
 import { listTopics } from '../client/admin/topics.ts';
-import { type AdminClient, clusterNodes, needsBrokers } from './admin-client.ts';
+import { type AdminClient, clusterNodes, requireBrokers } from './admin-client.ts';
 import {
   checkEntityType,
   type Entities,
@@ -37,16 +37,16 @@ export async function entityNames(client: AdminClient, type: ResourceEntityType)
   const { cluster } = client;
   switch (type) {
     case 'topics':
-      needsBrokers(client);
+      requireBrokers(client);
       return (await listTopics(cluster)).map(({ name }) => name);
     case 'brokers':
     case 'broker-loggers':
       return (await clusterNodes(client)).nodes.map(({ id }) => String(id));
     case 'client-metrics':
-      needsBrokers(client);
+      requireBrokers(client);
       return (await listConfigResources(cluster, [ResourceType.clientMetrics])).map(({ name }) => name);
     case 'groups': {
-      needsBrokers(client);
+      requireBrokers(client);
       const groups = (await listGroups(cluster)).map(({ id }) => id);
       const configured = await listConfigResources(cluster, [ResourceType.group]);
       return [...new Set([...groups, ...configured.map(({ name }) => name)])];

@@ -2,7 +2,7 @@
 import { deleteRecords, type RecordsToDelete } from '../client/admin/partitions.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { toKafkaError } from '../client/error-text.ts';
-import { listOffsets, type OffsetAnswer, OffsetSpec, partitionKey, type TopicPartition } from '../client/offsets.ts';
+import { listOffsets, type OffsetResult, OffsetSpec, partitionKey, type TopicPartition } from '../client/offsets.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 
@@ -24,7 +24,7 @@ export async function deleteRecordsBefore(
   wanted: readonly RecordsToDelete[],
   { validateOnly = false }: { readonly validateOnly?: boolean } = {},
 ): Promise<DeletedRecords[]> {
-  const found = validateOnly ? await rehearse(cluster, wanted) : await deleteRecords(cluster, wanted);
+  const found = validateOnly ? await predictResults(cluster, wanted) : await deleteRecords(cluster, wanted);
   return wanted.map(({ topic, partition }) => {
     const outcome = found.get(partitionKey(topic, partition)) ?? toKafkaError(ErrorCode.UNKNOWN_SERVER_ERROR);
     const error = outcome instanceof KafkaError ? outcome : null;
@@ -32,7 +32,7 @@ export async function deleteRecordsBefore(
   });
 }
 
-async function rehearse(
+async function predictResults(
   cluster: ClusterClient,
   wanted: readonly RecordsToDelete[],
 ): Promise<Map<string, number | KafkaError>> {
@@ -51,7 +51,7 @@ async function rehearse(
   );
 }
 
-function outcomeAt(before: number, first?: OffsetAnswer, end?: OffsetAnswer): number | KafkaError {
+function outcomeAt(before: number, first?: OffsetResult, end?: OffsetResult): number | KafkaError {
   const code = first?.errorCode || end?.errorCode || 0;
   if (code !== 0 || first === undefined || end === undefined) return toKafkaError(code);
   if (before === HIGH_WATERMARK) return end.offset;

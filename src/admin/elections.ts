@@ -15,7 +15,7 @@ import { inOrder } from './partition-list.ts';
 /** An `unclean` election may choose an out-of-sync replica, which loses the records that the replica lacks. */
 export type ElectionKind = 'preferred' | 'unclean';
 
-/** The options of `electLeaders`. */
+/** The options of `runLeaderElection`. */
 export interface ElectionOptions {
   readonly kind: ElectionKind;
   /** Defaults to all partitions of the cluster. */
@@ -25,7 +25,7 @@ export interface ElectionOptions {
 }
 
 /** The partitions that got a new leader, those that needed no election, and those whose election failed. */
-export interface Elections {
+export interface ElectionResult {
   readonly elected: readonly TopicPartition[];
   readonly notNeeded: readonly TopicPartition[];
   readonly failed: readonly (TopicPartition & { readonly error: KafkaError })[];
@@ -33,10 +33,10 @@ export interface Elections {
 
 type Outcome = TopicPartition & { readonly error: KafkaError | null };
 
-function sorted(outcomes: readonly Outcome[]): Elections {
+function sorted(outcomes: readonly Outcome[]): ElectionResult {
   const elected: TopicPartition[] = [];
   const notNeeded: TopicPartition[] = [];
-  const failed: Elections['failed'][number][] = [];
+  const failed: ElectionResult['failed'][number][] = [];
   for (const { topic, partition, error } of inOrder(outcomes)) {
     if (error === null) elected.push({ topic, partition });
     else if (error.code === ErrorCode.ELECTION_NOT_NEEDED) notNeeded.push({ topic, partition });
@@ -52,7 +52,11 @@ function parsedKey(key: string): TopicPartition {
 }
 
 /** Predicts the controller's response, as far as a client can. */
-function foreseen(kind: ElectionKind, partition: PartitionDescription, live: ReadonlySet<number>): KafkaError | null {
+function predictError(
+  kind: ElectionKind,
+  partition: PartitionDescription,
+  live: ReadonlySet<number>,
+): KafkaError | null {
   const [preferred = -1] = partition.replicas;
   const isFine = kind === 'preferred' ? partition.leader === preferred : partition.leader >= 0;
   if (isFine) return toKafkaError(ErrorCode.ELECTION_NOT_NEEDED);
@@ -64,7 +68,7 @@ function foreseen(kind: ElectionKind, partition: PartitionDescription, live: Rea
   return canLead ? null : toKafkaError(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE);
 }
 
-async function foresee(
+async function predictElections(
   { cluster }: AdminClient,
   kind: ElectionKind,
   partitions: readonly TopicPartition[] | null,
@@ -78,7 +82,7 @@ async function foresee(
     const described =
       found instanceof KafkaError ? undefined : found?.partitions.find((one) => one.partition === partition);
     const missing = () => toKafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-    return { topic, partition, error: described === undefined ? missing() : foreseen(kind, described, live) };
+    return { topic, partition, error: described === undefined ? missing() : predictError(kind, described, live) };
   };
   if (partitions !== null) return partitions.map(outcomeOf);
   const all = [...topics.values()].flatMap((topic) =>
@@ -91,10 +95,10 @@ async function foresee(
  * Runs a preferred or unclean leader election. If no partitions are named, those that need no election are omitted from
  * the result.
  */
-export async function holdElections(client: AdminClient, options: ElectionOptions): Promise<Elections> {
+export async function runLeaderElection(client: AdminClient, options: ElectionOptions): Promise<ElectionResult> {
   checkElectionOptions(options);
   const { kind, partitions = null, validateOnly = false } = options;
-  if (validateOnly) return sorted(await foresee(client, kind, partitions));
+  if (validateOnly) return sorted(await predictElections(client, kind, partitions));
   const outcomes = await electLeaders(client.cluster, kind, partitions);
   return sorted([...outcomes].map(([key, error]) => ({ ...parsedKey(key), error })));
 }
@@ -108,5 +112,5 @@ const ELECTION: OptionTable<ElectionOptions> = {
 };
 
 function checkElectionOptions(options: ElectionOptions): void {
-  requireOption('holdElections()', checkFields('holdElections()', ELECTION, options), 'kind');
+  requireOption('runLeaderElection()', checkFields('runLeaderElection()', ELECTION, options), 'kind');
 }

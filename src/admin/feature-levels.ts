@@ -27,7 +27,7 @@ export interface FeatureLevels {
 /** Returns the levels as reported by `node`, or by any node. */
 export async function featureLevels(cluster: ClusterClient, node?: number): Promise<FeatureLevels> {
   const software = { clientSoftwareName: 'kts', clientSoftwareVersion: KTS_VERSION };
-  const options = { doing: 'describeFeatures', ...(node === undefined ? {} : { node }) };
+  const options = { operation: 'describeFeatures', ...(node === undefined ? {} : { node }) };
   const response = await cluster.call(API_VERSIONS, software, options);
   if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
   const finalized = new Map(response.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]));

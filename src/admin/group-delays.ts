@@ -5,7 +5,7 @@
 import type { AllBrokersOptions } from '../client/admin/all-brokers.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { type GroupOffsets, type GroupPosition, offsetsOfGroups } from '../client/group-offsets.ts';
-import { listOffsets, type OffsetAnswer, OffsetSpec, partitionKey, type TopicPartition } from '../client/offsets.ts';
+import { listOffsets, type OffsetResult, OffsetSpec, partitionKey, type TopicPartition } from '../client/offsets.ts';
 import { placeKey, type RecordRange, timesOfRecords } from '../client/record-times.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 
@@ -79,7 +79,7 @@ async function fetchEndOffsets(
   cluster: ClusterClient,
   partitions: readonly TopicPartition[],
   unresponsive: ReadonlySet<number>,
-): Promise<ReadonlyMap<string, OffsetAnswer>> {
+): Promise<ReadonlyMap<string, OffsetResult>> {
   const viewOf = ({ topic, partition }: TopicPartition) => cluster.metadata.partition(topic, partition);
   if (partitions.some((one) => viewOf(one) === undefined)) {
     await cluster.refresh([...new Set(partitions.map(({ topic }) => topic))]);
@@ -97,7 +97,7 @@ async function fetchEndOffsets(
   return new Map(responses.flatMap((response) => [...response]));
 }
 
-function isDeleted({ errorCode }: OffsetAnswer): boolean {
+function isDeleted({ errorCode }: OffsetResult): boolean {
   return errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || errorCode === ErrorCode.UNKNOWN_TOPIC_ID;
 }
 
@@ -148,7 +148,7 @@ export class GroupDelays {
   async look(cluster: ClusterClient, { isMeant, leaveOut, isPatient }: LookOptions = {}): Promise<GroupDelay[]> {
     const unresponsive = new Set<number>();
     const groups = await offsetsOfGroups(cluster, ({ id }) => isMeant?.(id) ?? true, {
-      patience: isPatient ? cluster.deadline(FAILOVER_MS) : undefined,
+      retryUntil: isPatient ? cluster.deadline(FAILOVER_MS) : undefined,
       leaveOut:
         leaveOut &&
         ((node, error) => {

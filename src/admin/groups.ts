@@ -115,7 +115,7 @@ export interface DeletedGroups {
 }
 
 /** Predicts the error that deleting the group would return. */
-async function obstacle(client: GroupsClient, group: string): Promise<KafkaError | null> {
+async function predictDeleteError(client: GroupsClient, group: string): Promise<KafkaError | null> {
   try {
     const { state } = await describeGroup(client.cluster, client.coordinators, group);
     return state === 'Empty' || state === 'Dead' ? null : toKafkaError(ErrorCode.NON_EMPTY_GROUP);
@@ -132,7 +132,10 @@ export async function deleteConsumerGroups(
   { validateOnly = false }: { readonly validateOnly?: boolean } = {},
 ): Promise<DeletedGroups> {
   const outcomes = await inSlices(groups, async (group) => {
-    return { group, error: await (validateOnly ? obstacle(client, group) : deleteGroup(client.coordinators, group)) };
+    return {
+      group,
+      error: await (validateOnly ? predictDeleteError(client, group) : deleteGroup(client.coordinators, group)),
+    };
   });
   return {
     deleted: outcomes.flatMap(({ group, error }) => (error === null ? [group] : [])),

@@ -15,7 +15,7 @@ const THROTTLES: readonly string[] = [
   'leader.replication.throttled.rate',
   'replica.alter.log.dirs.io.max.bytes.per.second',
 ];
-const OF_LISTENER = 'listener.name.';
+const LISTENER_PREFIX = 'listener.name.';
 const SCRAM: readonly string[] = ['SCRAM-SHA-256', 'SCRAM-SHA-512'];
 
 /** Returns the known keys, or undefined for types that accept any name. The key tables are loaded on demand. */
@@ -60,7 +60,7 @@ export async function unknownKey(
   const known = await knownKeys(type);
   if (known === undefined) return undefined;
   for (const name of names) {
-    if (!known.includes(name) && !name.startsWith(OF_LISTENER)) return { name, near: nearestWord(name, known) };
+    if (!known.includes(name) && !name.startsWith(LISTENER_PREFIX)) return { name, near: nearestWord(name, known) };
   }
   return undefined;
 }

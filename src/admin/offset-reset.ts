@@ -58,20 +58,20 @@ export type ResetPlan =
   /** Only committed offsets can be shifted. */
   | { readonly outcome: 'nothing committed'; readonly partitions: readonly TopicPartition[] };
 
-type Refusal = Exclude<ResetPlan, { readonly outcome: 'planned' }>;
+type Rejection = Exclude<ResetPlan, { readonly outcome: 'planned' }>;
 
 /** Aborts the planning from any depth. `planOffsetReset` returns the outcome that it carries. */
-class Refused extends Error {
-  readonly refusal: Refusal;
+class PlanRejected extends Error {
+  readonly rejection: Rejection;
 
-  constructor(refusal: Refusal) {
-    super(refusal.outcome);
-    this.refusal = refusal;
+  constructor(rejection: Rejection) {
+    super(rejection.outcome);
+    this.rejection = rejection;
   }
 }
 
 /** Reads the state and offsets of one group type. Each type stores its offsets differently. */
-export interface OffsetKeeper {
+export interface GroupOffsetStore {
   /** Rejects with GROUP_ID_NOT_FOUND if the group does not exist. */
   readonly stateOf: (client: GroupsClient, group: string) => Promise<string>;
   readonly offsetsOf: (
@@ -81,21 +81,21 @@ export interface OffsetKeeper {
   ) => Promise<ReadonlyMap<string, PartitionOffset>>;
 }
 
-export const CONSUMER_GROUPS: OffsetKeeper = {
+export const CONSUMER_GROUPS: GroupOffsetStore = {
   stateOf: async ({ cluster, coordinators }, group) => (await describeGroup(cluster, coordinators, group)).state,
   offsetsOf: ({ cluster, coordinators }, group, partitions) =>
     fetchOffsets(cluster, coordinators, group, partitions === undefined ? {} : { partitions }),
 };
 
 interface ResetClient extends GroupsClient {
-  readonly keeper: OffsetKeeper;
+  readonly keeper: GroupOffsetStore;
 }
 
 /** A group can be reset when it is empty, dead or missing. Running members would not notice a reset. */
 async function checkInactive(client: ResetClient, group: string): Promise<void> {
   try {
     const state = await client.keeper.stateOf(client, group);
-    if (state !== 'Empty' && state !== 'Dead') throw new Refused({ outcome: 'group is active', group, state });
+    if (state !== 'Empty' && state !== 'Dead') throw new PlanRejected({ outcome: 'group is active', group, state });
   } catch (error) {
     if (!(error instanceof KafkaError && error.code === ErrorCode.GROUP_ID_NOT_FOUND)) throw error;
   }
@@ -110,13 +110,13 @@ async function selectedPartitions(
     const view = cluster.metadata.topic(topic);
     if (view === undefined || view.errorCode !== 0) {
       const error = toKafkaError(view?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-      throw new Refused({ outcome: 'unknown topic', topic, error });
+      throw new PlanRejected({ outcome: 'unknown topic', topic, error });
     }
     const chosen = partitions ?? view.partitions.map(({ partition }) => partition);
     const missing = chosen.filter((partition) => view.partitions[partition] === undefined);
     if (partitions !== undefined && missing.length > 0) {
       const list = missing.map((partition) => ({ topic, partition }));
-      throw new Refused({ outcome: 'unknown partitions', partitions: list });
+      throw new PlanRejected({ outcome: 'unknown partitions', partitions: list });
     }
     return chosen.map((partition) => ({ topic, partition }));
   });
@@ -135,14 +135,14 @@ async function offsetsAt(
   timestamp: number,
 ): Promise<Offsets> {
   const queries = partitions.map(({ topic, partition }) => ({ topic, partition, timestamp }));
-  const answers = await listOffsets(cluster, queries, { failFast: true });
-  const missing = [...answers.values()].filter(({ errorCode }) => errorCode !== 0);
+  const results = await listOffsets(cluster, queries, { failFast: true });
+  const missing = [...results.values()].filter(({ errorCode }) => errorCode !== 0);
   const silent = missing.find(({ errorCode }) => errorCode === ErrorCode.REQUEST_TIMED_OUT);
   if (silent !== undefined) {
     throw toKafkaError(silent.errorCode, `${partitionKey(silent.topic, silent.partition)} has no leader that answers`);
   }
-  if (missing.length > 0) throw new Refused({ outcome: 'unknown partitions', partitions: missing });
-  return new Map([...answers].map(([key, { offset }]) => [key, offset]));
+  if (missing.length > 0) throw new PlanRejected({ outcome: 'unknown partitions', partitions: missing });
+  return new Map([...results].map(([key, { offset }]) => [key, offset]));
 }
 
 /** Returns the committed offsets, shifted by `shiftBy` if it is given. */
@@ -155,7 +155,7 @@ async function fromCurrent(
   const committed = await client.keeper.offsetsOf(client, group, partitions);
   const without = partitions.filter(({ topic, partition }) => !committed.has(partitionKey(topic, partition)));
   if (without.length > 0 && shiftBy !== undefined) {
-    throw new Refused({ outcome: 'nothing committed', partitions: without });
+    throw new PlanRejected({ outcome: 'nothing committed', partitions: without });
   }
   return new Map([...committed].map(([key, { offset }]) => [key, offset + (shiftBy ?? 0)]));
 }
@@ -218,13 +218,13 @@ export async function planOffsetReset(
   client: GroupsClient,
   group: string,
   options: ResetOptions,
-  keeper: OffsetKeeper = CONSUMER_GROUPS,
+  keeper: GroupOffsetStore = CONSUMER_GROUPS,
 ): Promise<ResetPlan> {
   checkResetOptions(options);
   try {
     return { outcome: 'planned', group, offsets: await plannedOffsets({ ...client, keeper }, group, options) };
   } catch (error) {
-    if (error instanceof Refused) return error.refusal;
+    if (error instanceof PlanRejected) return error.rejection;
     throw error;
   }
 }

@@ -29,9 +29,9 @@ export async function pushedMetrics(
   { cluster }: AdminClient,
   clients: readonly string[],
 ): Promise<PushingClient[] | null> {
-  const about = { deadline: cluster.deadline(), doing: 'describeClientMetrics' };
+  const about = { deadline: cluster.deadline(), operation: 'describeClientMetrics' };
   await cluster.refresh([], about);
-  const answers = await askAllBrokers(cluster, about, async (options) => {
+  const results = await askAllBrokers(cluster, about, async (options) => {
     try {
       return await describe(options);
     } catch (error) {
@@ -39,13 +39,13 @@ export async function pushedMetrics(
       throw error;
     }
   });
-  const received = answers.filter((answer) => answer !== null);
+  const received = results.filter((response) => response !== null);
   return received.length === 0 ? null : latest(received.flat());
 
   async function describe(options: CallOptions): Promise<readonly DescribedClient[]> {
-    const answer = await cluster.call(DESCRIBE_CLIENT_METRICS, { clients: [...clients] }, options);
-    if (answer.errorCode !== ErrorCode.NONE) throw toKafkaError(answer.errorCode);
-    return answer.clients;
+    const response = await cluster.call(DESCRIBE_CLIENT_METRICS, { clients: [...clients] }, options);
+    if (response.errorCode !== ErrorCode.NONE) throw toKafkaError(response.errorCode);
+    return response.clients;
   }
 }
 

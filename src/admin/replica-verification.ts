@@ -83,13 +83,13 @@ export class ReplicaVerification {
       }),
     );
     const rounds = this.#partitions.map((one) => this.#compare(one, new Map(fetched)));
-    await this.#passDeleted(rounds.flatMap(({ one, isWhole }) => (isWhole ? [] : [one])));
+    await this.#skipDeleted(rounds.flatMap(({ one, isWhole }) => (isWhole ? [] : [one])));
     const behind = rounds.map(({ lag }) => lag).reduce((a, b) => (b.lag > a.lag ? b : a));
     return { behind, mismatches: rounds.flatMap(({ mismatches }) => mismatches) };
   }
 
   /** Skips records that retention has deleted since the last round, because fetching them fails. */
-  async #passDeleted(partitions: readonly Verified[]): Promise<void> {
+  async #skipDeleted(partitions: readonly Verified[]): Promise<void> {
     if (partitions.length === 0) return;
     const asked = partitions.map(({ topic, partition }) => ({ topic, partition, timestamp: OffsetSpec.earliest }));
     const starts = await requireOffsets(this.#cluster, asked);

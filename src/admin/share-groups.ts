@@ -12,7 +12,7 @@ import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import { listAllGroups } from './all-groups.ts';
 import type { DeletedGroups, GroupsClient } from './groups.ts';
-import type { OffsetKeeper, PartitionOffset } from './offset-reset.ts';
+import type { GroupOffsetStore, PartitionOffset } from './offset-reset.ts';
 import { inOrder } from './partition-list.ts';
 
 export interface ShareGroup extends ShareGroupDescription {
@@ -55,7 +55,7 @@ export async function deleteShareGroups(
 }
 
 /** For offset resets. The offsets of a share group are the start offsets of its partitions. */
-export const SHARE_GROUPS: OffsetKeeper = {
+export const SHARE_GROUPS: GroupOffsetStore = {
   stateOf: async ({ cluster, coordinators }, group) => (await describeShareGroup(cluster, coordinators, group)).state,
   offsetsOf: async ({ coordinators }, group) => {
     const found = new Map<string, PartitionOffset>();

@@ -7,7 +7,7 @@ import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import { listAllGroups } from './all-groups.ts';
 import type { DeletedGroups, GroupsClient } from './groups.ts';
-import type { OffsetKeeper } from './offset-reset.ts';
+import type { GroupOffsetStore } from './offset-reset.ts';
 import { isInternalTopic } from './streams-reset.ts';
 
 export interface StreamsLag extends TopicPartition {
@@ -75,8 +75,8 @@ export async function deleteInternalTopics(
   topics: readonly string[],
 ): Promise<readonly KeptTopic[]> {
   if (topics.length === 0) return [];
-  const answers = await deleteTopics(cluster, topics);
-  return [...answers].flatMap(([topic, error]) => (error === null ? [] : [{ topic, error }]));
+  const results = await deleteTopics(cluster, topics);
+  return [...results].flatMap(([topic, error]) => (error === null ? [] : [{ topic, error }]));
 }
 
 export interface DeletedStreamsGroups extends DeletedGroups {
@@ -122,7 +122,7 @@ function obstacleOf(group: string, state: string | undefined): KafkaError | null
 }
 
 /** Streams groups commit offsets in the same way as consumer groups. */
-export const STREAMS_GROUPS: OffsetKeeper = {
+export const STREAMS_GROUPS: GroupOffsetStore = {
   stateOf: async ({ cluster, coordinators }, group) =>
     (await describeStreamsGroup(cluster, coordinators, group)).groupState,
   offsetsOf: ({ cluster, coordinators }, group, partitions) =>

@@ -1,14 +1,14 @@
 /** Looks up the earliest offset, latest offset, or offset at a timestamp for selected partitions. */
 import { listTopics } from '../client/admin/topics.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
-import { listOffsets, type OffsetAnswer, partitionKey, type TopicPartition } from '../client/offsets.ts';
+import { listOffsets, type OffsetResult, partitionKey, type TopicPartition } from '../client/offsets.ts';
 
 export interface PartitionFilter {
   readonly excludeInternal: boolean;
   readonly isMeant: (one: TopicPartition) => boolean;
 }
 
-export type TopicOffset = TopicPartition & Pick<OffsetAnswer, 'errorCode' | 'offset'>;
+export type TopicOffset = TopicPartition & Pick<OffsetResult, 'errorCode' | 'offset'>;
 
 /** Undefined when no partition is selected. */
 export async function topicOffsets(
@@ -23,9 +23,9 @@ export async function topicOffsets(
     )
     .filter(filter.isMeant);
   if (partitions.length === 0) return undefined;
-  const answers = await listOffsets(
+  const results = await listOffsets(
     cluster,
     partitions.map((one) => ({ ...one, timestamp })),
   );
-  return partitions.map((one) => answers.get(partitionKey(one.topic, one.partition)) as OffsetAnswer);
+  return partitions.map((one) => results.get(partitionKey(one.topic, one.partition)) as OffsetResult);
 }

@@ -26,7 +26,7 @@ import { partitionText } from './partition-list.ts';
  * partition has no live leader. `under-min-isr` and `at-min-isr`: the ISR is smaller than, or equal to,
  * `min.insync.replicas`. A partition without a leader is always `under-min-isr`.
  */
-export type PartitionTrouble = 'under-replicated' | 'unavailable' | 'under-min-isr' | 'at-min-isr';
+export type PartitionProblem = 'under-replicated' | 'unavailable' | 'under-min-isr' | 'at-min-isr';
 
 export interface PartitionStatus extends PartitionDescription {
   /** The ongoing reassignment, if there is one. */
@@ -49,17 +49,17 @@ export function hasOverrides({ configs }: TopicStatus): boolean {
 export function replicationFactor({ replicas, reassignment }: PartitionStatus): number {
   const { adding = [], removing = [] } = reassignment ?? {};
   // The reassignment may have finished since its state was requested.
-  const isUnderWay = replicas.some((id) => adding.includes(id) || removing.includes(id));
-  return isUnderWay ? (reassignment?.replicas.length ?? 0) - adding.length : replicas.length;
+  const isOngoing = replicas.some((id) => adding.includes(id) || removing.includes(id));
+  return isOngoing ? (reassignment?.replicas.length ?? 0) - adding.length : replicas.length;
 }
 
-function hasTrouble(
-  trouble: PartitionTrouble,
+function hasProblem(
+  problem: PartitionProblem,
   partition: PartitionStatus,
   { minInsyncReplicas, live }: { readonly minInsyncReplicas: number; readonly live: ReadonlySet<number> },
 ): boolean {
   const { leader, isr } = partition;
-  switch (trouble) {
+  switch (problem) {
     case 'under-replicated':
       return isr.length < replicationFactor(partition);
     case 'unavailable':
@@ -93,12 +93,12 @@ export async function withConfigs(
   const resources = topics.map(({ name }) => ({ type: ResourceType.topic, name }));
   const described = await describeConfigs(cluster, resources);
   const entriesOf = new Map(described.map(({ resource, entries }) => [resource.name, entries]));
-  const underWay = await reassignments(cluster);
+  const ongoing = await reassignments(cluster);
   return topics.map((topic) => {
     const configs = entriesOf.get(topic.name) ?? [];
     const least = configs.find(({ name }) => name === 'min.insync.replicas')?.value;
     const partitions = topic.partitions.map((one) => {
-      const reassignment = underWay.get(partitionText({ topic: topic.name, partition: one.partition }));
+      const reassignment = ongoing.get(partitionText({ topic: topic.name, partition: one.partition }));
       return reassignment === undefined ? one : { ...one, reassignment };
     });
     return { ...topic, partitions, configs, minInsyncReplicas: Number(least ?? 1) };
@@ -109,13 +109,13 @@ export async function withConfigs(
 export async function inTrouble(
   { cluster }: AdminClient,
   topics: readonly TopicStatus[],
-  troubles: readonly PartitionTrouble[],
+  problems: readonly PartitionProblem[],
 ): Promise<TopicStatus[]> {
   if (cluster.metadata.brokers.length === 0) await cluster.refresh([]);
   const live = new Set(cluster.metadata.brokers.map(({ id }) => id));
   return topics.map((topic) => {
     const facts = { minInsyncReplicas: topic.minInsyncReplicas, live };
-    const isMeant = (partition: PartitionStatus) => troubles.some((one) => hasTrouble(one, partition, facts));
+    const isMeant = (partition: PartitionStatus) => problems.some((one) => hasProblem(one, partition, facts));
     return { ...topic, partitions: topic.partitions.filter(isMeant) };
   });
 }
@@ -124,17 +124,17 @@ export async function inTrouble(
  * Returns the topics that have unhealthy partitions, each with only those partitions. Checks all topics unless `names`
  * is given.
  */
-export async function topicsInTrouble(
+export async function findUnhealthyTopics(
   client: AdminClient,
-  troubles: readonly PartitionTrouble[] = ['under-replicated', 'unavailable', 'under-min-isr'],
+  problems: readonly PartitionProblem[] = ['under-replicated', 'unavailable', 'under-min-isr'],
   names?: readonly string[],
 ): Promise<TopicStatus[]> {
   const wanted = names ?? (await listTopics(client.cluster)).map(({ name }) => name);
   const described = [...(await describeTopics(client.cluster, wanted)).values()];
-  const refusal = described.find((topic) => topic instanceof KafkaError);
-  if (names !== undefined && refusal !== undefined) throw refusal;
+  const error = described.find((topic) => topic instanceof KafkaError);
+  if (names !== undefined && error !== undefined) throw error;
   const topics = described.flatMap((topic) => (topic instanceof KafkaError ? [] : [topic]));
-  const found = await inTrouble(client, await withConfigs(client, topics), troubles);
+  const found = await inTrouble(client, await withConfigs(client, topics), problems);
   return found.filter(({ partitions }) => partitions.length > 0);
 }
 

@@ -71,7 +71,7 @@ async function partitionsToSearch(
   if (topic !== undefined && partition !== undefined) return [{ topic, partition }];
   const topics = topic === undefined ? (await listTopics(cluster)).map(({ name }) => name) : [topic];
   if (topic !== undefined) {
-    await cluster.refresh(topics, { doing: 'describeTopics' });
+    await cluster.refresh(topics, { operation: 'describeTopics' });
     const code = cluster.metadata.topic(topic)?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     if (code !== ErrorCode.NONE) throw toKafkaError(code, undefined, { topic });
   }

@@ -2,7 +2,7 @@
 const LONGEST = 40;
 
 /** Describes a value for a message: `1 (a number)`, `an object`. */
-export function shownValue(value: unknown): string {
+export function describeValue(value: unknown): string {
   if (value === undefined || value === null) return String(value);
   if (Array.isArray(value)) return value.every(isPlain) ? clipped(JSON.stringify(value)) : 'an array';
   if (value instanceof Promise) return 'a promise';

@@ -16,10 +16,10 @@ import type { TopicPartition } from './offsets.ts';
 const OFFSET_FETCH = api(offsetFetchRequest, offsetFetchResponse);
 const DESCRIBE_SHARE_OFFSETS = api(describeShareGroupOffsetsRequest, describeShareGroupOffsetsResponse);
 /** Earlier versions take a single group. Versions after 9 identify topics by id instead of by name. */
-const FIRST_VERSION_OF_MANY = 8;
+const FIRST_BATCHED_VERSION = 8;
 const LAST_VERSION_WITH_NAMES = 9;
 /** The number of groups per request. It is limited, because the response lists every partition of each group. */
-const GROUPS_TOGETHER = 200;
+const GROUPS_PER_REQUEST = 200;
 
 export interface GroupPosition extends TopicPartition {
   /** The committed offset, or the start offset of a share group. */
@@ -39,19 +39,17 @@ export interface GroupOffsets {
 export async function offsetsOfGroups(
   cluster: ClusterClient,
   isMeant: (group: ListedGroup) => boolean = () => true,
-  silence: Pick<AllBrokersOptions, 'leaveOut' | 'patience'> = {},
+  silence: Pick<AllBrokersOptions, 'leaveOut' | 'retryUntil'> = {},
 ): Promise<GroupOffsets[]> {
   const deadline = cluster.deadline();
-  const doing = 'listConsumerGroupOffsets';
-  await cluster.refresh([], { deadline, doing });
-  const ofBrokers = await askAllBrokers(cluster, { ...silence, deadline, doing }, async (options) => {
+  const operation = 'listConsumerGroupOffsets';
+  await cluster.refresh([], { deadline, operation });
+  const ofBrokers = await askAllBrokers(cluster, { ...silence, deadline, operation }, async (options) => {
     const groups = (await listGroupsOf(cluster, {}, options)).filter(isMeant);
     const found: GroupOffsets[] = [];
-    for (const [fetch, list] of Map.groupBy(groups, ({ type }) =>
-      type === 'Share' ? startOffsets : offsetsTogether,
-    )) {
-      for (let at = 0; at < list.length; at += GROUPS_TOGETHER) {
-        found.push(...(await fetch(cluster, list.slice(at, at + GROUPS_TOGETHER), options)));
+    for (const [fetch, list] of Map.groupBy(groups, ({ type }) => (type === 'Share' ? startOffsets : batchedOffsets))) {
+      for (let at = 0; at < list.length; at += GROUPS_PER_REQUEST) {
+        found.push(...(await fetch(cluster, list.slice(at, at + GROUPS_PER_REQUEST), options)));
       }
     }
     return found;
@@ -59,21 +57,21 @@ export async function offsetsOfGroups(
   return ofBrokers.flat();
 }
 
-async function offsetsTogether(
+async function batchedOffsets(
   cluster: ClusterClient,
   groups: readonly ListedGroup[],
   options: CallOptions,
 ): Promise<GroupOffsets[]> {
   const request = { groups: groups.map(({ id }) => ({ groupId: id, topics: null })) };
-  const versions = { minVersion: FIRST_VERSION_OF_MANY, maxVersion: LAST_VERSION_WITH_NAMES };
+  const versions = { minVersion: FIRST_BATCHED_VERSION, maxVersion: LAST_VERSION_WITH_NAMES };
   const link = await cluster.link(options.node as number, options.deadline);
-  if ((link.version(OFFSET_FETCH) ?? 0) < FIRST_VERSION_OF_MANY) return oneByOne(cluster, groups);
+  if ((link.version(OFFSET_FETCH) ?? 0) < FIRST_BATCHED_VERSION) return offsetsPerGroup(cluster, groups);
   const response = await cluster.call(OFFSET_FETCH, request, { ...options, ...versions });
-  const answers = new Map(response.groups.map((answer) => [answer.groupId, answer]));
+  const results = new Map(response.groups.map((result) => [result.groupId, result]));
   return groups.map((group) => {
-    const answer = answers.get(group.id);
-    if (answer !== undefined && answer.errorCode !== 0) throw toKafkaError(answer.errorCode);
-    const offsets = (answer?.topics ?? []).flatMap(({ name: topic, partitions }) =>
+    const result = results.get(group.id);
+    if (result !== undefined && result.errorCode !== 0) throw toKafkaError(result.errorCode);
+    const offsets = (result?.topics ?? []).flatMap(({ name: topic, partitions }) =>
       partitions
         .filter(({ committedOffset, errorCode }) => committedOffset >= 0 && errorCode === 0)
         .map(({ partitionIndex, committedOffset }) => ({ topic, partition: partitionIndex, offset: committedOffset })),
@@ -104,7 +102,7 @@ async function startOffsets(
   });
 }
 
-async function oneByOne(cluster: ClusterClient, groups: readonly ListedGroup[]): Promise<GroupOffsets[]> {
+async function offsetsPerGroup(cluster: ClusterClient, groups: readonly ListedGroup[]): Promise<GroupOffsets[]> {
   const coordinators = new Coordinators(cluster);
   return Promise.all(
     groups.map(async (group) => {

@@ -52,7 +52,7 @@ export interface OffsetQuery extends TopicPartition {
 }
 
 /** The result of an offset lookup in one partition. `errorCode` is 0 on success. */
-export interface OffsetAnswer extends TopicPartition {
+export interface OffsetResult extends TopicPartition {
   readonly errorCode: number;
   /** -1 if there is no such offset, for example because no record is that recent. */
   readonly offset: number;
@@ -72,7 +72,7 @@ interface AskOptions {
   readonly silent?: Set<number>;
 }
 
-const MISSING_PATIENCE_MS = 1_000;
+const UNKNOWN_TOPIC_RETRY_MS = 1_000;
 
 /** Returns the `topic-partition` string that result maps use as their key. */
 export function partitionKey(topic: string, partition: number): string {
@@ -83,10 +83,10 @@ export async function listOffsets(
   cluster: ClusterClient,
   queries: readonly OffsetQuery[],
   options: AskOptions = {},
-): Promise<Map<string, OffsetAnswer>> {
+): Promise<Map<string, OffsetResult>> {
   const deadline = options.deadline ?? cluster.deadline();
-  const missingUntil = cluster.deadline(options.failFast ? 0 : MISSING_PATIENCE_MS);
-  const answers = new Map<string, OffsetAnswer>();
+  const missingUntil = cluster.deadline(options.failFast ? 0 : UNKNOWN_TOPIC_RETRY_MS);
+  const results = new Map<string, OffsetResult>();
   let open: readonly OffsetQuery[] = queries;
   for (let attempt = 0; open.length > 0; attempt++) {
     const unknown = open.some((q) => cluster.metadata.partition(q.topic, q.partition) === undefined);
@@ -94,8 +94,8 @@ export async function listOffsets(
     const again: OffsetQuery[] = [];
     await Promise.all(
       [...byLeader(cluster, open)].map(async ([leader, list]) => {
-        if (leader < 0) settle(list, cluster, missingUntil, answers, again);
-        else await askLeader(cluster, leader, list, { ...options, deadline }, answers, again);
+        if (leader < 0) settle(list, cluster, missingUntil, results, again);
+        else await askLeader(cluster, leader, list, { ...options, deadline }, results, again);
       }),
     );
     open = again;
@@ -103,14 +103,14 @@ export async function listOffsets(
     // Check the deadline after the backoff, because a request that starts after it would fail at once.
     await cluster.pause(attempt, deadline);
     if (deadline.passed) {
-      for (const q of open) answers.set(partitionKey(q.topic, q.partition), missing(q, ErrorCode.REQUEST_TIMED_OUT));
+      for (const q of open) results.set(partitionKey(q.topic, q.partition), missing(q, ErrorCode.REQUEST_TIMED_OUT));
       break;
     }
   }
-  return answers;
+  return results;
 }
 
-function missing(query: OffsetQuery, errorCode: number): OffsetAnswer {
+function missing(query: OffsetQuery, errorCode: number): OffsetResult {
   return { topic: query.topic, partition: query.partition, errorCode, offset: -1, timestamp: -1, leaderEpoch: -1 };
 }
 
@@ -119,7 +119,7 @@ function settle(
   list: readonly OffsetQuery[],
   cluster: ClusterClient,
   missingUntil: Deadline,
-  answers: Map<string, OffsetAnswer>,
+  results: Map<string, OffsetResult>,
   again: OffsetQuery[],
 ): void {
   for (const query of list) {
@@ -129,7 +129,7 @@ function settle(
     if (isKnown || !(isRefused || missingUntil.passed)) again.push(query);
     else {
       const told = isRefused ? code : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-      answers.set(partitionKey(query.topic, query.partition), missing(query, told));
+      results.set(partitionKey(query.topic, query.partition), missing(query, told));
     }
   }
 }
@@ -139,10 +139,10 @@ export async function requireOffsets(
   cluster: ClusterClient,
   queries: readonly OffsetQuery[],
   options: AskOptions = {},
-): Promise<Map<string, OffsetAnswer>> {
+): Promise<Map<string, OffsetResult>> {
   const silent = new Set<number>();
-  const answers = await listOffsets(cluster, queries, { ...options, silent });
-  for (const [key, { topic, partition, errorCode }] of answers) {
+  const results = await listOffsets(cluster, queries, { ...options, silent });
+  for (const [key, { topic, partition, errorCode }] of results) {
     if (errorCode === 0) continue;
     const leader = cluster.metadata.partition(topic, partition)?.leader ?? -1;
     if (errorCode === ErrorCode.REQUEST_TIMED_OUT && silent.has(leader)) {
@@ -152,7 +152,7 @@ export async function requireOffsets(
     }
     throw new KafkaError(errorCode, `no offset of ${key}: ${errorText(errorCode)}`, { topic, partition });
   }
-  return answers;
+  return results;
 }
 
 function byLeader(cluster: ClusterClient, queries: readonly OffsetQuery[]): Map<number, OffsetQuery[]> {
@@ -171,7 +171,7 @@ async function askLeader(
   leader: number,
   list: readonly OffsetQuery[],
   options: AskOptions & { readonly deadline: Deadline },
-  answers: Map<string, OffsetAnswer>,
+  results: Map<string, OffsetResult>,
   again: OffsetQuery[],
 ): Promise<void> {
   const topics = new Map<string, { partitionIndex: number; currentLeaderEpoch: number; timestamp: bigint }[]>();
@@ -192,7 +192,7 @@ async function askLeader(
     response = await cluster.call(LIST_OFFSETS, request, {
       node: leader,
       deadline: options.deadline,
-      doing: 'listOffsets',
+      operation: 'listOffsets',
       once: true,
       minVersion: Math.max(0, ...list.map(({ timestamp }) => SPEC_SINCE.get(timestamp) ?? 0)),
     });
@@ -200,7 +200,7 @@ async function askLeader(
     if (error instanceof KafkaError && error.code === ErrorCode.UNSUPPORTED_VERSION) {
       for (const query of list) {
         if (!SPEC_SINCE.has(query.timestamp)) again.push(query);
-        else answers.set(partitionKey(query.topic, query.partition), missing(query, error.code));
+        else results.set(partitionKey(query.topic, query.partition), missing(query, error.code));
       }
       return;
     }
@@ -220,8 +220,8 @@ async function askLeader(
       if (p.errorCode !== 0 && errorRow(p.errorCode).retriable) again.push(query);
       else {
         const { errorCode, offset, timestamp, leaderEpoch } = p;
-        const answer = { topic: query.topic, partition: query.partition, errorCode, offset, timestamp, leaderEpoch };
-        answers.set(partitionKey(query.topic, query.partition), answer);
+        const result = { topic: query.topic, partition: query.partition, errorCode, offset, timestamp, leaderEpoch };
+        results.set(partitionKey(query.topic, query.partition), result);
       }
     }
   }

@@ -12,7 +12,9 @@ export interface ClientSettings {
   /** How long a call may take, including retries. */
   readonly apiTimeoutMs: number;
   /** How long a new client tries to reach its first broker. */
-  readonly bootstrapPatienceMs: number;
+  readonly bootstrapTimeoutMs: number;
+  /** @deprecated Use `bootstrapTimeoutMs`. */
+  readonly bootstrapPatienceMs?: number | undefined;
   /** The timeout for opening a connection. It doubles with each consecutive failure, up to `connectTimeoutMaxMs`. */
   readonly connectTimeoutMs: number;
   /** The upper limit of the connection timeout. */
@@ -46,7 +48,7 @@ export const DEFAULT_SETTINGS: ClientSettings = {
   clientId: 'kts',
   requestTimeoutMs: 30_000,
   apiTimeoutMs: 60_000,
-  bootstrapPatienceMs: 60_000,
+  bootstrapTimeoutMs: 60_000,
   connectTimeoutMs: 10_000,
   connectTimeoutMaxMs: 30_000,
   reconnectBackoffMs: 50,

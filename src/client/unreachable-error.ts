@@ -8,12 +8,15 @@ import { KafkaError } from '../protocol/kafka-error.ts';
 
 /** No broker responded in time. The message names the addresses that were tried, and why they failed. */
 export class UnreachableError extends KtsError {
-  /** The action that failed. */
+  /** The name of the operation that failed, such as `createTopics`. */
+  readonly operation: string;
+  /** @deprecated Use `operation`. */
   readonly doing: string;
 
-  constructor(message: string, hint: string, doing: string, cause: unknown) {
+  constructor(message: string, hint: string, operation: string, cause: unknown) {
     super(message, { hint, exitCode: EXIT.unreachable, cause });
-    this.doing = doing;
+    this.operation = operation;
+    this.doing = operation;
   }
 }
 
@@ -32,7 +35,7 @@ export function isUnreachable(error: unknown): boolean {
 }
 
 /** Whether a retry may succeed, for example when a coordinator was unavailable for longer than one attempt. */
-export function mayPass(error: unknown): boolean {
+export function isRetriable(error: unknown): boolean {
   return isUnreachable(error) || (error instanceof KafkaError && errorRow(error.code).retriable);
 }
 

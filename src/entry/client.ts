@@ -19,17 +19,17 @@ import { Admin } from '../client/admin/admin.ts';
 import { ResourceType } from '../client/admin/configs.ts';
 import type { ListedTopic, NewTopic, TopicDescription } from '../client/admin/topics.ts';
 import { ClusterClient } from '../client/cluster/cluster-client.ts';
-import { untilKnown } from '../client/cluster/wait-for-topics.ts';
+import { waitForTopics } from '../client/cluster/wait-for-topics.ts';
 import { type ClientKind, clientReport, clientSettings, clientValues } from '../client/config/client-config.ts';
 import { consumerSettings } from '../client/config/consumer-config.ts';
 import { producerSettings } from '../client/config/producer-config.ts';
 import { shareConsumerSettings } from '../client/config/share-consumer-config.ts';
 import { Consumer } from '../client/consumer/consumer.ts';
-import { shownValue } from '../client/describe-value.ts';
+import { describeValue } from '../client/describe-value.ts';
 import type { Logger } from '../client/events/logger.ts';
 import type { ClientMetrics } from '../client/events/metrics.ts';
-import { checkOptions, refuseOtherAddresses } from '../client/options/check-options.ts';
-import { type Connecting, type ConnectOptions, connecting } from '../client/options/connect-options.ts';
+import { checkOptions, rejectForeignBootstrapKeys } from '../client/options/check-options.ts';
+import { type ConnectConfig, type ConnectOptions, connectConfigOf } from '../client/options/connect-options.ts';
 import {
   type AnyConsumerOptions,
   type ConsumerOptions,
@@ -92,7 +92,7 @@ export {
 export { alterEntityConfigs, type ConfigChanges, type ConfigFault } from '../admin/config-changes.ts';
 export type { Entities as ConfigEntities } from '../admin/config-entities.ts';
 export { describeEntityConfigs, type EntityConfigs } from '../admin/configs.ts';
-export { type ElectionOptions, type Elections, holdElections } from '../admin/elections.ts';
+export { type ElectionOptions, type ElectionResult, runLeaderElection } from '../admin/elections.ts';
 export { type GroupLag, groupLag, type PartitionLag } from '../admin/groups.ts';
 export {
   type PlannedOffset,
@@ -101,14 +101,14 @@ export {
   type ResetPlan,
   type ResetTarget,
 } from '../admin/offset-reset.ts';
-export { type Cancelled, cancelReassignment } from '../admin/reassignment/cancel.ts';
+export { type CancelResult, cancelReassignment } from '../admin/reassignment/cancel.ts';
 export type { ReassignmentPlan } from '../admin/reassignment/plan.ts';
 export { type ReassignmentProgress, reassignmentProgress } from '../admin/reassignment/progress.ts';
 export { type Proposal, type ProposalOptions, proposeReassignment } from '../admin/reassignment/propose.ts';
-export { type Reassigned, type ReassignOptions, reassignPartitions } from '../admin/reassignment/reassign.ts';
+export { type ReassignOptions, type ReassignResult, reassignPartitions } from '../admin/reassignment/reassign.ts';
 export type { ReassignmentStep } from '../admin/reassignment/steps.ts';
 export { clearThrottles } from '../admin/reassignment/throttles.ts';
-export { addPartitions, type PartitionTrouble, type TopicStatus, topicsInTrouble } from '../admin/topics.ts';
+export { addPartitions, findUnhealthyTopics, type PartitionProblem, type TopicStatus } from '../admin/topics.ts';
 export { KtsError } from '../base/kts-error.ts';
 export type { Acl, AclEntry, AclFilter, AclResource } from '../client/admin/acls.ts';
 export type { Admin } from '../client/admin/admin.ts';
@@ -151,7 +151,7 @@ export type {
   TransactionToAbort,
 } from '../client/admin/transactions.ts';
 export { type Consumer, WakeupError } from '../client/consumer/consumer.ts';
-export { DamagedBatchError } from '../client/consumer/corrupt-batch-error.ts';
+export { CorruptBatchError } from '../client/consumer/corrupt-batch-error.ts';
 export { RecordDeserializationError } from '../client/consumer/deserialization-error.ts';
 export type { Assignment, AssignmentMember, Assignor, GroupAssignor } from '../client/consumer/group/assignors.ts';
 export type {
@@ -165,7 +165,7 @@ export { type GroupMetadata, groupMetadata } from '../client/consumer/transactio
 export type { ClientEvents } from '../client/events/channels.ts';
 export type { Logger } from '../client/events/logger.ts';
 export type { ClientMetrics } from '../client/events/metrics.ts';
-export type { OffsetAnswer, OffsetQuery, TopicPartition } from '../client/offsets.ts';
+export type { OffsetQuery, OffsetResult, TopicPartition } from '../client/offsets.ts';
 export { OffsetSpec, partitionKey } from '../client/offsets.ts';
 export type { ConnectOptions } from '../client/options/connect-options.ts';
 export type { ConsumerOptions } from '../client/options/consumer-options.ts';
@@ -198,6 +198,16 @@ export { ConfigError } from '../config/config-error.ts';
 export { AuthenticationError } from '../protocol/authentication-error.ts';
 export { ErrorCode } from '../protocol/error-codes.ts';
 export { KafkaError } from '../protocol/kafka-error.ts';
+export {
+  type Cancelled,
+  DamagedBatchError,
+  type Elections,
+  holdElections,
+  type OffsetAnswer,
+  type PartitionTrouble,
+  type Reassigned,
+  topicsInTrouble,
+} from './deprecated.ts';
 
 /** Operations of IncrementalAlterConfigs. */
 const SET = 0 as const;
@@ -208,9 +218,9 @@ function throwFirst(outcomes: ReadonlyMap<string, KafkaError | null>): void {
   for (const error of outcomes.values()) if (error !== null) throw error;
 }
 
-function newCluster({ settings, logger }: Connecting, isShared = false): ClusterClient {
-  const heard = logger === undefined ? { warn: emitWarning } : logger === null ? {} : { logger };
-  return new ClusterClient({ runtime: nodeRuntime, settings, isShared, ...heard });
+function newCluster({ settings, logger }: ConnectConfig, isShared = false): ClusterClient {
+  const reporting = logger === undefined ? { warn: emitWarning } : logger === null ? {} : { logger };
+  return new ClusterClient({ runtime: nodeRuntime, settings, isShared, ...reporting });
 }
 
 interface Closing {
@@ -227,7 +237,7 @@ export class Client implements AsyncDisposable {
   readonly #admin: Admin;
 
   constructor(options: ConnectOptions = {}) {
-    this.#cluster = newCluster(connecting(options), true);
+    this.#cluster = newCluster(connectConfigOf(options), true);
     this.#admin = new Admin(this.#cluster);
   }
 
@@ -244,7 +254,7 @@ export class Client implements AsyncDisposable {
   /** Creates topics and waits until they can be used. Rejects with the first error. */
   async createTopics(topics: readonly NewTopic[]): Promise<void> {
     throwFirst(await this.#admin.createTopics(topics));
-    await untilKnown(
+    await waitForTopics(
       this.#cluster,
       topics.map(({ name }) => name),
     );
@@ -378,8 +388,8 @@ export interface FromPropertiesOptions {
 function mapOf(properties: ClientProperties): ReadonlyMap<string, string> {
   if (typeof properties === 'string') return new Map(parseProperties(properties));
   if (!isObject(properties)) {
-    const takes = "Java's configuration must be an object, a Map or the text of a .properties file";
-    throw new ConfigError(`${takes}, not ${shownValue(properties)}`);
+    const expected = "Java's configuration must be an object, a Map or the text of a .properties file";
+    throw new ConfigError(`${expected}, not ${describeValue(properties)}`);
   }
   const entries: Iterable<[string, unknown]> = properties instanceof Map ? properties : Object.entries(properties);
   // Skip unset values, so that an unset environment variable does not become a group named "undefined".
@@ -391,7 +401,7 @@ function fromProperties(kind: ClientKind, properties: ClientProperties, options:
   const { warn = emitWarning, logger } = checkOptions('createAdmin()', options);
   const world = { env: nodeProcesses.env, files: nodeRuntime.files };
   const resolved = withLibrdkafkaKeys(resolveProviders(mapOf(properties), world), world.files);
-  refuseOtherAddresses(resolved);
+  rejectForeignBootstrapKeys(resolved);
   const values = clientValues(kind, resolved);
   const cluster = newCluster({ settings: clientSettings(values, world.env['KAFKA_OPTS']), logger });
   for (const line of clientReport(values)) warn(line);

@@ -1,6 +1,6 @@
 /** Elections of leaders: what became of each partition, and what is to be expected of one that is only rehearsed. */
 import { beforeEach, expect, it } from 'vitest';
-import { type ElectionKind, holdElections } from '../../src/admin/elections.ts';
+import { type ElectionKind, runLeaderElection } from '../../src/admin/elections.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { AdminCluster } from './support/admin-cluster.ts';
 
@@ -20,9 +20,9 @@ beforeEach(() => {
   cluster.kill(3);
 });
 
-const rehearse = async (kind: ElectionKind, partition: number) => {
+const predictResults = async (kind: ElectionKind, partition: number) => {
   const partitions = [{ topic: 'a-b', partition }];
-  const found = await cluster.until(holdElections(cluster.admin, { kind, partitions, validateOnly: true }));
+  const found = await cluster.until(runLeaderElection(cluster.admin, { kind, partitions, validateOnly: true }));
   if (found.elected.length > 0) return 'elected';
   return found.notNeeded.length > 0 ? 'not needed' : found.failed[0]?.error.errorName;
 };
@@ -37,12 +37,12 @@ it.each<[ElectionKind, partition: number, outcome: string]>([
   ['unclean', 4, 'elected'],
   ['unclean', 5, 'ELIGIBLE_LEADERS_NOT_AVAILABLE'],
 ])('a %s election of partition %i would be: %s', async (kind, partition, outcome) => {
-  expect(await rehearse(kind, partition)).toBe(outcome);
+  expect(await predictResults(kind, partition)).toBe(outcome);
   expect(cluster.count('ElectLeaders')).toBe(0);
 });
 
 it('of all partitions names those alone that need one', async () => {
-  const found = await cluster.until(holdElections(cluster.admin, { kind: 'unclean', validateOnly: true }));
+  const found = await cluster.until(runLeaderElection(cluster.admin, { kind: 'unclean', validateOnly: true }));
   expect(found).toMatchObject({ elected: [{ topic: 'a-b', partition: 4 }], notNeeded: [], failed: [{ partition: 5 }] });
 });
 
@@ -50,7 +50,7 @@ it('sorts what the controller answers, whatever dashes a topic has', async () =>
   const codes = [ErrorCode.ELECTION_NOT_NEEDED, 0, ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE];
   const partitionResult = codes.map((errorCode, partitionId) => ({ partitionId, errorCode, errorMessage: null }));
   cluster.answers.set('ElectLeaders', () => ({ replicaElectionResults: [{ topic: 'a-b', partitionResult }] }));
-  expect(await cluster.until(holdElections(cluster.admin, { kind: 'preferred' }))).toMatchObject({
+  expect(await cluster.until(runLeaderElection(cluster.admin, { kind: 'preferred' }))).toMatchObject({
     elected: [{ topic: 'a-b', partition: 1 }],
     notNeeded: [{ topic: 'a-b', partition: 0 }],
     failed: [{ topic: 'a-b', partition: 2, error: { code: ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE } }],

@@ -81,7 +81,7 @@ describe('a proposal', () => {
   it('needs a rack of every broker or of none, unless racks are not heeded', async () => {
     cluster.racks.set(1, 'r1');
     expect(await propose()).toMatchObject({ outcome: 'racks in part' });
-    expect(await propose({ heedsRacks: false })).toMatchObject({ outcome: 'proposed' });
+    expect(await propose({ rackAware: false })).toMatchObject({ outcome: 'proposed' });
     expect(await propose({ brokers: [2, 3] })).toMatchObject({ outcome: 'proposed' });
   });
 });
@@ -181,7 +181,7 @@ describe('the move of a replica to another directory', () => {
     else cluster.directories.set('1 a 0', paths as unknown as readonly [string, string?]);
     const progress = await cluster.until(reassignmentProgress(cluster.admin, plan));
     expect(progress.moves).toMatchObject([{ state }]);
-    expect(progress.anyUnderWay).toBe(state === 'in progress' || state === 'elsewhere');
+    expect(progress.anyInProgress).toBe(state === 'in progress' || state === 'elsewhere');
   });
 
   it('cannot be told while its broker is away', async () => {

@@ -1,7 +1,7 @@
 /** Topics: which a pattern means, and which of their partitions are in trouble. */
 import { expect, it } from 'vitest';
 import { matchingTopics, topicPattern, withNamesAsTheyAre } from '../../src/admin/topic-pattern.ts';
-import { type PartitionTrouble, topicsInTrouble } from '../../src/admin/topics.ts';
+import { findUnhealthyTopics, type PartitionProblem } from '../../src/admin/topics.ts';
 import { AdminCluster } from './support/admin-cluster.ts';
 
 it.each([
@@ -41,7 +41,7 @@ it('what is no regular expression is a SyntaxError', () => {
   expect(() => topicPattern('a(')).toThrow(SyntaxError);
 });
 
-it.each<[PartitionTrouble, partitions: readonly number[]]>([
+it.each<[PartitionProblem, partitions: readonly number[]]>([
   ['under-replicated', [1, 2, 3]],
   ['at-min-isr', [1]],
   ['under-min-isr', [2, 3]],
@@ -65,7 +65,7 @@ it.each<[PartitionTrouble, partitions: readonly number[]]>([
       configs: [{ name: 'min.insync.replicas', value: '2', readOnly: false, isSensitive: false, synonyms: [] }],
     })),
   }));
-  const found = await cluster.until(topicsInTrouble(cluster.admin, [trouble]));
+  const found = await cluster.until(findUnhealthyTopics(cluster.admin, [trouble]));
   expect(found.map(({ name }) => name)).toEqual(['a']);
   expect(found[0]?.partitions.map(({ partition }) => partition)).toEqual(partitions);
 });

@@ -36,10 +36,10 @@ describe('a partition that does not exist', () => {
 
   it('is waited for while it may be new', async () => {
     const cluster = new FakeCluster();
-    const answers = listOffsets(cluster.view(), [{ topic: 'a', partition: 0, timestamp: OffsetSpec.latest }]);
+    const results = listOffsets(cluster.view(), [{ topic: 'a', partition: 0, timestamp: OffsetSpec.latest }]);
     await cluster.run(300);
     cluster.topic('a');
-    expect((await cluster.until(answers)).get('a-0')).toMatchObject({ errorCode: 0, offset: 0 });
+    expect((await cluster.until(results)).get('a-0')).toMatchObject({ errorCode: 0, offset: 0 });
   });
 });
 
@@ -63,9 +63,9 @@ it('does not ask an older broker for what it would take for a time', async () =>
     { topic: 'a', partition: 0, timestamp: OffsetSpec.maxTimestamp },
     { topic: 'a', partition: 1, timestamp: OffsetSpec.latest },
   ];
-  const answers = await cluster.until(listOffsets(cluster.view(), queries));
-  expect(answers.get('a-0')).toMatchObject({ errorCode: ErrorCode.UNSUPPORTED_VERSION, offset: -1 });
-  expect(answers.get('a-1')).toMatchObject({ errorCode: 0, offset: 0 });
+  const results = await cluster.until(listOffsets(cluster.view(), queries));
+  expect(results.get('a-0')).toMatchObject({ errorCode: ErrorCode.UNSUPPORTED_VERSION, offset: -1 });
+  expect(results.get('a-1')).toMatchObject({ errorCode: 0, offset: 0 });
 });
 
 it('finds the question of each answer without going through all of them', async () => {

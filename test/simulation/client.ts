@@ -17,7 +17,7 @@ export function clusterClient({ runtime, random, bootstrapServers }: ClientOptio
       clientId,
       requestTimeoutMs: random.pick([1_500, 3_000, 10_000]),
       apiTimeoutMs: 15_000,
-      bootstrapPatienceMs: 120_000,
+      bootstrapTimeoutMs: 120_000,
       connectTimeoutMs: 1_000,
       connectTimeoutMaxMs: 2_000,
       retryBackoffMs: 50,

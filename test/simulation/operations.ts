@@ -127,7 +127,7 @@ export class Operations {
     const { replicaId: voterId, replicaDirectoryId: voterDirectoryId } = random.pick(some);
     const listeners = [{ name: 'CONTROLLER', host: `n${voterId}`, port: 9093 }];
     const request = { clusterId: null, timeoutMs: 5_000, voterId, voterDirectoryId, listeners, ackWhenCommitted: true };
-    throwError(await cluster.call(ADD_VOTER, request, { doing: 'addRaftVoter' }));
+    throwError(await cluster.call(ADD_VOTER, request, { operation: 'addRaftVoter' }));
     this.voterChanges++;
   }
 
@@ -137,7 +137,7 @@ export class Operations {
     if (voters.length <= 2) return;
     const { replicaId: voterId, replicaDirectoryId: voterDirectoryId } = random.pick(voters);
     const request = { clusterId: null, voterId, voterDirectoryId };
-    throwError(await cluster.call(REMOVE_VOTER, request, { doing: 'removeRaftVoter' }));
+    throwError(await cluster.call(REMOVE_VOTER, request, { operation: 'removeRaftVoter' }));
     this.voterChanges++;
   }
 

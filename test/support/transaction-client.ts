@@ -123,7 +123,7 @@ export class TransactionClient implements TransactionalClient {
         groupId,
         OFFSET_COMMIT,
         { transactionalId, groupId, ...this.identity, topics },
-        { codeOf: offsetsCode, deadline, maxVersion: VERSIONS[protocol].offsetCommit, doing: 'txnOffsetCommit' },
+        { codeOf: offsetsCode, deadline, maxVersion: VERSIONS[protocol].offsetCommit, operation: 'txnOffsetCommit' },
       );
       return [offsetsCode(response), response];
     });
@@ -175,7 +175,7 @@ export class TransactionClient implements TransactionalClient {
       const leaderOf = () => cluster.metadata.partition(topic, partition)?.leader ?? -1;
       if (attempt > 0 || leaderOf() < 0) await cluster.refresh([topic], { deadline });
       if (leaderOf() < 0) return [ErrorCode.LEADER_NOT_AVAILABLE, -1];
-      const options = { node: leaderOf(), deadline, maxVersion, once: true, doing: 'produce' };
+      const options = { node: leaderOf(), deadline, maxVersion, once: true, operation: 'produce' };
       const answer = (await cluster.call(PRODUCE, request, options)).responses[0]?.partitionResponses[0];
       // It is there from an earlier attempt, too long ago for the broker to know where.
       if (answer?.errorCode === ErrorCode.DUPLICATE_SEQUENCE_NUMBER) return [0, -1];
@@ -187,7 +187,7 @@ export class TransactionClient implements TransactionalClient {
   #ask<In, Out>(which: Api<In, Out>, value: In, codeOf: (answer: Out) => number, maxVersion?: number): Promise<Out> {
     const version = maxVersion === undefined ? {} : { maxVersion };
     return this.#repeat(which, async (deadline) => {
-      const options = { codeOf, deadline, doing: which.request.name, ...version };
+      const options = { codeOf, deadline, operation: which.request.name, ...version };
       const answer = await this.#coordinators.call(this.#options.transactionalId, which, value, options);
       return [codeOf(answer), answer];
     });

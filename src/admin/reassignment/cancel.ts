@@ -19,7 +19,7 @@ export interface CancelOptions extends MoveOptions {
 }
 
 /** The result of `cancelReassignment`. `outcome` is `cancelled`, `possible` with `validateOnly`, or the failure. */
-export type Cancelled =
+export type CancelResult =
   | { readonly outcome: 'cancelled' }
   /** The partition reassignments were cancelled, but a log directory move could not be. */
   | Exclude<MovesOutcome, { readonly outcome: 'started' }>
@@ -31,7 +31,10 @@ export type Cancelled =
       readonly count: number;
     };
 
-async function refusals(client: AdminClient, partitions: readonly TopicPartition[]): Promise<RefusedPartition[]> {
+async function rejectedPartitions(
+  client: AdminClient,
+  partitions: readonly TopicPartition[],
+): Promise<RefusedPartition[]> {
   const wanted = partitions.map((one) => ({ ...one, replicas: null }));
   const node = client.ofControllers ? 'any' : 'controller';
   const outcomes = await alterReassignments(client.cluster, wanted, { node }).catch((error: unknown) => {
@@ -62,13 +65,13 @@ export async function cancelReassignment(
   client: AdminClient,
   plan: ReassignmentPlan,
   options: CancelOptions = {},
-): Promise<Cancelled> {
+): Promise<CancelResult> {
   checkCancelOptions(options);
   const { onStep, validateOnly = false } = options;
-  const under = await ongoingReassignments(client, eachOnce(plan.partitions));
-  const active = under.filter(({ adding, removing }) => adding.length > 0 || removing.length > 0);
+  const ongoing = await ongoingReassignments(client, eachOnce(plan.partitions));
+  const active = ongoing.filter(({ adding, removing }) => adding.length > 0 || removing.length > 0);
   const partitions = inOrder(active).map(({ topic, partition }) => ({ topic, partition }));
-  const refused = partitions.length === 0 || validateOnly ? [] : await refusals(client, partitions);
+  const refused = partitions.length === 0 || validateOnly ? [] : await rejectedPartitions(client, partitions);
   if (refused.length > 0) return { outcome: 'refused', partitions: refused, count: partitions.length };
   onStep?.({ step: 'partitions cancelled', partitions });
   const moves = await activeMoves(client, plan.moves, options);

@@ -10,7 +10,7 @@ import type { TopicPartition } from '../../client/offsets.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { type AdminClient, clusterNodes, needsBrokers } from '../admin-client.ts';
+import { type AdminClient, clusterNodes, requireBrokers } from '../admin-client.ts';
 import { type Replica, replicaText } from './plan.ts';
 
 /** Lists the ongoing reassignments of the given partitions, by default of all. */
@@ -43,11 +43,11 @@ export interface FoundTopics {
  */
 export async function findTopics({ cluster }: AdminClient, names: readonly string[]): Promise<FoundTopics> {
   const unique = inSetOrder([...new Set(names)], (name) => name);
-  const answers = await describeTopics(cluster, unique);
+  const results = await describeTopics(cluster, unique);
   const topics = new Map<string, TopicDescription>();
   const missing: string[] = [];
   for (const name of unique) {
-    const topic = answers.get(name);
+    const topic = results.get(name);
     if (topic === undefined) missing.push(name);
     else if (!(topic instanceof KafkaError)) topics.set(name, topic);
     else if (topic.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) missing.push(name);
@@ -62,7 +62,7 @@ export interface ReplicaPlace {
   readonly future?: string;
 }
 
-function awayError(id: number, live: readonly LiveBroker[]): UnreachableError {
+function unavailableBrokerError(id: number, live: readonly LiveBroker[]): UnreachableError {
   const hint = `the live brokers are ${live.map((broker) => broker.id).join(', ')}`;
   return new UnreachableError(`broker ${id} is not available`, hint, 'describeReplicaLogDirs', undefined);
 }
@@ -75,10 +75,10 @@ export async function placesOf(
 ): Promise<ReadonlyMap<string, ReplicaPlace>> {
   const places = new Map<string, ReplicaPlace>();
   if (replicas.length === 0) return places;
-  needsBrokers(client);
+  requireBrokers(client);
   const brokers = [...new Set(replicas.map(({ brokerId }) => brokerId))];
   const away = brokers.find((id) => !live.some((broker) => broker.id === id));
-  if (away !== undefined) throw awayError(away, live);
+  if (away !== undefined) throw unavailableBrokerError(away, live);
   const topics = [...new Set(replicas.map(({ topic }) => topic))];
   for (const { brokerId, path, replicas: there } of await describeLogDirs(client.cluster, { brokers, topics })) {
     for (const { topic, partition, isFuture } of there) {

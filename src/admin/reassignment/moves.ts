@@ -8,7 +8,7 @@ import { type LiveBroker, placesOf } from './cluster-state.ts';
 import { replicasInOrder, replicaText } from './plan.ts';
 import type { StepOptions } from './steps.ts';
 
-const AGAIN_MS = 100;
+const RETRY_MS = 100;
 const TIMEOUT_MS = 10_000;
 
 export type MovesOutcome =
@@ -32,19 +32,19 @@ export async function startMoves(
   const startMs = runtime.clock.monotonicMs();
   let pending = moves;
   while (pending.length > 0) {
-    const answers = await alterReplicaLogDirs(cluster, pending);
-    for (const [i, error] of answers.entries()) {
+    const results = await alterReplicaLogDirs(cluster, pending);
+    for (const [i, error] of results.entries()) {
       if (error === null || error.code === ErrorCode.REPLICA_NOT_AVAILABLE) continue;
       return { outcome: 'move refused', move: pending[i] as ReplicaMove, error };
     }
-    onStep?.({ step: 'moves started', moves: replicasInOrder(pending.filter((_, i) => answers[i] === null)) });
-    pending = pending.filter((_, i) => answers[i] !== null);
+    onStep?.({ step: 'moves started', moves: replicasInOrder(pending.filter((_, i) => results[i] === null)) });
+    pending = pending.filter((_, i) => results[i] !== null);
     if (pending.length === 0) break;
     if (runtime.clock.monotonicMs() - startMs >= timeoutMs) {
       return { outcome: 'moves timed out', moves: replicasInOrder(pending) };
     }
     onStep?.({ step: 'waiting for replicas', left: pending.length });
-    await pause(runtime, AGAIN_MS);
+    await pause(runtime, RETRY_MS);
   }
   return { outcome: 'started' };
 }

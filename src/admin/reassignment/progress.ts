@@ -33,10 +33,12 @@ export interface ReassignmentProgress {
   readonly partitions: readonly PartitionProgress[];
   readonly moves: readonly MoveProgress[];
   /** Whether any reassignment in the cluster, or a log directory move of this plan, is in progress. */
+  readonly anyInProgress: boolean;
+  /** @deprecated Use `anyInProgress`. */
   readonly anyUnderWay: boolean;
 }
 
-async function presentTopics({ cluster }: AdminClient, targets: readonly TopicPartition[]) {
+async function describeExistingTopics({ cluster }: AdminClient, targets: readonly TopicPartition[]) {
   const topics = await describeTopics(cluster, [...new Set(targets.map(({ topic }) => topic))]);
   for (const topic of topics.values()) {
     if (topic instanceof KafkaError && topic.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) throw topic;
@@ -48,14 +50,14 @@ async function presentTopics({ cluster }: AdminClient, targets: readonly TopicPa
 }
 
 async function partitionProgress(client: AdminClient, targets: readonly PlacedPartition[]) {
-  const under = await ongoingReassignments(client);
-  const underWay = new Map(under.map((one) => [partitionText(one), one.replicas]));
-  const still = targets.filter((one) => !underWay.has(partitionText(one)));
-  const partitionsOf = await presentTopics(client, still);
+  const ongoing = await ongoingReassignments(client);
+  const moving = new Map(ongoing.map((one) => [partitionText(one), one.replicas]));
+  const still = targets.filter((one) => !moving.has(partitionText(one)));
+  const partitionsOf = await describeExistingTopics(client, still);
   const partitions = inOrder(eachOnce(targets)).map(({ topic, partition, replicas: target }): PartitionProgress => {
-    const moving = underWay.get(partitionText({ topic, partition }));
-    if (moving !== undefined) {
-      return { topic, partition, state: 'in progress', replicas: moving, target, partitionCount: undefined };
+    const current = moving.get(partitionText({ topic, partition }));
+    if (current !== undefined) {
+      return { topic, partition, state: 'in progress', replicas: current, target, partitionCount: undefined };
     }
     const present = partitionsOf(topic);
     const replicas = present?.find((one) => one.partition === partition)?.replicas ?? [];
@@ -63,7 +65,7 @@ async function partitionProgress(client: AdminClient, targets: readonly PlacedPa
     const state = isThere ? 'complete' : 'differs';
     return { topic, partition, state, replicas, target, partitionCount: present?.length };
   });
-  return { partitions, anyReassigned: under.length > 0 };
+  return { partitions, anyReassigned: ongoing.length > 0 };
 }
 
 async function settledProgress(client: AdminClient, targets: readonly PlacedPartition[], { isStrict }: StepOptions) {
@@ -88,5 +90,6 @@ export async function reassignmentProgress(
       ? []
       : await moveProgress(client, plan.moves, { live: await liveBrokers(client), isStrict });
   const anyMoves = moves.some(({ state }) => state === 'in progress' || state === 'elsewhere');
-  return { partitions, moves, anyUnderWay: anyReassigned || anyMoves };
+  const anyInProgress = anyReassigned || anyMoves;
+  return { partitions, moves, anyInProgress, anyUnderWay: anyInProgress };
 }

@@ -15,10 +15,12 @@ export interface ProposalOptions {
   /** The brokers to place replicas on. Defaults to all live brokers. */
   readonly brokers?: readonly number[] | undefined;
   /** Whether to spread each partition's replicas over racks, if brokers have racks. Default: true. */
+  readonly rackAware?: boolean;
+  /** @deprecated Use `rackAware`. */
   readonly heedsRacks?: boolean;
 }
 
-interface Looked {
+interface ClusterState {
   readonly live: readonly LiveBroker[];
   /** The named brokers that do not exist. */
   readonly unknownBrokers: readonly number[];
@@ -31,19 +33,19 @@ export type Proposal =
       /** The current placement, including log directories, as a plan that can be used to roll back. */
       readonly current: ReassignmentPlan;
       readonly proposed: ReassignmentPlan;
-    } & Looked)
+    } & ClusterState)
   | { readonly outcome: 'unknown topics'; readonly topics: readonly string[] }
   /** Some of the brokers have a rack, and others have none. */
-  | ({ readonly outcome: 'racks in part' } & Looked)
+  | ({ readonly outcome: 'racks in part' } & ClusterState)
   | ({
       readonly outcome: 'too few brokers';
       readonly topic: string;
       readonly replicationFactor: number;
       readonly brokers: readonly UsableBroker[];
-    } & Looked);
+    } & ClusterState);
 
 /** Returns the plan that restores the current placement. Log directories on unreachable brokers are omitted. */
-export async function presentPlan(
+export async function currentPlan(
   client: AdminClient,
   partitions: readonly PlacedPartition[],
   live: readonly LiveBroker[],
@@ -63,15 +65,15 @@ export async function presentPlan(
 /** Generates a plan that spreads the partitions of the topics over brokers. Nothing is moved. */
 export async function proposeReassignment(client: AdminClient, options: ProposalOptions): Promise<Proposal> {
   checkProposalOptions(options);
-  const { topics: names, brokers: wanted, heedsRacks = true } = options;
+  const { topics: names, brokers: wanted, rackAware = options.heedsRacks ?? true } = options;
   const { topics, missing } = await findTopics(client, names);
   if (missing.length > 0) return { outcome: 'unknown topics', topics: missing };
   const live = await liveBrokers(client);
   const unknownBrokers = (wanted ?? []).filter((id) => !live.some((broker) => broker.id === id));
   const chosen = live.filter(({ id }) => wanted === undefined || wanted.includes(id));
   const rackless = chosen.filter(({ rack }) => rack === null).length;
-  if (heedsRacks && rackless > 0 && rackless < chosen.length) return { outcome: 'racks in part', live, unknownBrokers };
-  const brokers = chosen.map(({ id, rack }) => ({ id, rack: heedsRacks ? rack : null, fenced: false }));
+  if (rackAware && rackless > 0 && rackless < chosen.length) return { outcome: 'racks in part', live, unknownBrokers };
+  const brokers = chosen.map(({ id, rack }) => ({ id, rack: rackAware ? rack : null, fenced: false }));
   const placed: PlacedPartition[] = [];
   for (const { name: topic, partitions } of topics.values()) {
     const replicationFactor = partitions[0]?.replicas.length ?? 0;
@@ -85,13 +87,14 @@ export async function proposeReassignment(client: AdminClient, options: Proposal
   const present = [...topics.values()].flatMap(({ name: topic, partitions }) =>
     partitions.map(({ partition, replicas }) => ({ topic, partition, replicas })),
   );
-  const current = await presentPlan(client, present, live);
+  const current = await currentPlan(client, present, live);
   return { outcome: 'proposed', current, proposed: { partitions: inOrder(placed), moves: [] }, live, unknownBrokers };
 }
 
 const PROPOSAL: OptionTable<ProposalOptions> = {
   topics: listOf('a list of names', (name) => typeof name === 'string', 'topic'),
   brokers: listOf('a list of broker ids', Number.isInteger, 'brokerIds'),
+  rackAware: flag(),
   heedsRacks: flag(),
 };
 

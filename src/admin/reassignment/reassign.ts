@@ -12,7 +12,7 @@ import { CANCEL_OPTIONS } from './cancel.ts';
 import { findTopics, type LiveBroker, liveBrokers, ongoingReassignments } from './cluster-state.ts';
 import { type MoveOptions, type MovesOutcome, startMoves } from './moves.ts';
 import { type PlacedPartition, type PlanFault, planFault, type ReassignmentPlan } from './plan.ts';
-import { presentPlan } from './propose.ts';
+import { currentPlan } from './propose.ts';
 import { movements, throttleBrokers, throttleDirectories } from './throttles.ts';
 
 /** The options of `reassignPartitions`. */
@@ -34,7 +34,7 @@ export interface ReassignOptions extends MoveOptions {
 
 export type RefusedPartition = TopicPartition & { readonly error: KafkaError };
 
-type Refusal =
+type Rejection =
   | { readonly outcome: 'invalid plan'; readonly fault: PlanFault }
   | { readonly outcome: 'already under way'; readonly reassignments: readonly OngoingReassignment[] }
   | { readonly outcome: 'unknown brokers'; readonly brokers: readonly number[]; readonly live: readonly LiveBroker[] }
@@ -42,13 +42,13 @@ type Refusal =
   | { readonly outcome: 'unknown partitions'; readonly partitions: readonly TopicPartition[] };
 
 /** The result of `reassignPartitions`. `outcome` is `started`, `possible` with `validateOnly`, or the failure. */
-export type Reassigned =
-  | Refusal
+export type ReassignResult =
+  | Rejection
   | { readonly outcome: 'possible' }
   | { readonly outcome: 'refused'; readonly partitions: readonly RefusedPartition[] }
   | MovesOutcome;
 
-interface Looked {
+interface ClusterState {
   readonly outcome: 'possible';
   readonly under: readonly OngoingReassignment[];
   readonly present: readonly PlacedPartition[];
@@ -56,11 +56,15 @@ interface Looked {
 }
 
 /** Checks the plan against the cluster. Returns the cluster's state, or the reason why the plan cannot be executed. */
-async function look(client: AdminClient, plan: ReassignmentPlan, additional: boolean): Promise<Looked | Refusal> {
+async function inspectCluster(
+  client: AdminClient,
+  plan: ReassignmentPlan,
+  additional: boolean,
+): Promise<ClusterState | Rejection> {
   const fault = planFault(plan);
   if (fault !== null) return { outcome: 'invalid plan', fault };
-  const under = await ongoingReassignments(client);
-  if (under.length > 0 && !additional) return { outcome: 'already under way', reassignments: under };
+  const ongoing = await ongoingReassignments(client);
+  if (ongoing.length > 0 && !additional) return { outcome: 'already under way', reassignments: ongoing };
   const live = await liveBrokers(client);
   const wanted = numbersInSetOrder([...new Set(plan.partitions.flatMap(({ replicas }) => replicas))]);
   const brokers = wanted.filter((id) => !live.some((broker) => broker.id === id));
@@ -79,13 +83,13 @@ async function look(client: AdminClient, plan: ReassignmentPlan, additional: boo
     partition: one.partition,
     replicas: replicasOf(one) ?? [],
   }));
-  return { outcome: 'possible', under, present, live };
+  return { outcome: 'possible', under: ongoing, present, live };
 }
 
 async function throttle(
   client: AdminClient,
   plan: ReassignmentPlan,
-  { under, present, live }: Looked,
+  { under: ongoing, present, live }: ClusterState,
   options: ReassignOptions,
 ): Promise<void> {
   const { throttle: rate, directoryThrottle, onStep, isStrict } = options;
@@ -93,7 +97,7 @@ async function throttle(
   onStep?.({ step: 'throttling' });
   if (rate !== undefined) {
     const replicasOf = new Map(present.map((one) => [partitionText(one), one.replicas]));
-    await throttleBrokers(client, movements(under, plan.partitions, replicasOf), { rate, live, onStep, isStrict });
+    await throttleBrokers(client, movements(ongoing, plan.partitions, replicasOf), { rate, live, onStep, isStrict });
   }
   if (directoryThrottle === undefined) return;
   const ids = plan.moves.map(({ brokerId }) => brokerId);
@@ -104,7 +108,7 @@ async function throttle(
  * Starts the reassignments and returns the rejected partitions, sorted. A request-level error applies to every
  * partition.
  */
-async function refusals(
+async function rejectedPartitions(
   { cluster }: AdminClient,
   partitions: readonly PlacedPartition[],
   { keepReplicationFactor = false }: ReassignOptions,
@@ -130,21 +134,24 @@ export async function reassignPartitions(
   client: AdminClient,
   plan: ReassignmentPlan,
   options: ReassignOptions = {},
-): Promise<Reassigned> {
+): Promise<ReassignResult> {
   checkReassignOptions(options);
-  const looked = await look(client, plan, options.additional ?? false);
-  if (looked.outcome !== 'possible') return looked;
-  const rollback = await presentPlan(client, looked.present, looked.live);
+  const state = await inspectCluster(client, plan, options.additional ?? false);
+  if (state.outcome !== 'possible') return state;
+  const rollback = await currentPlan(client, state.present, state.live);
   options.onStep?.({ step: 'checked', rollback });
   if (options.validateOnly) return { outcome: 'possible' };
-  await throttle(client, plan, looked, options);
-  const refused = await refusals(client, plan.partitions, options);
+  await throttle(client, plan, state, options);
+  const refused = await rejectedPartitions(client, plan.partitions, options);
   if (refused.length > 0) return { outcome: 'refused', partitions: refused };
   options.onStep?.({ step: 'partitions started' });
   return startMoves(client, plan.moves, options);
 }
 
-const rate = custom('a non-negative number of bytes per second', (value) => Number.isInteger(value) && Number(value) >= 0);
+const rate = custom(
+  'a non-negative number of bytes per second',
+  (value) => Number.isInteger(value) && Number(value) >= 0,
+);
 
 const REASSIGN: OptionTable<ReassignOptions> = {
   ...CANCEL_OPTIONS,

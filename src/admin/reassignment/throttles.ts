@@ -22,7 +22,7 @@ const FOLLOWERS = 'follower.replication.throttled.replicas';
 const SET = 0;
 const DELETE = 1;
 /** The timeout for changing the config of one broker. */
-const PATIENCE_MS = 5_000;
+const TIMEOUT_MS = 5_000;
 
 /** The replicas from which and to which a partition is copied. */
 export interface Movement {
@@ -34,12 +34,12 @@ export interface Movement {
 
 /** Combines ongoing and planned movements. `present` holds the current replicas of the planned partitions. */
 export function movements(
-  under: readonly OngoingReassignment[],
+  ongoing: readonly OngoingReassignment[],
   planned: readonly PlacedPartition[],
   present: ReadonlyMap<string, readonly number[]>,
 ): Movement[] {
   const found = new Map<string, Movement>();
-  for (const { topic, partition, replicas, adding } of under) {
+  for (const { topic, partition, replicas, adding } of ongoing) {
     const sources = replicas.filter((id) => !adding.includes(id));
     found.set(partitionText({ topic, partition }), { topic, partition, sources, destinations: adding });
   }
@@ -75,7 +75,7 @@ async function changeBrokers(
   const results = await Promise.allSettled(
     ids.map((id) => {
       const changes = changesOf({ type: ResourceType.broker, name: String(id) }, values);
-      return alterConfigs(cluster, changes, { anyNode: ofControllers, deadline: cluster.deadline(PATIENCE_MS) });
+      return alterConfigs(cluster, changes, { anyNode: ofControllers, deadline: cluster.deadline(TIMEOUT_MS) });
     }),
   );
   return results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []));
@@ -99,7 +99,7 @@ function throwFirst(failures: readonly unknown[]): void {
 }
 
 /** Splits the brokers into reachable and unreachable ones. */
-function byPresence(
+function splitByReachability(
   { ofControllers }: AdminClient,
   ids: readonly number[],
   { live, isStrict }: { readonly live: readonly LiveBroker[]; readonly isStrict?: boolean | undefined },
@@ -123,7 +123,7 @@ export async function throttleBrokers(
   };
   throwFirst(await changeTopics(client, [...byTopic.keys()], replicasOf));
   const ids = [...new Set(moving.flatMap(({ sources, destinations }) => [...sources, ...destinations]))];
-  const { there, away } = byPresence(client, ids, { live, isStrict });
+  const { there, away } = splitByReachability(client, ids, { live, isStrict });
   const rates: Values = [LEADER_RATE, FOLLOWER_RATE].map((name) => [name, String(rate)]);
   throwFirst(await changeBrokers(client, there, rates));
   onStep?.({ step: 'brokers throttled', rate, away });
@@ -157,7 +157,7 @@ export async function clearThrottles(
   const live = await liveBrokers(client);
   const wanted = [...live.map(({ id }) => id), ...partitions.flatMap(({ replicas }) => replicas)];
   const ids = numbersInSetOrder([...new Set(wanted)]);
-  const { there, away } = byPresence(client, ids, { live, isStrict });
+  const { there, away } = splitByReachability(client, ids, { live, isStrict });
   onStep?.({ step: 'clearing brokers', brokers: ids });
   const rates: Values = [LEADER_RATE, FOLLOWER_RATE, DIRECTORIES_RATE].map((name) => [name, null]);
   const failures = await changeBrokers(client, there, rates);

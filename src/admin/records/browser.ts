@@ -2,7 +2,7 @@
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import type { ConsumerSettings } from '../../client/consumer/settings.ts';
-import type { OffsetAnswer, TopicPartition } from '../../client/offsets.ts';
+import type { OffsetResult, TopicPartition } from '../../client/offsets.ts';
 import { visitNewestRecords } from './newest-records.ts';
 import { PartitionWatcher } from './partition-watcher.ts';
 import { type Offsets, offsetIn, type PlannedRange, planRange, type Range } from './range.ts';
@@ -81,6 +81,6 @@ export class RecordBrowser {
   }
 }
 
-function offsetsOf(results: ReadonlyMap<string, OffsetAnswer>): Offsets {
+function offsetsOf(results: ReadonlyMap<string, OffsetResult>): Offsets {
   return new Map([...results].map(([key, { offset }]) => [key, offset]));
 }

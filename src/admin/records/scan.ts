@@ -90,12 +90,12 @@ export async function scanRecords(consumer: Consumer, options: ScanOptions): Pro
   let lastRecordAtMs = clock.monotonicMs();
   const isDone = () => progress.stopped || progress.count >= maxRecords;
   while (!isDone() && !remaining.isEmpty) {
-    let fetched = await consumer.nextPiece(0);
+    let fetched = await consumer.nextBatches(0);
     if (fetched === undefined) {
       options.onWait?.();
       const leftMs = idleTimeoutMs - (clock.monotonicMs() - lastRecordAtMs);
       if (leftMs <= 0) return;
-      fetched = await consumer.nextPiece(Math.min(WAIT_MS, leftMs));
+      fetched = await consumer.nextBatches(Math.min(WAIT_MS, leftMs));
     }
     if (fetched === undefined) {
       options.onIdle?.();

@@ -88,7 +88,7 @@ export function storedAcl(
 }
 
 export async function describeAcls(cluster: ClusterClient, filter: AclFilter = {}): Promise<Acl[]> {
-  const response = await cluster.call(DESCRIBE_ACLS, filterFields(filter), { doing: 'describeAcls' });
+  const response = await cluster.call(DESCRIBE_ACLS, filterFields(filter), { operation: 'describeAcls' });
   if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
   return response.resources.flatMap(({ resourceType, resourceName, patternType, acls }) => {
     const resource = resourceOf(resourceType, resourceName, patternType);
@@ -111,7 +111,7 @@ export async function createAcls(cluster: ClusterClient, acls: readonly Acl[]): 
         permissionType: PERMISSIONS.indexOf(entry.permission),
       })),
     },
-    { doing: 'createAcls' },
+    { operation: 'createAcls' },
   );
   return response.results.map(({ errorCode, errorMessage }) =>
     errorCode === 0 ? null : toKafkaError(errorCode, errorMessage),
@@ -123,7 +123,7 @@ export async function deleteAcls(
   cluster: ClusterClient,
   filters: readonly AclFilter[],
 ): Promise<(readonly Acl[] | KafkaError)[]> {
-  const response = await cluster.call(DELETE_ACLS, { filters: filters.map(filterFields) }, { doing: 'deleteAcls' });
+  const response = await cluster.call(DELETE_ACLS, { filters: filters.map(filterFields) }, { operation: 'deleteAcls' });
   return response.filterResults.map(({ errorCode, errorMessage, matchingAcls }) => {
     const failed = matchingAcls.find((acl) => acl.errorCode !== 0);
     if (errorCode !== 0) return toKafkaError(errorCode, errorMessage);

@@ -5,7 +5,7 @@
 import { about, type KafkaError } from '../../protocol/kafka-error.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { Coordinators } from '../cluster/coordinator.ts';
-import { listOffsets, type OffsetAnswer, type OffsetQuery, type TopicPartition } from '../offsets.ts';
+import { listOffsets, type OffsetQuery, type OffsetResult, type TopicPartition } from '../offsets.ts';
 import { checkOptions } from '../options/check-options.ts';
 import { checkList } from '../options/option.ts';
 import { type Acl, type AclFilter, createAcls, deleteAcls, describeAcls } from './acls.ts';
@@ -30,7 +30,7 @@ import {
   type ResourceConfigs,
   type ResourceType,
 } from './configs.ts';
-import { ofGroup, ofPartitions, ofTopics } from './error-context.ts';
+import { withGroupContext, withPartitionContext, withTopicContext } from './error-context.ts';
 import {
   type CommittedOffset,
   commitOffsets,
@@ -106,18 +106,18 @@ export class Admin implements AsyncDisposable {
   ): Promise<Outcomes> {
     checkList('createTopics', topics);
     for (const topic of topics) checkOptions('a new topic', topic);
-    return ofTopics(createTopics(this.cluster, topics, options));
+    return withTopicContext(createTopics(this.cluster, topics, options));
   }
 
   /** Deletes topics. Returns, for each topic, null on success or its error. */
   async deleteTopics(names: readonly string[]): Promise<Outcomes> {
     checkList('deleteTopics', names);
-    return ofTopics(deleteTopics(this.cluster, names));
+    return withTopicContext(deleteTopics(this.cluster, names));
   }
 
   /** Increases the partition count of topics. Returns, for each topic, null on success or its error. */
   createPartitions(changes: readonly PartitionsChange[]): Promise<Outcomes> {
-    return ofTopics(createPartitions(this.cluster, changes));
+    return withTopicContext(createPartitions(this.cluster, changes));
   }
 
   /** Lists all topics, including internal ones. */
@@ -128,7 +128,7 @@ export class Admin implements AsyncDisposable {
   /** Returns the description or the error of each topic. */
   async describeTopics(names: readonly string[]): Promise<TopicDescriptions> {
     checkList('describeTopics', names);
-    return ofTopics(describeTopics(this.cluster, names));
+    return withTopicContext(describeTopics(this.cluster, names));
   }
 
   /** Returns the description of the topic with this id, or the error. */
@@ -142,7 +142,7 @@ export class Admin implements AsyncDisposable {
   async listOffsets(
     queries: readonly OffsetQuery[],
     options: { readonly readCommitted?: boolean } = {},
-  ): Promise<Map<string, OffsetAnswer>> {
+  ): Promise<Map<string, OffsetResult>> {
     checkList('listOffsets', queries);
     return listOffsets(this.cluster, queries, options);
   }
@@ -151,7 +151,7 @@ export class Admin implements AsyncDisposable {
    * Deletes the records before an offset. Returns the new log start offset or the error, keyed by `topic-partition`.
    */
   deleteRecords(records: readonly RecordsToDelete[]): Promise<Map<string, number | KafkaError>> {
-    return ofPartitions(deleteRecords(this.cluster, records));
+    return withPartitionContext(deleteRecords(this.cluster, records));
   }
 
   /** Elects leaders for the given partitions, or for all partitions with null. */
@@ -159,7 +159,7 @@ export class Admin implements AsyncDisposable {
     kind: 'preferred' | 'unclean',
     partitions: readonly TopicPartition[] | null,
   ): Promise<PlacementOutcomes> {
-    return ofPartitions(electLeaders(this.cluster, kind, partitions));
+    return withPartitionContext(electLeaders(this.cluster, kind, partitions));
   }
 
   /** Starts or cancels partition reassignments. */
@@ -167,7 +167,7 @@ export class Admin implements AsyncDisposable {
     reassignments: readonly Reassignment[],
     options: { readonly keepReplicationFactor?: boolean } = {},
   ): Promise<PlacementOutcomes> {
-    return ofPartitions(alterReassignments(this.cluster, reassignments, options));
+    return withPartitionContext(alterReassignments(this.cluster, reassignments, options));
   }
 
   /** Lists the ongoing reassignments of the given partitions, by default of all. */
@@ -252,7 +252,7 @@ export class Admin implements AsyncDisposable {
 
   /** Returns the state and members of a classic or consumer group. Rejects if the group does not exist. */
   describeGroup(group: string): Promise<GroupDescription> {
-    return ofGroup(group, describeGroup(this.cluster, this.coordinators, group));
+    return withGroupContext(group, describeGroup(this.cluster, this.coordinators, group));
   }
 
   /** Returns a group's committed offsets, keyed by `topic-partition`. */
@@ -260,7 +260,7 @@ export class Admin implements AsyncDisposable {
     group: string,
     options: { readonly partitions?: readonly TopicPartition[]; readonly requireStable?: boolean } = {},
   ): Promise<Map<string, CommittedOffset>> {
-    return ofGroup(group, fetchOffsets(this.cluster, this.coordinators, group, options));
+    return withGroupContext(group, fetchOffsets(this.cluster, this.coordinators, group, options));
   }
 
   /** Sets a group's committed offsets. The group must be empty. */
@@ -268,12 +268,12 @@ export class Admin implements AsyncDisposable {
     group: string,
     offsets: readonly (TopicPartition & { readonly offset: number; readonly metadata?: string })[],
   ): Promise<PartitionOutcomes> {
-    return ofGroup(group, commitOffsets(this.coordinators, group, offsets));
+    return withGroupContext(group, commitOffsets(this.coordinators, group, offsets));
   }
 
   /** Deletes a group's committed offsets for the given partitions. */
   deleteGroupOffsets(group: string, partitions: readonly TopicPartition[]): Promise<PartitionOutcomes> {
-    return ofGroup(group, deleteOffsets(this.coordinators, group, partitions));
+    return withGroupContext(group, deleteOffsets(this.coordinators, group, partitions));
   }
 
   /** Deletes empty groups. Returns, for each group, null on success or its error. */
@@ -289,7 +289,7 @@ export class Admin implements AsyncDisposable {
     group: string,
     options: { readonly instanceIds?: readonly string[]; readonly reason?: string } = {},
   ): Promise<void> {
-    return ofGroup(group, removeMembers(this.cluster, this.coordinators, group, options));
+    return withGroupContext(group, removeMembers(this.cluster, this.coordinators, group, options));
   }
 
   // ---- the cluster ----

@@ -61,7 +61,7 @@ export async function describeCluster(
 }
 
 async function describeThroughMetadata(cluster: ClusterClient): Promise<ClusterDescription> {
-  await cluster.refresh([], { doing: LIST_NODES });
+  await cluster.refresh([], { operation: LIST_NODES });
   const nodes = cluster.metadata.brokers.map(({ id, host, port, rack }) => ({ id, host, port, rack, isFenced: false }));
   return { clusterId: cluster.metadata.clusterId ?? '', controllerId: cluster.metadata.controllerId, nodes };
 }
@@ -75,7 +75,7 @@ async function askForCluster(cluster: ClusterClient, options: DescribeClusterOpt
       ...(options.ofControllers ? { endpointType: CONTROLLERS } : {}),
       ...(includeFencedBrokers ? { includeFencedBrokers } : {}),
     },
-    { doing: LIST_NODES },
+    { operation: LIST_NODES },
   );
   if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
   const nodes = response.brokers.map(({ brokerId: id, host, port, rack, isFenced }) => ({
@@ -109,7 +109,7 @@ export async function describeQuorum(
   const response = await cluster.call(
     DESCRIBE_QUORUM,
     { topics: [{ topicName: METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }] },
-    { ...where, doing: 'describeMetadataQuorum' },
+    { ...where, operation: 'describeMetadataQuorum' },
   );
   const partition = response.topics[0]?.partitions[0];
   const code = response.errorCode !== 0 ? response.errorCode : (partition?.errorCode ?? -1);
@@ -129,7 +129,7 @@ export interface Feature {
 
 export async function describeFeatures(cluster: ClusterClient): Promise<Feature[]> {
   const software = { clientSoftwareName: 'kts', clientSoftwareVersion: KTS_VERSION };
-  const response = await cluster.call(API_VERSIONS, software, { doing: 'describeFeatures' });
+  const response = await cluster.call(API_VERSIONS, software, { operation: 'describeFeatures' });
   if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
   const levels = new Map(response.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]));
   return response.supportedFeatures.map(({ name, minVersion, maxVersion }) => {
@@ -163,7 +163,7 @@ export async function updateFeatures(
       }),
       validateOnly: options.validateOnly ?? false,
     },
-    { doing: 'updateFeatures', codesOf: (r) => [r.errorCode] },
+    { operation: 'updateFeatures', codesOf: (r) => [r.errorCode] },
   );
   if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
   for (const { errorCode, errorMessage } of response.results) {
@@ -204,7 +204,7 @@ export async function describeLogDirs(
     readonly leaveOut?: AllBrokersOptions['leaveOut'];
   } = {},
 ): Promise<LogDirectory[]> {
-  const about = { deadline: cluster.deadline(), doing: 'describeLogDirs' };
+  const about = { deadline: cluster.deadline(), operation: 'describeLogDirs' };
   await cluster.refresh(options.topics ?? [], about);
   const topics =
     options.topics?.map((topic) => ({
@@ -212,11 +212,11 @@ export async function describeLogDirs(
       partitions: (cluster.metadata.topic(topic)?.partitions ?? []).map(({ partition }) => partition),
     })) ?? null;
   const ask = (call: CallOptions & { readonly node: number }) => describeLogDirsOf(cluster, topics, call);
-  const answers =
+  const results =
     options.brokers === undefined
       ? await askAllBrokers(cluster, { ...about, leaveOut: options.leaveOut }, ask)
       : await Promise.all(options.brokers.map((node) => ask({ ...about, node })));
-  return answers.flat();
+  return results.flat();
 }
 
 async function describeLogDirsOf(

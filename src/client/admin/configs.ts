@@ -62,7 +62,7 @@ export interface ResourceConfigs {
   readonly entries: readonly ConfigEntry[];
 }
 
-interface Asking {
+interface RoutingOptions {
   /**
    * Set when connected to controllers: the connected controller responds on behalf of nodes that are not controllers.
    */
@@ -70,7 +70,7 @@ interface Asking {
 }
 
 /** The configs of a named node are requested from that node. */
-function nodeOf({ metadata }: ClusterClient, resource: Resource, { anyNode }: Asking): number | 'any' {
+function nodeOf({ metadata }: ClusterClient, resource: Resource, { anyNode }: RoutingOptions): number | 'any' {
   const single = resource.type === ResourceType.broker || resource.type === ResourceType.brokerLogger;
   if (!single || resource.name === '') return 'any';
   const id = Number(resource.name);
@@ -80,7 +80,7 @@ function nodeOf({ metadata }: ClusterClient, resource: Resource, { anyNode }: As
 export async function describeConfigs(
   cluster: ClusterClient,
   resources: readonly Resource[],
-  options: Asking & { readonly synonyms?: boolean } = {},
+  options: RoutingOptions & { readonly synonyms?: boolean } = {},
 ): Promise<ResourceConfigs[]> {
   const byNode = new Map<number | 'any', Resource[]>();
   for (const resource of resources) {
@@ -89,8 +89,8 @@ export async function describeConfigs(
     if (list === undefined) byNode.set(node, [resource]);
     else list.push(resource);
   }
-  const answers = await Promise.all([...byNode].map(([node, list]) => describeAt(cluster, node, list, options)));
-  return answers.flat();
+  const results = await Promise.all([...byNode].map(([node, list]) => describeAt(cluster, node, list, options)));
+  return results.flat();
 }
 
 async function describeAt(
@@ -105,7 +105,7 @@ async function describeAt(
       resources: resources.map((r) => ({ resourceType: r.type, resourceName: r.name, configurationKeys: null })),
       includeSynonyms: options.synonyms ?? false,
     },
-    { node, doing: 'describeConfigs' },
+    { node, operation: 'describeConfigs' },
   );
   return response.results.map((result) => {
     if (result.errorCode !== 0) throw toKafkaError(result.errorCode, result.errorMessage);
@@ -132,7 +132,7 @@ export interface ConfigChange {
   readonly value: string | null;
 }
 
-interface Altering extends Asking {
+interface AlterOptions extends RoutingOptions {
   readonly validateOnly?: boolean;
   readonly deadline?: Deadline;
 }
@@ -145,7 +145,11 @@ interface AlterRequest {
 }
 
 /** Packs the changes into as few requests as possible, without splitting the changes of one resource. */
-function alterRequests(cluster: ClusterClient, changes: readonly ConfigChange[], options: Asking): AlterRequest[] {
+function alterRequests(
+  cluster: ClusterClient,
+  changes: readonly ConfigChange[],
+  options: RoutingOptions,
+): AlterRequest[] {
   const requests: AlterRequest[] = [];
   const latest = new Map<number | 'any', AlterRequest>();
   for (const list of Map.groupBy(changes, ({ resource }) => `${resource.type} ${resource.name}`).values()) {
@@ -175,7 +179,7 @@ function alteredResource(list: readonly ConfigChange[]) {
 export async function alterEach(
   cluster: ClusterClient,
   changes: readonly ConfigChange[],
-  options: Altering = {},
+  options: AlterOptions = {},
 ): Promise<KafkaError[]> {
   const { validateOnly = false, deadline } = options;
   const errors: KafkaError[] = [];
@@ -183,7 +187,7 @@ export async function alterEach(
     const { responses } = await cluster.call(
       INCREMENTAL_ALTER_CONFIGS,
       { resources: lists.map(alteredResource), validateOnly },
-      { node, doing: 'incrementalAlterConfigs', ...(deadline === undefined ? {} : { deadline }) },
+      { node, operation: 'incrementalAlterConfigs', ...(deadline === undefined ? {} : { deadline }) },
     );
     for (const { errorCode, errorMessage } of responses) {
       if (errorCode !== 0) errors.push(toKafkaError(errorCode, errorMessage));
@@ -195,7 +199,7 @@ export async function alterEach(
 export async function alterConfigs(
   cluster: ClusterClient,
   changes: readonly ConfigChange[],
-  options: Altering = {},
+  options: AlterOptions = {},
 ): Promise<void> {
   const [first] = await alterEach(cluster, changes, options);
   if (first !== undefined) throw first;
@@ -207,7 +211,7 @@ export async function listConfigResources(
   types: readonly ResourceType[] = [],
 ): Promise<Resource[]> {
   const response = await cluster.call(LIST_CONFIG_RESOURCES, types.length === 0 ? {} : { resourceTypes: [...types] }, {
-    doing: 'listConfigResources',
+    operation: 'listConfigResources',
   });
   if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
   return response.configResources.map(({ resourceName, resourceType }) => {

@@ -58,10 +58,10 @@ export async function listGroups(
   deadline?: Deadline,
 ): Promise<ListedGroup[]> {
   const until = deadline ?? cluster.deadline();
-  await cluster.refresh([], { deadline: until, doing: 'findAllBrokers' });
-  const about = { deadline: until, doing: 'listGroups' };
-  const answers = await askAllBrokers(cluster, about, (options) => listGroupsOf(cluster, filter, options));
-  return answers.flat();
+  await cluster.refresh([], { deadline: until, operation: 'findAllBrokers' });
+  const about = { deadline: until, operation: 'listGroups' };
+  const results = await askAllBrokers(cluster, about, (options) => listGroupsOf(cluster, filter, options));
+  return results.flat();
 }
 
 /** Lists the groups that one broker coordinates. */
@@ -71,9 +71,9 @@ export async function listGroupsOf(
   options: CallOptions,
 ): Promise<ListedGroup[]> {
   const { states = [], types = [] } = filter;
-  const answer = await cluster.call(LIST_GROUPS, { statesFilter: states, typesFilter: types }, options);
-  if (answer.errorCode !== 0) throw toKafkaError(answer.errorCode);
-  let groups: ListedGroup[] = answer.groups.map((g) => ({
+  const result = await cluster.call(LIST_GROUPS, { statesFilter: states, typesFilter: types }, options);
+  if (result.errorCode !== 0) throw toKafkaError(result.errorCode);
+  let groups: ListedGroup[] = result.groups.map((g) => ({
     id: g.groupId,
     protocolType: g.protocolType,
     state: g.groupState,
@@ -146,13 +146,13 @@ async function describeConsumerGroup(
   id: string,
   deadline: Deadline,
 ): Promise<GroupDescription | undefined> {
-  const doing = 'describeConsumerGroups(api=FIND_COORDINATOR)';
-  if (!(await cluster.supports(CONSUMER_GROUP_DESCRIBE, deadline, doing))) return undefined;
+  const operation = 'describeConsumerGroups(api=FIND_COORDINATOR)';
+  if (!(await cluster.supports(CONSUMER_GROUP_DESCRIBE, deadline, operation))) return undefined;
   const response = await coordinators.call(
     id,
     CONSUMER_GROUP_DESCRIBE,
     { groupIds: [id], includeAuthorizedOperations: false },
-    { codeOf: (r) => r.groups[0]?.errorCode ?? 0, deadline, doing: 'describeConsumerGroups' },
+    { codeOf: (r) => r.groups[0]?.errorCode ?? 0, deadline, operation: 'describeConsumerGroups' },
   );
   const group = response.groups[0];
   const code = group?.errorCode ?? ErrorCode.GROUP_ID_NOT_FOUND;
@@ -199,7 +199,7 @@ export async function describeGroup(
     id,
     DESCRIBE_GROUPS,
     { groups: [id] },
-    { codeOf: (r) => r.groups[0]?.errorCode ?? 0, deadline, doing: 'describeConsumerGroups' },
+    { codeOf: (r) => r.groups[0]?.errorCode ?? 0, deadline, operation: 'describeConsumerGroups' },
   );
   const group = response.groups[0];
   const code = group?.errorCode ?? ErrorCode.GROUP_ID_NOT_FOUND;
@@ -276,14 +276,14 @@ export async function fetchOffsets(
         codeOf: (r) => r.groups[0]?.errorCode ?? 0,
         deadline,
         maxVersion: LAST_VERSION_WITH_NAMES,
-        doing: 'listConsumerGroupOffsets',
+        operation: 'listConsumerGroupOffsets',
       },
     );
-    const answer = response.groups[0];
-    if (answer === undefined || answer.errorCode !== 0) throw toKafkaError(answer?.errorCode ?? -1);
+    const result = response.groups[0];
+    if (result === undefined || result.errorCode !== 0) throw toKafkaError(result?.errorCode ?? -1);
     const offsets = new Map<string, CommittedOffset>();
     let unstable = false;
-    for (const topic of answer.topics) {
+    for (const topic of result.topics) {
       for (const p of topic.partitions) {
         if (p.errorCode === ErrorCode.UNSTABLE_OFFSET_COMMIT) unstable = true;
         else if (p.errorCode !== 0) throw toKafkaError(p.errorCode);
@@ -363,7 +363,7 @@ export async function commitOffsets(
     {
       codeOf: (r) => r.topics[0]?.partitions[0]?.errorCode ?? 0,
       ...(areIdsKnown ? {} : { maxVersion: LAST_VERSION_WITH_NAMES }),
-      doing: 'alterConsumerGroupOffsets',
+      operation: 'alterConsumerGroupOffsets',
       once: options.once ?? false,
       ...(options.deadline === undefined ? {} : { deadline: options.deadline }),
     },
@@ -409,7 +409,7 @@ export async function deleteOffsets(
     },
     {
       codeOf: (r) => r.errorCode,
-      doing: 'deleteConsumerGroupOffsets',
+      operation: 'deleteConsumerGroupOffsets',
       ...(deadline === undefined ? {} : { deadline }),
     },
   );
@@ -429,7 +429,7 @@ export async function deleteGroup(
     { groupsNames: [group] },
     {
       codeOf: (r) => r.results[0]?.errorCode ?? 0,
-      doing: 'deleteConsumerGroups',
+      operation: 'deleteConsumerGroups',
       ...(deadline === undefined ? {} : { deadline }),
     },
   );
@@ -455,7 +455,7 @@ export async function removeMembers(
     group,
     LEAVE_GROUP,
     { groupId: group, members: members.map((member) => ({ ...member, reason })) },
-    { codeOf: (r) => r.errorCode, doing: 'removeMembersFromConsumerGroup' },
+    { codeOf: (r) => r.errorCode, operation: 'removeMembersFromConsumerGroup' },
   );
   const code = response.errorCode || (response.members.find(({ errorCode }) => errorCode !== 0)?.errorCode ?? 0);
   if (code !== 0) throw toKafkaError(code);

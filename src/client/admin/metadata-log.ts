@@ -10,7 +10,7 @@ import { METADATA_TOPIC } from './cluster.ts';
 const FETCH = api(fetchRequest, fetchResponse);
 const FETCH_SNAPSHOT = api(fetchSnapshotRequest, fetchSnapshotResponse);
 const MAX_BYTES = 8 * 1024 * 1024;
-const DOING = 'fetchMetadata';
+const OPERATION = 'fetchMetadata';
 
 interface OffsetAndEpoch {
   readonly endOffset: number;
@@ -38,11 +38,11 @@ export async function fetchMetadataLog(
     partitionMaxBytes: MAX_BYTES,
   };
   const topics = [{ topic: METADATA_TOPIC, topicId: METADATA_TOPIC_ID, partitions: [partition] }];
-  const response = await cluster.call(FETCH, { maxWaitMs: 0, minBytes: 0, topics }, { doing: DOING });
-  const answer = response.responses[0]?.partitions[0];
-  const errorCode = response.errorCode || (answer?.errorCode ?? -1);
-  if (answer === undefined || errorCode !== 0) throw toKafkaError(errorCode);
-  const { records, snapshotId } = answer;
+  const response = await cluster.call(FETCH, { maxWaitMs: 0, minBytes: 0, topics }, { operation: OPERATION });
+  const result = response.responses[0]?.partitions[0];
+  const errorCode = response.errorCode || (result?.errorCode ?? -1);
+  if (result === undefined || errorCode !== 0) throw toKafkaError(errorCode);
+  const { records, snapshotId } = result;
   return { records: (records ?? new Uint8Array()) as Uint8Array, snapshotId: snapshotId.epoch < 0 ? null : snapshotId };
 }
 
@@ -51,17 +51,17 @@ export async function fetchMetadataSnapshot(
   leaderEpoch: number,
   { endOffset, epoch }: OffsetAndEpoch,
 ): Promise<Buffer> {
-  const pieces: Uint8Array[] = [];
+  const chunks: Uint8Array[] = [];
   for (let position = 0; ; ) {
     const partition = { partition: 0, currentLeaderEpoch: leaderEpoch, snapshotId: { endOffset, epoch }, position };
     const topics = [{ name: METADATA_TOPIC, partitions: [partition] }];
-    const response = await cluster.call(FETCH_SNAPSHOT, { maxBytes: MAX_BYTES, topics }, { doing: DOING });
-    const answer = response.topics[0]?.partitions[0];
-    const errorCode = response.errorCode || (answer?.errorCode ?? -1);
-    if (answer === undefined || errorCode !== 0) throw toKafkaError(errorCode);
-    const piece = answer.unalignedRecords as Uint8Array;
-    pieces.push(piece);
+    const response = await cluster.call(FETCH_SNAPSHOT, { maxBytes: MAX_BYTES, topics }, { operation: OPERATION });
+    const result = response.topics[0]?.partitions[0];
+    const errorCode = response.errorCode || (result?.errorCode ?? -1);
+    if (result === undefined || errorCode !== 0) throw toKafkaError(errorCode);
+    const piece = result.unalignedRecords as Uint8Array;
+    chunks.push(piece);
     position += piece.length;
-    if (position >= answer.size || piece.length === 0) return Buffer.concat(pieces);
+    if (position >= result.size || piece.length === 0) return Buffer.concat(chunks);
   }
 }

@@ -16,13 +16,13 @@ const BROKER = api(unregisterBrokerRequest, unregisterBrokerResponse);
 const CONTROLLER = api(unregisterControllerRequest, unregisterControllerResponse);
 
 export async function unregisterBroker(cluster: ClusterClient, brokerId: number): Promise<void> {
-  const response = await cluster.call(BROKER, { brokerId }, { doing: 'unregisterBroker' });
+  const response = await cluster.call(BROKER, { brokerId }, { operation: 'unregisterBroker' });
   if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
 }
 
 /** While a controller is registered, feature levels cannot exceed those that it supported. */
 export async function unregisterController(cluster: ClusterClient, controllerId: number): Promise<void> {
-  const response = await cluster.call(CONTROLLER, { controllerId }, { doing: 'unregisterController' });
+  const response = await cluster.call(CONTROLLER, { controllerId }, { operation: 'unregisterController' });
   if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
 }
 
@@ -53,7 +53,7 @@ export async function addVoter(
       voterDirectoryId: directoryId,
       listeners: endpoints,
     },
-    { doing: 'addRaftVoter' },
+    { operation: 'addRaftVoter' },
   );
   if (errorCode !== 0) throw toKafkaError(errorCode, errorMessage);
 }
@@ -62,7 +62,7 @@ export async function removeVoter(cluster: ClusterClient, { id, directoryId }: V
   const { errorCode, errorMessage } = await cluster.call(
     REMOVE,
     { clusterId: null, voterId: id, voterDirectoryId: directoryId },
-    { doing: 'removeRaftVoter' },
+    { operation: 'removeRaftVoter' },
   );
   if (errorCode !== 0) throw toKafkaError(errorCode, errorMessage);
 }

@@ -42,7 +42,7 @@ export function deleteRecords(
   cluster: ClusterClient,
   wanted: readonly RecordsToDelete[],
 ): Promise<Map<string, number | KafkaError>> {
-  return askLeaders(cluster, wanted, { doing: 'deleteRecords' }, async (list, options) => {
+  return askLeaders(cluster, wanted, { operation: 'deleteRecords' }, async (list, options) => {
     const topics = groupByTopic(list).map(([name, entries]) => ({
       name,
       partitions: entries.map(({ partition, beforeOffset }) => ({ partitionIndex: partition, offset: beforeOffset })),
@@ -86,7 +86,7 @@ export async function electLeaders(
     },
     {
       first: 'controller',
-      doing: 'electLeaders',
+      operation: 'electLeaders',
       codesOf: (r) => [
         r.errorCode,
         ...r.replicaElectionResults.flatMap((t) => t.partitionResult.map((p) => p.errorCode)),
@@ -117,14 +117,18 @@ export interface ReassignmentOptions {
 }
 
 /** Controllers do not serve Metadata, so a client that is connected to controllers has already found the active one. */
-function askAboutMoves<In, Out extends { readonly errorCode: number }>(
+function callReassignmentApi<In, Out extends { readonly errorCode: number }>(
   cluster: ClusterClient,
   which: Api<In, Out>,
   value: In,
-  { node = 'controller', doing, deadline = cluster.deadline() }: ReassignmentOptions & { readonly doing: string },
+  {
+    node = 'controller',
+    operation,
+    deadline = cluster.deadline(),
+  }: ReassignmentOptions & { readonly operation: string },
 ): Promise<Out> {
-  if (node === 'any') return cluster.call(which, value, { doing, deadline });
-  return callController(cluster, which, value, { first: node, doing, codesOf: (r) => [r.errorCode] });
+  if (node === 'any') return cluster.call(which, value, { operation, deadline });
+  return callController(cluster, which, value, { first: node, operation, codesOf: (r) => [r.errorCode] });
 }
 
 /** `keepReplicationFactor` rejects assignments that would change the number of replicas. */
@@ -133,7 +137,7 @@ export async function alterReassignments(
   reassignments: readonly Reassignment[],
   options: ReassignmentOptions & { readonly keepReplicationFactor?: boolean } = {},
 ): Promise<PlacementOutcomes> {
-  const response = await askAboutMoves(
+  const response = await callReassignmentApi(
     cluster,
     ALTER_REASSIGNMENTS,
     {
@@ -147,7 +151,7 @@ export async function alterReassignments(
         })),
       })),
     },
-    { ...options, doing: 'alterPartitionReassignments' },
+    { ...options, operation: 'alterPartitionReassignments' },
   );
   if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
   const found: PlacementOutcomes = new Map();
@@ -177,8 +181,8 @@ export async function listReassignments(
       : groupByTopic(partitions).map(([name, list]) => ({ name, partitionIndexes: list.map((one) => one.partition) }));
   const timeoutMs = cluster.settings.requestTimeoutMs;
   const request = { timeoutMs, topics };
-  const doing = 'listPartitionReassignments';
-  const response = await askAboutMoves(cluster, LIST_REASSIGNMENTS, request, { ...options, doing });
+  const operation = 'listPartitionReassignments';
+  const response = await callReassignmentApi(cluster, LIST_REASSIGNMENTS, request, { ...options, operation });
   if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
   return response.topics.flatMap(({ name, partitions: list }) =>
     list.map(({ partitionIndex, replicas, addingReplicas, removingReplicas }) => {
@@ -210,7 +214,7 @@ export async function alterReplicaLogDirs(
         path,
         topics: groupByTopic(list).map(([name, some]) => ({ name, partitions: some.map((one) => one.partition) })),
       }));
-      const options = { node: brokerId, doing: 'alterReplicaLogDirs' };
+      const options = { node: brokerId, operation: 'alterReplicaLogDirs' };
       const response = await cluster.call(ALTER_REPLICA_LOG_DIRS, { dirs }, options);
       for (const { topicName, partitions } of response.results) {
         for (const { partitionIndex, errorCode } of partitions) {
@@ -220,7 +224,7 @@ export async function alterReplicaLogDirs(
     }),
   );
   return moves.map(({ brokerId, topic, partition }) => {
-    const answer = found.get(keyOf(brokerId, topic, partition));
-    return answer === undefined ? toKafkaError(ErrorCode.UNKNOWN_SERVER_ERROR) : answer;
+    const result = found.get(keyOf(brokerId, topic, partition));
+    return result === undefined ? toKafkaError(ErrorCode.UNKNOWN_SERVER_ERROR) : result;
   });
 }

@@ -46,7 +46,7 @@ export async function describeClientQuotas(
   const response = await cluster.call(
     DESCRIBE_CLIENT_QUOTAS,
     { components, strict: true },
-    { doing: 'describeClientQuotas' },
+    { operation: 'describeClientQuotas' },
   );
   if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
   return (response.entries ?? []).map(({ entity, values }) => ({
@@ -73,7 +73,7 @@ export async function alterClientQuotas(
       ],
       validateOnly: options.validateOnly ?? false,
     },
-    { doing: 'alterClientQuotas' },
+    { operation: 'alterClientQuotas' },
   );
   for (const { errorCode, errorMessage } of response.entries) {
     if (errorCode !== 0) throw toKafkaError(errorCode, errorMessage);

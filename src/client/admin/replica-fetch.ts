@@ -39,8 +39,8 @@ export async function fetchReplicas(
   }));
   const request = { replicaId: DEBUGGING_CONSUMER, maxWaitMs, minBytes: 1, topics };
   const options = { node, maxVersion: LAST_VERSION, timeoutMs: cluster.settings.requestTimeoutMs + maxWaitMs };
-  const answer = await cluster.call(FETCH, request, { ...options, doing: 'fetch' });
-  const { responses } = await inTodaysFormat(answer, -1);
+  const response = await cluster.call(FETCH, request, { ...options, operation: 'fetch' });
+  const { responses } = await inTodaysFormat(response, -1);
   const found = new Map<string, ReplicaRecords>();
   for (const { topic, topicId, partitions } of responses) {
     const name = topic !== '' ? topic : (cluster.metadata.topicName(topicId) ?? '');

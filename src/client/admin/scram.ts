@@ -48,7 +48,7 @@ export async function describeScramCredentials(
   users: readonly string[],
 ): Promise<UserScramCredentials[]> {
   const asked = users.length === 0 ? null : users.map((name) => ({ name }));
-  const response = await cluster.call(DESCRIBE, { users: asked }, { doing: 'describeUserScramCredentials' });
+  const response = await cluster.call(DESCRIBE, { users: asked }, { operation: 'describeUserScramCredentials' });
   if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
   return response.results
     .filter(({ errorCode }) => errorCode !== ErrorCode.RESOURCE_NOT_FOUND)
@@ -104,7 +104,7 @@ export async function alterScramCredentials(
       deletions: changes.deletions.map((name) => ({ name: user, mechanism: mechanismOf(name).type })),
       upsertions,
     },
-    { doing: 'alterUserScramCredentials', codesOf: (r) => r.results.map((one) => one.errorCode) },
+    { operation: 'alterUserScramCredentials', codesOf: (r) => r.results.map((one) => one.errorCode) },
   );
   for (const { errorCode, errorMessage } of response.results) {
     if (errorCode !== 0) throw toKafkaError(errorCode, errorMessage);

@@ -49,17 +49,17 @@ export async function describeShareGroup(
   coordinators: Coordinators,
   id: string,
 ): Promise<ShareGroupDescription> {
-  const doing = 'describeShareGroups';
+  const operation = 'describeShareGroups';
   const deadline = cluster.deadline();
   const request = { groupIds: [id], includeAuthorizedOperations: false };
   const codeOf = ({ groups: [group] }: { groups: readonly { errorCode: number }[] }) => group?.errorCode ?? -1;
-  const { groups } = await coordinators.call(id, DESCRIBE, request, { codeOf, deadline, doing });
+  const { groups } = await coordinators.call(id, DESCRIBE, request, { codeOf, deadline, operation });
   const [group] = groups;
   if (group === undefined || group.errorCode !== 0) throw toKafkaError(group?.errorCode ?? -1, group?.errorMessage);
   return {
     id,
     state: group.groupState,
-    coordinator: await coordinators.nodeOf(id, deadline, doing),
+    coordinator: await coordinators.nodeOf(id, deadline, operation),
     groupEpoch: group.groupEpoch,
     assignmentEpoch: group.assignmentEpoch,
     members: group.members.map(({ memberId, clientId, clientHost, memberEpoch, assignment }) => ({
@@ -88,7 +88,7 @@ export async function shareGroupOffsets(coordinators: Coordinators, id: string):
     id,
     DESCRIBE_OFFSETS,
     { groups: [{ groupId: id, topics: null }] },
-    { codeOf: (response) => response.groups[0]?.errorCode ?? -1, doing: 'listShareGroupOffsets' },
+    { codeOf: (response) => response.groups[0]?.errorCode ?? -1, operation: 'listShareGroupOffsets' },
   );
   const [group] = groups;
   if (group === undefined || group.errorCode !== 0) throw toKafkaError(group?.errorCode ?? -1, group?.errorMessage);
@@ -114,7 +114,7 @@ export async function alterShareGroupOffsets(
     id,
     ALTER_OFFSETS,
     { groupId: id, topics },
-    { codeOf: ({ errorCode }) => errorCode, doing: 'alterShareGroupOffsets' },
+    { codeOf: ({ errorCode }) => errorCode, operation: 'alterShareGroupOffsets' },
   );
   for (const { errorCode, errorMessage } of [response, ...response.responses.flatMap(({ partitions }) => partitions)]) {
     if (errorCode !== 0) throw toKafkaError(errorCode, errorMessage);
@@ -137,7 +137,7 @@ export async function deleteShareGroupOffsets(
     id,
     DELETE_OFFSETS,
     { groupId: id, topics: topics.map((topicName) => ({ topicName })) },
-    { codeOf: ({ errorCode }) => errorCode, doing: 'deleteShareGroupOffsets' },
+    { codeOf: ({ errorCode }) => errorCode, operation: 'deleteShareGroupOffsets' },
   );
   const errorOf = (code: number, message: string | null) => (code === 0 ? null : toKafkaError(code, message));
   const error = errorOf(response.errorCode, response.errorMessage);

@@ -27,16 +27,16 @@ export async function describeStreamsGroup(
   id: string,
   { withTopology = false }: { readonly withTopology?: boolean } = {},
 ): Promise<StreamsGroupDescription> {
-  const doing = 'describeStreamsGroups';
+  const operation = 'describeStreamsGroups';
   const deadline = cluster.deadline();
   const topology = withTopology ? { includeTopologyDescription: true } : {};
   const { groups } = await coordinators.call(
     id,
     DESCRIBE,
     { groupIds: [id], includeAuthorizedOperations: false, ...topology },
-    { codeOf: (response) => response.groups[0]?.errorCode ?? -1, deadline, doing },
+    { codeOf: (response) => response.groups[0]?.errorCode ?? -1, deadline, operation },
   );
   const [group] = groups;
   if (group === undefined || group.errorCode !== 0) throw toKafkaError(group?.errorCode ?? -1, group?.errorMessage);
-  return { ...group, coordinator: await coordinators.nodeOf(id, deadline, doing) };
+  return { ...group, coordinator: await coordinators.nodeOf(id, deadline, operation) };
 }

@@ -58,8 +58,8 @@ export async function createToken(
 ): Promise<DelegationToken> {
   const ofOwner =
     owner === undefined ? {} : { ownerPrincipalType: owner.principalType, ownerPrincipalName: owner.principalName };
-  const doing = 'createDelegationToken';
-  const response = await cluster.call(CREATE, { maxLifetimeMs, renewers, ...ofOwner }, { doing });
+  const operation = 'createDelegationToken';
+  const response = await cluster.call(CREATE, { maxLifetimeMs, renewers, ...ofOwner }, { operation });
   if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
   const { tokenId, hmac, principalType, principalName } = response;
   return {
@@ -80,8 +80,8 @@ export async function describeTokens(
   cluster: ClusterClient,
   owners: readonly Principal[] = [],
 ): Promise<DelegationToken[]> {
-  const doing = 'describeDelegationToken';
-  const response = await cluster.call(DESCRIBE, { owners: owners.length === 0 ? null : owners }, { doing });
+  const operation = 'describeDelegationToken';
+  const response = await cluster.call(DESCRIBE, { owners: owners.length === 0 ? null : owners }, { operation });
   if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
   return response.tokens.map((token) => ({
     ...token,
@@ -95,7 +95,7 @@ export async function describeTokens(
 
 /** Returns the token's new expiry time in epoch milliseconds. */
 export async function renewToken(cluster: ClusterClient, hmac: Uint8Array, renewPeriodMs: number): Promise<number> {
-  const response = await cluster.call(RENEW, { hmac, renewPeriodMs }, { doing: 'renewDelegationToken' });
+  const response = await cluster.call(RENEW, { hmac, renewPeriodMs }, { operation: 'renewDelegationToken' });
   if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
   return response.expiryTimestampMs;
 }
@@ -106,7 +106,7 @@ export async function expireToken(
   hmac: Uint8Array,
   expiryTimePeriodMs: number,
 ): Promise<number> {
-  const response = await cluster.call(EXPIRE, { hmac, expiryTimePeriodMs }, { doing: 'expireDelegationToken' });
+  const response = await cluster.call(EXPIRE, { hmac, expiryTimePeriodMs }, { operation: 'expireDelegationToken' });
   if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
   return response.expiryTimestampMs;
 }

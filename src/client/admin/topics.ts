@@ -81,7 +81,7 @@ export async function createTopics(
       timeoutMs: cluster.settings.requestTimeoutMs,
       validateOnly: options.validateOnly ?? false,
     },
-    { doing: 'createTopics', codesOf: (r) => r.topics.map((t) => t.errorCode) },
+    { operation: 'createTopics', codesOf: (r) => r.topics.map((t) => t.errorCode) },
   );
   return new Map(response.topics.map((t) => [t.name, outcome(t.errorCode, t.errorMessage)]));
 }
@@ -92,7 +92,7 @@ export async function deleteTopics(cluster: ClusterClient, names: readonly strin
     cluster,
     DELETE_TOPICS,
     { topics: names.map((name) => ({ name })), timeoutMs },
-    { doing: 'deleteTopics', codesOf: (r) => r.responses.map((t) => t.errorCode) },
+    { operation: 'deleteTopics', codesOf: (r) => r.responses.map((t) => t.errorCode) },
   );
   return new Map(response.responses.map((t) => [t.name ?? '', outcome(t.errorCode, t.errorMessage)]));
 }
@@ -123,7 +123,7 @@ export async function createPartitions(
       timeoutMs: cluster.settings.requestTimeoutMs,
       validateOnly: options.validateOnly ?? false,
     },
-    { doing: 'createPartitions', codesOf: (r) => r.results.map((t) => t.errorCode) },
+    { operation: 'createPartitions', codesOf: (r) => r.results.map((t) => t.errorCode) },
   );
   return new Map(response.results.map((t) => [t.name, outcome(t.errorCode, t.errorMessage)]));
 }
@@ -136,7 +136,7 @@ export interface ListedTopic {
 }
 
 export async function listTopics(cluster: ClusterClient): Promise<ListedTopic[]> {
-  const response = await cluster.refresh(null, { doing: 'listTopics' });
+  const response = await cluster.refresh(null, { operation: 'listTopics' });
   const topics: ListedTopic[] = [];
   for (const topic of response.topics) {
     if (topic.name === null || topic.errorCode !== 0) continue;
@@ -163,7 +163,7 @@ function fromMetadata(topic: MetadataResponse['topics'][number]): TopicDescripti
 export type TopicDescriptions = Map<string, TopicDescription | KafkaError>;
 
 async function describeThroughMetadata(cluster: ClusterClient, names: readonly string[]): Promise<TopicDescriptions> {
-  const response = await cluster.refresh(names, { doing: 'describeTopics' });
+  const response = await cluster.refresh(names, { operation: 'describeTopics' });
   const found: TopicDescriptions = new Map();
   for (const topic of response.topics) {
     found.set(topic.name ?? '', topic.errorCode === 0 ? fromMetadata(topic) : toKafkaError(topic.errorCode));
@@ -248,7 +248,7 @@ function askPage(
   return cluster.call(
     DESCRIBE_TOPIC_PARTITIONS,
     { topics, responsePartitionLimit, cursor },
-    { doing: 'describeTopics' },
+    { operation: 'describeTopics' },
   );
 }
 
@@ -257,13 +257,13 @@ function askPage(
  * have none.
  */
 async function askById(cluster: ClusterClient, topicId: string): Promise<MetadataResponse> {
-  const doing = 'describeTopics';
+  const operation = 'describeTopics';
   try {
     const topics = [{ topicId, name: null }];
-    return await cluster.call(METADATA, { topics, allowAutoTopicCreation: false }, { doing, minVersion: 12 });
+    return await cluster.call(METADATA, { topics, allowAutoTopicCreation: false }, { operation, minVersion: 12 });
   } catch (error) {
     if (!(error instanceof KafkaError) || error.code !== ErrorCode.UNSUPPORTED_VERSION) throw error;
-    const all = await cluster.refresh(null, { doing });
+    const all = await cluster.refresh(null, { operation });
     if (all.topics.every((topic) => topic.topicId === ZERO_UUID)) throw error;
     return { ...all, topics: all.topics.filter((topic) => topic.topicId === topicId) };
   }

@@ -52,7 +52,7 @@ export async function listTransactions(
   { durationMs, pattern, producerIds = [] }: TransactionFilter = {},
 ): Promise<ListedTransaction[]> {
   const deadline = cluster.deadline();
-  await cluster.refresh([], { deadline, doing: 'listTransactions(api=METADATA)' });
+  await cluster.refresh([], { deadline, operation: 'listTransactions(api=METADATA)' });
   const minVersion = pattern !== undefined ? SINCE.pattern : durationMs === undefined ? 0 : SINCE.duration;
   const request = {
     stateFilters: [],
@@ -60,7 +60,7 @@ export async function listTransactions(
     ...(durationMs === undefined ? {} : { durationFilter: durationMs }),
     ...(pattern === undefined ? {} : { transactionalIdPattern: pattern }),
   };
-  return askAllBrokers(cluster, { deadline, doing: 'listTransactions' }, async (options) => {
+  return askAllBrokers(cluster, { deadline, operation: 'listTransactions' }, async (options) => {
     const response = await cluster.call(LIST_TRANSACTIONS, request, { ...options, minVersion });
     if (response.errorCode !== 0) throw toKafkaError(response.errorCode, null, { broker: options.node });
     return response.transactionStates.map(({ transactionalId, producerId, transactionState }) => {
@@ -85,19 +85,19 @@ export async function describeTransaction(
   coordinators: Coordinators,
   transactionalId: string,
 ): Promise<TransactionDescription> {
-  const doing = 'describeTransactions';
+  const operation = 'describeTransactions';
   const deadline = cluster.deadline();
   const response = await coordinators.call(
     transactionalId,
     DESCRIBE_TRANSACTIONS,
     { transactionalIds: [transactionalId] },
-    { codeOf: ({ transactionStates: [state] }) => state?.errorCode ?? -1, deadline, doing },
+    { codeOf: ({ transactionStates: [state] }) => state?.errorCode ?? -1, deadline, operation },
   );
   const [state] = response.transactionStates;
   if (state === undefined || state.errorCode !== 0) throw toKafkaError(state?.errorCode ?? -1);
   return {
     transactionalId,
-    coordinator: await coordinators.nodeOf(transactionalId, deadline, doing),
+    coordinator: await coordinators.nodeOf(transactionalId, deadline, operation),
     producerId: state.producerId,
     producerEpoch: state.producerEpoch,
     state: state.transactionState,
@@ -125,7 +125,7 @@ export function describeProducers(
   partitions: readonly TopicPartition[],
   brokerId?: number,
 ): Promise<Map<string, readonly ProducerState[] | KafkaError>> {
-  return askLeaders(cluster, partitions, { doing: 'describeProducers', node: brokerId }, async (list, options) => {
+  return askLeaders(cluster, partitions, { operation: 'describeProducers', node: brokerId }, async (list, options) => {
     const topics = groupByTopic(list).map(([name, entries]) => {
       return { name, partitionIndexes: entries.map(({ partition }) => partition) };
     });
@@ -151,8 +151,8 @@ export interface TransactionToAbort extends TopicPartition {
 /** Aborts a transaction in one partition, regardless of the state that its coordinator has. */
 export async function abortTransaction(cluster: ClusterClient, transaction: TransactionToAbort): Promise<void> {
   const { topic, partition, producerId, producerEpoch, coordinatorEpoch } = transaction;
-  const doing = 'abortTransaction';
-  const found = await askLeaders(cluster, [{ topic, partition }], { doing }, async (_, options) => {
+  const operation = 'abortTransaction';
+  const found = await askLeaders(cluster, [{ topic, partition }], { operation }, async (_, options) => {
     const topics = [{ name: topic, partitionIndexes: [partition] }];
     const marker = { producerId: producerId, producerEpoch, coordinatorEpoch, transactionResult: false, topics };
     const response = await cluster.call(WRITE_TXN_MARKERS, { markers: [marker] }, options);
@@ -174,7 +174,7 @@ export async function fenceProducer(
     const options = {
       codeOf: (response: InitProducerIdResponse) => response.errorCode,
       deadline,
-      doing: 'fenceProducer',
+      operation: 'fenceProducer',
     };
     const { errorCode } = await coordinators.call(transactionalId, INIT_PRODUCER_ID, request, options);
     if (errorCode === 0) return;

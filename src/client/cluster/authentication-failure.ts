@@ -9,7 +9,7 @@ import { AuthenticationError } from '../../protocol/authentication-error.ts';
 const TLS_FAILED = 'SSL handshake failed';
 
 /** Returns the error if either side rejected the other's credentials, and undefined for other failures. */
-export function refusal(error: unknown): AuthenticationError | undefined {
+export function authenticationFailure(error: unknown): AuthenticationError | undefined {
   if (!(error instanceof LinkError) || !error.isRefused) return undefined;
   // Only a TLS handshake failure has a runtime error as its cause.
   const isOfTls = error.cause !== undefined;

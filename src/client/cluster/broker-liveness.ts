@@ -8,10 +8,10 @@ import type { ClusterClient } from './cluster-client.ts';
 export async function whileInCluster<T>(
   cluster: ClusterClient,
   node: number | 'any' | 'controller',
-  answer: Promise<T>,
+  response: Promise<T>,
 ): Promise<T> {
   const { memberCheckMs } = cluster;
-  if (memberCheckMs === undefined || typeof node !== 'number') return answer;
+  if (memberCheckMs === undefined || typeof node !== 'number') return response;
   const { timers } = cluster.runtime;
   const gone = Promise.withResolvers<never>();
   const check = async () => {
@@ -23,7 +23,7 @@ export async function whileInCluster<T>(
     else timer = timers.after(memberCheckMs, check);
   };
   let timer = timers.after(memberCheckMs, check) as ReturnType<typeof timers.after> | undefined;
-  return Promise.race([answer, gone.promise]).finally(() => {
+  return Promise.race([response, gone.promise]).finally(() => {
     timer?.cancel();
     timer = undefined;
   });

@@ -21,7 +21,7 @@ import { whileInCluster } from './broker-liveness.ts';
 import { ClusterConnections } from './cluster-connections.ts';
 import { Metadata } from './metadata.ts';
 import { pauseBeforeRetry, retryBackoffMs } from './retry.ts';
-import { asked, heard } from './version-adapters.ts';
+import { toNewResponse, toOldRequest } from './version-adapters.ts';
 
 const METADATA = api(metadataRequest, metadataResponse);
 /**
@@ -58,7 +58,7 @@ export interface CallOptions {
   /** The timeout of a call that may take longer than the request timeout. */
   readonly timeoutMs?: number;
   /** The name of the operation, for timeout messages. */
-  readonly doing?: string;
+  readonly operation?: string;
   /** Disables retries: the first LinkError is thrown. */
   readonly once?: boolean;
 }
@@ -83,7 +83,8 @@ export class ClusterClient {
     this.runtime = runtime;
     this.#isShared = isShared;
     this.memberCheckMs = options.memberCheckMs;
-    this.settings = { ...DEFAULT_SETTINGS, ...options.settings };
+    const bootstrapTimeoutMs = options.settings?.bootstrapPatienceMs ?? DEFAULT_SETTINGS.bootstrapTimeoutMs;
+    this.settings = { ...DEFAULT_SETTINGS, bootstrapTimeoutMs, ...options.settings };
     const { metadata, settings } = this;
     const addresses = () => this.#connections.candidates;
     this.reporter = new Reporter({ ...options, clientId: settings.clientId, addresses });
@@ -130,8 +131,8 @@ export class ClusterClient {
         // own error.
         const opened = whileInCluster(this, node, this.#linkOf(node, deadline, options));
         const link = await this.#within(deadline.leftMs + REASON_MS, opened);
-        const answer = whileInCluster(this, node, this.#send(link, which, value, options));
-        return await this.#within(deadline.leftMs, answer, link.address);
+        const pending = whileInCluster(this, node, this.#send(link, which, value, options));
+        return await this.#within(deadline.leftMs, pending, link.address);
       } catch (error) {
         if (!(error instanceof LinkError) || this.isClosed || options.once) throw error;
         const isLast = attempt >= this.settings.retries;
@@ -146,9 +147,9 @@ export class ClusterClient {
     const { apiKey } = which.request;
     const timeoutMs = options.timeoutMs ?? this.settings.requestTimeoutMs;
     try {
-      const response = await link.send(which, version, asked(apiKey, version, value), timeoutMs);
+      const response = await link.send(which, version, toOldRequest(apiKey, version, value), timeoutMs);
       this.reporter.measures.answered(apiKey, response);
-      return heard(apiKey, version, response, value);
+      return toNewResponse(apiKey, version, response, value);
     } catch (error) {
       if (!(error instanceof MissingFieldError)) throw error;
       const text = `broker ${addressText(link.address)} is too old for this request: ${error.message}`;
@@ -173,20 +174,20 @@ export class ClusterClient {
   }
 
   /** Limits the wait for one call. On timeout the connection stays open for its other users. */
-  #within<Out>(ms: number, answer: Promise<Out>, address?: Address): Promise<Out> {
-    if (ms >= this.settings.requestTimeoutMs) return answer;
+  #within<Out>(ms: number, pending: Promise<Out>, address?: Address): Promise<Out> {
+    if (ms >= this.settings.requestTimeoutMs) return pending;
     return new Promise((resolve, reject) => {
       const timer = this.runtime.timers.after(ms, () => {
-        if (address !== undefined) this.#connections.passOver(address);
+        if (address !== undefined) this.#connections.deprioritize(address);
         reject(new LinkError(`no answer within ${Math.round(ms)} ms`, address === undefined ? {} : { address }));
       });
-      answer.finally(() => timer.cancel()).then(resolve, reject);
+      pending.finally(() => timer.cancel()).then(resolve, reject);
     });
   }
 
   /** Whether the connected broker supports the API. */
-  async supports(which: Api<unknown, unknown>, deadline = this.deadline(), doing?: string): Promise<boolean> {
-    const link = await this.#connections.toAny(deadline, doing);
+  async supports(which: Api<unknown, unknown>, deadline = this.deadline(), operation?: string): Promise<boolean> {
+    const link = await this.#connections.toAny(deadline, operation);
     return link.version(which) !== undefined;
   }
 
@@ -206,13 +207,13 @@ export class ClusterClient {
   async #linkOf(
     node: number | 'any' | 'controller',
     deadline: Deadline,
-    { doing, purpose = '', allocate }: Pick<CallOptions, 'doing' | 'purpose' | 'allocate'> = {},
+    { operation, purpose = '', allocate }: Pick<CallOptions, 'operation' | 'purpose' | 'allocate'> = {},
   ): Promise<Link> {
-    if (node === 'any') return this.#connections.toAny(deadline, doing);
+    if (node === 'any') return this.#connections.toAny(deadline, operation);
     if (node === 'controller') {
       if (this.metadata.controllerId < 0) await this.refresh([], { deadline });
       const controller = this.metadata.broker(this.metadata.controllerId);
-      if (controller === undefined) return this.#connections.toAny(deadline, doing);
+      if (controller === undefined) return this.#connections.toAny(deadline, operation);
       return this.#connections.toBroker(controller, { deadline });
     }
     if (this.metadata.broker(node) === undefined) await this.refresh([], { deadline });
@@ -222,21 +223,21 @@ export class ClusterClient {
   }
 
   /** Builds the timeout error, which names the unresponsive broker and the reason. */
-  unreachable(call: Pick<CallOptions, 'node' | 'doing'>, cause: unknown): UnreachableError {
+  unreachable(call: Pick<CallOptions, 'node' | 'operation'>, cause: unknown): UnreachableError {
     return this.#connections.unreachable(call, cause);
   }
 
   /** Refreshes the metadata of the given topics, or of all topics with null. Deleted topics are removed. */
   async refresh(
     topics: readonly string[] | null,
-    options: { readonly deadline?: Deadline; readonly create?: boolean; readonly doing?: string } = {},
+    options: { readonly deadline?: Deadline; readonly create?: boolean; readonly operation?: string } = {},
   ): Promise<MetadataResponse> {
-    const { create = false, deadline = this.deadline(), doing } = options;
+    const { create = false, deadline = this.deadline(), operation } = options;
     const wanted = { topics: topics?.map((name) => ({ name })) ?? null, allowAutoTopicCreation: create };
-    const ask = () => this.call(METADATA, wanted, { deadline, ...(doing === undefined ? {} : { doing }) });
+    const ask = () => this.call(METADATA, wanted, { deadline, ...(operation === undefined ? {} : { operation }) });
     let response = await ask();
-    for (let attempt = 0; this.#mustBeginAnew(response) && !deadline.passed; attempt++) {
-      this.#connections.beginAnew();
+    for (let attempt = 0; this.#mustRebootstrap(response) && !deadline.passed; attempt++) {
+      this.#connections.rebootstrap();
       await this.pause(attempt, deadline);
       response = await ask();
     }
@@ -246,7 +247,7 @@ export class ClusterClient {
   }
 
   /** A cluster that is being moved tells its clients to rebootstrap (KIP-1102). */
-  #mustBeginAnew({ errorCode }: MetadataResponse): boolean {
+  #mustRebootstrap({ errorCode }: MetadataResponse): boolean {
     return errorCode === ErrorCode.REBOOTSTRAP_REQUIRED && this.settings.metadataRecovery !== 'none';
   }
 

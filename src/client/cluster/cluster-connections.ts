@@ -13,8 +13,8 @@ import { Deadline } from '../../runtime/deadline.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { ClientSettings } from '../settings.ts';
 import { isUnknownHost, UnreachableError, unknownHost } from '../unreachable-error.ts';
-import { atMost } from '../wait-at-most.ts';
-import { refusal } from './authentication-failure.ts';
+import { waitAtMost } from '../wait-at-most.ts';
+import { authenticationFailure } from './authentication-failure.ts';
 import type { BrokerView, Metadata } from './metadata.ts';
 import { pauseBeforeRetry } from './retry.ts';
 
@@ -36,7 +36,7 @@ interface Found {
   readonly link: Link | null;
   readonly error?: unknown;
   /** Every address uses another protocol, so retrying is pointless. */
-  readonly isHopeless?: boolean;
+  readonly isWrongProtocol?: boolean;
   /** Some connection attempts are still pending. */
   readonly isSlow?: boolean;
 }
@@ -57,7 +57,7 @@ export class ClusterConnections {
   readonly #options: ClusterConnectionsOptions;
   readonly #bootstrap: readonly Address[];
   readonly #network: NetworkClient;
-  #answered = false;
+  #hasConnected = false;
   /** The index of the candidate to try first, which is the one that responded last. */
   #turn = 0;
 
@@ -78,7 +78,7 @@ export class ClusterConnections {
       unreachable: (...event) => events.unreachable?.(...event),
       disconnected: (...event) => events.disconnected?.(...event),
       requested: (address, apiKey, durationMs, error) => {
-        if (error !== null) this.passOver(address);
+        if (error !== null) this.deprioritize(address);
         events.requested?.(address, apiKey, durationMs, error);
       },
     };
@@ -88,7 +88,7 @@ export class ClusterConnections {
    * Tries this address last from now on. A frozen process still accepts connections, so using it again would cost
    * another timeout.
    */
-  passOver(address: Address): void {
+  deprioritize(address: Address): void {
     const { candidates } = this;
     const first = candidates[this.#turn % candidates.length];
     if (first !== undefined && addressText(first) === addressText(address)) this.#turn++;
@@ -97,7 +97,7 @@ export class ClusterConnections {
   /** The addresses to try when any broker will do. */
   get candidates(): readonly Address[] {
     const { metadata, settings } = this.#options;
-    if (this.#answered && settings.metadataRecovery === 'none') return metadata.brokers;
+    if (this.#hasConnected && settings.metadataRecovery === 'none') return metadata.brokers;
     const known = new Set(metadata.brokers.map(addressText));
     return [...metadata.brokers, ...this.#bootstrap.filter((address) => !known.has(addressText(address)))];
   }
@@ -106,7 +106,7 @@ export class ClusterConnections {
    * Returns to the bootstrap addresses. The known brokers are gone, or now belong to another cluster, which must not
    * receive this cluster's records.
    */
-  beginAnew(): void {
+  rebootstrap(): void {
     this.#options.metadata.forgetBrokers();
     this.#network.disconnectAll(new LinkError('the client is reconnecting to its bootstrap addresses'));
   }
@@ -119,7 +119,7 @@ export class ClusterConnections {
     try {
       return await this.#network.connect(node, { ...options, expected: { clusterId, nodeId: node.id } });
     } catch (error) {
-      if (error instanceof LinkError && error.isOtherNode && metadata.clusterId === clusterId) this.beginAnew();
+      if (error instanceof LinkError && error.isOtherNode && metadata.clusterId === clusterId) this.rebootstrap();
       throw error;
     }
   }
@@ -129,7 +129,7 @@ export class ClusterConnections {
     try {
       return await this.#connect(broker, options);
     } catch (error) {
-      const refused = refusal(error);
+      const refused = authenticationFailure(error);
       if (refused !== undefined) throw refused;
       const text = addressText(broker);
       const isGiven = this.#bootstrap.some((address) => addressText(address) === text);
@@ -142,25 +142,26 @@ export class ClusterConnections {
   /**
    * Returns the open connection to the broker that responded last, or else connects to the first address that responds.
    */
-  async toAny(deadline: Deadline, doing = 'connect'): Promise<Link> {
+  async toAny(deadline: Deadline, operation = 'connect'): Promise<Link> {
     const { runtime, settings } = this.#options;
-    const patience = this.#answered
+    const connectDeadline = this.#hasConnected
       ? deadline
-      : new Deadline(runtime, Math.min(deadline.leftMs, settings.bootstrapPatienceMs));
+      : new Deadline(runtime, Math.min(deadline.leftMs, settings.bootstrapTimeoutMs));
     let last: unknown;
     for (let attempt = 0; ; attempt++) {
       // Keep rounds short: other addresses may recover while an unresponsive one is awaited.
-      const time = patience.passed ? new Deadline(runtime, Math.min(deadline.leftMs, SLOW_MS)) : patience;
-      const found = await this.#firstThatAnswers(time);
+      const time = connectDeadline.passed ? new Deadline(runtime, Math.min(deadline.leftMs, SLOW_MS)) : connectDeadline;
+      const found = await this.#firstReachable(time);
       if (found.link !== null) return found.link;
       last = found.error ?? last;
-      if (found.isHopeless) throw this.unreachable({ doing }, last);
+      if (found.isWrongProtocol) throw this.unreachable({ operation }, last);
       if (this.isClosed) throw new KtsError('the client is closed');
-      const isOnlyAddress = !this.#answered && this.#bootstrap.length === 1;
+      const isOnlyAddress = !this.#hasConnected && this.#bootstrap.length === 1;
       if (isOnlyAddress && isUnknownHost(last)) throw unknownHost(this.#bootstrap);
-      const until = found.isSlow || (isTokenFailure(last) && last.tokenRetry === 'scheduled') ? deadline : patience;
+      const until =
+        found.isSlow || (isTokenFailure(last) && last.tokenRetry === 'scheduled') ? deadline : connectDeadline;
       await pauseBeforeRetry(this.#options, attempt, until);
-      if (until.passed) throw this.unreachable({ doing }, last);
+      if (until.passed) throw this.unreachable({ operation }, last);
     }
   }
 
@@ -168,7 +169,7 @@ export class ClusterConnections {
    * Tries the candidates once. If none responds, returns the last error, or no error if all are still backing off.
    * Throws if authentication failed and no other address responded.
    */
-  async #firstThatAnswers(patience: Deadline): Promise<Found> {
+  async #firstReachable(connectDeadline: Deadline): Promise<Found> {
     const { candidates } = this;
     const first = this.#turn;
     const attempts = new Map<number, Promise<Attempt>>();
@@ -181,11 +182,11 @@ export class ClusterConnections {
       if (i < candidates.length) {
         // An address that has just failed is skipped for a while, unless it is the only one.
         if (candidates.length > 1 && this.#network.connectionDelayMs(address) > 0) continue;
-        attempts.set(turn, this.#attempt(turn, address, patience));
+        attempts.set(turn, this.#attempt(turn, address, connectDeadline));
       }
       // Another round would repeat the failed authentication, which can lock the account.
       const isLast = refused !== undefined && i >= candidates.length - 1;
-      const ended = await this.#firstEnd([...attempts.values()], candidates.length > 1 && !isLast);
+      const ended = await this.#firstSettled([...attempts.values()], candidates.length > 1 && !isLast);
       if (ended === undefined && i < candidates.length - 1) continue;
       // Addresses that failed may have recovered by now. The pending attempts continue in the background.
       if (ended === undefined) return { link: null, error: last ?? SILENT, isSlow: true };
@@ -193,18 +194,18 @@ export class ClusterConnections {
       const { link, error } = ended;
       if (link !== undefined) {
         this.#turn = ended.turn;
-        this.#answered = true;
+        this.#hasConnected = true;
         return { link };
       }
       if (!(error instanceof LinkError)) throw error;
       // The cluster has changed, so the remaining candidates are stale too.
       if (error.isOtherNode) return { link: null, error };
-      refused ??= refusal(error);
+      refused ??= authenticationFailure(error);
       if (error.speaks !== undefined) foreign++;
       last = error.speaks === undefined ? (error.cause ?? error) : error;
     }
     if (refused !== undefined) throw refused;
-    return { link: null, error: last, isHopeless: foreign === candidates.length };
+    return { link: null, error: last, isWrongProtocol: foreign === candidates.length };
   }
 
   async #attempt(turn: number, address: Address, deadline: Deadline): Promise<Attempt> {
@@ -219,39 +220,44 @@ export class ClusterConnections {
    * Waits for the first attempt to finish. With `hasMore`, returns undefined if none finishes soon, because a frozen
    * process accepts the connection and then never responds.
    */
-  async #firstEnd(attempts: readonly Promise<Attempt>[], hasMore: boolean): Promise<Attempt | undefined> {
+  async #firstSettled(attempts: readonly Promise<Attempt>[], hasMore: boolean): Promise<Attempt | undefined> {
     const first = Promise.race(attempts);
     if (!hasMore) return first;
     let ended: Attempt | undefined;
     const told = first.then((attempt) => {
       ended = attempt;
     });
-    await atMost(this.#options.runtime.timers, SLOW_MS, told);
+    await waitAtMost(this.#options.runtime.timers, SLOW_MS, told);
     return ended;
   }
 
   /** Builds the timeout error, which names the unresponsive broker and the reason. */
   unreachable(
-    { node, doing = 'connect' }: { readonly node?: number | 'any' | 'controller'; readonly doing?: string },
+    { node, operation = 'connect' }: { readonly node?: number | 'any' | 'controller'; readonly operation?: string },
     cause: unknown,
   ): UnreachableError {
-    if (isTokenFailure(cause)) return new UnreachableError(cause.reason, cause.hint ?? '', doing, cause);
+    if (isTokenFailure(cause)) return new UnreachableError(cause.reason, cause.hint ?? '', operation, cause);
     const { metadata } = this.#options;
     const id = node === 'controller' && metadata.controllerId >= 0 ? metadata.controllerId : node;
     if (typeof id === 'number') {
       const reason = reasonOf(cause);
       const isElsewhere = reason.includes('cannot be reached');
-      const isTold = isElsewhere || reason.includes('is not in the cluster');
+      const isComplete = isElsewhere || reason.includes('is not in the cluster');
       const hint = isElsewhere
         ? 'is it running? clients must be able to reach the address: see advertised.listeners of the broker'
         : 'is it running?';
-      const message = isTold ? reason : `${metadata.brokerText(id)} does not answer: ${reason}`;
+      const message = isComplete ? reason : `${metadata.brokerText(id)} does not answer: ${reason}`;
       const known = cause instanceof LinkError ? cause.hint : undefined;
-      return new UnreachableError(message, known ?? hint, doing, cause);
+      return new UnreachableError(message, known ?? hint, operation, cause);
     }
     const addresses = this.#bootstrap.map(addressText).join(', ');
     const wanted = cause instanceof LinkError ? (cause.hint ?? WANTED[cause.speaks ?? '']) : undefined;
-    return new UnreachableError(`no broker answers at ${addresses}: ${reasonOf(cause)}`, wanted ?? HINT, doing, cause);
+    return new UnreachableError(
+      `no broker answers at ${addresses}: ${reasonOf(cause)}`,
+      wanted ?? HINT,
+      operation,
+      cause,
+    );
   }
 
   get traffic(): LinkTraffic {

@@ -8,7 +8,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { CallOptions, ClusterClient } from './cluster-client.ts';
 
 export interface ControllerCall<Out> {
-  readonly doing: string;
+  readonly operation: string;
   /** Returns the error codes of a response, which are checked for NOT_CONTROLLER. */
   readonly codesOf: (response: Out) => readonly number[];
   /**
@@ -22,13 +22,13 @@ export async function callController<In, Out>(
   cluster: ClusterClient,
   which: Api<In, Out>,
   value: In,
-  { doing, codesOf, first = 'any' }: ControllerCall<Out>,
+  { operation, codesOf, first = 'any' }: ControllerCall<Out>,
 ): Promise<Out> {
   const deadline = cluster.deadline();
   for (let attempt = 0, node = first; ; attempt++, node = 'controller') {
-    const response = await cluster.call(which, value, { node, deadline, doing });
+    const response = await cluster.call(which, value, { node, deadline, operation });
     if (!codesOf(response).includes(ErrorCode.NOT_CONTROLLER) || deadline.passed) return response;
     if (attempt > 0) await cluster.pause(attempt, deadline);
-    await cluster.refresh([], { deadline, doing });
+    await cluster.refresh([], { deadline, operation });
   }
 }

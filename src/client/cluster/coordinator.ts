@@ -28,14 +28,14 @@ export class Coordinators {
     this.#nodes.delete(group);
   }
 
-  async nodeOf(group: string, deadline: Deadline, doing: string): Promise<number> {
+  async nodeOf(group: string, deadline: Deadline, operation: string): Promise<number> {
     const known = this.#nodes.get(group);
     if (known !== undefined) return known;
     for (let attempt = 0; ; attempt++) {
       const response = await this.#cluster.call(
         FIND_COORDINATOR,
         { keyType: this.#keyType, coordinatorKeys: [group] },
-        { deadline, doing: `${doing}(api=FIND_COORDINATOR)` },
+        { deadline, operation: `${operation}(api=FIND_COORDINATOR)` },
       );
       const found = response.coordinators[0];
       const code = found?.errorCode ?? ErrorCode.COORDINATOR_NOT_AVAILABLE;
@@ -66,14 +66,14 @@ export class Coordinators {
       readonly maxVersion?: number;
       readonly timeoutMs?: number;
       readonly purpose?: string;
-      readonly doing: string;
+      readonly operation: string;
       /** Makes a single attempt and passes its error to the caller. */
       readonly once?: boolean;
     },
   ): Promise<Out> {
     const deadline = options.deadline ?? this.#cluster.deadline();
     for (let attempt = 0; ; attempt++) {
-      const node = await this.nodeOf(group, deadline, options.doing);
+      const node = await this.nodeOf(group, deadline, options.operation);
       try {
         const response = await this.#cluster.call(which, value, { ...options, node, deadline, once: true });
         const isGone = isCoordinatorGone(options.codeOf(response));
@@ -89,7 +89,7 @@ export class Coordinators {
         // Check the deadline after the backoff; otherwise the next coordinator lookup would time out with a misleading
         // error.
         await this.#cluster.pause(attempt, deadline);
-        if (deadline.passed) throw this.#cluster.unreachable({ node, doing: options.doing }, error);
+        if (deadline.passed) throw this.#cluster.unreachable({ node, operation: options.operation }, error);
       }
     }
   }

@@ -31,7 +31,7 @@ export interface TopicView {
   readonly partitions: readonly PartitionView[];
 }
 
-type TopicAnswer = MetadataResponse['topics'][number];
+type TopicMetadata = MetadataResponse['topics'][number];
 
 export class Metadata {
   clusterId: string | null = null;
@@ -99,12 +99,12 @@ export class Metadata {
       this.#topics = new Map();
       this.#topicNames = new Map();
     }
-    for (const answer of response.topics) {
-      if (answer.name === null) continue;
-      const old = before.get(answer.name);
-      if (old !== undefined && old.id !== answer.topicId) this.#topicNames.delete(old.id);
-      this.#topics.set(answer.name, topicView(answer, answer.name, old));
-      if (answer.topicId !== ZERO_UUID) this.#topicNames.set(answer.topicId, answer.name);
+    for (const topic of response.topics) {
+      if (topic.name === null) continue;
+      const old = before.get(topic.name);
+      if (old !== undefined && old.id !== topic.topicId) this.#topicNames.delete(old.id);
+      this.#topics.set(topic.name, topicView(topic, topic.name, old));
+      if (topic.topicId !== ZERO_UUID) this.#topicNames.set(topic.topicId, topic.name);
     }
   }
 
@@ -124,10 +124,10 @@ export class Metadata {
   }
 }
 
-function topicView(answer: TopicAnswer, name: string, old: TopicView | undefined): TopicView {
+function topicView(topic: TopicMetadata, name: string, old: TopicView | undefined): TopicView {
   const partitions: PartitionView[] = [];
-  const isSame = old !== undefined && old.id === answer.topicId && answer.topicId !== ZERO_UUID;
-  for (const p of answer.partitions) {
+  const isSame = old !== undefined && old.id === topic.topicId && topic.topicId !== ZERO_UUID;
+  for (const p of topic.partitions) {
     const known = isSame ? old.partitions[p.partitionIndex] : undefined;
     const isStale = known !== undefined && known.leaderEpoch > p.leaderEpoch && p.leaderEpoch >= 0;
     partitions[p.partitionIndex] = isStale
@@ -142,5 +142,5 @@ function topicView(answer: TopicAnswer, name: string, old: TopicView | undefined
           errorCode: p.errorCode,
         };
   }
-  return { name, id: answer.topicId, isInternal: answer.isInternal, errorCode: answer.errorCode, partitions };
+  return { name, id: topic.topicId, isInternal: topic.isInternal, errorCode: topic.errorCode, partitions };
 }

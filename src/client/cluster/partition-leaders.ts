@@ -9,7 +9,7 @@ import { partitionKey, type TopicPartition } from '../offsets.ts';
 import { isUnreachable } from '../unreachable-error.ts';
 import type { CallOptions, ClusterClient } from './cluster-client.ts';
 
-export interface PartitionAnswer<Result> extends TopicPartition {
+export interface PartitionResult<Result> extends TopicPartition {
   readonly errorCode: number;
   readonly errorMessage?: string | null;
   readonly result: Result;
@@ -18,7 +18,7 @@ export interface PartitionAnswer<Result> extends TopicPartition {
 export type AskLeader<Wanted, Result> = (
   list: readonly Wanted[],
   options: CallOptions,
-) => Promise<readonly PartitionAnswer<Result>[]>;
+) => Promise<readonly PartitionResult<Result>[]>;
 
 interface Round<Result> {
   readonly found: Map<string, Result | KafkaError>;
@@ -32,20 +32,20 @@ interface Round<Result> {
 export async function askLeaders<Wanted extends TopicPartition, Result>(
   cluster: ClusterClient,
   wanted: readonly Wanted[],
-  { doing, node }: { readonly doing: string; readonly node?: number | undefined },
+  { operation, node }: { readonly operation: string; readonly node?: number | undefined },
   ask: AskLeader<Wanted, Result>,
 ): Promise<Map<string, Result | KafkaError>> {
   const deadline = cluster.deadline();
   const found = new Map<string, Result | KafkaError>();
   let open = wanted;
   for (let attempt = 0; open.length > 0; attempt++) {
-    await cluster.refresh([...new Set(open.map(({ topic }) => topic))], { deadline, doing });
+    await cluster.refresh([...new Set(open.map(({ topic }) => topic))], { deadline, operation });
     const round: Round<Result> = { found, again: new Set() };
     const byBroker = Map.groupBy(open, ({ topic, partition }) => {
       const leader = cluster.metadata.partition(topic, partition)?.leader ?? -1;
       return leader < 0 ? leader : (node ?? leader);
     });
-    await Promise.all([...byBroker].map(([broker, list]) => askBroker(cluster, broker, list, round, doing, ask)));
+    await Promise.all([...byBroker].map(([broker, list]) => askBroker(cluster, broker, list, round, operation, ask)));
     if (deadline.passed) break;
     open = open.filter(({ topic, partition }) => round.again.has(partitionKey(topic, partition)));
     if (open.length > 0) await cluster.pause(attempt, deadline);
@@ -58,7 +58,7 @@ async function askBroker<Wanted extends TopicPartition, Result>(
   broker: number,
   list: readonly Wanted[],
   { found, again }: Round<Result>,
-  doing: string,
+  operation: string,
   ask: AskLeader<Wanted, Result>,
 ): Promise<void> {
   if (broker < 0) {
@@ -78,10 +78,10 @@ async function askBroker<Wanted extends TopicPartition, Result>(
     if (errorRow(code).retriable) again.add(key);
   };
   try {
-    for (const answer of await ask(list, { node: broker, doing, once: true })) {
-      const key = partitionKey(answer.topic, answer.partition);
-      if (answer.errorCode === 0) found.set(key, answer.result);
-      else refuse(key, answer.errorCode, answer.errorMessage);
+    for (const result of await ask(list, { node: broker, operation, once: true })) {
+      const key = partitionKey(result.topic, result.partition);
+      if (result.errorCode === 0) found.set(key, result.result);
+      else refuse(key, result.errorCode, result.errorMessage);
     }
   } catch (error) {
     if (!isUnreachable(error)) throw error;

@@ -12,34 +12,34 @@ import type { OffsetFetchResponse, offsetFetchRequest } from '../../protocol/mes
 import type { updateFeaturesRequest } from '../../protocol/messages/update-features.ts';
 import type { Encodable } from '../../protocol/schema.ts';
 
-interface Shape<In, Out> {
+interface Adapter<In, Out> {
   /** The first version with the current layout. */
   readonly since: number;
-  readonly ask: (value: In, version: number) => In;
-  readonly hear?: (answer: Out, value: In) => Out;
+  readonly request: (value: In, version: number) => In;
+  readonly response?: (response: Out, value: In) => Out;
 }
 
 const CLIENT_METRICS = 16;
 const UPGRADE = 1;
 
-function shape<In, Out = unknown>(row: Shape<In, Out>): Shape<unknown, unknown> {
-  return row as Shape<unknown, unknown>;
+function adapter<In, Out = unknown>(row: Adapter<In, Out>): Adapter<unknown, unknown> {
+  return row as Adapter<unknown, unknown>;
 }
 
 /** The adapters by API key. */
-const SHAPES: Readonly<Record<number, Shape<unknown, unknown>>> = {
+const ADAPTERS: Readonly<Record<number, Adapter<unknown, unknown>>> = {
   // Old OffsetFetch versions take a single group. Before version 7 the broker does not wait for open transactions,
   // which Java's client also accepts.
-  9: shape<Encodable<typeof offsetFetchRequest>, OffsetFetchResponse>({
+  9: adapter<Encodable<typeof offsetFetchRequest>, OffsetFetchResponse>({
     since: 8,
-    ask: (value, version) => {
+    request: (value, version) => {
       const [group, ...others] = value.groups ?? [];
       if (group === undefined || others.length > 0) return value;
       const { groupId = '', topics = [] } = group;
       const requireStable = version >= 7 && (value.requireStable ?? false);
       return { groupId, topics, requireStable };
     },
-    hear: ({ topics, errorCode, ...rest }, value) => ({
+    response: ({ topics, errorCode, ...rest }, value) => ({
       ...rest,
       topics: [],
       errorCode: 0,
@@ -47,46 +47,46 @@ const SHAPES: Readonly<Record<number, Shape<unknown, unknown>>> = {
     }),
   }),
   // Old FindCoordinator versions take a single key.
-  10: shape<Encodable<typeof findCoordinatorRequest>, FindCoordinatorResponse>({
+  10: adapter<Encodable<typeof findCoordinatorRequest>, FindCoordinatorResponse>({
     since: 4,
-    ask: ({ coordinatorKeys = [], keyType = 0 }) => {
+    request: ({ coordinatorKeys = [], keyType = 0 }) => {
       return coordinatorKeys.length === 1
         ? { key: coordinatorKeys[0] as string, keyType }
         : { coordinatorKeys, keyType };
     },
-    hear: (answer, value) => {
-      const { errorCode, errorMessage, nodeId, host, port } = answer;
+    response: (response, value) => {
+      const { errorCode, errorMessage, nodeId, host, port } = response;
       const key = value.coordinatorKeys?.[0] ?? '';
-      return { ...answer, coordinators: [{ key, errorCode, errorMessage, nodeId, host, port }] };
+      return { ...response, coordinators: [{ key, errorCode, errorMessage, nodeId, host, port }] };
     },
   }),
   // Old LeaveGroup versions only remove the sending member.
-  13: shape<Encodable<typeof leaveGroupRequest>>({
+  13: adapter<Encodable<typeof leaveGroupRequest>>({
     since: 3,
-    ask: (value) => {
+    request: (value) => {
       const [member, ...others] = value.members ?? [];
       if (member === undefined || others.length > 0 || !member.memberId) return value;
       return { groupId: value.groupId, memberId: member.memberId };
     },
   }),
   // Old versions of ListGroups return all groups, which the caller has to filter.
-  16: shape<Encodable<typeof listGroupsRequest>>({
+  16: adapter<Encodable<typeof listGroupsRequest>>({
     since: 5,
-    ask: ({ statesFilter = [] }, version) => (version === 4 ? { statesFilter } : {}),
+    request: ({ statesFilter = [] }, version) => (version === 4 ? { statesFilter } : {}),
   }),
   // Old DeleteTopics versions only take names.
-  20: shape<Encodable<typeof deleteTopicsRequest>>({
+  20: adapter<Encodable<typeof deleteTopicsRequest>>({
     since: 6,
-    ask: (value) => {
+    request: (value) => {
       const names = (value.topics ?? []).flatMap(({ name }) => name ?? []);
       if (names.length !== value.topics?.length) return value;
       return { topicNames: names, timeoutMs: value.timeoutMs };
     },
   }),
   // Old UpdateFeatures versions have only one kind of downgrade.
-  57: shape<Encodable<typeof updateFeaturesRequest>>({
+  57: adapter<Encodable<typeof updateFeaturesRequest>>({
     since: 1,
-    ask: (value) => ({
+    request: (value) => ({
       ...value,
       featureUpdates: value.featureUpdates.map(({ upgradeType = UPGRADE, ...update }) => {
         return { ...update, allowDowngrade: upgradeType !== UPGRADE };
@@ -94,21 +94,21 @@ const SHAPES: Readonly<Record<number, Shape<unknown, unknown>>> = {
     }),
   }),
   // Old versions of ListConfigResources list only client metrics subscriptions.
-  74: shape<Encodable<typeof listConfigResourcesRequest>>({
+  74: adapter<Encodable<typeof listConfigResourcesRequest>>({
     since: 1,
-    ask: (value) => (value.resourceTypes?.every((type) => type === CLIENT_METRICS) ? {} : value),
+    request: (value) => (value.resourceTypes?.every((type) => type === CLIENT_METRICS) ? {} : value),
   }),
 };
 
 /** Converts a request to the layout of `version`. */
-export function asked<In>(apiKey: number, version: number, value: In): In {
-  const shape = SHAPES[apiKey];
-  return shape === undefined || version >= shape.since ? value : (shape.ask(value, version) as In);
+export function toOldRequest<In>(apiKey: number, version: number, value: In): In {
+  const adapter = ADAPTERS[apiKey];
+  return adapter === undefined || version >= adapter.since ? value : (adapter.request(value, version) as In);
 }
 
 /** Converts the response to the request `value` to the newest layout. */
-export function heard<Out>(apiKey: number, version: number, answer: Out, value: unknown): Out {
-  const shape = SHAPES[apiKey];
-  if (shape?.hear === undefined || version >= shape.since) return answer;
-  return shape.hear(answer, value) as Out;
+export function toNewResponse<Out>(apiKey: number, version: number, response: Out, value: unknown): Out {
+  const adapter = ADAPTERS[apiKey];
+  if (adapter?.response === undefined || version >= adapter.since) return response;
+  return adapter.response(response, value) as Out;
 }

@@ -23,10 +23,10 @@ const KEYS: Readonly<Record<ClientKind, ConfigKeys>> = {
 };
 
 /** The prefix of keys that only affect a share consumer. */
-const OF_SHARES = 'share.';
+const SHARE_PREFIX = 'share.';
 
 /** Placeholders for keys that Kafka requires and kts does not. */
-const STAND_INS: readonly (readonly [string, string])[] = [
+const PLACEHOLDERS: readonly (readonly [string, string])[] = [
   ['bootstrap.servers', 'unset:1'],
   ['key.serializer', 'bytes'],
   ['value.serializer', 'bytes'],
@@ -42,7 +42,7 @@ export type Writable<T> = { -readonly [K in keyof T]?: T[K] };
 export function clientValues(kind: ClientKind, properties: ReadonlyMap<string, string>): ClientValues {
   const keys = KEYS[kind];
   const complete = new Map(properties);
-  for (const [name, value] of STAND_INS) if (keys.has(name) && !complete.has(name)) complete.set(name, value);
+  for (const [name, value] of PLACEHOLDERS) if (keys.has(name) && !complete.has(name)) complete.set(name, value);
   return new ClientValues(kind, new ConfigValues(keys, complete), properties);
 }
 
@@ -158,7 +158,7 @@ export function clientReport({ kind, values, properties }: ClientValues): string
     }
     // A key that is set to its default changes nothing.
     const isDefault = typeof row.default === 'string' && values.canonical(name) === row.default;
-    const hasEffect = row.effect || (kind === 'share consumer' && name.startsWith(OF_SHARES));
+    const hasEffect = row.effect || (kind === 'share consumer' && name.startsWith(SHARE_PREFIX));
     if (!hasEffect && !isDefault) idle.push(name);
   }
   if (idle.length > 0) lines.push(`set, but without effect in kts: ${idle.join(', ')}`);

@@ -66,13 +66,13 @@ export function consumerSettings(values: ClientValues): Partial<ConsumerSettings
 }
 
 /** The keys that each group protocol rejects, in the order in which Kafka lists them. */
-const NOT_WITH = {
+const UNSUPPORTED_KEYS = {
   consumer: ['partition.assignment.strategy', 'heartbeat.interval.ms', 'session.timeout.ms'],
   classic: ['group.remote.assignor'],
 } as const;
 
-function checkProtocol(values: ClientValues, protocol: keyof typeof NOT_WITH): void {
-  const unfit = NOT_WITH[protocol].filter((key) => values.has(key));
+function checkProtocol(values: ClientValues, protocol: keyof typeof UNSUPPORTED_KEYS): void {
+  const unfit = UNSUPPORTED_KEYS[protocol].filter((key) => values.has(key));
   if (unfit.length === 0) return;
   throw new ConfigError(`${unfit.join(', ')} cannot be set when group.protocol=${protocol.toUpperCase()}`);
 }

@@ -46,7 +46,7 @@ export function producerSettings(values: ClientValues): Partial<ProducerSettings
 }
 
 /** The number of batches per producer that a broker remembers for deduplication. */
-const MOST_IN_ORDER = 5;
+const MAX_IDEMPOTENT_IN_FLIGHT = 5;
 
 function takePartitioning(values: ClientValues, settings: Writable<ProducerSettings>): void {
   for (const [key, name] of [
@@ -78,8 +78,8 @@ function takeAcks(values: ClientValues, settings: Writable<ProducerSettings>): v
       : settings.retries === 0
         ? 'Must set retries to non-zero when using the idempotent producer.'
         : undefined;
-  if (wanted === true && (settings.maxInFlight ?? MOST_IN_ORDER) > MOST_IN_ORDER) {
-    const limit = `max.in.flight.requests.per.connection must be set to at most ${MOST_IN_ORDER}`;
+  if (wanted === true && (settings.maxInFlight ?? MAX_IDEMPOTENT_IN_FLIGHT) > MAX_IDEMPOTENT_IN_FLIGHT) {
+    const limit = `max.in.flight.requests.per.connection must be set to at most ${MAX_IDEMPOTENT_IN_FLIGHT}`;
     throw new ConfigError(`To use the idempotent producer, ${limit}. Current value is ${settings.maxInFlight}.`);
   }
   if (wanted === true && conflict !== undefined) throw new ConfigError(conflict);
@@ -130,6 +130,8 @@ function partitionerNamed(className: string): Partitioner {
   if (make !== undefined) return make();
   throw new ConfigError(
     `Invalid value ${className} for configuration partitioner.class: Class ${className} could not be found.`,
-    { hint: `the supported class is ${Object.keys(PARTITIONERS).join(', ')}; pass a custom partitioner as \`partitioner\`` },
+    {
+      hint: `the supported class is ${Object.keys(PARTITIONERS).join(', ')}; pass a custom partitioner as \`partitioner\``,
+    },
   );
 }

@@ -15,7 +15,7 @@ const NUMBERS = [
 ] as const;
 
 /** These keys either are group configs on the brokers or do not apply to share groups. */
-const NOT_SHARED = [
+const UNSUPPORTED_KEYS = [
   'auto.offset.reset',
   'enable.auto.commit',
   'group.instance.id',
@@ -29,7 +29,7 @@ const NOT_SHARED = [
 ] as const;
 
 export function shareConsumerSettings(values: ClientValues): Partial<ShareConsumerSettings> {
-  const wrong = NOT_SHARED.find((name) => values.has(name));
+  const wrong = UNSUPPORTED_KEYS.find((name) => values.has(name));
   if (wrong !== undefined) {
     throw new ConfigError(`${wrong} cannot be set when using a share group.`, { exception: CONFIG_EXCEPTION });
   }

@@ -29,7 +29,7 @@ import type { TopicPartitionState } from './topic-partition-state.ts';
  * The identity to commit with: a group member, no member (manual assignment), or the reason why committing is not
  * possible now.
  */
-export type CommitRight =
+export type CommitIdentity =
   | { readonly member?: MemberIdentity; readonly isRebalancing?: boolean }
   | { readonly denied: Error };
 
@@ -40,7 +40,7 @@ export type CommitRight =
 const RENEW_MS = 60_000;
 
 /** How long to retry when the coordinator does not know a topic yet. */
-const MISSING_PATIENCE_MS = 1_000;
+const UNKNOWN_TOPIC_RETRY_MS = 1_000;
 
 interface CommitOptions {
   readonly deadline: Deadline | undefined;
@@ -63,7 +63,7 @@ export interface CommitsOptions {
   readonly coordinators: Coordinators;
   readonly settings: ConsumerSettings;
   readonly states: () => ReadonlyMap<string, TopicPartitionState>;
-  readonly right: () => CommitRight;
+  readonly identity: () => CommitIdentity;
   /** The coordinator no longer knows this member's generation. */
   readonly onLost: (isMemberGone: boolean) => void;
   readonly onFailure: (error: Error) => void;
@@ -95,8 +95,7 @@ export class Commits {
 
   get #groupId(): string {
     const { groupId } = this.#options.settings;
-    if (groupId === undefined)
-      throw new KtsError('cannot commit offsets without a group', { hint: 'set groupId' });
+    if (groupId === undefined) throw new KtsError('cannot commit offsets without a group', { hint: 'set groupId' });
     return groupId;
   }
 
@@ -171,8 +170,8 @@ export class Commits {
 
   /** Undefined while the consumer is not a member, and with manual assignment. */
   get #generation(): number | undefined {
-    const right = this.#options.right();
-    return 'denied' in right ? undefined : right.member?.generation;
+    const identity = this.#options.identity();
+    return 'denied' in identity ? undefined : identity.member?.generation;
   }
 
   /**
@@ -197,25 +196,25 @@ export class Commits {
     offsets: readonly OffsetToCommit[],
     { deadline: given, once, topicIds, before }: CommitOptions,
   ): Promise<void> {
-    const { cluster, coordinators, right: rightOf } = this.#options;
+    const { cluster, coordinators, identity: identityOf } = this.#options;
     const deadline = given ?? cluster.deadline();
-    const missingUntil = cluster.deadline(MISSING_PATIENCE_MS);
+    const missingUntil = cluster.deadline(UNKNOWN_TOPIC_RETRY_MS);
     let wanted = offsets;
     for (let attempt = 0; wanted.length > 0; attempt++) {
-      const right = rightOf();
-      if ('denied' in right) throw right.denied;
-      const { member } = right;
+      const identity = identityOf();
+      if ('denied' in identity) throw identity.denied;
+      const { member } = identity;
       const options = { once, deadline, topicIds, ...(member === undefined ? {} : { member }) };
       const refused = this.#settle(wanted, await commitOffsets(coordinators, this.#groupId, wanted, options));
       if (refused === undefined) return;
       const { error } = refused;
-      const isOver = once || deadline.passed;
+      const isFinal = once || deadline.passed;
       wanted = refused.offsets;
-      if (!this.#isBetweenRounds(error.code, member)) {
+      if (!this.#isRebalanceError(error.code, member)) {
         const isMissing = error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && missingUntil.passed;
-        if (isOver || isMissing || !errorRow(error.code).retriable)
+        if (isFinal || isMissing || !errorRow(error.code).retriable)
           throw about(this.#explain(error), { group: this.#groupId });
-      } else if (isOver || !wanted.every((entry) => this.#isOurs(entry))) throw notAMember(true);
+      } else if (isFinal || !wanted.every((entry) => this.#isOurs(entry))) throw notAMember(true);
       await cluster.pause(attempt, deadline);
       // Under a new generation the coordinator would accept stale offsets for partitions that other members now own.
       const isOther = this.#generation !== member?.generation;
@@ -243,7 +242,7 @@ export class Commits {
       const state = this.#options.states().get(key);
       if (state !== undefined) state.committedOffset = entry.offset;
     }
-    this.#tell(done);
+    this.#notifyInterceptors(done);
     const { reporter } = this.#options.cluster;
     if (done.length > 0) reporter.committed(this.#groupId, done, null);
     if (error !== undefined) reporter.committed(this.#groupId, refused, error);
@@ -253,12 +252,12 @@ export class Commits {
   /**
    * Whether the error only means that a rebalance is in progress, or has just moved this member to a new generation.
    */
-  #isBetweenRounds(code: number, sent: MemberIdentity | undefined): boolean {
+  #isRebalanceError(code: number, sent: MemberIdentity | undefined): boolean {
     if (code === ErrorCode.REBALANCE_IN_PROGRESS || code === ErrorCode.STALE_MEMBER_EPOCH) return true;
     if (code !== ErrorCode.ILLEGAL_GENERATION && code !== ErrorCode.UNKNOWN_MEMBER_ID) return false;
-    const right = this.#options.right();
-    if ('denied' in right || right.member === undefined || sent === undefined) return false;
-    return right.isRebalancing === true || right.member.generation !== sent.generation;
+    const identity = this.#options.identity();
+    if ('denied' in identity || identity.member === undefined || sent === undefined) return false;
+    return identity.isRebalancing === true || identity.member.generation !== sent.generation;
   }
 
   #isOurs({ topic, partition }: TopicPartition): boolean {
@@ -277,7 +276,7 @@ export class Commits {
     return state?.position !== undefined && offset >= (state.committedOffset ?? 0);
   }
 
-  #tell(done: readonly OffsetToCommit[]): void {
+  #notifyInterceptors(done: readonly OffsetToCommit[]): void {
     for (const { onCommit } of this.#options.settings.interceptors) {
       try {
         if (done.length > 0) ignoreRejection(onCommit?.(done));
@@ -291,7 +290,7 @@ export class Commits {
     const isMemberGone = error.code === ErrorCode.UNKNOWN_MEMBER_ID;
     if (!isMemberGone && error.code !== ErrorCode.ILLEGAL_GENERATION) return error;
     // The loss may already have been handled, and a new membership may have begun.
-    if (!('denied' in this.#options.right())) this.#options.onLost(isMemberGone);
+    if (!('denied' in this.#options.identity())) this.#options.onLost(isMemberGone);
     return toKafkaError(error.code, NOT_A_MEMBER);
   }
 
@@ -301,7 +300,7 @@ export class Commits {
     if (!settings.autoCommit || settings.groupId === undefined || this.#isRunning || this.#now() < this.#nextAutoMs)
       return;
     this.#nextAutoMs = this.#now() + settings.autoCommitIntervalMs;
-    if ('denied' in this.#options.right()) return;
+    if ('denied' in this.#options.identity()) return;
     this.commit(undefined, undefined, true).catch((error: unknown) => {
       this.#nextAutoMs = Math.min(this.#nextAutoMs, this.#now() + cluster.settings.retryBackoffMs);
       if (!isHarmless(error) && !cluster.isClosed) onFailure(error as Error);
@@ -314,7 +313,7 @@ export class Commits {
    */
   async last(deadline = this.#options.cluster.deadline()): Promise<void> {
     const { settings, onFailure } = this.#options;
-    if (!settings.autoCommit || settings.groupId === undefined || 'denied' in this.#options.right()) return;
+    if (!settings.autoCommit || settings.groupId === undefined || 'denied' in this.#options.identity()) return;
     try {
       await this.commit(undefined, deadline);
     } catch (error) {
@@ -326,9 +325,9 @@ export class Commits {
    * Returns the offsets at which reading starts. With manual assignment it first waits for commits in flight; otherwise
    * a partition that was unassigned and assigned again would repeat records.
    */
-  async places(partitions: readonly TopicPartition[]): Promise<Map<string, CommittedOffset>> {
-    const right = this.#options.right();
-    if (!('denied' in right) && right.member === undefined) await this.#running;
+  async startOffsets(partitions: readonly TopicPartition[]): Promise<Map<string, CommittedOffset>> {
+    const identity = this.#options.identity();
+    if (!('denied' in identity) && identity.member === undefined) await this.#running;
     return this.committed(partitions);
   }
 

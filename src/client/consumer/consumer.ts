@@ -9,26 +9,26 @@ import { ConfigError } from '../../config/config-error.ts';
 import type { CommittedOffset } from '../admin/groups.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { Coordinators } from '../cluster/coordinator.ts';
-import { shownValue } from '../describe-value.ts';
+import { describeValue } from '../describe-value.ts';
 import type { PartitionLag } from '../events/participants.ts';
 import { ignoreRejection } from '../ignore-rejection.ts';
 import {
-  type OffsetAnswer,
   type OffsetQuery,
+  type OffsetResult,
   OffsetSpec,
   partitionKey,
   requireOffsets,
   type TopicPartition,
 } from '../offsets.ts';
 import { checkList } from '../options/option.ts';
-import { atMost } from '../wait-at-most.ts';
+import { waitAtMost } from '../wait-at-most.ts';
 import { CLOSE_TIMEOUT_MS, drainTimeoutMs } from './close-timeouts.ts';
-import { type CommitRight, Commits, notAMember } from './commits.ts';
-import { Handed } from './delivered-records.ts';
+import { type CommitIdentity, Commits, notAMember } from './commits.ts';
+import { DeliveredRecords } from './delivered-records.ts';
 import { type FetchedPartition, recordsIn } from './fetch/fetched-partition.ts';
 import { Fetcher, NO_RECORD, type StartOffset } from './fetch/fetcher.ts';
 import { GroupSubscription } from './group/group-subscription.ts';
-import { LoopSteps, type LoopSurroundings } from './loop-steps.ts';
+import { type LoopContext, LoopSteps } from './loop-steps.ts';
 import { PollTimes } from './poll-times.ts';
 import type { ConsumerRecord, OffsetToCommit, RebalanceListener } from './record.ts';
 import { RecordLoop } from './record-loop.ts';
@@ -39,7 +39,7 @@ import type { TopicPartitionState } from './topic-partition-state.ts';
 import { ConsumerInTransaction } from './transactional-offsets.ts';
 
 /** How often a waiting poll checks for pending work, such as commits and rebalances. */
-const LOOK_MS = 1_000;
+const CHECK_INTERVAL_MS = 1_000;
 /** Loop iterations within this interval share one check for pending work. */
 const STEP_MS = 10;
 /** How long `close` waits for commits that the application has started. */
@@ -70,41 +70,42 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   readonly #coordinators: Coordinators;
   readonly #signal: Signal;
   readonly #reader: RecordReader<K, V>;
-  readonly #handed: Handed;
+  readonly #delivered: DeliveredRecords;
   readonly #pollTimes: PollTimes;
   #subscription: GroupSubscription | undefined;
   #failure: Error | undefined;
   /** Whether `subscribe` or `assign` has ever been called. */
-  #isAimed = false;
+  #hasTopics = false;
   #isPolling = false;
   #isWoken = false;
   /** The time of the last check for pending work, or -Infinity if something has happened since. */
-  #lookedAtMs = Number.NEGATIVE_INFINITY;
+  #checkedAtMs = Number.NEGATIVE_INFINITY;
   /** The last time the consumer yielded to the event loop. */
-  #breathedAtMs = 0;
+  #yieldedAtMs = 0;
   #closing: Promise<void> | undefined;
   #closed = false;
 
   constructor(cluster: ClusterClient, settings: Partial<ConsumerSettings> = {}, onClose: () => void = () => undefined) {
     this.cluster = cluster;
-    this.settings = { ...DEFAULT_CONSUMER_SETTINGS, ...settings };
+    const exclusive = settings.exclusive ?? settings.isAlone ?? DEFAULT_CONSUMER_SETTINGS.exclusive;
+    this.settings = { ...DEFAULT_CONSUMER_SETTINGS, ...settings, exclusive, isAlone: exclusive };
     this.#pollTimes = new PollTimes(cluster.runtime.clock);
     const { takeIdleRatio } = this.#pollTimes;
     const labels = consumerLabels(this.settings);
     const participant = { kind: 'consumer', labels, lags: () => this.#lags(), takeIdleRatio } as const;
     this.#onClose = cluster.telemetry.opened(participant, onClose);
-    this.#handed = new Handed(this.settings.groupId !== undefined && !this.settings.autoCommit);
+    this.#delivered = new DeliveredRecords(this.settings.groupId !== undefined && !this.settings.autoCommit);
     this.#coordinators = new Coordinators(cluster);
     this.#signal = new Signal(cluster.runtime.timers);
     const onFailure = (error: Error) => {
       this.#failure ??= error;
       this.#wake();
     };
-    const hasOffsets = this.settings.groupId !== undefined && !this.settings.isAlone;
+    const hasOffsets = this.settings.groupId !== undefined && !this.settings.exclusive;
     this.#fetcher = new Fetcher({
       cluster,
       settings: this.settings,
-      fetchCommitted: hasOffsets ? (list) => this.#commits.places(list) : undefined,
+      fetchCommitted: hasOffsets ? (list) => this.#commits.startOffsets(list) : undefined,
       wake: this.#wake,
     });
     this.#reader = new RecordReader(this.#fetcher, this.settings);
@@ -113,7 +114,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
       coordinators: this.#coordinators,
       settings: this.settings,
       states: () => this.#fetcher.states,
-      right: () => this.#commitRight(),
+      identity: () => this.#commitIdentity(),
       onLost: (isMemberGone) => this.#subscription?.lost(isMemberGone),
       onFailure,
     });
@@ -121,7 +122,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     new ConsumerInTransaction({
       settings: this.settings,
       fetcher: this.#fetcher,
-      handed: this.#handed,
+      delivered: this.#delivered,
       identity: () => this.#subscription?.identityInTransaction,
     }).belongTo(this);
   }
@@ -131,7 +132,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
 
   /** Wakes waiting polls, and makes the next loop iteration check for pending work. */
   readonly #wake = (): void => {
-    this.#lookedAtMs = Number.NEGATIVE_INFINITY;
+    this.#checkedAtMs = Number.NEGATIVE_INFINITY;
     this.#signal.set();
   };
 
@@ -139,7 +140,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     return this.cluster.runtime.clock.monotonicMs();
   }
 
-  #commitRight(): CommitRight {
+  #commitIdentity(): CommitIdentity {
     const subscription = this.#subscription;
     if (subscription === undefined) return {};
     const { identity, isRebalancing, isCooperative } = subscription;
@@ -167,13 +168,14 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
    */
   assign(partitions: readonly StartOffset[]): void {
     this.#checkOpen();
-    this.#isAimed = true;
+    this.#hasTopics = true;
     checkList('assign', partitions);
     for (const { offset = 0 } of partitions) checkOffset(offset);
-    if (this.#subscription !== undefined) throw new KtsError('subscribe() and assign() cannot be combined; call unsubscribe() first');
+    if (this.#subscription !== undefined)
+      throw new KtsError('subscribe() and assign() cannot be combined; call unsubscribe() first');
     for (const { topic, partition, offset } of partitions) {
       const state = this.#fetcher.states.get(partitionKey(topic, partition));
-      if (state !== undefined && offset !== undefined) this.#handed.forget(state);
+      if (state !== undefined && offset !== undefined) this.#delivered.forget(state);
     }
     void this.#commits.last();
     this.#fetcher.assign(partitions, true);
@@ -185,13 +187,14 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
    */
   subscribe(topics: readonly string[] | RegExp, listener: RebalanceListener = {}): void {
     this.#checkOpen();
-    this.#isAimed = true;
+    this.#hasTopics = true;
     checkTopics(topics);
     if (this.#subscription !== undefined) {
       this.#subscription.change(topics, listener);
       return;
     }
-    if (this.#fetcher.states.size > 0) throw new KtsError('subscribe() and assign() cannot be combined; call unsubscribe() first');
+    if (this.#fetcher.states.size > 0)
+      throw new KtsError('subscribe() and assign() cannot be combined; call unsubscribe() first');
     const options = {
       cluster: this.cluster,
       coordinators: this.#coordinators,
@@ -235,7 +238,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
       return;
     }
     const state = this.#fetcher.state({ topic, partition });
-    this.#handed.forget(state);
+    this.#delivered.forget(state);
     this.#fetcher.seek(state, { offset, leaderEpoch: -1 });
   }
 
@@ -251,7 +254,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
 
   #resetTo(partitions: readonly TopicPartition[], reset: 'earliest' | 'latest'): void {
     const states = partitions.map((one) => this.#fetcher.state(one));
-    for (const state of states) this.#handed.forget(state);
+    for (const state of states) this.#delivered.forget(state);
     this.#fetcher.reset(states, reset);
   }
 
@@ -263,7 +266,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
       if (position !== undefined) return position.offset;
       this.#throwFailure();
       if (deadline.passed) throw new KtsError(`the position of ${topic}-${partition} could not be determined in time`);
-      await this.#signal.wait(Math.min(deadline.leftMs, LOOK_MS));
+      await this.#signal.wait(Math.min(deadline.leftMs, CHECK_INTERVAL_MS));
     }
   }
 
@@ -300,7 +303,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   }
 
   /** Returns the log start offset of each partition, keyed by `topic-partition`. */
-  beginningOffsets(partitions: readonly TopicPartition[]): Promise<Map<string, OffsetAnswer>> {
+  beginningOffsets(partitions: readonly TopicPartition[]): Promise<Map<string, OffsetResult>> {
     return this.offsetsForTimes(partitions.map((one) => ({ ...one, timestamp: OffsetSpec.earliest })));
   }
 
@@ -308,7 +311,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
    * Returns the end offset of each partition, keyed by `topic-partition`. With `readCommitted`, that is the last stable
    * offset.
    */
-  endOffsets(partitions: readonly TopicPartition[]): Promise<Map<string, OffsetAnswer>> {
+  endOffsets(partitions: readonly TopicPartition[]): Promise<Map<string, OffsetResult>> {
     return this.offsetsForTimes(partitions.map((one) => ({ ...one, timestamp: OffsetSpec.latest })));
   }
 
@@ -316,7 +319,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
    * Returns the offset of the first record at or after each timestamp, keyed by `topic-partition`. Rejects if a
    * partition does not exist.
    */
-  offsetsForTimes(queries: readonly OffsetQuery[]): Promise<Map<string, OffsetAnswer>> {
+  offsetsForTimes(queries: readonly OffsetQuery[]): Promise<Map<string, OffsetResult>> {
     return requireOffsets(this.cluster, queries, { readCommitted: this.settings.readCommitted });
   }
 
@@ -326,7 +329,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
    * Returns the next undecoded record batches of one partition, or undefined on timeout. Call `markConsumed` once their
    * records are processed.
    */
-  nextPiece(timeoutMs: number): Promise<FetchedPartition | undefined> {
+  nextBatches(timeoutMs: number): Promise<FetchedPartition | undefined> {
     return this.#polling(timeoutMs, () => {
       const taken = this.#fetcher.take();
       if (taken === undefined) return undefined;
@@ -337,18 +340,23 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     });
   }
 
+  /** @deprecated Use `nextBatches`. */
+  nextPiece(timeoutMs: number): Promise<FetchedPartition | undefined> {
+    return this.nextBatches(timeoutMs);
+  }
+
   /** Lets the consumer reuse the memory of batches from `nextBatches`. Calling it is optional. */
-  recycle(piece: FetchedPartition): void {
-    this.#fetcher.recycle(piece);
+  recycle(chunk: FetchedPartition): void {
+    this.#fetcher.recycle(chunk);
   }
 
   /** Marks the records before `offset` in batches from `nextBatches` as consumed. */
   markConsumed(
-    piece: Pick<FetchedPartition, 'topic' | 'partition' | 'nextOffset' | 'leaderEpoch'>,
+    chunk: Pick<FetchedPartition, 'topic' | 'partition' | 'nextOffset' | 'leaderEpoch'>,
     offset: number,
   ): void {
-    const state = this.#fetcher.states.get(partitionKey(piece.topic, piece.partition));
-    state?.consumeTo({ offset, leaderEpoch: offset === piece.nextOffset ? piece.leaderEpoch : -1 });
+    const state = this.#fetcher.states.get(partitionKey(chunk.topic, chunk.partition));
+    state?.consumeTo({ offset, leaderEpoch: offset === chunk.nextOffset ? chunk.leaderEpoch : -1 });
   }
 
   /**
@@ -358,7 +366,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
    * consumer closes are delivered to the group again.
    */
   async poll(timeoutMs: number): Promise<ConsumerRecord<K, V>[]> {
-    this.#handed.consume(this.#now());
+    this.#delivered.consume(this.#now());
     const records = (await this.#polling(timeoutMs, () => this.#collect())) ?? [];
     return this.#consumedBy(records);
   }
@@ -390,9 +398,9 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.#pollTimes.begin();
     try {
       const deadline = this.cluster.deadline(timeoutMs);
-      await this.#breathe();
+      await this.#yieldToEventLoop();
       while (!this.#closed) {
-        this.#lookedAtMs = this.#now();
+        this.#checkedAtMs = this.#now();
         this.#throwFailure();
         this.#throwWakeup();
         await this.#subscription?.poll();
@@ -400,7 +408,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
         this.#commits.auto();
         const taken = this.#closed ? undefined : take();
         if (taken !== undefined || deadline.passed) return taken;
-        await this.#signal.wait(Math.min(deadline.leftMs, LOOK_MS));
+        await this.#signal.wait(Math.min(deadline.leftMs, CHECK_INTERVAL_MS));
       }
       return undefined;
     } finally {
@@ -414,10 +422,10 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
    * Yields to the event loop at intervals. Otherwise, while records are available, an application that never awaits I/O
    * would block heartbeats, commits and responses.
    */
-  async #breathe(): Promise<void> {
-    if (this.#now() - this.#breathedAtMs < STEP_MS) return;
+  async #yieldToEventLoop(): Promise<void> {
+    if (this.#now() - this.#yieldedAtMs < STEP_MS) return;
     await new Promise<void>((resolve) => this.cluster.runtime.timers.soon(resolve));
-    this.#breathedAtMs = this.#now();
+    this.#yieldedAtMs = this.#now();
   }
 
   #checkOpen(): void {
@@ -445,7 +453,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
         const record = this.#reader.next();
         if (record === undefined) break;
         records.push(record);
-        this.#handed.addPolled(this.#reader.state as TopicPartitionState, record.offset);
+        this.#delivered.addPolled(this.#reader.state as TopicPartitionState, record.offset);
       }
     } catch (error) {
       // Return the records before the unreadable one first. The next poll throws the error.
@@ -465,21 +473,21 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
    * honours `seek`, `pause` and `close`.
    */
   [Symbol.asyncIterator](): AsyncGenerator<ConsumerRecord<K, V>, void, undefined> {
-    return new RecordLoop(new LoopSteps(this.#surroundings()));
+    return new RecordLoop(new LoopSteps(this.#loopContext()));
   }
 
-  #surroundings(): LoopSurroundings<K, V> {
+  #loopContext(): LoopContext<K, V> {
     return {
       clock: this.cluster.runtime.clock,
-      handed: this.#handed,
+      delivered: this.#delivered,
       reader: this.#reader,
-      isQuick: (nowMs) => !this.#isPolling && nowMs - this.#lookedAtMs < STEP_MS,
-      poll: (take) => this.#polling(LOOK_MS, take),
-      checkAim: () => {
-        if (!this.#isAimed) throw new KtsError('a consumer needs subscribe() or assign() before it reads');
+      isQuick: (nowMs) => !this.#isPolling && nowMs - this.#checkedAtMs < STEP_MS,
+      poll: (take) => this.#polling(CHECK_INTERVAL_MS, take),
+      checkHasTopics: () => {
+        if (!this.#hasTopics) throw new KtsError('a consumer needs subscribe() or assign() before it reads');
       },
       isClosed: () => this.#closed,
-      handOut: (record) => {
+      deliver: (record) => {
         this.cluster.reporter.counts.recordsRead++;
         return this.settings.interceptors.length === 0 ? record : this.#consumedBy([record])[0];
       },
@@ -502,7 +510,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     if (state === undefined) return;
     const { position } = state;
     state.consumeTo(position?.offset === offset + 1 ? position : { offset: offset + 1, leaderEpoch });
-    this.#handed.done(state, offset + 1);
+    this.#delivered.done(state, offset + 1);
   }
 
   /** Makes the running poll, or else the next one, reject with a WakeupError. May be called at any time. */
@@ -575,12 +583,14 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.#wake();
     const late = Promise.withResolvers<void>();
     const timer = this.cluster.runtime.timers.after(timeoutMs, late.resolve);
-    const drainMs = drainTimeoutMs(options.timeoutMs, this.#handed.longestMs);
-    const left = this.#handed.isInHand
-      ? atMost(this.cluster.runtime.timers, drainMs, this.#handed.whenEmpty()).then(() => this.#leave(leaveGroup))
+    const drainMs = drainTimeoutMs(options.timeoutMs, this.#delivered.longestMs);
+    const left = this.#delivered.isProcessing
+      ? waitAtMost(this.cluster.runtime.timers, drainMs, this.#delivered.whenEmpty()).then(() =>
+          this.#leave(leaveGroup),
+        )
       : this.#leave(leaveGroup);
-    const goodbye = late.promise.then(() => this.#subscription?.sayGoodbye(LEAVE_REASON, leaveGroup));
-    await Promise.race([left, goodbye]).finally(() => timer.cancel());
+    const forcedLeave = late.promise.then(() => this.#subscription?.leaveNow(LEAVE_REASON, leaveGroup));
+    await Promise.race([left, forcedLeave]).finally(() => timer.cancel());
     this.#fetcher.close();
     this.#subscription?.stop();
     this.#onClose();
@@ -589,7 +599,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
 
   async #leave(evenStatic: boolean): Promise<void> {
     // Wait for pending commits, because the coordinator rejects them once the consumer has left.
-    await atMost(this.cluster.runtime.timers, COMMITS_MS, this.#commits.settled);
+    await waitAtMost(this.cluster.runtime.timers, COMMITS_MS, this.#commits.settled);
     if (this.#subscription === undefined) await this.#commits.last(this.cluster.deadline(CLOSE_TIMEOUT_MS));
     else await this.#subscription.leave({ evenStatic, reason: LEAVE_REASON });
   }
@@ -605,10 +615,8 @@ function checkTopics(topics: readonly string[] | RegExp): void {
   checkList('subscribe', topics);
   const other = topics.find((topic) => typeof topic !== 'string');
   if (other === undefined) return;
-  const shown = (other as unknown) instanceof RegExp ? String(other) : shownValue(other);
-  throw new ConfigError(
-    `subscribe expects topic names or a single regex such as /^(a|b-.*)$/, not ${shown}`,
-  );
+  const shown = (other as unknown) instanceof RegExp ? String(other) : describeValue(other);
+  throw new ConfigError(`subscribe expects topic names or a single regex such as /^(a|b-.*)$/, not ${shown}`);
 }
 
 /** Rejects `{ topic }` without a partition, which in kafkajs means all partitions. */

@@ -6,14 +6,14 @@ import { partitionKey } from '../offsets.ts';
 import type { TopicPartitionState } from './topic-partition-state.ts';
 
 /** The record that one `for await` loop is processing. */
-export interface Hand {
+export interface LoopCursor {
   /** The partition of the loop's current record. */
   state: TopicPartitionState | undefined;
   offset: number;
   sinceMs: number;
 }
 
-export class Handed {
+export class DeliveredRecords {
   /**
    * By partition, the first offset delivered since the last committed transaction. Tracked only if `autoCommit` is off.
    */
@@ -25,7 +25,7 @@ export class Handed {
   readonly #isTracked: boolean;
   readonly #polled = new Set<TopicPartitionState>();
   /** The loops that are processing a record. There is at most one, unless loops are nested. */
-  readonly #hands: Hand[] = [];
+  readonly #cursors: LoopCursor[] = [];
   /** The longest time that a loop has spent on one record. */
   longestMs = 0;
   /** The number of running transactions that will commit the consumer's offsets. */
@@ -43,11 +43,11 @@ export class Handed {
   }
 
   /** Records that a loop has received a record. */
-  takeInHand(hand: Hand, state: TopicPartitionState, offset: number, nowMs: number): void {
-    hand.state = state;
-    hand.offset = offset;
-    hand.sinceMs = nowMs;
-    this.#hands.push(hand);
+  startProcessing(cursor: LoopCursor, state: TopicPartitionState, offset: number, nowMs: number): void {
+    cursor.state = state;
+    cursor.offset = offset;
+    cursor.sinceMs = nowMs;
+    this.#cursors.push(cursor);
     if (this.#isTracked && !this.unsettled.has(state)) this.#track(state, offset);
   }
 
@@ -57,8 +57,8 @@ export class Handed {
    */
   #track(state: TopicPartitionState, offset: number): void {
     const key = partitionKey(state.topic, state.partition);
-    const former = this.#latest.get(key);
-    if (former !== undefined && this.unsettled.delete(former)) this.lost = former;
+    const previous = this.#latest.get(key);
+    if (previous !== undefined && this.unsettled.delete(previous)) this.lost = previous;
     this.#latest.set(key, state);
     this.unsettled.set(state, offset);
   }
@@ -74,21 +74,22 @@ export class Handed {
 
   /** Marks all received records as consumed. */
   consume(nowMs: number): void {
-    for (let hand = this.#hands.at(-1); hand !== undefined; hand = this.#hands.at(-1)) this.#consumeHand(hand, nowMs);
+    for (let cursor = this.#cursors.at(-1); cursor !== undefined; cursor = this.#cursors.at(-1))
+      this.#consumeCurrent(cursor, nowMs);
     this.#consumePolled();
   }
 
   /** Called when a loop requests its next record. The current records of other loops stay unconsumed. */
-  consumeFrom(hand: Hand, nowMs: number): void {
-    this.#consumeHand(hand, nowMs);
+  consumeFrom(cursor: LoopCursor, nowMs: number): void {
+    this.#consumeCurrent(cursor, nowMs);
     this.#consumePolled();
   }
 
-  #consumeHand(hand: Hand, nowMs: number): void {
-    const { state } = hand;
+  #consumeCurrent(cursor: LoopCursor, nowMs: number): void {
+    const { state } = cursor;
     if (state === undefined) return;
-    if (nowMs - hand.sinceMs > this.longestMs) this.longestMs = nowMs - hand.sinceMs;
-    this.#empty(hand);
+    if (nowMs - cursor.sinceMs > this.longestMs) this.longestMs = nowMs - cursor.sinceMs;
+    this.#empty(cursor);
     this.#consumed(state);
   }
 
@@ -102,8 +103,8 @@ export class Handed {
   #consumed(state: TopicPartitionState): void {
     state.consumed = state.position ?? state.consumed;
     // The fast path: a single loop gets here for every record, and no other loop holds one.
-    if (this.#hands.length === 0) return;
-    for (const { state: held, offset } of this.#hands) {
+    if (this.#cursors.length === 0) return;
+    for (const { state: held, offset } of this.#cursors) {
       const isBefore = held === state && state.consumed !== undefined && offset < state.consumed.offset;
       if (isBefore) state.consumed = { offset, leaderEpoch: -1 };
     }
@@ -111,7 +112,7 @@ export class Handed {
 
   /** The application has marked the records before `offset` as consumed. */
   done(state: TopicPartitionState, offset: number): void {
-    for (const hand of [...this.#hands]) if (hand.state === state && hand.offset < offset) this.#empty(hand);
+    for (const cursor of [...this.#cursors]) if (cursor.state === state && cursor.offset < offset) this.#empty(cursor);
   }
 
   /** Forgets the delivered records of a partition after a seek. */
@@ -121,10 +122,10 @@ export class Handed {
   }
 
   /** Returns the record at which a loop exited, so that it can be delivered again. */
-  takeBack(hand: Hand): { readonly state: TopicPartitionState; readonly offset: number } | undefined {
-    const { state, offset } = hand;
+  takeBack(cursor: LoopCursor): { readonly state: TopicPartitionState; readonly offset: number } | undefined {
+    const { state, offset } = cursor;
     if (state === undefined) return undefined;
-    this.#empty(hand);
+    this.#empty(cursor);
     return { state, offset };
   }
 
@@ -135,25 +136,25 @@ export class Handed {
 
   transactionEnded(): void {
     this.#transactions--;
-    if (!this.isInHand) this.#onEmpty?.();
+    if (!this.isProcessing) this.#onEmpty?.();
   }
 
-  get isInHand(): boolean {
-    return this.#hands.length > 0 || this.#transactions > 0;
+  get isProcessing(): boolean {
+    return this.#cursors.length > 0 || this.#transactions > 0;
   }
 
   /** Resolves when no loop or transaction is processing a record. */
   whenEmpty(): Promise<void> {
-    if (!this.isInHand) return Promise.resolve();
+    if (!this.isProcessing) return Promise.resolve();
     return new Promise((resolve) => {
       this.#onEmpty = resolve;
     });
   }
 
-  #empty(hand: Hand): void {
-    hand.state = undefined;
-    if (this.#hands[this.#hands.length - 1] === hand) this.#hands.pop();
-    else this.#hands.splice(this.#hands.indexOf(hand), 1);
-    if (!this.isInHand) this.#onEmpty?.();
+  #empty(cursor: LoopCursor): void {
+    cursor.state = undefined;
+    if (this.#cursors[this.#cursors.length - 1] === cursor) this.#cursors.pop();
+    else this.#cursors.splice(this.#cursors.indexOf(cursor), 1);
+    if (!this.isProcessing) this.#onEmpty?.();
   }
 }

@@ -7,14 +7,14 @@ export interface RecordSource<R> {
   /** Returns the next record if one is available and no other work is pending. */
   readonly take: () => R | undefined;
   /** Polls until there is a record. Returns undefined if the consumer is closed or `isDone` returns true. */
-  readonly wait: (isOver: () => boolean) => Promise<R | undefined>;
+  readonly wait: (isDone: () => boolean) => Promise<R | undefined>;
   /** Called when the loop exits while processing a record. */
   readonly leave: () => void;
 }
 
 export class RecordLoop<R> implements AsyncGenerator<R, void, undefined> {
   readonly #source: RecordSource<R>;
-  #isOver = false;
+  #isDone = false;
   /** The most recent call that has not completed yet. */
   #last: Promise<unknown> | undefined;
 
@@ -23,12 +23,12 @@ export class RecordLoop<R> implements AsyncGenerator<R, void, undefined> {
   }
 
   next(): Promise<IteratorResult<R, void>> {
-    if (this.#last === undefined && !this.#isOver) {
+    if (this.#last === undefined && !this.#isDone) {
       try {
         const value = this.#source.take();
         if (value !== undefined) return Promise.resolve({ value, done: false });
       } catch (error) {
-        this.#isOver = true;
+        this.#isDone = true;
         return Promise.reject(error);
       }
     }
@@ -36,22 +36,22 @@ export class RecordLoop<R> implements AsyncGenerator<R, void, undefined> {
   }
 
   async #wait(): Promise<IteratorResult<R, void>> {
-    if (this.#isOver) return { value: undefined, done: true };
+    if (this.#isDone) return { value: undefined, done: true };
     try {
-      const value = await this.#source.wait(() => this.#isOver);
+      const value = await this.#source.wait(() => this.#isDone);
       if (value !== undefined) return { value, done: false };
     } catch (error) {
-      this.#isOver = true;
+      this.#isDone = true;
       throw error;
     }
-    this.#isOver = true;
+    this.#isDone = true;
     return { value: undefined, done: true };
   }
 
   /** Called on `break`, `return` and an exception in the loop's body. */
   return(): Promise<IteratorResult<R, void>> {
-    const isLeft = !this.#isOver;
-    this.#isOver = true;
+    const isLeft = !this.#isDone;
+    this.#isDone = true;
     return this.#inTurn(async () => {
       if (isLeft) this.#source.leave();
       return { value: undefined, done: true };

@@ -6,7 +6,7 @@
 import type { RecordCursor, RecordHeader } from '../../protocol/batch/record.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
 import { RecordDeserializationError } from './deserialization-error.ts';
-import { PieceReader } from './fetch/fetched-partition.ts';
+import { ChunkReader } from './fetch/fetched-partition.ts';
 import type { Fetcher } from './fetch/fetcher.ts';
 import type { ConsumerRecord } from './record.ts';
 import type { ConsumerSettings } from './settings.ts';
@@ -14,7 +14,7 @@ import type { TopicPartitionState } from './topic-partition-state.ts';
 
 interface Reading {
   readonly state: TopicPartitionState;
-  readonly reader: PieceReader;
+  readonly reader: ChunkReader;
   /** The value of `restarts` when the chunk was taken. */
   readonly restarts: number;
 }
@@ -22,7 +22,7 @@ interface Reading {
 export class RecordReader<K, V> {
   readonly #fetcher: Fetcher;
   readonly #settings: ConsumerSettings;
-  readonly #bytes = new OwnBytes();
+  readonly #bytes = new ByteCopier();
   #reading: Reading | undefined;
 
   constructor(fetcher: Fetcher, settings: ConsumerSettings) {
@@ -44,7 +44,7 @@ export class RecordReader<K, V> {
         continue;
       }
       if (reading.state.paused) {
-        this.#fetcher.giveBack(reading.state, reading.reader.piece);
+        this.#fetcher.giveBack(reading.state, reading.reader.chunk);
         this.#close();
         continue;
       }
@@ -59,7 +59,7 @@ export class RecordReader<K, V> {
     const taken = this.#fetcher.take();
     if (taken === undefined) return false;
     const { state, fetched } = taken;
-    this.#reading = { state, reader: new PieceReader(fetched, this.#settings.checkCrcs), restarts: state.restarts };
+    this.#reading = { state, reader: new ChunkReader(fetched, this.#settings.checkCrcs), restarts: state.restarts };
     return true;
   }
 
@@ -68,8 +68,8 @@ export class RecordReader<K, V> {
    * markers.
    */
   #leave({ state, reader }: Reading): void {
-    const { piece } = reader;
-    const place = { offset: Math.max(reader.nextOffset, piece.nextOffset), leaderEpoch: piece.leaderEpoch };
+    const { chunk } = reader;
+    const place = { offset: Math.max(reader.nextOffset, chunk.nextOffset), leaderEpoch: chunk.leaderEpoch };
     if (state.consumed === state.position) state.consumed = place;
     state.position = place;
     this.#close();
@@ -79,7 +79,7 @@ export class RecordReader<K, V> {
   #close(): void {
     if (this.#reading === undefined) return;
     this.#bytes.forget();
-    this.#fetcher.recycle(this.#reading.reader.piece);
+    this.#fetcher.recycle(this.#reading.reader.chunk);
     this.#reading = undefined;
   }
 
@@ -95,7 +95,7 @@ export class RecordReader<K, V> {
     } catch (error) {
       state.position = { offset, leaderEpoch: reader.leaderEpoch };
       this.#fetcher.rewind(state);
-      throw error instanceof ProtocolError ? reader.damaged(error) : error;
+      throw error instanceof ProtocolError ? reader.corrupt(error) : error;
     }
   }
 
@@ -112,7 +112,7 @@ export class RecordReader<K, V> {
       leaderEpoch,
       key: this.#deserialize('key', key, state, offset) as K | null,
       value: this.#deserialize('value', value, state, offset) as V | null,
-      headers: cursor.hasHeaders ? cursor.headers.map(withOwnBytes) : cursor.headers,
+      headers: cursor.hasHeaders ? cursor.headers.map(copyHeader) : cursor.headers,
     };
   }
 
@@ -128,18 +128,18 @@ export class RecordReader<K, V> {
   }
 }
 
-function withOwnBytes({ key, value }: RecordHeader): RecordHeader {
+function copyHeader({ key, value }: RecordHeader): RecordHeader {
   return { key, value: value === null ? null : Buffer.from(value) };
 }
 
-const STRETCH_BYTES = 16 * 1024;
+const BLOCK_BYTES = 16 * 1024;
 
 /**
  * Copies keys and values out of the response. A response can exceed a megabyte, and a view would keep all of it in
  * memory for as long as the program keeps the value. Neighbouring small records share one copied block, which is
  * cheaper than copying each.
  */
-class OwnBytes {
+class ByteCopier {
   #source: Uint8Array | undefined;
   #start = 0;
   #end = 0;
@@ -150,7 +150,7 @@ class OwnBytes {
     if (source !== this.#source || start < this.#start || start + length > this.#end) {
       this.#source = source;
       this.#start = start;
-      this.#end = start + Math.max(length, Math.min(STRETCH_BYTES, source.length - start));
+      this.#end = start + Math.max(length, Math.min(BLOCK_BYTES, source.length - start));
       this.#copy = Buffer.allocUnsafeSlow(this.#end - start);
       this.#copy.set(source.subarray(start, this.#end));
     }

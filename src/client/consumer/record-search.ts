@@ -54,8 +54,8 @@ export class RecordSearch {
     if (this.#needed === undefined && this.#neededInAnyCase === undefined) return true;
     const whole = records.subarray(at + BATCH_HEADER_BYTES, at + batchSizeAt(records, at));
     const codec = codecAt(records, at);
-    const inflated = codec === CODEC.none ? whole : decompress(codec, whole, DEFAULT_MAX_INFLATED_BYTES);
-    const bytes = Buffer.from(inflated.buffer, inflated.byteOffset, inflated.length);
+    const decompressed = codec === CODEC.none ? whole : decompress(codec, whole, DEFAULT_MAX_INFLATED_BYTES);
+    const bytes = Buffer.from(decompressed.buffer, decompressed.byteOffset, decompressed.length);
     return this.#needed === undefined
       ? (this.#neededInAnyCase as RegExp).test(bytes.toString('latin1'))
       : bytes.includes(this.#needed);

@@ -22,6 +22,8 @@ export interface ConsumerSettings {
    * Declares that the group has no other members and no committed offsets, so that reading can start before the join
    * completes.
    */
+  readonly exclusive: boolean;
+  /** @deprecated Use `exclusive`. */
   readonly isAlone: boolean;
   /** The assignors for the classic protocol, in order of preference: names or custom assignors. */
   readonly assignors: readonly (string | GroupAssignor)[];
@@ -72,6 +74,7 @@ export const DEFAULT_CONSUMER_SETTINGS: ConsumerSettings = {
   groupInstanceId: undefined,
   groupProtocol: 'classic',
   remoteAssignor: undefined,
+  exclusive: false,
   isAlone: false,
   assignors: ['range', 'cooperative-sticky'],
   sessionTimeoutMs: 45_000,

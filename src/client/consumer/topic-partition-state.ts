@@ -7,7 +7,7 @@ import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import type { TopicPartition } from '../offsets.ts';
 import type { OffsetReset } from './settings.ts';
 
-export interface Place {
+export interface OffsetAndEpoch {
   readonly offset: number;
   /** The leader epoch of the preceding batch, or -1 if unknown. It is used to detect log truncation. */
   readonly leaderEpoch: number;
@@ -17,13 +17,13 @@ export class TopicPartitionState implements TopicPartition {
   readonly topic: string;
   readonly partition: number;
   /** Undefined until it is determined from the group's offsets or by `reset`. */
-  position: Place | undefined;
+  position: OffsetAndEpoch | undefined;
   fetchOffset: number | undefined;
   /**
    * The id of the topic that the position refers to, or ZERO_UUID if unknown. It is used to detect a recreated topic.
    */
   topicId: Uuid = ZERO_UUID;
-  consumed: Place | undefined;
+  consumed: OffsetAndEpoch | undefined;
   /** The last known committed offset. */
   committedOffset: number | undefined;
   /** The group's offset was requested, or is not needed. */
@@ -53,13 +53,13 @@ export class TopicPartitionState implements TopicPartition {
    * Marks the records before `place` as consumed. The consumed offset never moves back, and never past the position:
    * after a backward seek, those records will be delivered again.
    */
-  consumeTo(place: Place): void {
+  consumeTo(place: OffsetAndEpoch): void {
     if (this.position === undefined || place.offset > this.position.offset) return;
     if (this.consumed === undefined || place.offset >= this.consumed.offset) this.consumed = place;
   }
 
   /** Moves the position, which invalidates unread records. */
-  moveTo(place: Place): void {
+  moveTo(place: OffsetAndEpoch): void {
     this.restarts++;
     this.topicId = ZERO_UUID;
     this.position = place;

@@ -7,7 +7,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { MemberIdentity } from '../admin/groups.ts';
 import { toKafkaError } from '../error-text.ts';
 import { partitionKey } from '../offsets.ts';
-import type { Handed } from './delivered-records.ts';
+import type { DeliveredRecords } from './delivered-records.ts';
 import type { Fetcher } from './fetch/fetcher.ts';
 import type { OffsetToCommit } from './record.ts';
 import type { ConsumerSettings } from './settings.ts';
@@ -29,7 +29,7 @@ export interface TakenOffsets {
 export interface ConsumerInTransactionOptions {
   readonly settings: ConsumerSettings;
   readonly fetcher: Fetcher;
-  readonly handed: Handed;
+  readonly delivered: DeliveredRecords;
   readonly identity: () => MemberIdentity | undefined;
 }
 
@@ -65,11 +65,11 @@ export class ConsumerInTransaction {
 
   /** Keeps a closing consumer in its group until `release`, so that the transaction can still commit its offsets. */
   retain(): void {
-    this.#options.handed.transactionStarted();
+    this.#options.delivered.transactionStarted();
   }
 
   release(): void {
-    this.#options.handed.transactionEnded();
+    this.#options.delivered.transactionEnded();
   }
 
   /** Throws if the consumer has `autoCommit` on, which would commit outside the transaction. */
@@ -82,9 +82,9 @@ export class ConsumerInTransaction {
 
   /** Returns the offsets after all records delivered since the last committed transaction. */
   take(): TakenOffsets {
-    const { handed } = this.#options;
+    const { delivered } = this.#options;
     const taken: { state: TopicPartitionState; offset: OffsetToCommit }[] = [];
-    for (const state of [...(handed.lost === undefined ? [] : [handed.lost]), ...handed.unsettled.keys()]) {
+    for (const state of [...(delivered.lost === undefined ? [] : [delivered.lost]), ...delivered.unsettled.keys()]) {
       const { topic, partition, position } = state;
       if (!this.#isAssigned(state)) {
         const text = `The group gave ${topic}-${partition} to another member, but its records are part of the transaction.`;
@@ -97,7 +97,7 @@ export class ConsumerInTransaction {
       committed: () => {
         for (const { state, offset } of taken) {
           state.committedOffset = offset.offset;
-          handed.settle(state, offset.offset);
+          delivered.settle(state, offset.offset);
         }
       },
     };
@@ -105,13 +105,13 @@ export class ConsumerInTransaction {
 
   /** Rewinds, so that all records since the last committed transaction are delivered again. */
   rewind(): void {
-    const { handed, fetcher } = this.#options;
-    for (const [state, offset] of handed.unsettled) {
-      handed.forget(state);
+    const { delivered, fetcher } = this.#options;
+    for (const [state, offset] of delivered.unsettled) {
+      delivered.forget(state);
       if (this.#isAssigned(state)) fetcher.seek(state, { offset, leaderEpoch: -1 });
     }
-    handed.unsettled.clear();
-    handed.lost = undefined;
+    delivered.unsettled.clear();
+    delivered.lost = undefined;
   }
 
   #isAssigned(state: TopicPartitionState): boolean {

@@ -32,13 +32,13 @@ export class ClientMeasures {
   readonly batchBytes = new Measure();
   /** How long batches waited in the producer before they were sent. */
   readonly queueMs = new Measure();
-  readonly #answerMs: Measure[] = [];
+  readonly #latencyMs: Measure[] = [];
   readonly #throttleMs: Measure[] = [];
 
   /** The request latency of an API. */
-  answerMs(apiKey: number): Measure {
-    this.#answerMs[apiKey] ??= new Measure();
-    return this.#answerMs[apiKey];
+  latencyMs(apiKey: number): Measure {
+    this.#latencyMs[apiKey] ??= new Measure();
+    return this.#latencyMs[apiKey];
   }
 
   /** The throttle time that brokers reported in the responses of an API. */

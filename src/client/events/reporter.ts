@@ -54,7 +54,7 @@ export class Reporter {
   readonly participants = new Participants();
   readonly #options: ReporterOptions;
   /** The current problems by subject, with the reasons already reported. */
-  readonly #troubles = new Map<string, Set<string>>();
+  readonly #problems = new Map<string, Set<string>>();
   readonly #failures = new Map<string, number>();
   /** For errors that fail many batches: how many more of those batches may be logged. */
   readonly #linesLeft = new WeakMap<Error, number>();
@@ -92,16 +92,16 @@ export class Reporter {
   }
 
   /** Reports a problem once per reason, until `resolved` is called. */
-  trouble(about: string, reason: string, rest = ''): void {
-    const said = this.#troubles.get(about) ?? new Set();
-    this.#troubles.set(about, said);
+  reportProblem(about: string, reason: string, rest = ''): void {
+    const said = this.#problems.get(about) ?? new Set();
+    this.#problems.set(about, said);
     if (said.has(reason)) return;
     said.add(reason);
     this.log('warn', () => `${about}: ${reason.replace(/\.$/, '')}${rest}`);
   }
 
-  fine(about: string, line: string): void {
-    if (this.#troubles.size > 0 && this.#troubles.delete(about)) this.log('info', () => `${about}: ${line}`);
+  resolved(about: string, line: string): void {
+    if (this.#problems.size > 0 && this.#problems.delete(about)) this.log('info', () => `${about}: ${line}`);
   }
 
   // ---- brokers ----
@@ -115,21 +115,21 @@ export class Reporter {
     this.#options.onAttempt?.({ address, error: null });
     this.#isWarned = false;
     this.log('debug', () => `connected to ${broker}`);
-    this.fine(`broker ${broker}`, 'reachable again');
+    this.resolved(`broker ${broker}`, 'reachable again');
     publish('kts:client:connected', () => ({ clientId, broker, durationMs }));
   }
 
   /** Reports that a connection attempt failed or, with `hasFailed` false, that it is still pending. */
-  unreachable(address: Address, error: unknown, isOver = true): void {
+  unreachable(address: Address, error: unknown, hasFailed = true): void {
     const broker = addressText(address);
     const { clientId, logger, warn } = this.#options;
-    const failures = (this.#failures.get(broker) ?? 0) + (isOver ? 1 : 0);
+    const failures = (this.#failures.get(broker) ?? 0) + (hasFailed ? 1 : 0);
     this.#failures.set(broker, failures);
-    if (isOver) this.counts.connectionErrors++;
+    if (hasFailed) this.counts.connectionErrors++;
     this.#options.onAttempt?.({ address, error });
     const reason = reasonOf(error);
     const isFinal = error instanceof LinkError && error.isFinal;
-    this.trouble(`broker ${broker}`, reason, isFinal ? '' : '; retrying');
+    this.reportProblem(`broker ${broker}`, reason, isFinal ? '' : '; retrying');
     publish('kts:client:unreachable', () => ({ clientId, broker, reason, failures }));
     // A fatal error needs no warning, because it is thrown to the caller.
     if (isFinal || logger !== undefined || this.#isWarned || this.counts.connections > 0) return;
@@ -150,7 +150,7 @@ export class Reporter {
     const { clientId } = this.#options;
     this.counts.requests++;
     if (error !== null) this.counts.requestErrors++;
-    else this.measures.answerMs(apiKey).add(durationMs);
+    else this.measures.latencyMs(apiKey).add(durationMs);
     publish('kts:client:request', () => {
       return {
         clientId,
@@ -170,12 +170,12 @@ export class Reporter {
   topic(topic: string, code: number, partition?: number): void {
     const about = partition === undefined ? `topic ${topic}` : `partition ${topic}-${partition}`;
     if (code === 0) {
-      this.fine(about, 'available again');
+      this.resolved(about, 'available again');
       return;
     }
     const reason = errorName(code);
     const { clientId } = this.#options;
-    this.trouble(about, reason, '; retrying');
+    this.reportProblem(about, reason, '; retrying');
     publish('kts:client:unavailable', () => ({ clientId, topic, partition, reason }));
   }
 
@@ -207,8 +207,8 @@ export class Reporter {
 
   // ---- consumers ----
 
-  fetched(groupId: string | undefined, piece: TopicPartition & { readonly bytes: number; readonly lag: number }): void {
-    const { topic, partition, bytes, lag } = piece;
+  fetched(groupId: string | undefined, chunk: TopicPartition & { readonly bytes: number; readonly lag: number }): void {
+    const { topic, partition, bytes, lag } = chunk;
     this.counts.bytesRead += bytes;
     publish('kts:consumer:fetch', () => ({ clientId: this.#options.clientId, groupId, topic, partition, bytes, lag }));
   }

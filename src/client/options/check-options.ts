@@ -5,7 +5,7 @@
 
 import { nearestWord } from '../../base/nearest.ts';
 import { ConfigError } from '../../config/config-error.ts';
-import { shownValue } from '../describe-value.ts';
+import { describeValue } from '../describe-value.ts';
 import { isObject, type Option } from './option.ts';
 import {
   CONNECT_OPTIONS,
@@ -28,63 +28,64 @@ const TABLES = {
   'createAdmin()': PROPERTIES_OPTIONS,
 } as const satisfies Readonly<Record<string, Table>>;
 
-export type Optional = keyof typeof TABLES;
+export type OptionOwner = keyof typeof TABLES;
 
 /** Normalizes case and word separators, which differ between clients. */
 const plain = (name: string) => name.replace(/[._-]/g, '').toLowerCase();
 
 /** Other clients have many `ssl.*` and `sasl.*` options, where kts has one object for each. */
-function ofSecurity(name: string): 'tls' | 'sasl' | undefined {
+function securityOptionOf(name: string): 'tls' | 'sasl' | undefined {
   if (/^ssl\./i.test(name)) return 'tls';
   return /^sasl\./i.test(name) ? 'sasl' : undefined;
 }
 
 /** Returns the kts name of another client's option. */
-function ownName(table: Table, name: string): string | undefined {
-  const wanted = plain(ofSecurity(name) ?? name);
-  const isIt = ([own, { also }]: readonly [string, Option]) => [own, ...also].some((other) => plain(other) === wanted);
-  return Object.entries(table).find(isIt)?.[0];
+function ktsName(table: Table, name: string): string | undefined {
+  const wanted = plain(securityOptionOf(name) ?? name);
+  const matches = ([own, { aliases }]: readonly [string, Option]) =>
+    [own, ...aliases].some((other) => plain(other) === wanted);
+  return Object.entries(table).find(matches)?.[0];
 }
 
 /**
  * Rejects Java properties that name the brokers with another client's key, because the client would silently connect to
  * localhost.
  */
-export function refuseOtherAddresses(properties: ReadonlyMap<string, string>): void {
+export function rejectForeignBootstrapKeys(properties: ReadonlyMap<string, string>): void {
   if (properties.has('bootstrap.servers') || properties.has('bootstrap.controllers')) return;
-  const name = [...properties.keys()].find((key) => ownName(CONNECT_OPTIONS, key) === 'bootstrapServers');
+  const name = [...properties.keys()].find((key) => ktsName(CONNECT_OPTIONS, key) === 'bootstrapServers');
   if (name !== undefined) throw new ConfigError(`${name} is not a Kafka configuration key; use bootstrap.servers`);
 }
 
 function unknownOption(of: string, table: Table, name: string): ConfigError {
   const start = `${name} is not an option of ${of}`;
   if (plain(name) === 'securityprotocol') return new ConfigError(`${start}; use tls and sasl`);
-  const own = ownName(table, name);
-  if (own !== undefined) return new ConfigError(`${start}; use ${own}, which must be ${table[own]?.takes}`);
+  const own = ktsName(table, name);
+  if (own !== undefined) return new ConfigError(`${start}; use ${own}, which must be ${table[own]?.expected}`);
   const near = nearestWord(name, Object.keys(table));
   if (near !== undefined) return new ConfigError(`${start}; did you mean ${near}?`);
   for (const [other, rows] of Object.entries(TABLES)) {
-    const theirs = ownName(rows, name);
+    const theirs = ktsName(rows, name);
     if (theirs !== undefined) return new ConfigError(`${start}; ${theirs} is an option of ${other}`);
   }
   return new ConfigError(`${start}; valid options are ${Object.keys(table).join(', ')}`);
 }
 
 /** Validates the options, and returns those that are not undefined. */
-export function checkOptions<T extends object>(of: Optional, options: T): T {
+export function checkOptions<T extends object>(of: OptionOwner, options: T): T {
   return checkFields(of, TABLES[of], options);
 }
 
 /** Like `checkOptions`, with the caller's own table. `of` names the call or the created object in error messages. */
 export function checkFields<T extends object>(of: string, table: Table, options: T): T {
   if (!isObject(options) || Array.isArray(options)) {
-    throw new ConfigError(`${of} expects an options object, not ${shownValue(options)}`);
+    throw new ConfigError(`${of} expects an options object, not ${describeValue(options)}`);
   }
   const given = Object.entries(options).filter(([, value]) => value !== undefined);
   for (const [name, value] of given) {
     const row = Object.hasOwn(table, name) ? table[name] : undefined;
     if (row === undefined) throw unknownOption(of, table, name);
-    if (!row.accepts(value)) throw new ConfigError(`${name} must be ${row.takes}, but is ${shownValue(value)}`);
+    if (!row.accepts(value)) throw new ConfigError(`${name} must be ${row.expected}, but is ${describeValue(value)}`);
   }
   return Object.fromEntries(given) as T;
 }

@@ -19,12 +19,12 @@ export interface ConnectOptions
   readonly logger?: Logger | null | undefined;
 }
 
-export interface Connecting {
+export interface ConnectConfig {
   readonly settings: Partial<ClientSettings>;
   readonly logger: Logger | null | undefined;
 }
 
-export function connecting(options: ConnectOptions): Connecting {
+export function connectConfigOf(options: ConnectOptions): ConnectConfig {
   const { logger, bootstrapServers, tls, sasl, ...rest } = checkOptions('connect()', options);
   const settings = { ...rest, security: securityOf({ ...(tls && { tls }), ...(sasl && { sasl }) }) };
   if (bootstrapServers !== undefined) {

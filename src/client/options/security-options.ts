@@ -50,10 +50,10 @@ export interface TokenLogin {
   /** `oauthbearer`, in lower or upper case. */
   readonly mechanism: Named<'oauthbearer'>;
   /** Called for each authentication. Must return the token, optionally with SASL extensions, within 30 s. */
-  readonly token: () => TokenAnswer | Promise<TokenAnswer>;
+  readonly token: () => TokenResult | Promise<TokenResult>;
 }
 
-type TokenAnswer = string | { readonly value: string; readonly extensions?: Readonly<Record<string, string>> };
+type TokenResult = string | { readonly value: string; readonly extensions?: Readonly<Record<string, string>> };
 
 /** The `sasl` option of `connect`: the mechanism and its credentials. */
 export type SaslSettings = PasswordLogin | TokenLogin;
@@ -87,7 +87,7 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
   authorizationIdentity: 'username',
 };
 
-function refuseUnknown(option: string, given: object, known: ReadonlySet<string>): void {
+function rejectUnknown(option: string, given: object, known: ReadonlySet<string>): void {
   const unknown = Object.keys(given).find((name) => !known.has(name));
   if (unknown === undefined) return;
   const other = OTHER_NAMES[unknown];
@@ -97,7 +97,7 @@ function refuseUnknown(option: string, given: object, known: ReadonlySet<string>
 
 /** Error messages never include credentials. */
 function checkSasl(sasl: SaslSettings): void {
-  refuseUnknown('sasl', sasl, SASL_FIELDS);
+  rejectUnknown('sasl', sasl, SASL_FIELDS);
   const mechanism = String(sasl.mechanism).toLowerCase();
   if (!MECHANISMS.includes(mechanism)) {
     throw new ConfigError(`sasl.mechanism must be one of ${MECHANISMS.join(', ')}, but is ${sasl.mechanism}`);
@@ -113,7 +113,7 @@ function checkSasl(sasl: SaslSettings): void {
 
 /** Returns undefined for plaintext connections. Throws a ConfigError for invalid options. */
 export function securityOf({ tls = false, sasl }: SecurityOptions) {
-  if (isObject(tls)) refuseUnknown('tls', tls, TLS_FIELDS);
+  if (isObject(tls)) rejectUnknown('tls', tls, TLS_FIELDS);
   if (sasl !== undefined) checkSasl(sasl);
   if (tls === false && sasl === undefined) return undefined;
   return async (runtime: Runtime): Promise<ChannelSecurity> => {
@@ -138,12 +138,12 @@ function clientTls({ ca, cert, key, ...rest }: TlsSettings): ClientTls {
 /** The timeout of the token callback. It is needed because every request waits for authentication. */
 const TOKEN_MS = 30_000;
 
-async function tokenInTime({ token }: TokenLogin, timers: Timers): Promise<TokenAnswer> {
-  const answer = token();
+async function tokenInTime({ token }: TokenLogin, timers: Timers): Promise<TokenResult> {
+  const result = token();
   const late = Promise.withResolvers<never>();
   const refuse = () => late.reject(new Error(`sasl.token did not return a token within ${TOKEN_MS / 1_000} s`));
   const timer = timers.after(TOKEN_MS, refuse);
-  return Promise.race([answer, late.promise]).finally(() => timer.cancel());
+  return Promise.race([result, late.promise]).finally(() => timer.cancel());
 }
 
 async function loginOf(sasl: SaslSettings, { random, timers }: Runtime) {

@@ -20,7 +20,7 @@ import type { BulkResult } from './record.ts';
 import type { Sender } from './sender.ts';
 import type { ProducerSettings } from './settings.ts';
 import { sealInto } from './split-batch.ts';
-import { Sticky } from './sticky-partitioner.ts';
+import { StickyPartitioner } from './sticky-partitioner.ts';
 
 const LONGEST_TOPIC = 'x'.repeat(MAX_TOPIC_NAME_LENGTH);
 
@@ -54,7 +54,7 @@ export class TopicState {
   readonly name: string;
   readonly head: number;
   readonly slots: Slot[] = [];
-  readonly sticky: Sticky;
+  readonly sticky: StickyPartitioner;
   /** 0 until the partition count is known. */
   partitions = 0;
   #id = '';
@@ -67,7 +67,7 @@ export class TopicState {
   line: Promise<void> | undefined;
   onBulk: ((result: BulkResult) => void) | undefined;
 
-  constructor(name: string, head: number, sticky: Sticky) {
+  constructor(name: string, head: number, sticky: StickyPartitioner) {
     this.name = name;
     this.head = head;
     this.sticky = sticky;
@@ -118,7 +118,11 @@ export class Accumulator {
   topic(name: string): TopicState {
     let topic = this.topics.get(name);
     if (topic === undefined) {
-      const sticky = new Sticky(name, { cluster: this.#cluster, sender: this.#sender, settings: this.#settings });
+      const sticky = new StickyPartitioner(name, {
+        cluster: this.#cluster,
+        sender: this.#sender,
+        settings: this.#settings,
+      });
       topic = new TopicState(
         name,
         headRoom(name, this.#cluster.settings.clientId, this.#settings.transactionalId),
@@ -370,13 +374,18 @@ function settle(
     const waiter = waiters[first + i];
     if (waiter === undefined) continue;
     if (error !== null)
-      waiter.ended(recordErrors === undefined ? error : (recordErrors.get(i) ?? innocent(error)), where, -1, -1);
+      waiter.ended(
+        recordErrors === undefined ? error : (recordErrors.get(i) ?? validRecordError(error)),
+        where,
+        -1,
+        -1,
+      );
     else waiter.ended(null, where, delivery.baseOffset < 0 ? -1 : delivery.baseOffset + i, delivery.logAppendTime);
   }
 }
 
 /** The error for the valid records of a rejected batch, with the message of Java's producer. */
-function innocent(error: Error): Error {
+function validRecordError(error: Error): Error {
   return toKafkaError(
     ErrorCode.INVALID_RECORD,
     `Failed to append record because it was part of a batch which had one more more invalid records: ${error.message}`,

@@ -3,7 +3,7 @@
  */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { mayPass } from '../unreachable-error.ts';
+import { isRetriable } from '../unreachable-error.ts';
 
 /**
  * `newEpoch` and `newId` retry the batch under a new identity. `newEpoch`: the broker has lost the producer's sequence
@@ -25,7 +25,7 @@ export interface Attempt {
   readonly isExpired: boolean;
 }
 
-export function judge(error: Error, attempt: Attempt): Verdict {
+export function decideRetry(error: Error, attempt: Attempt): Verdict {
   const code = error instanceof KafkaError ? error.code : undefined;
   if (attempt.isExpired) return 'giveUp';
   if (code === ErrorCode.MESSAGE_TOO_LARGE && attempt.count > 1) return 'split';
@@ -34,7 +34,7 @@ export function judge(error: Error, attempt: Attempt): Verdict {
     if (attempt.isBehind) return 'repeat';
     return attempt.isTransactional ? 'giveUp' : isLost ? 'newEpoch' : 'newId';
   }
-  return mayPass(error) && attempt.attempts <= attempt.retries ? 'repeat' : 'giveUp';
+  return isRetriable(error) && attempt.attempts <= attempt.retries ? 'repeat' : 'giveUp';
 }
 
 function isSequenceLost(code: number): boolean {
@@ -42,7 +42,7 @@ function isSequenceLost(code: number): boolean {
 }
 
 /** Errors after which the batch may still be in the log, or may be appended later. */
-const UNCLEAR: ReadonlySet<number> = new Set([
+const UNKNOWN_OUTCOME_CODES: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_SERVER_ERROR,
   ErrorCode.REQUEST_TIMED_OUT,
   ErrorCode.NETWORK_EXCEPTION,
@@ -53,8 +53,8 @@ const UNCLEAR: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
 ]);
 
-export function isUnclear(error: Error): boolean {
-  return error instanceof KafkaError ? UNCLEAR.has(error.code) : true;
+export function isOutcomeUnknown(error: Error): boolean {
+  return error instanceof KafkaError ? UNKNOWN_OUTCOME_CODES.has(error.code) : true;
 }
 
 /** The message of Java's producer, followed by the reason why the records were not delivered. */

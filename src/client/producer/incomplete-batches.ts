@@ -36,7 +36,7 @@ export class IncompleteBatches {
       width: 1,
       sequence: -1,
       attempts: 0,
-      mayBeThere: false,
+      mayBeInLog: false,
       lastError: null,
       tooLarge: false,
       settled: false,

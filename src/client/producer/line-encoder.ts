@@ -23,7 +23,7 @@ export interface LineEncoding {
 }
 
 /** The mark of a chunk of unchanged input. Any other mark is the chunk's record count. */
-export const AS_IT_IS = 0;
+export const PASS_THROUGH = 0;
 
 const CARRIAGE_RETURN = 13;
 
@@ -67,11 +67,11 @@ export class LineEncoder {
       }
       held = end - (last + 1);
       if (held <= this.#writer.settings.longestLine) continue;
-      this.#asTheyAre(0, held);
+      this.#passThrough(0, held);
       held = 0;
       this.#isWithinLine = true;
     }
-    this.#asTheyAre(0, held);
+    this.#passThrough(0, held);
   }
 
   /** Processes complete lines, the last of which ends at `last`. */
@@ -83,13 +83,13 @@ export class LineEncoder {
     this.#isBeginning = false;
     if (hasMark || (asJava && (whole.includes(CARRIAGE_RETURN) || !isUtf8(whole)))) {
       this.#isWithinLine = false;
-      this.#asTheyAre(0, last + 1);
+      this.#passThrough(0, last + 1);
       return;
     }
     for (let start = this.#restOfLine(); start <= last; ) {
       const newline = this.#newlines.next(start);
       const end = newline > start && buffer[newline - 1] === CARRIAGE_RETURN ? newline - 1 : newline;
-      if (end - start > longestLine) this.#asTheyAre(start, newline + 1);
+      if (end - start > longestLine) this.#passThrough(start, newline + 1);
       else this.#record(start, end);
       start = newline + 1;
     }
@@ -108,7 +108,7 @@ export class LineEncoder {
     if (!this.#isWithinLine) return 0;
     this.#isWithinLine = false;
     const start = this.#newlines.next(0) + 1;
-    this.#asTheyAre(0, start);
+    this.#passThrough(0, start);
     return start;
   }
 
@@ -140,7 +140,7 @@ export class LineEncoder {
   }
 
   /** Passes input through unchanged, after the records that precede it. */
-  #asTheyAre(start: number, end: number): void {
+  #passThrough(start: number, end: number): void {
     if (this.#count > 0) this.#give(this.#count);
     for (let from = start; from < end; ) {
       const some = Math.min(this.#target.length, end - from);

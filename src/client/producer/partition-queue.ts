@@ -62,7 +62,7 @@ export interface Outgoing {
   sequence: number;
   attempts: number;
   /** Whether an attempt ended without a definite result, so that the batch may be in the log. */
-  mayBeThere: boolean;
+  mayBeInLog: boolean;
   lastError: Error | null;
   tooLarge: boolean;
   /**
@@ -91,7 +91,7 @@ export class PartitionQueue {
   /** Nothing is sent until `inFlight` is empty. */
   draining = false;
   /** Whether sending is paused for a backoff and a metadata refresh. */
-  resting = false;
+  backingOff = false;
   failures = 0;
   lastError: Error | null = null;
 
@@ -105,20 +105,20 @@ export class PartitionQueue {
   }
 
   /** Whether a batch that will be retried may already be in the log. Only a prefix of `ready` has ever been sent. */
-  get hasUnclear(): boolean {
+  get hasUncertainBatch(): boolean {
     for (const out of this.ready) {
       if (out.sequence < 0) return false;
-      if (out.mayBeThere) return true;
+      if (out.mayBeInLog) return true;
     }
     return false;
   }
 
   /** Called when a response proves that none of the batches is in the log. */
-  nothingIsThere(): void {
+  markNotInLog(): void {
     this.inDoubt = false;
     for (const out of this.ready) {
       if (out.sequence < 0) return;
-      out.mayBeThere = false;
+      out.mayBeInLog = false;
     }
   }
 
@@ -172,7 +172,7 @@ export class PartitionQueue {
   number(out: Outgoing, isTransactional: boolean): void {
     if (out.sequence >= 0 || this.identity === undefined) return;
     // Under a new epoch, the broker can no longer recognize the batch as a duplicate.
-    out.mayBeThere = false;
+    out.mayBeInLog = false;
     this.#nextSequence = stamp(out, this.identity, this.#nextSequence, isTransactional);
   }
 

@@ -13,13 +13,13 @@ export const PRODUCE = api(produceRequest, produceResponse);
 export const FIRST_VERSION_WITH_IDS = 13;
 
 /** One batch of a request. */
-export interface Load {
+export interface RequestBatch {
   readonly queue: PartitionQueue;
   readonly out: Outgoing;
   readonly topicId: string;
 }
 
-export function frameOf(head: ProduceHead, version: number, loads: readonly Load[]): Buffer {
+export function frameOf(head: ProduceHead, version: number, loads: readonly RequestBatch[]): Buffer {
   const [first] = loads;
   if (loads.length > 1 || first === undefined) {
     const parts = loads.map(({ queue, out, topicId }) => {
@@ -36,19 +36,19 @@ export function frameOf(head: ProduceHead, version: number, loads: readonly Load
   return queue.frame.wrap(out.batch.buffer, out.batch.start, out.batch.end);
 }
 
-export type PartitionAnswer = ProduceResponse['responses'][number]['partitionResponses'][number];
-export type RecordErrors = PartitionAnswer['recordErrors'];
-export type Answers = (load: Load) => PartitionAnswer | undefined;
+export type PartitionResult = ProduceResponse['responses'][number]['partitionResponses'][number];
+export type RecordErrors = PartitionResult['recordErrors'];
+export type ResultLookup = (load: RequestBatch) => PartitionResult | undefined;
 
 /** For requests with acks 0, which get no response. */
-export const NO_ANSWERS: Answers = () => undefined;
+export const NO_RESULTS: ResultLookup = () => undefined;
 
 /** Finds a batch's result by topic name or topic id, whichever the response contains. */
-export function answersOf(response: ProduceResponse): Answers {
+export function resultsOf(response: ProduceResponse): ResultLookup {
   return ({ queue, topicId }) => {
     for (const topic of response.responses) {
       if (topic.name !== queue.topic && (topic.topicId !== topicId || topicId === ZERO_UUID)) continue;
-      const found = topic.partitionResponses.find((answer) => answer.index === queue.partition);
+      const found = topic.partitionResponses.find((result) => result.index === queue.partition);
       if (found !== undefined) return found;
     }
     return undefined;

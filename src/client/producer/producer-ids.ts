@@ -8,7 +8,7 @@ import { api } from '../../network/api.ts';
 import { initProducerIdRequest, initProducerIdResponse } from '../../protocol/messages/init-producer-id.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { toKafkaError } from '../error-text.ts';
-import { mayPass } from '../unreachable-error.ts';
+import { isRetriable } from '../unreachable-error.ts';
 
 const INIT_PRODUCER_ID = api(initProducerIdRequest, initProducerIdResponse);
 const MAX_EPOCH = 0x7fff;
@@ -28,10 +28,10 @@ export interface IdentitySource {
   forget(from: ProducerIdentity | undefined): void;
 }
 
-export class Identities implements IdentitySource {
+export class ProducerIds implements IdentitySource {
   readonly #cluster: ClusterClient;
   #current: ProducerIdentity | undefined;
-  #asking: Promise<void> | undefined;
+  #pendingRequest: Promise<void> | undefined;
 
   constructor(cluster: ClusterClient) {
     this.#cluster = cluster;
@@ -58,27 +58,27 @@ export class Identities implements IdentitySource {
    * Requests a producer id. Retries while brokers are unreachable or not ready, until `isNeeded` returns false. Rejects
    * on other errors.
    */
-  ask(isNeeded: () => boolean): Promise<void> {
-    this.#asking ??= this.#ask(isNeeded).finally(() => {
-      this.#asking = undefined;
+  request(isNeeded: () => boolean): Promise<void> {
+    this.#pendingRequest ??= this.#request(isNeeded).finally(() => {
+      this.#pendingRequest = undefined;
     });
-    return this.#asking;
+    return this.#pendingRequest;
   }
 
-  async #ask(isNeeded: () => boolean): Promise<void> {
+  async #request(isNeeded: () => boolean): Promise<void> {
     for (let attempt = 0; isNeeded(); attempt++) {
       const deadline = this.#cluster.deadline(this.#cluster.settings.requestTimeoutMs);
       try {
         const response = await this.#cluster.call(
           INIT_PRODUCER_ID,
           { transactionalId: null, transactionTimeoutMs: NO_TIMEOUT_MS },
-          { deadline, doing: 'initProducerId' },
+          { deadline, operation: 'initProducerId' },
         );
         if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
         this.#current = { id: response.producerId, epoch: response.producerEpoch };
         return;
       } catch (error) {
-        if (!mayPass(error) || this.#cluster.isClosed) throw error;
+        if (!isRetriable(error) || this.#cluster.isClosed) throw error;
       }
       await this.#cluster.pause(attempt, deadline);
     }

@@ -12,17 +12,17 @@ import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { timeBeforeLeaveMs } from '../consumer/close-timeouts.ts';
 import type { OffsetToCommit } from '../consumer/record.ts';
 import { ConsumerInTransaction, type GroupMetadata } from '../consumer/transactional-offsets.ts';
-import { shownValue } from '../describe-value.ts';
+import { describeValue } from '../describe-value.ts';
 import { toKafkaError } from '../error-text.ts';
 import { ignoreRejection } from '../ignore-rejection.ts';
 import { isUnreachable } from '../unreachable-error.ts';
-import { atMost } from '../wait-at-most.ts';
+import { waitAtMost } from '../wait-at-most.ts';
 import { Accumulator, type NewRecord, type TopicState, type Waiter } from './accumulator.ts';
 import type { Bytes, EncodedHeader } from './batch-writer.ts';
 import type { MergedBatch } from './merged-batch.ts';
 import { partitionForKey } from './partitioner.ts';
 import type { BulkResult, Data, Header, ProducerRecord, RecordMetadata, StoredRange, TopicRecord } from './record.ts';
-import { Scratch } from './scratch-buffers.ts';
+import { ScratchBuffers } from './scratch-buffers.ts';
 import { Sender } from './sender.ts';
 import { DEFAULT_PRODUCER_SETTINGS, type ProducerSettings } from './settings.ts';
 import { groupOf, type OffsetSource, type Transaction, TransactionRunner } from './transaction/transaction.ts';
@@ -41,7 +41,7 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
   readonly settings: ProducerSettings;
   readonly #sender: Sender;
   readonly #accumulator: Accumulator;
-  readonly #scratch = new Scratch();
+  readonly #scratch = new ScratchBuffers();
   readonly #transactions: TransactionManager | undefined;
   readonly #runner: TransactionRunner<K, V> | undefined;
   #refreshTimer: TimerHandle | undefined;
@@ -81,7 +81,7 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
   /** Returns a topic's partition count. Waits until the topic exists and has leaders. */
   async partitionsOf(topic: string): Promise<number> {
     const state = this.#accumulator.topic(topic);
-    await this.#await(state, 1, this.#patience());
+    await this.#await(state, 1, this.#deadline());
     return state.partitions;
   }
 
@@ -91,12 +91,12 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
   }
 
   /** Throws if the producer was aborted or its transaction has failed. */
-  #checkGoing(): void {
-    const refusal = this.#aborted ?? this.#transactions?.failure;
-    if (refusal !== undefined) throw refusal;
+  #checkActive(): void {
+    const error = this.#aborted ?? this.#transactions?.failure;
+    if (error !== undefined) throw error;
   }
 
-  #patience(): Deadline {
+  #deadline(): Deadline {
     return this.cluster.deadline(this.settings.maxBlockMs);
   }
 
@@ -119,18 +119,18 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
   async #await(topic: TopicState, partitions: number, deadline: Deadline): Promise<void> {
     topic.usedAtMs = this.cluster.runtime.clock.monotonicMs();
     let cause: unknown;
-    let isAnswered = false;
+    let hasResponse = false;
     for (let attempt = 0; this.#accumulator.topic(topic.name).partitions < partitions; attempt++) {
-      this.#checkGoing();
+      this.#checkActive();
       if (deadline.passed) throw this.#notInMetadata(topic, partitions, cause);
       if (attempt > 0) await this.cluster.pause(attempt - 1, deadline);
       try {
-        await this.cluster.refresh([topic.name], { deadline, create: true, doing: 'produce' });
-        isAnswered = true;
+        await this.cluster.refresh([topic.name], { deadline, create: true, operation: 'produce' });
+        hasResponse = true;
       } catch (error) {
         // If no broker has responded at all, that error is more useful than a missing topic.
-        const isOver = !isUnreachable(error) || this.cluster.isClosed || !isAnswered;
-        if (isOver) throw error;
+        const isFinal = !isUnreachable(error) || this.cluster.isClosed || !hasResponse;
+        if (isFinal) throw error;
         cause = error;
       }
       const code = this.cluster.metadata.topic(topic.name)?.errorCode ?? 0;
@@ -162,7 +162,7 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
       const waiter = new SendWaiter(timestamp, resolve, reject);
       const { interceptors } = this.settings;
       const sent = interceptors.length === 0 ? record : this.#intercept(record, waiter);
-      this.#give(sent.topic, sent, timestamp, waiter);
+      this.#accept(sent.topic, sent, timestamp, waiter);
     });
   }
 
@@ -172,20 +172,21 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
    */
   sendAll(topic: string, records: readonly TopicRecord<K, V>[]): Promise<StoredRange[]> {
     return this.#watched((resolve, reject) => {
-      if (!Array.isArray(records)) throw new TypeError(`sendAll expects a list of records, not ${shownValue(records)}`);
+      if (!Array.isArray(records))
+        throw new TypeError(`sendAll expects a list of records, not ${describeValue(records)}`);
       const now = this.cluster.runtime.clock.nowMs();
       const group = new RangeWaiter(records.length, resolve, reject);
       const isPlain = this.settings.interceptors.length === 0;
       for (const record of records) {
         const timestamp = record.timestamp ?? now;
         if (isPlain) {
-          this.#give(topic, record, timestamp, group);
+          this.#accept(topic, record, timestamp, group);
           continue;
         }
         const stored = (metadata: RecordMetadata) => group.stored(metadata);
         const waiter = new SendWaiter(timestamp, stored, (error) => group.failed(error));
         const sent = this.#intercept({ ...record, topic }, waiter);
-        this.#give(sent.topic, sent, timestamp, waiter);
+        this.#accept(sent.topic, sent, timestamp, waiter);
       }
     });
   }
@@ -197,7 +198,7 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
         start(resolve, reject);
       } catch (error) {
         // For example, a list contains undefined instead of a record. The records after it are not sent either.
-        this.#transactions?.refusedByProducer(error as Error);
+        this.#transactions?.rejectedLocally(error as Error);
         throw error;
       }
     });
@@ -207,8 +208,8 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
   }
 
   /** Fails a record that never reached a batch. The sender does not see it, so the transaction is notified here. */
-  #refuse(error: Error, record: AnyTopicRecord, topic: string, waiter: Waiter): void {
-    this.#transactions?.refusedByProducer(error);
+  #reject(error: Error, record: AnyTopicRecord, topic: string, waiter: Waiter): void {
+    this.#transactions?.rejectedLocally(error);
     waiter.ended(error, { topic, partition: record.partition ?? -1 }, -1, -1);
   }
 
@@ -228,26 +229,28 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
   }
 
   /** Encodes the record immediately if possible, and otherwise queues it behind the topic's waiting records. */
-  #give(topicName: string, record: AnyTopicRecord, timestamp: number, waiter: Waiter): void {
+  #accept(topicName: string, record: AnyTopicRecord, timestamp: number, waiter: Waiter): void {
     try {
       if (this.#closed !== undefined) throw this.#closed;
       this.#transactions?.checkOpen();
       if (timestamp < 0 || !Number.isSafeInteger(timestamp)) {
-        throw new RangeError(`${shownValue(timestamp)} is not a valid timestamp; use epoch milliseconds, as from Date.now()`);
+        throw new RangeError(
+          `${describeValue(timestamp)} is not a valid timestamp; use epoch milliseconds, as from Date.now()`,
+        );
       }
       if (typeof topicName !== 'string' || topicName === '') {
-        throw new TypeError(`the topic of a record is ${shownValue(topicName)}; it must be a topic name`);
+        throw new TypeError(`the topic of a record is ${describeValue(topicName)}; it must be a topic name`);
       }
       const topic = this.#accumulator.topic(topicName);
       if (topic.line === undefined && topic.partitions > 0 && this.#append(topic, record, timestamp, waiter)) return;
-      const deadline = this.#patience();
-      this.#lineUp(topic, () => this.#giveSlowly(topic, record, timestamp, waiter, deadline));
+      const deadline = this.#deadline();
+      this.#enqueue(topic, () => this.#acceptWhenReady(topic, record, timestamp, waiter, deadline));
     } catch (error) {
-      this.#refuse(error as Error, record, topicName, waiter);
+      this.#reject(error as Error, record, topicName, waiter);
     }
   }
 
-  #lineUp(topic: TopicState, work: () => Promise<void>): void {
+  #enqueue(topic: TopicState, work: () => Promise<void>): void {
     const line = topic.line === undefined ? work() : topic.line.then(work);
     topic.line = line;
     void line.then(() => {
@@ -255,7 +258,7 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
     });
   }
 
-  async #giveSlowly(
+  async #acceptWhenReady(
     topic: TopicState,
     record: AnyTopicRecord,
     timestamp: number,
@@ -263,19 +266,19 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
     deadline: Deadline,
   ): Promise<void> {
     try {
-      this.#checkGoing();
+      this.#checkActive();
       await this.#await(topic, (record.partition ?? 0) + 1, deadline);
-      this.#checkGoing();
+      this.#checkActive();
       while (!this.#append(topic, record, timestamp, waiter)) await this.#memory(deadline);
     } catch (error) {
       this.cluster.reporter.counts.sendErrors++;
-      this.#refuse(error as Error, record, topic.name, waiter);
+      this.#reject(error as Error, record, topic.name, waiter);
     }
   }
 
   /** Resolves when memory is released, or rejects at the deadline. */
   async #memory(deadline?: Deadline): Promise<void> {
-    this.#checkGoing();
+    this.#checkActive();
     const { pool } = this.#accumulator;
     this.#accumulator.offerAll();
     if (deadline === undefined) return pool.returned();
@@ -309,9 +312,9 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
     if (isNumber && partition < topic.partitions) return this.#accumulator.append(topic, partition, entry);
     if (record.partition === undefined) {
       const range = `0 to ${topic.partitions - 1}`;
-      throw new RangeError(`the partitioner chose ${shownValue(partition)} for ${topic.name}, which has ${range}`);
+      throw new RangeError(`the partitioner chose ${describeValue(partition)} for ${topic.name}, which has ${range}`);
     }
-    if (!isNumber) throw new RangeError(`${topic.name} has no partition ${shownValue(partition)}`);
+    if (!isNumber) throw new RangeError(`${topic.name} has no partition ${describeValue(partition)}`);
     return false;
   }
 
@@ -393,7 +396,7 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
   async bulk(topic: string, onResult: (result: BulkResult) => void): Promise<BulkWriter & WholeBatchWriter> {
     const accumulator = this.#accumulator;
     const state = accumulator.topic(topic);
-    await this.#await(state, 1, this.#patience());
+    await this.#await(state, 1, this.#deadline());
     state.onBulk = onResult;
     const { clock } = this.cluster.runtime;
     let timestamp = clock.nowMs();
@@ -454,7 +457,7 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
     const timer = timeoutMs === undefined ? undefined : timers.after(timeoutMs, late.resolve);
     // Wait only if there is a timeout, because the transaction's function may itself be awaiting `close`.
     const transaction = this.#runner?.finished;
-    if (transaction !== undefined && timeoutMs) await atMost(timers, timeBeforeLeaveMs(timeoutMs), transaction);
+    if (transaction !== undefined && timeoutMs) await waitAtMost(timers, timeBeforeLeaveMs(timeoutMs), transaction);
     this.#closed ??= producerClosed();
     const deliver = () => this.#transactions?.close() ?? this.flush();
     if (timeoutMs !== 0) await Promise.race([deliver(), late.promise]);
@@ -492,7 +495,7 @@ function withoutTransactions(): KtsError {
 
 function withoutValue(record: unknown): TypeError {
   if (typeof record !== 'object' || record === null) {
-    return new TypeError(`a record is ${shownValue(record)}; it must be an object: { value: 'text' }`);
+    return new TypeError(`a record is ${describeValue(record)}; it must be an object: { value: 'text' }`);
   }
   const hint = 'messages' in record ? '; to send several records use sendAll(topic, records)' : '';
   return new TypeError(`a record has no value; it must be a string, bytes or null${hint}`);
@@ -528,18 +531,18 @@ export interface WholeBatchWriter {
 function encodeHeaders(headers: readonly Header[] | undefined | null): readonly EncodedHeader[] {
   if (headers === undefined || headers === null) return NO_HEADERS;
   if (!Array.isArray(headers)) {
-    throw new TypeError(`headers is ${shownValue(headers)}; it must be a list: [{ key: 'name', value: 'text' }]`);
+    throw new TypeError(`headers is ${describeValue(headers)}; it must be a list: [{ key: 'name', value: 'text' }]`);
   }
   return headers.length === 0 ? NO_HEADERS : headers.map(encodeHeader);
 }
 
 function encodeHeader(header: Header): EncodedHeader {
   const { key, value } = header ?? {};
-  if (typeof key !== 'string') throw new TypeError(`the key of a header is ${shownValue(key)}; it must be a string`);
+  if (typeof key !== 'string') throw new TypeError(`the key of a header is ${describeValue(key)}; it must be a string`);
   if (typeof value === 'string') return { key: Buffer.from(key), value: Buffer.from(value) };
   if (value === null) return { key: Buffer.from(key), value };
   if (ArrayBuffer.isView(value)) {
     return { key: Buffer.from(key), value: new Uint8Array(value.buffer, value.byteOffset, value.byteLength) };
   }
-  throw new TypeError(`header ${key} is ${shownValue(value)}; it must be a string, bytes or null`);
+  throw new TypeError(`header ${key} is ${describeValue(value)}; it must be a string, bytes or null`);
 }

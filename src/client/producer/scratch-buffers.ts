@@ -3,7 +3,7 @@
  * The results of `key` and `value` are valid until the next call, which is long enough for an append.
  */
 
-import { shownValue } from '../describe-value.ts';
+import { describeValue } from '../describe-value.ts';
 import type { Bytes } from './batch-writer.ts';
 import type { Data } from './record.ts';
 
@@ -17,7 +17,7 @@ interface Slot {
   end: number;
 }
 
-export class Scratch {
+export class ScratchBuffers {
   readonly #keys = Buffer.allocUnsafeSlow(SCRATCH_BYTES);
   readonly #values = Buffer.allocUnsafeSlow(SCRATCH_BYTES);
   readonly #key: Slot = { source: this.#keys, start: 0, end: 0 };
@@ -47,7 +47,8 @@ function fill(part: 'key' | 'value', slot: Slot, scratch: Buffer, data: Uint8Arr
 
 /** The error for data that is not bytes after serialization. */
 function wrongData(part: 'key' | 'value', data: unknown): TypeError {
-  const way =
-    data instanceof Promise ? 'serializers must be synchronous' : `set ${part}Serializer for other types`;
-  return new TypeError(`the ${part} of a record is ${shownValue(data)}; it must be a string, bytes or null (${way})`);
+  const way = data instanceof Promise ? 'serializers must be synchronous' : `set ${part}Serializer for other types`;
+  return new TypeError(
+    `the ${part} of a record is ${describeValue(data)}; it must be a string, bytes or null (${way})`,
+  );
 }

@@ -15,24 +15,24 @@ import type { TimerHandle } from '../../runtime/runtime.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { toKafkaError } from '../error-text.ts';
 import { isUnreachable } from '../unreachable-error.ts';
-import { expired, isUnclear, judge } from './batch-errors.ts';
+import { decideRetry, expired, isOutcomeUnknown } from './batch-errors.ts';
 import { stampProducer } from './batch-writer.ts';
 import { IncompleteBatches, NO_DELIVERY } from './incomplete-batches.ts';
 import { type Delivery, type DueBatch, type Outgoing, PartitionQueue, type SealedBatch } from './partition-queue.ts';
 import type { ProduceHead } from './produce-frame.ts';
 import {
-  type Answers,
-  answersOf,
   errorsOf,
   FIRST_VERSION_WITH_IDS,
   frameOf,
-  type Load,
-  NO_ANSWERS,
-  type PartitionAnswer,
+  NO_RESULTS,
+  type PartitionResult,
   PRODUCE,
   type RecordErrors,
+  type RequestBatch,
+  type ResultLookup,
+  resultsOf,
 } from './produce-request.ts';
-import { Identities, type IdentitySource } from './producer-ids.ts';
+import { type IdentitySource, ProducerIds } from './producer-ids.ts';
 import type { ProducerSettings } from './settings.ts';
 import { splitBatch } from './split-batch.ts';
 import type { TransactionManager } from './transaction/transaction-manager.ts';
@@ -50,7 +50,7 @@ export class Sender {
   readonly #incomplete: IncompleteBatches;
   readonly #queues = new Map<string, PartitionQueue>();
   readonly #connections = new Map<number, LeaderConnection>();
-  #isAskingIdentity = false;
+  #isRequestingIdentity = false;
   #expiry: TimerHandle | undefined;
   /** The error for all batches that are sealed after closing. */
   #closed: Error | undefined;
@@ -63,7 +63,7 @@ export class Sender {
     this.#incomplete = new IncompleteBatches((error) => {
       if (transaction?.isOpen && transaction.failure === undefined) transaction.gaveUp(error);
     });
-    this.#identities = transaction ?? new Identities(cluster);
+    this.#identities = transaction ?? new ProducerIds(cluster);
     const { acks, requestTimeoutMs: timeoutMs, transactionalId = null } = settings;
     this.#head = { acks, timeoutMs, transactionalId, clientId: cluster.settings.clientId };
   }
@@ -150,7 +150,7 @@ export class Sender {
 
   /** Sends the queue's batches if possible. Whatever blocks them calls this again once it has cleared. */
   #pump(queue: PartitionQueue, isUrgent: boolean): void {
-    if (this.#closed !== undefined || queue.resting || !queue.hasWork) return;
+    if (this.#closed !== undefined || queue.backingOff || !queue.hasWork) return;
     if (queue.draining && queue.inFlight.length > 0) return;
     queue.draining = false;
     const failure = this.#transaction?.failure;
@@ -192,7 +192,7 @@ export class Sender {
    * otherwise.
    */
   #isIdentified(queue: PartitionQueue): boolean {
-    if (queue.hasUnclear) return true;
+    if (queue.hasUncertainBatch) return true;
     const isIdle = queue.inFlight.length === 0;
     if (queue.inDoubt) {
       if (!isIdle) return false;
@@ -201,7 +201,7 @@ export class Sender {
     }
     const identity = this.#identities.current;
     if (identity === undefined) {
-      this.#askIdentity();
+      this.#requestIdentity();
       return false;
     }
     if (queue.identity === identity) return true;
@@ -214,17 +214,17 @@ export class Sender {
    * Every partition calls this while there is no producer id. One request is sent, and its response resumes all of
    * them.
    */
-  #askIdentity(): void {
-    if (this.#isAskingIdentity || !(this.#identities instanceof Identities)) return;
-    this.#isAskingIdentity = true;
+  #requestIdentity(): void {
+    if (this.#isRequestingIdentity || !(this.#identities instanceof ProducerIds)) return;
+    this.#isRequestingIdentity = true;
     const isNeeded = () => this.#closed === undefined && [...this.#queues.values()].some((queue) => queue.hasWork);
-    this.#identities.ask(isNeeded).then(
+    this.#identities.request(isNeeded).then(
       () => {
-        this.#isAskingIdentity = false;
+        this.#isRequestingIdentity = false;
         this.resume();
       },
       (error: Error) => {
-        this.#isAskingIdentity = false;
+        this.#isRequestingIdentity = false;
         for (const queue of this.#queues.values()) this.#failAll(queue, error);
       },
     );
@@ -234,25 +234,25 @@ export class Sender {
     const code = this.#cluster.metadata.topic(queue.topic)?.errorCode ?? ErrorCode.LEADER_NOT_AVAILABLE;
     const error = toKafkaError(code === 0 ? ErrorCode.LEADER_NOT_AVAILABLE : code);
     if (!errorRow(error.code).retriable) this.#failAll(queue, error);
-    else this.#rest(queue, error);
+    else this.#backOff(queue, error);
   }
 
   /** Backs off, refreshes the metadata, and resumes sending. */
-  #rest(queue: PartitionQueue, error: Error): void {
-    if (queue.resting || this.#closed !== undefined) return;
-    queue.resting = true;
+  #backOff(queue: PartitionQueue, error: Error): void {
+    if (queue.backingOff || this.#closed !== undefined) return;
+    queue.backingOff = true;
     queue.lastError = error;
     const { runtime, reporter } = this.#cluster;
     // Report only lasting failures: a leader that has just moved is found on the next attempt.
     if (queue.failures > 1)
-      reporter.trouble(`partition ${queue.topic}-${queue.partition}`, error.message, '; records are queued');
+      reporter.reportProblem(`partition ${queue.topic}-${queue.partition}`, error.message, '; records are queued');
     runtime.timers.after(this.#cluster.backoffMs(queue.failures++), () => {
-      const goOn = () => {
-        queue.resting = false;
+      const resume = () => {
+        queue.backingOff = false;
         this.#pump(queue, true);
       };
       // When the metadata cannot be updated, the next attempt handles the error.
-      this.#cluster.update(queue.topic, true).then(goOn, goOn);
+      this.#cluster.update(queue.topic, true).then(resume, resume);
     });
   }
 
@@ -294,7 +294,7 @@ export class Sender {
         const queues = [...connection.waiting];
         connection.waiting.clear();
         for (const queue of queues) {
-          if (isUnreachable(error)) this.#rest(queue, error);
+          if (isUnreachable(error)) this.#backOff(queue, error);
           else this.#failAll(queue, error);
         }
       },
@@ -305,8 +305,8 @@ export class Sender {
    * Picks at most one batch from each waiting queue, up to the request size. Queues that no longer belong to this
    * broker are added to `elsewhere`.
    */
-  #pick(connection: LeaderConnection, elsewhere: PartitionQueue[]): Load[] {
-    const loads: Load[] = [];
+  #pick(connection: LeaderConnection, elsewhere: PartitionQueue[]): RequestBatch[] {
+    const loads: RequestBatch[] = [];
     let bytes = 0;
     for (const queue of connection.waiting) {
       if (!this.#belongs(queue, connection)) {
@@ -314,7 +314,7 @@ export class Sender {
         elsewhere.push(queue);
         continue;
       }
-      const out = this.#mayGo(queue) ? this.#next(queue) : undefined;
+      const out = this.#maySend(queue) ? this.#next(queue) : undefined;
       if (out === undefined) {
         connection.waiting.delete(queue);
         continue;
@@ -335,11 +335,11 @@ export class Sender {
   /** Whether the queue's leader and identity are unchanged since it started waiting. */
   #belongs(queue: PartitionQueue, connection: LeaderConnection): boolean {
     if (this.#cluster.metadata.partition(queue.topic, queue.partition)?.leader !== connection.node) return false;
-    return !this.#settings.idempotent || queue.hasUnclear || queue.identity === this.#identities.current;
+    return !this.#settings.idempotent || queue.hasUncertainBatch || queue.identity === this.#identities.current;
   }
 
-  #mayGo(queue: PartitionQueue): boolean {
-    if (queue.resting || queue.draining) return false;
+  #maySend(queue: PartitionQueue): boolean {
+    if (queue.backingOff || queue.draining) return false;
     const isLeftOver = this.#settings.idempotent && (queue.inDoubt || queue.identity !== this.#identities.current);
     if (isLeftOver) return queue.inFlight.length === 0 && (queue.ready[0]?.sequence ?? -1) >= 0;
     if (queue.inFlight.length === 0) return true;
@@ -359,7 +359,7 @@ export class Sender {
     return queue.ready[0];
   }
 
-  #send(connection: LeaderConnection, link: Link, loads: readonly Load[]): void {
+  #send(connection: LeaderConnection, link: Link, loads: readonly RequestBatch[]): void {
     const isNamed = loads.some(({ topicId }) => topicId === ZERO_UUID);
     const limit = this.#transaction?.maxProduceVersion ?? (isNamed ? FIRST_VERSION_WITH_IDS - 1 : undefined);
     const version = link.version(PRODUCE, limit);
@@ -379,17 +379,17 @@ export class Sender {
     connection.inFlight++;
     if (this.#settings.acks === 0) {
       link.sendPreparedUnanswered(frame, this.#settings.requestTimeoutMs).then(
-        () => this.#cameBack(connection, loads, NO_ANSWERS),
-        (error: Error) => this.#cameBack(connection, loads, error),
+        () => this.#onRequestDone(connection, loads, NO_RESULTS),
+        (error: Error) => this.#onRequestDone(connection, loads, error),
       );
       return;
     }
     link.sendPrepared(PRODUCE, version, frame, this.#settings.requestTimeoutMs).then(
       (response) => {
         this.#cluster.reporter.measures.answered(ApiKey.Produce, response);
-        this.#cameBack(connection, loads, answersOf(response));
+        this.#onRequestDone(connection, loads, resultsOf(response));
       },
-      (error: Error) => this.#cameBack(connection, loads, error),
+      (error: Error) => this.#onRequestDone(connection, loads, error),
     );
   }
 
@@ -400,7 +400,7 @@ export class Sender {
 
   // ---- responses ----
 
-  #cameBack(connection: LeaderConnection, loads: readonly Load[], result: Error | Answers): void {
+  #onRequestDone(connection: LeaderConnection, loads: readonly RequestBatch[], result: Error | ResultLookup): void {
     connection.inFlight--;
     for (const load of loads) {
       const { queue, out } = load;
@@ -408,7 +408,7 @@ export class Sender {
       if (this.#closed !== undefined) out.batch.release();
       else if (result instanceof Error) this.#failed(queue, out, result);
       else if (this.#settings.acks === 0) this.#delivered(queue, out, NO_DELIVERY);
-      else this.#answered(queue, out, result(load), connection.node);
+      else this.#handleResponse(queue, out, result(load), connection.node);
     }
     for (const { queue } of loads) {
       if (queue.draining) this.#afterFailure(queue);
@@ -417,22 +417,35 @@ export class Sender {
     this.#drain(connection);
   }
 
-  #answered(queue: PartitionQueue, out: Outgoing, answer: PartitionAnswer | undefined, broker: number): void {
-    const code = answer?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
-    if (answer !== undefined && (code === 0 || code === ErrorCode.DUPLICATE_SEQUENCE_NUMBER)) {
-      this.#delivered(queue, out, { baseOffset: answer.baseOffset, logAppendTime: answer.logAppendTimeMs });
+  #handleResponse(
+    queue: PartitionQueue,
+    out: Outgoing,
+    partitionResponse: PartitionResult | undefined,
+    broker: number,
+  ): void {
+    const code = partitionResponse?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
+    if (partitionResponse !== undefined && (code === 0 || code === ErrorCode.DUPLICATE_SEQUENCE_NUMBER)) {
+      this.#delivered(queue, out, {
+        baseOffset: partitionResponse.baseOffset,
+        logAppendTime: partitionResponse.logAppendTimeMs,
+      });
       return;
     }
-    if (answer !== undefined && answer.currentLeader.leaderId >= 0) {
-      const { leaderId, leaderEpoch } = answer.currentLeader;
+    if (partitionResponse !== undefined && partitionResponse.currentLeader.leaderId >= 0) {
+      const { leaderId, leaderEpoch } = partitionResponse.currentLeader;
       this.#cluster.metadata.learnLeader(queue.topic, queue.partition, leaderId, leaderEpoch);
     }
-    this.#failed(queue, out, toKafkaError(code, answer?.errorMessage, { broker }), answer?.recordErrors);
+    this.#failed(
+      queue,
+      out,
+      toKafkaError(code, partitionResponse?.errorMessage, { broker }),
+      partitionResponse?.recordErrors,
+    );
   }
 
   #delivered(queue: PartitionQueue, out: Outgoing, delivery: Delivery): void {
     if (queue.failures > 0)
-      this.#cluster.reporter.fine(`partition ${queue.topic}-${queue.partition}`, 'accepting records again');
+      this.#cluster.reporter.resolved(`partition ${queue.topic}-${queue.partition}`, 'accepting records again');
     queue.failures = 0;
     queue.lastError = null;
     queue.confirmed = true;
@@ -447,8 +460,8 @@ export class Sender {
     queue.confirmed = false;
     queue.lastError = error;
     out.lastError = error;
-    if (isUnclear(error)) out.mayBeThere = true;
-    const verdict = judge(error, {
+    if (isOutcomeUnknown(error)) out.mayBeInLog = true;
+    const verdict = decideRetry(error, {
       isIdempotent: this.#settings.idempotent,
       isTransactional: this.#transaction !== undefined,
       count: out.batch.count,
@@ -470,7 +483,7 @@ export class Sender {
     if (verdict === 'newEpoch') this.#identities.bump(queue.identity);
     if (verdict === 'newId') this.#identities.forget(queue.identity);
     // After a gap in the sequence, no later batch can be in the log.
-    if (verdict === 'newEpoch' || verdict === 'newId') queue.nothingIsThere();
+    if (verdict === 'newEpoch' || verdict === 'newId') queue.markNotInLog();
   }
 
   /** Fails a batch permanently. Later batches need a new epoch, either now or once their own outcome is known. */
@@ -478,7 +491,7 @@ export class Sender {
     // A settled batch has already failed its transaction, and the next transaction may be open by now.
     if (!out.settled) this.#transaction?.gaveUp(error);
     if (this.#settings.idempotent && out.sequence >= 0) {
-      if (out.mayBeThere) queue.inDoubt = true;
+      if (out.mayBeInLog) queue.inDoubt = true;
       else this.#identities.bump(queue.identity);
     }
     this.#incomplete.end(out, error, NO_DELIVERY, errorsOf(error, faulty));
@@ -488,11 +501,11 @@ export class Sender {
    * Once no request is in flight, backs off and refreshes the metadata, unless no failed batch remains to be retried.
    */
   #afterFailure(queue: PartitionQueue): void {
-    if (queue.inFlight.length > 0 || queue.resting || this.#closed !== undefined) return;
+    if (queue.inFlight.length > 0 || queue.backingOff || this.#closed !== undefined) return;
     queue.draining = false;
     const first = queue.ready[0];
     const isRepetition = first !== undefined && first.lastError !== null && !first.tooLarge;
-    if (isRepetition) this.#rest(queue, first.lastError as Error);
+    if (isRepetition) this.#backOff(queue, first.lastError as Error);
     else this.#pump(queue, true);
   }
 

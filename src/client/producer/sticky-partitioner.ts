@@ -7,19 +7,19 @@ import type { ClusterClient } from '../cluster/cluster-client.ts';
 import type { Sender } from './sender.ts';
 import type { ProducerSettings } from './settings.ts';
 
-export interface StickyOptions {
+export interface StickyPartitionerOptions {
   readonly cluster: ClusterClient;
   readonly sender: Sender;
   readonly settings: ProducerSettings;
 }
 
-export class Sticky {
-  readonly #options: StickyOptions;
+export class StickyPartitioner {
+  readonly #options: StickyPartitionerOptions;
   readonly #topic: string;
   #partition = -1;
   #bytes = 0;
 
-  constructor(topic: string, options: StickyOptions) {
+  constructor(topic: string, options: StickyPartitionerOptions) {
     this.#topic = topic;
     this.#options = options;
   }

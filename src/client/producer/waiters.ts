@@ -80,15 +80,15 @@ export class RangeWaiter implements Waiter {
     const isNext = last !== undefined && last.topic === topic && last.partition === partition;
     if (isNext && (offset < 0 ? last.baseOffset < 0 : offset === last.baseOffset + last.count)) last.count++;
     else this.#ranges.push({ topic, partition, baseOffset: offset, count: 1 });
-    this.#oneLess();
+    this.#countDown();
   }
 
   failed(error: Error): void {
     this.#failure ??= error;
-    this.#oneLess();
+    this.#countDown();
   }
 
-  #oneLess(): void {
+  #countDown(): void {
     if (--this.#left > 0) return;
     if (this.#failure === undefined) this.#resolve(this.#ranges);
     else this.#reject(this.#failure);

@@ -4,7 +4,7 @@ import type { RecordCursor } from '../../protocol/batch/record.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
 import type { ShareFetchResponse } from '../../protocol/messages/share-fetch.ts';
 import { RecordDeserializationError } from '../consumer/deserialization-error.ts';
-import { PieceReader } from '../consumer/fetch/fetched-partition.ts';
+import { ChunkReader } from '../consumer/fetch/fetched-partition.ts';
 import { Delivery, type SharePartition } from './acknowledgements.ts';
 import type { ShareRecord } from './record.ts';
 import type { ShareConsumerSettings } from './settings.ts';
@@ -59,20 +59,20 @@ export function deliver(where: SharePartition, node: number, data: PartitionData
     }
     pass(Number.POSITIVE_INFINITY, 'gap');
   } catch (thrown) {
-    const damaged = thrown instanceof ProtocolError ? reader.damaged(thrown) : thrown;
-    error = damaged as Error;
+    const corrupt = thrown instanceof ProtocolError ? reader.corrupt(thrown) : thrown;
+    error = corrupt as Error;
     // Reject a corrupt batch, which nobody can read. Only release after a deserialization error, because another
     // consumer may have the right deserializer.
-    if (!(thrown instanceof RecordDeserializationError)) pass((damaged as { nextOffset: number }).nextOffset, 'reject');
+    if (!(thrown instanceof RecordDeserializationError)) pass((corrupt as { nextOffset: number }).nextOffset, 'reject');
     pass(Number.POSITIVE_INFINITY, 'release');
   }
   delivery.records = records;
   return { delivery, error };
 }
 
-function readerOf({ topic, partition }: SharePartition, data: PartitionData, checkCrcs: boolean): PieceReader {
+function readerOf({ topic, partition }: SharePartition, data: PartitionData, checkCrcs: boolean): ChunkReader {
   const end = (data.acquiredRecords.at(-1)?.lastOffset ?? -1) + 1;
-  const piece = {
+  const chunk = {
     topic,
     partition,
     offset: data.acquiredRecords[0]?.firstOffset ?? 0,
@@ -83,7 +83,7 @@ function readerOf({ topic, partition }: SharePartition, data: PartitionData, che
     // If the group reads committed records only, the broker has already excluded aborted ones.
     aborted: [],
   };
-  return new PieceReader(piece, checkCrcs);
+  return new ChunkReader(chunk, checkCrcs);
 }
 
 function recordOf(

@@ -15,8 +15,8 @@ import { Signal } from '../consumer/signal.ts';
 import { toKafkaError } from '../error-text.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
 import { checkList } from '../options/option.ts';
-import { isUnreachable, mayPass } from '../unreachable-error.ts';
-import { atMost } from '../wait-at-most.ts';
+import { isRetriable, isUnreachable } from '../unreachable-error.ts';
+import { waitAtMost } from '../wait-at-most.ts';
 import {
   type Acknowledgements,
   type AcknowledgeType,
@@ -31,7 +31,7 @@ import { ShareLeader } from './share-leader.ts';
 import { ShareMember } from './share-member.ts';
 
 /** How often a waiting poll checks for leaders that it can fetch from again. */
-const LOOK_MS = 1_000;
+const CHECK_INTERVAL_MS = 1_000;
 const NO_LEADER = -1;
 
 /** The result of a share consumer's `commit`, keyed by `topic-partition`: null on success, otherwise the error. */
@@ -51,7 +51,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   readonly #pollTimes: PollTimes;
   readonly #leaders = new Map<number, ShareLeader>();
   /** The time until which each broker is backed off. */
-  readonly #resting = new Map<number, number>();
+  readonly #backoffUntilMs = new Map<number, number>();
   #assigned: readonly SharePartition[] = [];
   /**
    * Records that arrived after a poll had returned, or that were held back because a poll returns one broker's records
@@ -59,7 +59,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
    */
   #arrived: { deliveries: readonly Delivery[]; error: Error | undefined }[] = [];
   /** The deliveries that the last poll returned. */
-  #handed: Delivery[] = [];
+  #delivered: Delivery[] = [];
   /** Records whose locks were renewed; the next poll returns them again. */
   #renewed: Delivery[] = [];
   #outcomes: AcknowledgeOutcomes = new Map();
@@ -123,7 +123,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.#checkOpen();
     this.#assigned = [];
     await this.#release(() => this.#member.unsubscribe());
-    this.#handed = [];
+    this.#delivered = [];
     this.#arrived = [];
     this.#renewed = [];
   }
@@ -149,7 +149,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.#isPolling = true;
     this.#pollTimes.begin();
     try {
-      this.#acknowledgeHanded();
+      this.#acknowledgeDelivered();
       await this.#renew();
       const deadline = this.cluster.deadline(timeoutMs);
       for (;;) {
@@ -164,11 +164,11 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
           return records;
         }
         // Offsets without a record, such as transaction markers, are already acknowledged.
-        this.#handOver();
+        this.#queueAcknowledgements();
         // Fetch even if the timeout is 0, so that a later poll returns the records.
         this.#askLeaders();
         if (deadline.passed) return records;
-        await this.#signal.wait(Math.min(deadline.leftMs, LOOK_MS));
+        await this.#signal.wait(Math.min(deadline.leftMs, CHECK_INTERVAL_MS));
       }
     } finally {
       this.#isPolling = false;
@@ -194,7 +194,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
       throw new KtsError('records are acknowledged by the next poll', { hint: "set acknowledgement: 'explicit'" });
     }
     const isOf = ({ where }: Delivery) => where.topic === topic && where.partition === partition;
-    const isDone = this.#handed.some((one) => isOf(one) && one.acknowledge(offset, type));
+    const isDone = this.#delivered.some((one) => isOf(one) && one.acknowledge(offset, type));
     if (!isDone) throw notDelivered({ topic, partition }, offset);
     const nowMs = this.cluster.runtime.clock.monotonicMs();
     this.#longestRecordMs = Math.max(this.#longestRecordMs, nowMs - this.#lastProgressMs);
@@ -212,12 +212,12 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     if (this.#drained === undefined && this.#closing !== undefined) {
       await this.#closing;
       // The commit has succeeded if `close` sent an acknowledgement for every record, and released none.
-      if (this.#handed.length > 0) this.#checkOpen();
+      if (this.#delivered.length > 0) this.#checkOpen();
       return this.#outcomes;
     }
-    if (this.settings.acknowledgement === 'implicit') for (const one of this.#handed) one.acceptOpen();
+    if (this.settings.acknowledgement === 'implicit') for (const one of this.#delivered) one.acceptOpen();
     this.#outcomes = new Map();
-    this.#handOver();
+    this.#queueAcknowledgements();
     const flushed = [...this.#leaders.values()].map((leader) => leader.flush().catch(ignoreUnreachable));
     await Promise.all(flushed);
     return this.#outcomes;
@@ -245,28 +245,28 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     const deadline = this.cluster.deadline(givenMs ?? CLOSE_TIMEOUT_MS);
     if (drain && this.settings.acknowledgement === 'explicit' && this.#hasUnacknowledged) {
       this.#drained = Promise.withResolvers();
-      await atMost(timers, drainTimeoutMs(givenMs, this.#longestRecordMs), this.#drained.promise);
+      await waitAtMost(timers, drainTimeoutMs(givenMs, this.#longestRecordMs), this.#drained.promise);
       this.#drained = undefined;
     }
     if (this.#isStopped) return;
     const released = this.#release(() => this.#member.leave(), timeBeforeLeaveMs(deadline.leftMs));
-    await atMost(timers, deadline.leftMs, released);
+    await waitAtMost(timers, deadline.leftMs, released);
     this.abort();
   }
 
   get #hasUnacknowledged(): boolean {
-    return this.#handed.some(({ hasOpen }) => hasOpen);
+    return this.#delivered.some(({ hasOpen }) => hasOpen);
   }
 
   /**
    * The wait is limited: an unresponsive leader must not keep the member in its group, where it would be assigned
    * partitions that nobody reads.
    */
-  async #release(leave: () => Promise<void>, patienceMs = CLOSE_TIMEOUT_MS): Promise<void> {
+  async #release(leave: () => Promise<void>, timeoutMs = CLOSE_TIMEOUT_MS): Promise<void> {
     this.#signal.set();
-    this.#handOver();
+    this.#queueAcknowledgements();
     const flushed = [...this.#leaders.values()].map((leader) => leader.flush(true).catch(() => undefined));
-    await atMost(this.cluster.runtime.timers, patienceMs, Promise.all(flushed));
+    await waitAtMost(this.cluster.runtime.timers, timeoutMs, Promise.all(flushed));
     await leave();
   }
 
@@ -305,23 +305,23 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
 
   // ---- acknowledgements ----
 
-  #acknowledgeHanded(): void {
-    if (this.settings.acknowledgement === 'implicit') for (const one of this.#handed) one.acceptOpen();
+  #acknowledgeDelivered(): void {
+    if (this.settings.acknowledgement === 'implicit') for (const one of this.#delivered) one.acceptOpen();
     else if (this.#hasUnacknowledged) {
       throw new KtsError('the last poll has records that are not acknowledged', {
         hint: 'call acknowledge for each record before the next poll',
       });
     }
-    this.#handOver();
+    this.#queueAcknowledgements();
   }
 
   /** Queues the acknowledgements for the brokers that hold the locks. */
-  #handOver(): void {
-    for (const delivery of this.#handed) {
+  #queueAcknowledgements(): void {
+    for (const delivery of this.#delivered) {
       const taken = delivery.take();
       if (taken !== undefined) this.#leader(delivery.node).acknowledge(taken);
     }
-    this.#handed = this.#handed.filter(({ hasOpen }) => hasOpen);
+    this.#delivered = this.#delivered.filter(({ hasOpen }) => hasOpen);
   }
 
   /** Renewals are confirmed before the records are returned again. */
@@ -348,13 +348,13 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
 
   #take(): ShareRecord<K, V>[] {
     if (this.#renewed.length > 0) {
-      this.#handed.push(...this.#renewed);
+      this.#delivered.push(...this.#renewed);
       return recordsOf(this.#renewed.splice(0));
     }
     const isLimited = this.settings.acquireMode === 'record_limit';
     const arrived = this.#arrived.splice(0, isLimited ? 1 : this.#arrived.length);
     const deliveries = arrived.flatMap((one) => one.deliveries);
-    this.#handed.push(...deliveries);
+    this.#delivered.push(...deliveries);
     const records = recordsOf<K, V>(deliveries);
     this.cluster.reporter.counts.recordsRead += records.length;
     this.cluster.reporter.measures.sharedRecords += records.length;
@@ -386,8 +386,8 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     }
     const nowMs = this.cluster.runtime.clock.monotonicMs();
     for (const [node, partitions] of byNode) {
-      if ((this.#resting.get(node) ?? 0) > nowMs) continue;
-      if (node === NO_LEADER) this.#rest(node, partitions);
+      if ((this.#backoffUntilMs.get(node) ?? 0) > nowMs) continue;
+      if (node === NO_LEADER) this.#backOff(node, partitions);
       else if (!this.#leader(node).isBusy) void this.#fetch(node, partitions);
     }
     for (const [node, leader] of this.#leaders) {
@@ -410,17 +410,17 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
       this.#arrive(node, partitions, await this.#leader(node).fetch(partitions));
     } catch (error) {
       if (this.#closing !== undefined || this.cluster.isClosed) return;
-      if (!mayPass(error)) this.#fail(error as Error);
-      this.#rest(node, partitions);
+      if (!isRetriable(error)) this.#fail(error as Error);
+      this.#backOff(node, partitions);
     }
     this.#signal.set();
   }
 
   /** Backs off from the broker and refreshes the partitions' leaders. */
-  #rest(node: number, partitions: readonly TopicPartition[]): void {
+  #backOff(node: number, partitions: readonly TopicPartition[]): void {
     const ms = this.cluster.backoffMs(0);
     const { clock, timers } = this.cluster.runtime;
-    this.#resting.set(node, clock.monotonicMs() + ms);
+    this.#backoffUntilMs.set(node, clock.monotonicMs() + ms);
     timers.after(ms + 1, this.#signal.set, { unref: true });
     for (const topic of new Set(partitions.map((one) => one.topic))) void this.#update(topic);
   }
@@ -432,7 +432,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     // Resolve names from the request, because the topic may have been recreated since.
     const names = new Map(asked.map(({ topicId, topic }) => [topicId, topic]));
     const deliveries: Delivery[] = [];
-    const troubled: TopicPartition[] = [];
+    const failed: TopicPartition[] = [];
     let error: Error | undefined;
     for (const { topicId, partitions } of responses) {
       const topic = names.get(topicId);
@@ -440,7 +440,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
       for (const data of partitions) {
         const partition = data.partitionIndex;
         if (data.errorCode !== 0) {
-          troubled.push({ topic, partition });
+          failed.push({ topic, partition });
           const { leaderId, leaderEpoch } = data.currentLeader;
           if (leaderId >= 0) metadata.learnLeader(topic, partition, leaderId, leaderEpoch);
           else if (!errorRow(data.errorCode).retriable) error ??= toKafkaError(data.errorCode, data.errorMessage);
@@ -452,7 +452,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
       }
     }
     if (deliveries.length > 0 || error !== undefined) this.#arrived.push({ deliveries, error });
-    if (troubled.length > 0) this.#rest(node, troubled);
+    if (failed.length > 0) this.#backOff(node, failed);
   }
 }
 

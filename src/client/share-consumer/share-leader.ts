@@ -119,7 +119,7 @@ export class ShareLeader {
           return [keyOf({ topicId, partition }), { code, message }] as const;
         }),
       );
-      this.#tell(sent, new Map(codes));
+      this.#reportOutcomes(sent, new Map(codes));
       return inTodaysFormat(response, -1);
     });
   }
@@ -146,7 +146,7 @@ export class ShareLeader {
           return [keyOf({ topicId, partition }), { code, message }] as const;
         }),
       );
-      this.#tell(sent, new Map(codes));
+      this.#reportOutcomes(sent, new Map(codes));
       if (isLast) this.#session.lost();
     });
   }
@@ -200,7 +200,7 @@ export class ShareLeader {
     throw error;
   }
 
-  #tell(sent: readonly Acknowledgements[], codes: Codes): void {
+  #reportOutcomes(sent: readonly Acknowledgements[], codes: Codes): void {
     for (const one of sent) {
       const { code, message } = codes.get(keyOf(one)) ?? { code: 0, message: null };
       this.#options.onOutcome(one, code === 0 ? null : toKafkaError(code, message));

@@ -15,7 +15,7 @@ import type { TimerHandle } from '../../runtime/runtime.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { Coordinators } from '../cluster/coordinator.ts';
 import { toKafkaError } from '../error-text.ts';
-import { mayPass } from '../unreachable-error.ts';
+import { isRetriable } from '../unreachable-error.ts';
 import type { SharePartition } from './acknowledgements.ts';
 
 const HEARTBEAT = api(shareGroupHeartbeatRequest, shareGroupHeartbeatResponse);
@@ -47,7 +47,7 @@ export class ShareMember {
   #topics: readonly string[] = [];
   #epoch = 0;
   /** Whether the coordinator has acknowledged the current topics. */
-  #isTold = false;
+  #isSubscriptionSent = false;
   #polledAtMs = 0;
   #timer: TimerHandle | undefined;
   #beating: Promise<void> | undefined;
@@ -68,10 +68,10 @@ export class ShareMember {
 
   subscribe(topics: readonly string[]): void {
     this.#topics = topics;
-    this.#isTold = false;
+    this.#isSubscriptionSent = false;
     this.#isMember = true;
     this.polled();
-    this.#beatIn(0);
+    this.#scheduleHeartbeat(0);
   }
 
   /** Called by every poll. Rejoins the group if the member left after max.poll.interval.ms. */
@@ -79,7 +79,7 @@ export class ShareMember {
     this.#polledAtMs = this.#options.cluster.runtime.clock.monotonicMs();
     if (this.#isMember || this.#topics.length === 0) return;
     this.#isMember = true;
-    this.#beatIn(0);
+    this.#scheduleHeartbeat(0);
   }
 
   /** Leaves the group until the next `subscribe`. */
@@ -108,7 +108,7 @@ export class ShareMember {
     this.#options.cluster.endPurpose(this.#purpose);
   }
 
-  #beatIn(ms: number): void {
+  #scheduleHeartbeat(ms: number): void {
     this.#timer?.cancel();
     if (!this.#isMember) return;
     const beat = () => {
@@ -128,7 +128,7 @@ export class ShareMember {
       await this.#send(LEAVE_EPOCH, LEAVE_TIMEOUT_MS).catch(() => undefined);
       this.#epoch = 0;
       // A poll may have rejoined while the leave request was in flight.
-      this.#beatIn(0);
+      this.#scheduleHeartbeat(0);
       return;
     }
     const topics = this.#topics;
@@ -136,34 +136,34 @@ export class ShareMember {
     let nextMs = cluster.backoffMs(this.#failures++);
     try {
       if (this.#epoch === 0) await this.#checkBrokers();
-      const answer = await this.#send(this.#epoch, cluster.settings.requestTimeoutMs);
-      if (answer.errorCode === 0) {
+      const response = await this.#send(this.#epoch, cluster.settings.requestTimeoutMs);
+      if (response.errorCode === 0) {
         this.#failures = 0;
-        this.#epoch = answer.memberEpoch;
-        this.#isTold = topics === this.#topics;
-        nextMs = this.#isTold ? this.#pauseAfter(answer) : 0;
-        if (answer.assignment !== null && !(await this.#take(answer.assignment))) {
-          this.#isTold = false;
+        this.#epoch = response.memberEpoch;
+        this.#isSubscriptionSent = topics === this.#topics;
+        nextMs = this.#isSubscriptionSent ? this.#pauseAfter(response) : 0;
+        if (response.assignment !== null && !(await this.#take(response.assignment))) {
+          this.#isSubscriptionSent = false;
           nextMs = cluster.backoffMs(1);
         }
       } else {
         // The coordinator may still have changed the assignment. It sends the assignment again in response to a full
         // heartbeat.
-        this.#isTold = false;
-        this.#refused(answer);
+        this.#isSubscriptionSent = false;
+        this.#handleError(response);
       }
     } catch (error) {
-      if (!mayPass(error)) {
+      if (!isRetriable(error)) {
         // The next poll tries again.
         this.#isMember = false;
-        this.#isTold = false;
+        this.#isSubscriptionSent = false;
         onFailure(error as Error);
         return;
       }
       // The response to a full heartbeat repeats the assignment.
-      this.#isTold = false;
+      this.#isSubscriptionSent = false;
     }
-    this.#beatIn(nextMs);
+    this.#scheduleHeartbeat(nextMs);
   }
 
   /**
@@ -183,17 +183,17 @@ export class ShareMember {
   }
 
   /** Rejoins if the coordinator has evicted this member, and throws errors that are not retriable. */
-  #refused({ errorCode, errorMessage }: ShareGroupHeartbeatResponse): void {
+  #handleError({ errorCode, errorMessage }: ShareGroupHeartbeatResponse): void {
     if (errorCode === ErrorCode.UNKNOWN_MEMBER_ID || errorCode === ErrorCode.FENCED_MEMBER_EPOCH) {
       this.#epoch = 0;
-      this.#isTold = false;
+      this.#isSubscriptionSent = false;
       this.#options.onAssigned([]);
     } else if (!errorRow(errorCode).retriable) throw toKafkaError(errorCode, errorMessage);
   }
 
   #send(memberEpoch: number, timeoutMs: number): Promise<ShareGroupHeartbeatResponse> {
     const { cluster, groupId, rack } = this.#options;
-    const isFull = memberEpoch === 0 || (memberEpoch > 0 && !this.#isTold);
+    const isFull = memberEpoch === 0 || (memberEpoch > 0 && !this.#isSubscriptionSent);
     const request = {
       groupId,
       memberId: this.memberId,
@@ -205,7 +205,7 @@ export class ShareMember {
       codeOf: (response) => response.errorCode,
       deadline: cluster.deadline(timeoutMs),
       purpose: this.#purpose,
-      doing: 'shareGroupHeartbeat',
+      operation: 'shareGroupHeartbeat',
       once: true,
     });
   }

@@ -21,10 +21,10 @@ interface Row {
   readonly name: string;
   readonly kind: NewPoint['kind'];
   /** Returns undefined if there is nothing to report. */
-  readonly read: (wanted: Wanted) => number | undefined;
+  readonly read: (wanted: MetricRequest) => number | undefined;
 }
 
-export interface Wanted extends Period {
+export interface MetricRequest extends Period {
   /** Metric name prefixes. A single `*` selects all metrics. */
   readonly requestedMetrics: readonly string[];
   /** Whether counters report the increase since the last push instead of their totals. */
@@ -52,7 +52,7 @@ export class ClientMetricSet {
   }
 
   /** Encodes the metrics as OpenTelemetry MetricsData in protobuf, and starts the next measurement period. */
-  collect(wanted: Wanted): Buffer {
+  collect(wanted: MetricRequest): Buffer {
     const { clock, reporter, openedAtMs } = this.#options;
     const { participants } = reporter;
     const points = [...participants.kinds].flatMap((kind) => this.#pointsOf(kind, wanted));
@@ -67,7 +67,7 @@ export class ClientMetricSet {
     return encodeMetrics(isAll ? points : points.filter(isWanted), about);
   }
 
-  #pointsOf(kind: ParticipantKind, wanted: Wanted): NewPoint[] {
+  #pointsOf(kind: ParticipantKind, wanted: MetricRequest): NewPoint[] {
     const rows = this.#rows.get(kind) ?? this.#newRows(kind);
     this.#rows.set(kind, rows);
     return rows.flatMap(({ name, kind, read }) => {
@@ -80,15 +80,15 @@ export class ClientMetricSet {
     // The connections are shared, so report them only once.
     const isFirst = this.#rows.size === 0;
     const own = this.#ownRows(kind);
-    return isFirst ? [...this.#ofConnections(kind === 'consumer.share' ? 'consumer' : kind), ...own] : own;
+    return isFirst ? [...this.#connectionRows(kind === 'consumer.share' ? 'consumer' : kind), ...own] : own;
   }
 
   #ownRows(kind: ParticipantKind): readonly Row[] {
     if (kind === 'admin.client') return [];
-    return kind === 'producer' ? this.#ofProducers() : this.#ofConsumers(kind);
+    return kind === 'producer' ? this.#producerRows() : this.#consumerRows(kind);
   }
 
-  #ofConnections(prefix: string): Row[] {
+  #connectionRows(prefix: string): Row[] {
     const { reporter, traffic } = this.#options;
     return [
       gauge(`${prefix}.connection.count`, () => reporter.counts.connections),
@@ -100,7 +100,7 @@ export class ClientMetricSet {
     ];
   }
 
-  #ofProducers(): Row[] {
+  #producerRows(): Row[] {
     const { counts, measures } = this.#options.reporter;
     return [
       ...this.#meter('producer.record.send', () => measures.records.sum),
@@ -108,35 +108,35 @@ export class ClientMetricSet {
       ...this.#meter('producer.record.error', () => counts.sendErrors),
       ...this.#measured('producer.record.queue.time', measures.queueMs),
       ...this.#measured('producer.batch.size', measures.batchBytes),
-      ...this.#measured('producer.request.latency', measures.answerMs(ApiKey.Produce)),
+      ...this.#measured('producer.request.latency', measures.latencyMs(ApiKey.Produce)),
       ...this.#measured('producer.produce.throttle.time', measures.throttleMs(ApiKey.Produce)),
     ];
   }
 
-  #ofConsumers(kind: 'consumer' | 'consumer.share'): Row[] {
+  #consumerRows(kind: 'consumer' | 'consumer.share'): Row[] {
     const { counts, measures, participants } = this.#options.reporter;
     const isShare = kind === 'consumer.share';
     const shared = () => measures.sharedRecords;
     const records = isShare ? shared : () => counts.recordsRead - shared();
     const fetch = isShare ? ApiKey.ShareFetch : ApiKey.Fetch;
     const heartbeats = (isShare ? [ApiKey.ShareGroupHeartbeat] : [ApiKey.Heartbeat, ApiKey.ConsumerGroupHeartbeat]).map(
-      (apiKey) => measures.answerMs(apiKey),
+      (apiKey) => measures.latencyMs(apiKey),
     );
     const ofBoth = [
       ...this.#meter(`${kind}.fetch.manager.records.consumed`, records),
-      ...this.#meter(`${kind}.fetch.manager.fetch`, () => measures.answerMs(fetch).count),
-      ...this.#measured(`${kind}.fetch.manager.fetch.latency`, measures.answerMs(fetch)),
+      ...this.#meter(`${kind}.fetch.manager.fetch`, () => measures.latencyMs(fetch).count),
+      ...this.#measured(`${kind}.fetch.manager.fetch.latency`, measures.latencyMs(fetch)),
       ...this.#measured(`${kind}.fetch.manager.fetch.throttle.time`, measures.throttleMs(fetch)),
       ...this.#meter(`${kind}.coordinator.heartbeat`, () => heartbeats.reduce((sum, { count }) => sum + count, 0)),
       ...this.#measured(`${kind}.coordinator.heartbeat.response.time`, ...heartbeats).slice(1),
       gauge(`${kind}.poll.idle.ratio.avg`, () => participants.takeIdleRatio(kind)),
     ];
-    return isShare ? ofBoth : [...ofBoth, ...this.#ofGroupMembers()];
+    return isShare ? ofBoth : [...ofBoth, ...this.#groupMemberRows()];
   }
 
-  #ofGroupMembers(): Row[] {
+  #groupMemberRows(): Row[] {
     const { counts, measures, participants } = this.#options.reporter;
-    const commits = measures.answerMs(ApiKey.OffsetCommit);
+    const commits = measures.latencyMs(ApiKey.OffsetCommit);
     const prefix = 'consumer.coordinator';
     return [
       ...this.#meter(`${prefix}.commit`, () => commits.count),

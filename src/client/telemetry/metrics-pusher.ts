@@ -29,12 +29,15 @@ const PUSH = api(pushTelemetryRequest, pushTelemetryResponse);
 const DEFAULT_INTERVAL_MS = 300_000;
 
 /** After these push errors, the client requests its subscription again immediately. */
-const ASKS_AT_ONCE: ReadonlySet<number> = new Set([
+const RESUBSCRIBE_NOW: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_SUBSCRIPTION_ID,
   ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
 ]);
 /** After these errors, it does so when the next push would be due. After any other error it stops pushing. */
-const ASKS_LATER: ReadonlySet<number> = new Set([ErrorCode.TELEMETRY_TOO_LARGE, ErrorCode.THROTTLING_QUOTA_EXCEEDED]);
+const RESUBSCRIBE_LATER: ReadonlySet<number> = new Set([
+  ErrorCode.TELEMETRY_TOO_LARGE,
+  ErrorCode.THROTTLING_QUOTA_EXCEEDED,
+]);
 
 export class MetricsPusher {
   readonly #cluster: ClusterClient;
@@ -42,7 +45,7 @@ export class MetricsPusher {
   #instanceId: Uuid = ZERO_UUID;
   /** Null while the brokers want no metrics, or the subscription must be requested. */
   #subscription: GetTelemetrySubscriptionsResponse | null = null;
-  #asking: Promise<number> | undefined;
+  #pendingRequest: Promise<number> | undefined;
   #dueAtMs = Number.NEGATIVE_INFINITY;
   intervalMs = DEFAULT_INTERVAL_MS;
 
@@ -53,9 +56,9 @@ export class MetricsPusher {
 
   /** Returns the client instance id, requesting one from a broker if necessary. */
   async instanceId(deadline: Deadline): Promise<Uuid> {
-    await this.#asking?.catch(() => undefined);
+    await this.#pendingRequest?.catch(() => undefined);
     if (this.#instanceId !== ZERO_UUID) return this.#instanceId;
-    const about = { deadline, doing: 'getTelemetrySubscriptions' };
+    const about = { deadline, operation: 'getTelemetrySubscriptions' };
     const ask = () => this.#cluster.call(GET_SUBSCRIPTIONS, { clientInstanceId: this.#instanceId }, about);
     const errorCode = await this.#subscribe(ask);
     if (errorCode !== ErrorCode.NONE) throw toKafkaError(errorCode);
@@ -77,7 +80,7 @@ export class MetricsPusher {
       const request = this.#request(this.#subscription, false);
       const { errorCode } = await link.send(PUSH, link.version(PUSH) ?? 0, request, requestTimeoutMs);
       if (errorCode === ErrorCode.NONE) this.#wait(this.intervalMs);
-      else this.#refused(errorCode);
+      else this.#handleError(errorCode);
     }
     return Math.max(0, this.#leftMs);
   }
@@ -101,18 +104,18 @@ export class MetricsPusher {
   }
 
   #subscribe(ask: () => Promise<GetTelemetrySubscriptionsResponse>): Promise<number> {
-    this.#asking ??= ask()
+    this.#pendingRequest ??= ask()
       .then((response) => this.#subscribed(response))
       .finally(() => {
-        this.#asking = undefined;
+        this.#pendingRequest = undefined;
       });
-    return this.#asking;
+    return this.#pendingRequest;
   }
 
   #subscribed(response: GetTelemetrySubscriptionsResponse): number {
     const { errorCode, clientInstanceId, pushIntervalMs, requestedMetrics } = response;
     if (errorCode !== ErrorCode.NONE) {
-      this.#refused(errorCode);
+      this.#handleError(errorCode);
       return errorCode;
     }
     this.#instanceId = clientInstanceId;
@@ -125,11 +128,11 @@ export class MetricsPusher {
     return errorCode;
   }
 
-  #refused(errorCode: number): void {
+  #handleError(errorCode: number): void {
     const wasPush = this.#subscription !== null;
     this.#subscription = null;
-    if (ASKS_AT_ONCE.has(errorCode) && wasPush) this.#wait(0);
-    else this.#wait(ASKS_AT_ONCE.has(errorCode) || ASKS_LATER.has(errorCode) ? this.intervalMs : Infinity);
+    if (RESUBSCRIBE_NOW.has(errorCode) && wasPush) this.#wait(0);
+    else this.#wait(RESUBSCRIBE_NOW.has(errorCode) || RESUBSCRIBE_LATER.has(errorCode) ? this.intervalMs : Infinity);
   }
 
   #request(subscription: GetTelemetrySubscriptionsResponse, terminating: boolean): PushTelemetryRequest {

@@ -13,12 +13,12 @@ import type { ClusterConnections } from '../cluster/cluster-connections.ts';
 import type { Participant } from '../events/participants.ts';
 import type { MetricsPusher } from './metrics-pusher.ts';
 
-const FIRST_LOOK_MS = 1_000;
+const FIRST_CHECK_MS = 1_000;
 /**
  * The maximum interval between checks. Checks continue, because brokers may start collecting metrics while the client
  * runs.
  */
-const LAST_LOOK_MS = 300_000;
+const MAX_CHECK_INTERVAL_MS = 300_000;
 
 export class Telemetry {
   readonly #cluster: ClusterClient;
@@ -28,7 +28,7 @@ export class Telemetry {
   /** All pushes go to one broker for as long as its connection stays open. */
   #link: Link | undefined;
   #timer: TimerHandle | undefined;
-  #looks = 0;
+  #checks = 0;
   #isClosed = false;
 
   constructor(cluster: ClusterClient, connections: ClusterConnections) {
@@ -44,7 +44,7 @@ export class Telemetry {
   opened(participant: Participant, onClosed: () => void = () => undefined): () => void {
     const { participants } = this.#cluster.reporter;
     participants.add(participant);
-    if (this.#cluster.settings.metricsPush && this.#timer === undefined) this.#lookIn(FIRST_LOOK_MS);
+    if (this.#cluster.settings.metricsPush && this.#timer === undefined) this.#scheduleCheck(FIRST_CHECK_MS);
     return () => {
       participants.remove(participant);
       onClosed();
@@ -76,13 +76,13 @@ export class Telemetry {
     }
   }
 
-  #lookIn(ms: number): void {
-    this.#timer = this.#cluster.runtime.timers.after(ms + 1, () => void this.#look(), { unref: true });
+  #scheduleCheck(ms: number): void {
+    this.#timer = this.#cluster.runtime.timers.after(ms + 1, () => void this.#check(), { unref: true });
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     const pauseMs = await this.#push();
-    if (!this.#isClosed && Number.isFinite(pauseMs)) this.#lookIn(pauseMs);
+    if (!this.#isClosed && Number.isFinite(pauseMs)) this.#scheduleCheck(pauseMs);
   }
 
   #connected(): Link | undefined {
@@ -93,13 +93,13 @@ export class Telemetry {
   /** Returns the delay until the next push or check. */
   async #push(): Promise<number> {
     const link = this.#connected();
-    if (link === undefined) return Math.min(LAST_LOOK_MS, FIRST_LOOK_MS * 2 ** this.#looks++);
-    this.#looks = 0;
+    if (link === undefined) return Math.min(MAX_CHECK_INTERVAL_MS, FIRST_CHECK_MS * 2 ** this.#checks++);
+    this.#checks = 0;
     try {
       return await (await this.#load()).turn(link);
     } catch (error) {
       this.#notPushed(error);
-      return this.#pusher?.intervalMs ?? LAST_LOOK_MS;
+      return this.#pusher?.intervalMs ?? MAX_CHECK_INTERVAL_MS;
     }
   }
 

@@ -1,5 +1,11 @@
 /** `kts acls`, the equivalent of kafka-acls.sh. */
-import { type AclAdditions, aclsByResource, addAcls, type BegunAcls, type ResourceAcls } from '../../admin/acls.ts';
+import {
+  type AclAdditions,
+  aclsByResource,
+  addAcls,
+  type PartiallyAddedAcls,
+  type ResourceAcls,
+} from '../../admin/acls.ts';
 import { AddressError } from '../../base/address-error.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
@@ -29,7 +35,7 @@ function reasonOf(error: CommandError): string {
   if (cause instanceof KafkaError) return javaText(cause);
   if (cause instanceof AddressError || cause instanceof ConfigError) return 'Failed to create new KafkaAdminClient';
   if (cause instanceof UnreachableError) {
-    return `org.apache.kafka.common.errors.TimeoutException: Timed out waiting for a node assignment. Call: ${cause.doing}`;
+    return `org.apache.kafka.common.errors.TimeoutException: Timed out waiting for a node assignment. Call: ${cause.operation}`;
   }
   return error.strictText;
 }
@@ -113,7 +119,7 @@ export default class Acls extends Command<AclsResult> {
    * Kafka's tool prints what it is about to do before it fails. Default mode reports the rules that were actually
    * created.
    */
-  #begunText({ created, ...begun }: BegunAcls): string {
+  #begunText({ created, ...begun }: PartiallyAddedAcls): string {
     if (this.strict) return addedText([begun]);
     return this.#dryRun || created.length === 0 ? '' : addedText([{ ...begun, entries: created, existing: [] }]);
   }

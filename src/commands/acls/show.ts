@@ -3,7 +3,7 @@ import {
   type AclAdditions,
   type AddedAcls,
   aclsByResource,
-  type BegunAcls,
+  type PartiallyAddedAcls,
   type ResourceAcls,
 } from '../../admin/acls.ts';
 import type { Cell, Mark, Sheet, Shown } from '../../console/show/shown.ts';
@@ -46,7 +46,7 @@ export function showList(listed: readonly ListedRules[]): Shown {
   return { data: rules, sheets: rules.length === 0 ? [] : [sheet(rules)], csv: sheet(rules), empty: 'no such rules' };
 }
 
-function partlyAdded({ resource, created, existing }: BegunAcls): AddedAcls {
+function partlyAdded({ resource, created, existing }: PartiallyAddedAcls): AddedAcls {
   return { resource, entries: created, existing };
 }
 

@@ -22,7 +22,7 @@ export default class Cluster extends Command<ClusterResult> {
       return { err: `org.apache.kafka.common.errors.${name}: ${cause.message}\n`, exitCode: 1 };
     }
     if (cause instanceof UnreachableError) {
-      const text = `Timed out waiting for a node assignment. Call: ${cause.doing}`;
+      const text = `Timed out waiting for a node assignment. Call: ${cause.operation}`;
       return { err: `org.apache.kafka.common.errors.TimeoutException: ${text}\n`, exitCode: 1 };
     }
     return { err: `${withException(error)}\n`, exitCode: 1 };

@@ -74,7 +74,7 @@ async function ask(
       ...settings,
       clientId: 'kts-cluster',
       bootstrapServers: brokers.join(','),
-      bootstrapPatienceMs: ANSWER_MS,
+      bootstrapTimeoutMs: ANSWER_MS,
       connectTimeoutMs: ANSWER_MS,
       requestTimeoutMs: ANSWER_MS,
       apiTimeoutMs: ANSWER_MS,

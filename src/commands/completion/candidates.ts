@@ -117,7 +117,7 @@ async function ask(
     settings: {
       clientId: 'completion',
       bootstrapServers,
-      bootstrapPatienceMs: PATIENCE_MS,
+      bootstrapTimeoutMs: PATIENCE_MS,
       apiTimeoutMs: PATIENCE_MS,
       requestTimeoutMs: PATIENCE_MS,
       connectTimeoutMs: PATIENCE_MS,

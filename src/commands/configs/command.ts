@@ -36,9 +36,9 @@ function traceOf(error: CommandError): string | undefined {
   const { cause } = error;
   if (cause instanceof KafkaError) return `${FAILED}${javaText(cause)}`;
   if (cause instanceof UnreachableError) {
-    if (cause.doing === 'findAllBrokers')
+    if (cause.operation === 'findAllBrokers')
       return `${FAILED}${PACKAGE}KafkaException: Failed to find brokers to send ListGroups`;
-    return `${FAILED}${PACKAGE}errors.TimeoutException: Timed out waiting for a node assignment. Call: ${cause.doing}`;
+    return `${FAILED}${PACKAGE}errors.TimeoutException: Timed out waiting for a node assignment. Call: ${cause.operation}`;
   }
   if (cause instanceof AddressError || cause instanceof ConfigError) {
     return `${PACKAGE}KafkaException: Failed to create new KafkaAdminClient`;

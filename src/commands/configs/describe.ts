@@ -1,6 +1,6 @@
 /** `configs --describe`: the requests for each type, and Kafka's output. */
 
-import { type AdminClient, needsBrokers } from '../../admin/admin-client.ts';
+import { type AdminClient, requireBrokers } from '../../admin/admin-client.ts';
 import { type Entities, type EntityType, isQuotaType, type ResourceEntityType } from '../../admin/config-entities.ts';
 import { describeEntityConfigs, describeEntityQuotas, type EntityConfigs, entityNames } from '../../admin/configs.ts';
 import { javaDoubleText } from '../../base/java/double.ts';
@@ -76,7 +76,7 @@ export function noSuchBroker(id: string, known: readonly string[]): Error {
 }
 
 async function describeQuotas(client: AdminClient, entities: Entities, all: boolean): Promise<DescribeConfigsResult> {
-  needsBrokers(client);
+  requireBrokers(client);
   if (entities.names.length > entities.types.length) {
     const text = 'More entity names specified than entity types';
     throw usageError('more names than types', 'one --entity-name for each --entity-type', text);

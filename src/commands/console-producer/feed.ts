@@ -5,7 +5,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { Newlines } from '../../base/newlines.ts';
-import { AS_IT_IS } from '../../client/producer/line-encoder.ts';
+import { PASS_THROUGH } from '../../client/producer/line-encoder.ts';
 import type { BulkWriter } from '../../client/producer/producer.ts';
 import type { Input } from '../../console/input.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
@@ -124,7 +124,7 @@ export class Feed {
       try {
         await this.#takePiece(piece);
       } catch (error) {
-        if (piece.mark !== AS_IT_IS) this.#leftBehind += piece.mark;
+        if (piece.mark !== PASS_THROUGH) this.#leftBehind += piece.mark;
         await this.#countRest(pieces);
         throw error;
       }
@@ -136,7 +136,7 @@ export class Feed {
   async #takePiece({ bytes, mark }: Piece): Promise<void> {
     const { bulk } = this.#options;
     bulk.tick();
-    if (mark === AS_IT_IS) {
+    if (mark === PASS_THROUGH) {
       while (this.#held + bytes.length > this.#buffer.length) this.#grow();
       await this.#took(bytes.copy(this.#buffer, this.#held));
     } else {
@@ -149,7 +149,7 @@ export class Feed {
   async #countRest(pieces: Pieces): Promise<void> {
     pieces.stop();
     for (let piece = await pieces.next(); piece !== undefined; piece = await pieces.next()) {
-      this.#leftBehind += piece.mark === AS_IT_IS ? countLines(piece.bytes) : piece.mark;
+      this.#leftBehind += piece.mark === PASS_THROUGH ? countLines(piece.bytes) : piece.mark;
     }
   }
 

@@ -45,7 +45,7 @@ export default class Features extends Command<Answer> {
     }
     if (cause instanceof KafkaError) return { err: `${javaText(cause)}\n`, exitCode: 1 };
     if (!(cause instanceof UnreachableError)) return { err: `${strictText}\n`, exitCode: 1 };
-    const text = `Timed out waiting for a node assignment. Call: ${cause.doing}`;
+    const text = `Timed out waiting for a node assignment. Call: ${cause.operation}`;
     return { err: `org.apache.kafka.common.errors.TimeoutException: ${text}\n`, exitCode: 1 };
   }
 

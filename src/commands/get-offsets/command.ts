@@ -43,7 +43,7 @@ export default class GetOffsets extends Command<readonly TopicOffset[]> {
     const { cause, strictText } = error;
     if (strictText === MISSING) return { err: `${MISSING}\n`, exitCode: 1 };
     const isTimeout = cause instanceof UnreachableError;
-    const timeout = isTimeout ? `Timed out waiting for a node assignment. Call: ${cause.doing}` : '';
+    const timeout = isTimeout ? `Timed out waiting for a node assignment. Call: ${cause.operation}` : '';
     const text = isTimeout ? `org.apache.kafka.common.errors.TimeoutException: ${timeout}` : strictText;
     return { err: `Error occurred: ${cause instanceof KafkaError ? javaText(cause) : text}\n`, exitCode: 1 };
   }

@@ -1,5 +1,5 @@
 /** `kts leader-election`: kafka-leader-election.sh. */
-import { type ElectionKind, holdElections } from '../../admin/elections.ts';
+import { type ElectionKind, runLeaderElection } from '../../admin/elections.ts';
 import { partitionText } from '../../admin/partition-list.ts';
 
 import { AddressError } from '../../base/address-error.ts';
@@ -64,7 +64,7 @@ export default class LeaderElection extends Command<ShownElections> {
     partitions: readonly TopicPartition[] | null,
   ): Promise<ShownElections> {
     const dryRun = this.options.has('dry-run');
-    const elections = await holdElections({ cluster }, { kind, partitions, validateOnly: dryRun });
+    const elections = await runLeaderElection({ cluster }, { kind, partitions, validateOnly: dryRun });
     return { kind, dryRun, ...(this.strict ? inSets(elections) : dryRun ? namingMissing(elections) : elections) };
   }
 

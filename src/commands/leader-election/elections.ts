@@ -1,5 +1,5 @@
 /** Reads the partitions for `leader-election`, and prints the outcome. */
-import type { ElectionKind, Elections } from '../../admin/elections.ts';
+import type { ElectionKind, ElectionResult } from '../../admin/elections.ts';
 import { eachOnce, partitionText } from '../../admin/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
@@ -20,7 +20,7 @@ import type { Sheet, Shown } from '../../console/show/shown.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 
-export interface ShownElections extends Elections {
+export interface ShownElections extends ElectionResult {
   readonly kind: ElectionKind;
   readonly dryRun: boolean;
 }
@@ -67,7 +67,7 @@ export async function readElections(context: CommandContext, path: string): Prom
 }
 
 /** Sorts partitions like the hash sets in which Kafka's tool keeps them. */
-export function inSets({ elected, notNeeded, failed }: Elections): Elections {
+export function inSets({ elected, notNeeded, failed }: ElectionResult): ElectionResult {
   return {
     elected: partitionsInSetOrder(elected),
     notNeeded: partitionsInSetOrder(notNeeded),
@@ -76,7 +76,7 @@ export function inSets({ elected, notNeeded, failed }: Elections): Elections {
 }
 
 /** Adds the name of a partition that does not exist to its error. */
-export function namingMissing({ failed, ...elections }: Elections): Elections {
+export function namingMissing({ failed, ...elections }: ElectionResult): ElectionResult {
   const named = failed.map((one) => {
     if (one.error.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return one;
     return { ...one, error: new KafkaError(one.error.code, `there is no partition ${partitionText(one)}`) };

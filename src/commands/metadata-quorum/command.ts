@@ -51,7 +51,7 @@ export default class MetadataQuorum extends Command<QuorumAnswer> {
     if (cause instanceof OptionError) return { err: `kafka-metadata-quorum: error: ${strictText}\n`, exitCode: 1 };
     if (cause instanceof KafkaError) return { err: `${javaText(cause)}\n`, exitCode: 1 };
     if (!(cause instanceof UnreachableError)) return { err: `${strictText}\n`, exitCode: 1 };
-    const text = `Timed out waiting for a node assignment. Call: ${cause.doing}`;
+    const text = `Timed out waiting for a node assignment. Call: ${cause.operation}`;
     return { err: `org.apache.kafka.common.errors.TimeoutException: ${text}\n`, exitCode: 1 };
   }
 

@@ -45,7 +45,7 @@ export default class Ready extends Command<void> {
       settings: {
         security,
         apiTimeoutMs: timeoutMs,
-        bootstrapPatienceMs: timeoutMs,
+        bootstrapTimeoutMs: timeoutMs,
         requestTimeoutMs: Math.max(1, timeoutMs),
         connectTimeoutMs: Math.max(1, timeoutMs),
       },

@@ -2,7 +2,7 @@
  * `reassign-partitions --cancel`: partitions return to their former replicas, and replicas stay in their directories.
  */
 import { partitionText } from '../../admin/partition-list.ts';
-import { type Cancelled, cancelReassignment } from '../../admin/reassignment/cancel.ts';
+import { type CancelResult, cancelReassignment } from '../../admin/reassignment/cancel.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { ReplicaMove } from '../../client/admin/partitions.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
@@ -17,7 +17,7 @@ export interface Cancellation {
   readonly moves: readonly ReplicaMove[];
 }
 
-function refused({ partitions, count }: Extract<Cancelled, { readonly outcome: 'refused' }>): CommandError {
+function refused({ partitions, count }: Extract<CancelResult, { readonly outcome: 'refused' }>): CommandError {
   const lines = refusalLines(partitions);
   return new CommandError(`not cancelled: ${lines.join('; ')}`, {
     stage: 'run',

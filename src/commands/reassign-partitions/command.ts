@@ -55,7 +55,7 @@ export default class ReassignPartitions extends Command<ReassignResult> {
     let text = error.strictText;
     if (cause instanceof AddressError) text = 'Failed to create new KafkaAdminClient';
     else if (cause instanceof UnreachableError) {
-      text = `org.apache.kafka.common.errors.TimeoutException: Timed out waiting for a node assignment. Call: ${cause.doing}`;
+      text = `org.apache.kafka.common.errors.TimeoutException: Timed out waiting for a node assignment. Call: ${cause.operation}`;
     } else if (cause instanceof KafkaError && text === cause.message) text = javaText(cause);
     return { out: `Error: ${text}\n`, exitCode: 1 };
   }
@@ -109,7 +109,7 @@ export default class ReassignPartitions extends Command<ReassignResult> {
       await verify(session, (verification) => {
         result.verification = verification;
         if (!this.strict) this.exitCode = exitCodeOf(verification);
-        this.isSettled = !verification.anyUnderWay;
+        this.isSettled = !verification.anyInProgress;
       });
     } else {
       const { cancel } = await import('./cancel.ts');

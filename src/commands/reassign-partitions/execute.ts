@@ -3,7 +3,7 @@
 import { inOrder, partitionText } from '../../admin/partition-list.ts';
 import type { ReassignmentPlan } from '../../admin/reassignment/plan.ts';
 import { type PlanFile, planFile } from '../../admin/reassignment/plan-file.ts';
-import { type Reassigned, type RefusedPartition, reassignPartitions } from '../../admin/reassignment/reassign.ts';
+import { type ReassignResult, type RefusedPartition, reassignPartitions } from '../../admin/reassignment/reassign.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
@@ -77,7 +77,7 @@ function namesOf({ partitions }: ReassignmentPlan): string {
   return inOrder(partitions).map(partitionText).join(',');
 }
 
-async function finish(session: Session, plan: ReassignmentPlan, result: Reassigned): Promise<void> {
+async function finish(session: Session, plan: ReassignmentPlan, result: ReassignResult): Promise<void> {
   switch (result.outcome) {
     case 'invalid plan':
       throw planError(result.fault);

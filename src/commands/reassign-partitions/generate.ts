@@ -55,8 +55,8 @@ export async function generate(session: Session): Promise<FiledProposal> {
   const brokers = list === undefined ? undefined : parseBrokers(list);
   const file = options.value('topics-to-move-json-file');
   const topics = file === undefined ? checkTopics(options.words) : await readTopics(context, file);
-  const heedsRacks = !options.has('disable-rack-aware');
-  const proposal = await proposeReassignment(client, { topics, brokers, heedsRacks });
+  const rackAware = !options.has('disable-rack-aware');
+  const proposal = await proposeReassignment(client, { topics, brokers, rackAware });
   tellOfUnknown(session, proposal);
   if (proposal.outcome !== 'proposed') throw await refusal(session, proposal);
   const current = planFile(proposal.current);

@@ -62,10 +62,10 @@ function stateMark(cell: Cell): Mark {
 }
 
 export function showVerification(verification: Verification): Shown {
-  const { partitions, moves, throttles, anyUnderWay } = verification;
+  const { partitions, moves, throttles, anyInProgress } = verification;
   const count = (state: string) => [...partitions, ...moves].filter((one) => one.state === state).length;
   const left = count('in progress');
-  const others = anyUnderWay ? { note: 'other partitions are moving: the throttles stay' } : {};
+  const others = anyInProgress ? { note: 'other partitions are moving: the throttles stay' } : {};
   const note = left > 0 ? { note: `${left} still in progress: the throttles stay` } : others;
   const states: Sheet = {
     columns: [

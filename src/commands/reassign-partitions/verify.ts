@@ -64,7 +64,7 @@ export async function verify(session: Session, told: (verification: Verification
   const progress = await reassignmentProgress(client, plan, steps);
   say(`${progress.moves.map(moveLine).join('\n')}\n`);
   told({ ...progress, throttles: 'kept' });
-  if (progress.anyUnderWay || options.has('preserve-throttles') || isDryRun(session)) return;
+  if (progress.anyInProgress || options.has('preserve-throttles') || isDryRun(session)) return;
   told({ ...progress, throttles: 'cleared in part' });
   await clear(session, plan);
   told({ ...progress, throttles: 'cleared' });

@@ -43,7 +43,7 @@ export default class Topics extends Command<TopicsResult> {
     if (error.stage !== 'run') return { err: `${error.strictText}\n`, exitCode: 1 };
     const text =
       error.cause instanceof UnreachableError
-        ? `Timed out waiting for a node assignment. Call: ${error.cause.doing}`
+        ? `Timed out waiting for a node assignment. Call: ${error.cause.operation}`
         : error.strictText;
     return { out: `Error while executing topic command : ${text}\n`, exitCode: 1 };
   }

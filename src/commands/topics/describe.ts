@@ -3,8 +3,8 @@ import { isPlainName } from '../../admin/topic-pattern.ts';
 import {
   hasOverrides,
   inTrouble,
+  type PartitionProblem,
   type PartitionStatus,
-  type PartitionTrouble,
   replicationFactor,
   type TopicStatus,
   withConfigs,
@@ -28,7 +28,7 @@ export interface DescribeResult {
   readonly show: { readonly topics: boolean; readonly partitions: boolean };
 }
 
-const TROUBLES: Readonly<Record<(typeof FILTERS)[number], PartitionTrouble>> = {
+const TROUBLES: Readonly<Record<(typeof FILTERS)[number], PartitionProblem>> = {
   'under-replicated-partitions': 'under-replicated',
   'under-min-isr-partitions': 'under-min-isr',
   'at-min-isr-partitions': 'at-min-isr',

@@ -10,7 +10,7 @@ type Reason = (error: KafkaError) => string;
 
 /** Returns nothing for what is no failure of a request. */
 function saidOf(error: unknown, reason: Reason): string | undefined {
-  if (error instanceof UnreachableError) return `Timed out waiting for a node assignment. Call: ${error.doing}`;
+  if (error instanceof UnreachableError) return `Timed out waiting for a node assignment. Call: ${error.operation}`;
   if (!(error instanceof KafkaError)) return undefined;
   return error.code === ErrorCode.UNSUPPORTED_VERSION ? error.message : reason(error);
 }

@@ -74,7 +74,7 @@ export function connect(context: CommandContext, options: ConnectOptions): Clust
     memberCheckMs: MEMBER_CHECK_MS,
     settings: {
       clientId: options.clientId,
-      bootstrapPatienceMs: patience,
+      bootstrapTimeoutMs: patience,
       ...given,
       ...options.settings,
       bootstrapServers: options.bootstrap,

@@ -96,7 +96,7 @@ const GENERATED_GROUPS = 100_000;
 function groupOfItsOwn(context: CommandContext, properties: ReadonlyMap<string, string>) {
   const groupId = `console-consumer-${context.runtime.random.int(GENERATED_GROUPS)}`;
   const commits = properties.get('enable.auto.commit')?.trim().toLowerCase() === 'true';
-  return commits ? { groupId } : { groupId, autoCommit: false, isAlone: true };
+  return commits ? { groupId } : { groupId, autoCommit: false, exclusive: true };
 }
 
 function groupAndPartition(): Error {

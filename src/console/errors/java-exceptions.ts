@@ -25,7 +25,7 @@ export function javaText(error: unknown): string {
 /** What Kafka's tools say of a request that came to nothing: the cause's class and words. Other failures in their own words. */
 export function failureText({ cause, strictText }: Pick<CommandError, 'cause' | 'strictText'>): string {
   if (cause instanceof UnreachableError) {
-    const text = `Timed out waiting for a node assignment. Call: ${cause.doing}`;
+    const text = `Timed out waiting for a node assignment. Call: ${cause.operation}`;
     return `org.apache.kafka.common.errors.TimeoutException: ${text}`;
   }
   return cause instanceof KafkaError && strictText === cause.message ? javaText(cause) : strictText;

@@ -2,7 +2,7 @@
 import type { GroupsClient, TopicSelection } from '../../admin/groups.ts';
 import {
   CONSUMER_GROUPS,
-  type OffsetKeeper,
+  type GroupOffsetStore,
   type PlannedOffset,
   planOffsetReset,
   type ResetOptions,
@@ -188,7 +188,7 @@ async function offsetsOf(client: GroupsClient, plan: ResetPlan): Promise<readonl
 
 /** A kind of groups whose offsets can be reset. */
 export interface ResettableKind {
-  readonly keeper: OffsetKeeper;
+  readonly keeper: GroupOffsetStore;
   readonly commit: (client: GroupsClient, group: string, offsets: readonly PlannedOffset[]) => Promise<void>;
 }
 

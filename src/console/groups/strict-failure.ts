@@ -18,11 +18,11 @@ export function groupsAnswer({ kind, exitCode, listException = '' }: GroupsTool,
   }
   let text = error.stage === 'start' ? withException(error) : error.strictText;
   if (error.cause instanceof UnreachableError) {
-    const { doing } = error.cause;
+    const { operation } = error.cause;
     text =
-      doing === 'findAllBrokers'
+      operation === 'findAllBrokers'
         ? `${listException}Failed to find brokers to send ListGroups`
-        : `org.apache.kafka.common.errors.TimeoutException: Timed out waiting for a node assignment. Call: ${doing}`;
+        : `org.apache.kafka.common.errors.TimeoutException: Timed out waiting for a node assignment. Call: ${operation}`;
   }
   return { out: `\nError: Executing ${kind} group command failed due to ${text}\n`, exitCode };
 }

@@ -67,7 +67,7 @@ export async function readLoad(consumer: Consumer, plan: ReadPlan, stop: StopReq
     reported = total;
   };
   while (records < plan.records && !stop.isMade) {
-    const piece = await consumer.nextPiece(WAIT_MS);
+    const piece = await consumer.nextBatches(WAIT_MS);
     const nowMs = clock.nowMs();
     if (piece !== undefined) {
       visitRecords(piece, consumer.settings.checkCrcs, ({ keyLength, valueLength }) => {

@@ -84,7 +84,7 @@ describe('finding brokers', () => {
 
   it('gives up in time, and names the addresses and the cause', async () => {
     const cluster = new FakeCluster({ brokers: 0 });
-    const view = cluster.view({ bootstrapPatienceMs: 2_000 });
+    const view = cluster.view({ bootstrapTimeoutMs: 2_000 });
     const begun = cluster.time.nowMs();
     const error = (await cluster.until(outcome(view.refresh([])))) as UnreachableError;
     expect(error).toBeInstanceOf(UnreachableError);
@@ -94,7 +94,7 @@ describe('finding brokers', () => {
 
   it('gives up as soon where the packets to one of two addresses are lost', async () => {
     const cluster = new FakeCluster({ brokers: 0 });
-    const view = cluster.view({ bootstrapServers: 'b1:9092,b2:9092', bootstrapPatienceMs: 2_000 });
+    const view = cluster.view({ bootstrapServers: 'b1:9092,b2:9092', bootstrapTimeoutMs: 2_000 });
     const open = cluster.openLink;
     cluster.openLink = (options) => {
       if (options.address.host === 'b1') return open(options);
@@ -227,7 +227,7 @@ describe('finding brokers', () => {
   it('counts no broker out while none has answered', async () => {
     const cluster = new FakeCluster({ brokers: 0 });
     const { runtime, openLink } = cluster;
-    const settings = { bootstrapServers: 'b1:9092', bootstrapPatienceMs: 10_000 };
+    const settings = { bootstrapServers: 'b1:9092', bootstrapTimeoutMs: 10_000 };
     const view = new ClusterClient({ runtime, openLink, memberCheckMs: 2_000, settings });
     const error = await cluster.until(outcome(view.call(METADATA, NO_TOPICS, { node: 1 })), 10_100);
     expect(error).toMatchObject({ message: 'no broker answers at b1:9092: connection refused' });

@@ -1,6 +1,6 @@
 /** Every version of an API that has changed its shape takes what callers ask in the newest one. */
 import { describe, expect, it } from 'vitest';
-import { asked, heard } from '../../../src/client/cluster/version-adapters.ts';
+import { toNewResponse, toOldRequest } from '../../../src/client/cluster/version-adapters.ts';
 import { decodeMessage, encodeMessage } from '../../../src/protocol/codec.ts';
 import { MissingFieldError } from '../../../src/protocol/kafka-error.ts';
 import { deleteTopicsRequest } from '../../../src/protocol/messages/delete-topics.ts';
@@ -74,7 +74,7 @@ describe.each(ROWS)('$request.name', ({ request, value, old }) => {
 
   it('can be said in each version', () => {
     for (let version = min; version <= max; version++) {
-      const bytes = encodeMessage(request, version, asked(request.apiKey, version, value));
+      const bytes = encodeMessage(request, version, toOldRequest(request.apiKey, version, value));
       expect(decodeMessage(request, version, bytes)).toMatchObject(old[version] ?? {});
     }
   });
@@ -84,9 +84,9 @@ describe('what an old version cannot say', () => {
   it('is refused, and not left out', () => {
     const several = { coordinatorKeys: ['g', 'h'], keyType: 0 };
     const { apiKey } = findCoordinatorRequest;
-    expect(() => encodeMessage(findCoordinatorRequest, 3, asked(apiKey, 3, several))).toThrow(MissingFieldError);
+    expect(() => encodeMessage(findCoordinatorRequest, 3, toOldRequest(apiKey, 3, several))).toThrow(MissingFieldError);
     const byId = { topics: [{ name: null, topicId: 'AAAAAAAAAAAAAAAAAAAAAQ' }], timeoutMs: 5 };
-    expect(() => encodeMessage(deleteTopicsRequest, 5, asked(20, 5, byId))).toThrow(MissingFieldError);
+    expect(() => encodeMessage(deleteTopicsRequest, 5, toOldRequest(20, 5, byId))).toThrow(MissingFieldError);
   });
 });
 
@@ -94,12 +94,14 @@ describe('answers of old versions', () => {
   it('name the coordinator and the offsets where the newest ones do', () => {
     const found = { errorCode: 0, errorMessage: null, nodeId: 3, host: 'h', port: 9 };
     const coordinator = decodeMessage(findCoordinatorResponse, 3, encodeMessage(findCoordinatorResponse, 3, found));
-    expect(heard(10, 3, coordinator, { coordinatorKeys: ['g'] }).coordinators).toEqual([{ key: 'g', ...found }]);
+    expect(toNewResponse(10, 3, coordinator, { coordinatorKeys: ['g'] }).coordinators).toEqual([
+      { key: 'g', ...found },
+    ]);
     const partitions = [
       { partitionIndex: 1, committedOffset: 7, committedLeaderEpoch: 2, metadata: 'm', errorCode: 0 },
     ];
     const old = { topics: [{ name: 'a', partitions }], errorCode: 0 };
     const offsets = decodeMessage(offsetFetchResponse, 5, encodeMessage(offsetFetchResponse, 5, old));
-    expect(heard(9, 5, offsets, { groups: [{ groupId: 'g' }] }).groups).toEqual([{ groupId: 'g', ...old }]);
+    expect(toNewResponse(9, 5, offsets, { groups: [{ groupId: 'g' }] }).groups).toEqual([{ groupId: 'g', ...old }]);
   });
 });

@@ -1,12 +1,12 @@
 /** A topic can be used when the call that creates it has ended, though brokers hear of it later than the controller. */
 import { expect, it } from 'vitest';
-import { untilKnown } from '../../../src/client/cluster/wait-for-topics.ts';
+import { waitForTopics } from '../../../src/client/cluster/wait-for-topics.ts';
 import { FakeCluster } from '../support/fake-cluster.ts';
 
 it('waits for a broker that knows the topic and its leaders', async () => {
   const cluster = new FakeCluster();
   let isKnown = false;
-  const waiting = untilKnown(cluster.view(), ['late']).then(() => {
+  const waiting = waitForTopics(cluster.view(), ['late']).then(() => {
     isKnown = true;
   });
   await cluster.run(1_000);
@@ -21,7 +21,7 @@ it('waits for a broker that knows the topic and its leaders', async () => {
 
 it('does not wait for ever, since the topic exists', async () => {
   const cluster = new FakeCluster();
-  await cluster.until(untilKnown(cluster.view(), ['late']), 6_000);
+  await cluster.until(waitForTopics(cluster.view(), ['late']), 6_000);
   cluster.brokers.clear();
-  await cluster.until(untilKnown(cluster.view(), ['late']), 6_000);
+  await cluster.until(waitForTopics(cluster.view(), ['late']), 6_000);
 });

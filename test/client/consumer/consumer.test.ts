@@ -1,7 +1,7 @@
 /** The consumer with partitions by hand, against brokers in memory, under a clock that the test moves. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { Consumer, WakeupError } from '../../../src/client/consumer/consumer.ts';
-import { DamagedBatchError } from '../../../src/client/consumer/corrupt-batch-error.ts';
+import { CorruptBatchError } from '../../../src/client/consumer/corrupt-batch-error.ts';
 import { RecordDeserializationError } from '../../../src/client/consumer/deserialization-error.ts';
 import type { ConsumerSettings } from '../../../src/client/consumer/settings.ts';
 import { serdes } from '../../../src/client/serdes.ts';
@@ -83,14 +83,10 @@ it('ends with its client, and asks no more', async () => {
 });
 
 it.each([
-  ['pause', [{ topic: 't' }], 'pause takes { topic, partition } for each partition; consumer.assignment has them'],
-  ['resume', 't', 'resume takes { topic, partition } for each partition; consumer.assignment has them'],
+  ['pause', [{ topic: 't' }], 'pause expects a list of { topic, partition }, such as consumer.assignment'],
+  ['resume', 't', 'resume expects a list of { topic, partition }, such as consumer.assignment'],
   ['seek', 'u', 'u-undefined is not assigned; with subscribe(), wait for onAssigned'],
-  [
-    'subscribe',
-    ['t', /^u-/],
-    'subscribe expects topic names or a single regex such as /^(a|b-.*)$/, not /^u-/',
-  ],
+  ['subscribe', ['t', /^u-/], 'subscribe expects topic names or a single regex such as /^(a|b-.*)$/, not /^u-/'],
 ] as const)('says what %s(%j) should have been, which would change nothing otherwise', (call, given, message) => {
   const { consumer } = start();
   const calls = consumer as unknown as Record<string, (...given: unknown[]) => void>;
@@ -131,7 +127,9 @@ describe('the answer to a time behind the last record', () => {
   it('is no place for anything below it', () => {
     const { consumer } = start();
     expect(() => consumer.seek('t', 0, -2)).toThrow(new RangeError('-2 is not a valid offset'));
-    expect(() => consumer.assign([{ topic: 't', partition: 0, offset: Number.NaN }])).toThrow('NaN is not a valid offset');
+    expect(() => consumer.assign([{ topic: 't', partition: 0, offset: Number.NaN }])).toThrow(
+      'NaN is not a valid offset',
+    );
   });
 });
 
@@ -314,7 +312,7 @@ describe('reading', () => {
     bytes[22] = 4;
     expect(await take(10)).toEqual(numbers(0, 10));
     const error = await cluster.until(consumer.poll(1_000).catch((one: unknown) => one));
-    if (!(error instanceof DamagedBatchError)) throw error;
+    if (!(error instanceof CorruptBatchError)) throw error;
     expect(error).toMatchObject({ code: ErrorCode.CORRUPT_MESSAGE, topic: 't', partition: 0, offset: 10 });
     consumer.seek(error.topic, error.partition, error.nextOffset);
     expect(await take(10)).toEqual(numbers(20, 30));
@@ -348,7 +346,7 @@ describe('a log that changed', () => {
     log.truncate(10);
     topic.partitions[0]!.epoch = 5;
     const error = await cluster.until(consumer.poll(5_000).catch((one: Error) => one));
-    expect(String(error)).toContain('The log of t-0 was cut at offset 10, and the position is 20 of epoch 0');
+    expect(String(error)).toContain('The log of t-0 was truncated at offset 10, and the position is 20 of epoch 0');
   });
 
   it('is asked about no position that still exists', async () => {
@@ -386,7 +384,7 @@ describe('a log that changed', () => {
     const made = { ...cluster.topic('t'), id: cluster.topics.get('t')!.id.replace('T', 'U') };
     cluster.topics.set('t', made);
     made.partitions[0]!.log.write(['c']);
-    await expect(poll(5_000)).rejects.toThrow('t was deleted and made again');
+    await expect(poll(5_000)).rejects.toThrow('t was deleted and recreated');
     consumer.seek('t', 0, 0);
     expect(await poll(5_000)).toEqual(['c']);
   });

@@ -1,34 +1,34 @@
 import { expect, it } from 'vitest';
-import { Handed } from '../../../src/client/consumer/delivered-records.ts';
+import { DeliveredRecords } from '../../../src/client/consumer/delivered-records.ts';
 import { TopicPartitionState } from '../../../src/client/consumer/topic-partition-state.ts';
 
 it('keeps each partition once, however often a rebalance brings it back, and knows that one was lost', () => {
-  const handed = new Handed(true);
+  const delivered = new DeliveredRecords(true);
   const again = () => new TopicPartitionState({ topic: 't', partition: 0 });
   const first = again();
-  handed.addPolled(first, 5);
-  handed.addPolled(new TopicPartitionState({ topic: 't', partition: 1 }), 7);
-  expect(handed.lost).toBeUndefined();
-  for (let round = 0; round < 10; round++) handed.addPolled(again(), 5);
-  handed.takeInHand({ state: undefined, offset: -1, sinceMs: 0 }, again(), 6, 0);
-  expect([...handed.unsettled.values()]).toEqual([7, 6]);
-  expect(handed.lost).toMatchObject({ topic: 't', partition: 0 });
+  delivered.addPolled(first, 5);
+  delivered.addPolled(new TopicPartitionState({ topic: 't', partition: 1 }), 7);
+  expect(delivered.lost).toBeUndefined();
+  for (let round = 0; round < 10; round++) delivered.addPolled(again(), 5);
+  delivered.startProcessing({ state: undefined, offset: -1, sinceMs: 0 }, again(), 6, 0);
+  expect([...delivered.unsettled.values()]).toEqual([7, 6]);
+  expect(delivered.lost).toMatchObject({ topic: 't', partition: 0 });
 });
 
 it('does not go through all partitions for each of them', () => {
   const count = 1_000;
-  const handed = new Handed(true);
+  const delivered = new DeliveredRecords(true);
   let reads = 0;
   for (let partition = 0; partition < count; partition++) {
     const get = () => {
       reads++;
       return partition;
     };
-    handed.addPolled(
+    delivered.addPolled(
       Object.defineProperty(new TopicPartitionState({ topic: 't', partition }), 'partition', { get }),
       0,
     );
   }
-  expect(handed.unsettled.size).toBe(count);
+  expect(delivered.unsettled.size).toBe(count);
   expect(reads).toBeLessThan(10 * count);
 });

@@ -161,23 +161,23 @@ describe('a group', () => {
       });
       let count = 0;
       while (count < 8) {
-        const piece = await a.nextPiece(50);
-        if (piece === undefined) continue;
-        visitRecords(piece, true, () => {
+        const chunk = await a.nextBatches(50);
+        if (chunk === undefined) continue;
+        visitRecords(chunk, true, () => {
           count++;
           return true;
         });
-        waiting.push(piece);
+        waiting.push(chunk);
       }
       const b = member(topic, settings);
       b.subscribe([topic]);
       const again: string[] = [];
       while (b.assignment.length !== 2) {
-        await a.nextPiece(50);
+        await a.nextBatches(50);
         again.push(...(await b.poll(50)).map(({ value }) => `${value}`));
       }
       for (let i = 0; i < 4; i++) {
-        await a.nextPiece(20);
+        await a.nextBatches(20);
         again.push(...(await b.poll(50)).map(({ value }) => `${value}`));
       }
       expect.soft(again, assignor).toEqual([]);
@@ -337,7 +337,7 @@ describe('a group', () => {
 });
 
 describe('alone in a group', () => {
-  const alone = { isAlone: true, autoCommit: false } as const;
+  const alone = { exclusive: true, autoCommit: false } as const;
 
   it('reads before it has joined, and reads nothing twice when it has', async () => {
     const topic = await newTopic(8);
@@ -403,19 +403,19 @@ describe('pieces', () => {
     const reader = member(topic, { partitionMaxBytes: 100_000, autoCommit: false });
     reader.assign([{ topic, partition: 0 }]);
     const read: string[] = [];
-    let held: { readonly piece: FetchedPartition; readonly copy: Buffer } | undefined;
+    let held: { readonly chunk: FetchedPartition; readonly copy: Buffer } | undefined;
     while (read.length < sent.length) {
-      const piece = await reader.nextPiece(1_000);
-      if (piece === undefined) continue;
-      visitRecords(piece, true, ({ value }) => {
+      const chunk = await reader.nextBatches(1_000);
+      if (chunk === undefined) continue;
+      visitRecords(chunk, true, ({ value }) => {
         read.push(`${value}`);
         return true;
       });
-      reader.markConsumed(piece, piece.nextOffset);
+      reader.markConsumed(chunk, chunk.nextOffset);
       // What was not given back is not written over by what came meanwhile.
-      if (held !== undefined) expect(held.piece.records.equals(held.copy)).toBe(true);
-      if (held !== undefined) reader.recycle(held.piece);
-      held = { piece, copy: Buffer.from(piece.records) };
+      if (held !== undefined) expect(held.chunk.records.equals(held.copy)).toBe(true);
+      if (held !== undefined) reader.recycle(held.chunk);
+      held = { chunk, copy: Buffer.from(chunk.records) };
     }
     expect(read).toEqual(sent);
   });

@@ -28,8 +28,8 @@ function start() {
   };
   const state = new TopicPartitionState(fetched);
   state.moveTo({ offset: 0, leaderEpoch: -1 });
-  const pieces = [{ state, fetched }];
-  const fetcher = { take: () => pieces.shift(), recycle: () => undefined } as unknown as Fetcher;
+  const chunks = [{ state, fetched }];
+  const fetcher = { take: () => chunks.shift(), recycle: () => undefined } as unknown as Fetcher;
   return { state, reader: new RecordReader(fetcher, DEFAULT_CONSUMER_SETTINGS) };
 }
 

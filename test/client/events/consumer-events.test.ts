@@ -74,7 +74,7 @@ describe('a consumer', () => {
   it('refuses one topic in place of a list', () => {
     const { consumer } = start({ groupId: 'g' });
     expect(() => consumer.subscribe('orders' as unknown as string[])).toThrow(
-      'subscribe takes a list, not "orders" (a string)',
+      'subscribe expects a list, not "orders" (a string)',
     );
   });
 

@@ -50,78 +50,93 @@ it('takes what earlier versions took: no client id, and a level beside a codec w
 
 describe('a name that is no option', () => {
   it.each([
-    [{ brokers: ['a:1'] }, 'brokers is not an option of connect(); here it is bootstrapServers, which takes '],
-    [{ 'bootstrap.servers': 'a:1' }, 'here it is bootstrapServers'],
-    [{ 'metadata.broker.list': 'a:1' }, 'here it is bootstrapServers'],
+    [{ brokers: ['a:1'] }, 'brokers is not an option of connect(); use bootstrapServers, which must be '],
+    [{ 'bootstrap.servers': 'a:1' }, 'use bootstrapServers'],
+    [{ 'metadata.broker.list': 'a:1' }, 'use bootstrapServers'],
     [{ bootstrapServer: 'a:1' }, 'did you mean bootstrapServers?'],
-    [{ client_id: 'me' }, 'here it is clientId'],
-    [{ groupId: 'g' }, 'groupId is not an option of connect(); groupId is one of a consumer'],
-    [{ ssl: true }, 'ssl is not an option of connect(); here it is tls, which takes true, or an object with ca, cert'],
-    [{ colour: 'red' }, 'colour is not an option of connect(); there are bootstrapServers, clientId, '],
-    ['localhost:9092', 'connect() takes an object of options, not "localhost:9092" (a string)'],
+    [{ client_id: 'me' }, 'use clientId'],
+    [{ groupId: 'g' }, 'groupId is not an option of connect(); groupId is an option of a consumer'],
+    [{ ssl: true }, 'ssl is not an option of connect(); use tls, which must be true, or an object with ca, cert'],
+    [{ colour: 'red' }, 'colour is not an option of connect(); valid options are bootstrapServers, clientId, '],
+    ['localhost:9092', 'connect() expects an options object, not "localhost:9092" (a string)'],
   ])('in connect: %o', (options, line) => expect(ofConnect(options)).toContain(line));
 
   it.each([
-    [{ 'linger.ms': 5 }, 'linger.ms is not an option of a producer; here it is lingerMs, which takes a number from 0 on'],
-    [{ lingerMS: 5 }, 'here it is lingerMs'],
-    [{ createPartitioner: () => 0 }, 'here it is partitioner'],
-    [{ 'transactional.id': 'x' }, 'here it is transactionalId'],
-    [{ transactionalId: 'x', acks: 1 }, "transactionalId needs an idempotent producer with acks 'all'"],
+    [
+      { 'linger.ms': 5 },
+      'linger.ms is not an option of a producer; use lingerMs, which must be a number of at least 0',
+    ],
+    [{ lingerMS: 5 }, 'use lingerMs'],
+    [{ createPartitioner: () => 0 }, 'use partitioner'],
+    [{ 'transactional.id': 'x' }, 'use transactionalId'],
+    [{ transactionalId: 'x', acks: 1 }, "transactionalId requires an idempotent producer with acks 'all'"],
     [{ twoPhaseCommit: true, transactionTimeoutMs: 5 }, 'transactions with twoPhaseCommit never time out'],
-    [{ bootstrapServers: 'a:1' }, 'bootstrapServers is one of connect()'],
+    [{ bootstrapServers: 'a:1' }, 'bootstrapServers is an option of connect()'],
   ])('of a producer: %o', (options, line) => expect(ofProducer(options)).toContain(line));
 
   it.each([
-    [{ 'group.id': 'g' }, 'here it is groupId'],
-    [{ sessionTimeout: 6000 }, 'here it is sessionTimeoutMs'],
-    [{ fromBeginning: true }, "here it is offsetReset, which takes 'earliest', 'latest', 'none' or { durationMs }"],
+    [{ 'group.id': 'g' }, 'use groupId'],
+    [{ sessionTimeout: 6000 }, 'use sessionTimeoutMs'],
+    [{ fromBeginning: true }, "use offsetReset, which must be 'earliest', 'latest', 'none' or { durationMs }"],
     [{ toString: 1 }, 'toString is not an option of a consumer'],
   ])('of a consumer: %o', (options, line) => expect(ofConsumer(options)).toContain(line));
 
   it.each([
     [{}, 'a share consumer needs groupId'],
-    [{ groupId: 'g', 'share.acknowledgement.mode': 'explicit' }, 'here it is acknowledgement, which takes one of'],
-    [{ groupId: 'g', offsetReset: 'earliest' }, 'offsetReset is one of a consumer'],
-    [{ groupId: 'g', acknowledgement: 'never' }, "acknowledgement takes one of 'implicit', 'explicit'"],
+    [{ groupId: 'g', 'share.acknowledgement.mode': 'explicit' }, 'use acknowledgement, which must be one of'],
+    [{ groupId: 'g', offsetReset: 'earliest' }, 'offsetReset is an option of a consumer'],
+    [{ groupId: 'g', acknowledgement: 'never' }, "acknowledgement must be one of 'implicit', 'explicit'"],
   ])('of a share consumer: %o', (options, line) => expect(ofShareConsumer(options)).toContain(line));
 
   it('of a new topic', async () => {
     const topic = { topic: 'x', numPartitions: 3 } as unknown as { name: string };
-    await expect(connect().createTopics([topic])).rejects.toThrow('topic is not an option of a new topic; here it is name');
+    await expect(connect().createTopics([topic])).rejects.toThrow('topic is not an option of a new topic; use name');
     await expect(connect().deleteTopics('orders' as unknown as [])).rejects.toThrow(
-      'deleteTopics takes a list, not "orders" (a string)',
+      'deleteTopics expects a list, not "orders" (a string)',
     );
   });
 });
 
 describe('a value that an option cannot have', () => {
   it.each([
-    [{ requestTimeoutMs: Number.NaN }, 'requestTimeoutMs takes an integer from 1 to 2147483647; it is NaN'],
-    [{ retryBackoffMs: '100' }, 'retryBackoffMs takes a number from 0 on; it is "100" (a string)'],
-    [{ bootstrapServers: undefined }, 'bootstrapServers is undefined; set it, or omit the option to use localhost:9092'],
-    [{ bootstrapServers: [] }, "bootstrapServers takes 'host:port,host:port' or a list of addresses; it is []"],
-    [{ logger: () => undefined }, 'logger takes null or an object with debug, info, warn and error methods, such as console'],
+    [{ requestTimeoutMs: Number.NaN }, 'requestTimeoutMs must be an integer from 1 to 2147483647, but is NaN'],
+    [{ retryBackoffMs: '100' }, 'retryBackoffMs must be a number of at least 0, but is "100" (a string)'],
+    [
+      { bootstrapServers: undefined },
+      'bootstrapServers is undefined; set it, or omit the option to use localhost:9092',
+    ],
+    [{ bootstrapServers: [] }, "bootstrapServers must be 'host:port,host:port' or a list of addresses, but is []"],
+    [
+      { logger: () => undefined },
+      'logger must be null or an object with debug, info, warn and error methods, such as console',
+    ],
   ])('in connect: %o', (options, line) => expect(ofConnect(options)).toContain(line));
 
   it.each([
-    [{ compression: 'brotli' }, "compression takes one of 'none', 'gzip', 'snappy', 'lz4', 'zstd'; it is \"brotli\""],
-    [{ compression: 'gzip', compressionLevel: 99 }, 'compressionLevel takes -1 to 9 with gzip; it is 99'],
-    [{ compression: 'zstd', compressionLevel: 99 }, 'compressionLevel takes -131072 to 22 with zstd; it is 99'],
-    [{ maxInFlight: 0 }, 'maxInFlight takes a number from 1 on; it is 0 (a number)'],
-    [{ acks: 1, idempotent: true }, "idempotent needs acks 'all', and acks is 1; leave one of them out"],
-    [{ acks: '1' }, 'acks takes one of \'all\', -1, 0, 1; it is "1" (a string)'],
-    [{ valueSerializer: {} }, 'valueSerializer takes a function such as serdes.json.serialize; it is an object'],
+    [
+      { compression: 'brotli' },
+      "compression must be one of 'none', 'gzip', 'snappy', 'lz4', 'zstd', but is \"brotli\"",
+    ],
+    [{ compression: 'gzip', compressionLevel: 99 }, 'compressionLevel must be -1 to 9 for gzip, but is 99'],
+    [{ compression: 'zstd', compressionLevel: 99 }, 'compressionLevel must be -131072 to 22 for zstd, but is 99'],
+    [{ maxInFlight: 0 }, 'maxInFlight must be a number of at least 1, but is 0 (a number)'],
+    [{ acks: 1, idempotent: true }, "idempotent requires acks 'all', but acks is 1; remove one of the two options"],
+    [{ acks: '1' }, 'acks must be one of \'all\', -1, 0, 1, but is "1" (a string)'],
+    [{ valueSerializer: {} }, 'valueSerializer must be a function such as serdes.json.serialize, but is an object'],
   ])('of a producer: %o', (options, line) => expect(ofProducer(options)).toContain(line));
 
   it.each([
-    [{ maxPollRecords: 0 }, 'maxPollRecords takes a number from 1 on; it is 0'],
-    [{ assignors: 'range' }, 'assignors takes a list of range, roundrobin, sticky, cooperative-sticky, kafkajs or'],
-    [{ assignors: ['uniform'] }, 'assignors takes a list of range, roundrobin, sticky, cooperative-sticky, kafkajs or'],
+    [{ maxPollRecords: 0 }, 'maxPollRecords must be a number of at least 1, but is 0'],
+    [{ assignors: 'range' }, 'assignors must be a list of range, roundrobin, sticky, cooperative-sticky, kafkajs or'],
+    [
+      { assignors: ['uniform'] },
+      'assignors must be a list of range, roundrobin, sticky, cooperative-sticky, kafkajs or',
+    ],
     [
       { heartbeatIntervalMs: 60_000, sessionTimeoutMs: 6_000 },
-      'heartbeatIntervalMs takes less than sessionTimeoutMs, which is 6000; it is 60000',
+      'heartbeatIntervalMs must be less than sessionTimeoutMs (6000), but is 60000',
     ],
-    [{ offsetReset: 'begin' }, "offsetReset takes 'earliest', 'latest', 'none' or { durationMs }; it is \"begin\""],
+    [{ offsetReset: 'begin' }, "offsetReset must be 'earliest', 'latest', 'none' or { durationMs }, but is \"begin\""],
   ])('of a consumer: %o', (options, line) => expect(ofConsumer(options)).toContain(line));
 });
 
@@ -130,8 +145,8 @@ describe("beside Java's configuration", () => {
 
   it.each(makers)('%o checks logger and warn', (make) => {
     const given = (options: unknown) => refusal(() => make({}, options as FromPropertiesOptions));
-    expect(given({ logger: {} })).toContain('logger takes null, or something with debug, info, warn and error');
-    expect(given({ warn: 'loud' })).toBe('warn takes a function such as console.warn; it is "loud" (a string)');
+    expect(given({ logger: {} })).toContain('logger must be null or an object with debug, info, warn and error');
+    expect(given({ warn: 'loud' })).toBe('warn must be a function such as console.warn, but is "loud" (a string)');
   });
 
   it.each(makers)('%o needs the configuration', (make) => {
@@ -153,10 +168,10 @@ describe("beside Java's configuration", () => {
 
   it.each([
     [{ loger: console }, 'loger is not an option of createAdmin(); did you mean logger?'],
-    [{ logCreator: console }, 'logCreator is not an option of createAdmin(); here it is logger, which takes null, or'],
-    [{ groupId: 'g' }, 'groupId is not an option of createAdmin(); groupId is one of a consumer'],
-    [{ colour: 'red' }, 'colour is not an option of createAdmin(); there are warn, logger'],
-    ['loud', 'createAdmin() takes an object of options, not "loud" (a string)'],
+    [{ logCreator: console }, 'logCreator is not an option of createAdmin(); use logger, which must be null or'],
+    [{ groupId: 'g' }, 'groupId is not an option of createAdmin(); groupId is an option of a consumer'],
+    [{ colour: 'red' }, 'colour is not an option of createAdmin(); valid options are warn, logger'],
+    ['loud', 'createAdmin() expects an options object, not "loud" (a string)'],
   ])('createAdmin refuses %o', (options, line) => {
     expect(refusal(() => createAdmin({}, options as FromPropertiesOptions))).toContain(line);
   });
@@ -194,13 +209,13 @@ describe('the tables', () => {
   });
 
   it.each(TABLES)('of %s name no two options by the same word', (_, table) => {
-    const words = Object.entries(table).flatMap(([name, { also }]) => [name, ...also]);
+    const words = Object.entries(table).flatMap(([name, { aliases }]) => [name, ...aliases]);
     expect(words.filter((word, i) => words.indexOf(word) !== i)).toEqual([]);
   });
 
   it('know every key of Java that has an effect here, but for those of properties alone', () => {
     const known = new Set(
-      TABLES.flatMap(([, table]) => Object.entries(table).flatMap(([name, { also }]) => [name, ...also])),
+      TABLES.flatMap(([, table]) => Object.entries(table).flatMap(([name, { aliases }]) => [name, ...aliases])),
     );
     const ofProperties = ['bootstrap.controllers', 'config.providers', 'security.protocol'];
     const keys = [ADMIN_KEYS, PRODUCER_KEYS, CONSUMER_KEYS].flatMap((keys) => [...keys.values()]);
@@ -208,7 +223,7 @@ describe('the tables', () => {
     const others = missing.filter(({ name }) => !/^(?:ssl|sasl)\./.test(name));
     expect(others.map(({ name }) => name)).toEqual([]);
     for (const name of ['ssl.keystore.key', 'sasl.jaas.config']) {
-      expect(ofConnect({ [name]: 'x' })).toMatch(/here it is (?:tls|sasl), which takes/);
+      expect(ofConnect({ [name]: 'x' })).toMatch(/use (?:tls|sasl), which must be/);
     }
   });
 });

@@ -38,14 +38,20 @@ describe('a record from outside', () => {
     [{ headers: [{ key: 'attempt', value: 1 }] }, 'header attempt is 1 (a number); it must be a string, bytes or null'],
     [{ headers: [{ key: 'when' }] }, 'header when is undefined; it must be a string, bytes or null'],
     [{ headers: [{ key: 'list', value: [1] }] }, 'header list is [1]; it must be a string, bytes or null'],
-    [{ headers: [{ value: 'x' }] }, 'the key of a header is undefined; it must be text'],
-    [{ headers: [null] }, 'the key of a header is undefined; it must be text'],
+    [{ headers: [{ value: 'x' }] }, 'the key of a header is undefined; it must be a string'],
+    [{ headers: [null] }, 'the key of a header is undefined; it must be a string'],
     [{ headers: { attempt: '1' } }, "headers is an object; it must be a list: [{ key: 'name', value: 'text' }]"],
-    [{ value: 5 }, 'the value of a record is 5 (a number); it must be a string, bytes or null (a valueSerializer makes'],
-    [{ key: { id: 1 } }, 'the key of a record is an object; it must be a string, bytes or null (a keySerializer makes'],
+    [
+      { value: 5 },
+      'the value of a record is 5 (a number); it must be a string, bytes or null (set valueSerializer makes',
+    ],
+    [
+      { key: { id: 1 } },
+      'the key of a record is an object; it must be a string, bytes or null (set keySerializer makes',
+    ],
     [{ value: undefined }, 'a record has no value; it must be a string, bytes or null'],
-    [{ value: undefined, messages: [] }, 'for several records there is sendAll(topic, records)'],
-    [{ timestamp: Number.NaN }, 'NaN (a number) is no timestamp'],
+    [{ value: undefined, messages: [] }, 'to send several records use sendAll(topic, records)'],
+    [{ timestamp: Number.NaN }, 'NaN (a number) is not a valid timestamp'],
     [{ timestamp: new Date(0) }, 'an object is not a valid timestamp; use epoch milliseconds, as from Date.now()'],
     [{ partition: 1.5 }, 't has no partition 1.5'],
     [{ partition: '0' }, 't has no partition "0" (a string)'],
@@ -59,7 +65,7 @@ describe('a record from outside', () => {
     const log = cluster.topic('t').partitions[0]?.log;
     const producer = new Producer(cluster.view(), { valueSerializer: serdes.json.serialize });
     const record = { topic: 't', messages: [{ value: { id: 1 } }] } as never;
-    await expect(cluster.until(producer.send(record))).rejects.toThrow('for several records there is sendAll');
+    await expect(cluster.until(producer.send(record))).rejects.toThrow('to send several records use sendAll');
     expect(log?.batches).toEqual([]);
     await cluster.until(producer.close());
   });
@@ -96,7 +102,11 @@ describe('functions of the program', () => {
   it.each([
     ['throws', () => JSON.parse('{'), 'JSON'],
     ['gives a number', () => 7, 'the value of a record is 7 (a number)'],
-    ['gives a promise', async () => 'x', 'is a promise; it must be a string, bytes or null (serializers must be synchronous)'],
+    [
+      'gives a promise',
+      async () => 'x',
+      'is a promise; it must be a string, bytes or null (serializers must be synchronous)',
+    ],
   ])('a serializer that %s fails that record alone', async (_, odd, message) => {
     expect(await refusal({ topic: 't', value: 'odd' }, { valueSerializer: onlyOdd(odd) })).toContain(message);
   });

@@ -8,7 +8,7 @@ import { Producer } from '../../../src/client/producer/producer.ts';
 import type { Data } from '../../../src/client/producer/record.ts';
 import type { ProducerSettings } from '../../../src/client/producer/settings.ts';
 import type { Transaction } from '../../../src/client/producer/transaction/transaction.ts';
-import { judgeAnswer, TransactionError } from '../../../src/client/producer/transaction/transaction-error.ts';
+import { classifyErrorCode, TransactionError } from '../../../src/client/producer/transaction/transaction-error.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
 import { FakeCluster } from '../support/fake-cluster.ts';
@@ -121,7 +121,7 @@ describe('an error', () => {
       'InitProducerId',
       ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
       'over',
-      /needs the operations WRITE and DESCRIBE/,
+      /needs the WRITE and DESCRIBE permissions/,
     ],
     ['InitProducerId', ErrorCode.INVALID_TRANSACTION_TIMEOUT, 'over', /choose a shorter transactionTimeoutMs/],
     ['AddPartitionsToTxn', ErrorCode.CONCURRENT_TRANSACTIONS, null],
@@ -168,7 +168,7 @@ describe('an error', () => {
   });
 
   it('of every code has one of three consequences', () => {
-    const byVerdict = Object.groupBy(Object.entries(ErrorCode), ([, code]) => judgeAnswer(code));
+    const byVerdict = Object.groupBy(Object.entries(ErrorCode), ([, code]) => classifyErrorCode(code));
     expect(byVerdict.close?.map(([name]) => name).toSorted()).toMatchInlineSnapshot(`
       [
         "CLUSTER_AUTHORIZATION_FAILED",

@@ -29,11 +29,11 @@ describe('deliver', () => {
   });
 
   it('rejects a damaged batch, and releases what is behind it', () => {
-    const damaged = batch(1, 'b', 'c');
-    damaged[damaged.length - 1] = 0xff;
-    const records = Buffer.concat([batch(0, 'a'), damaged, batch(3, 'd')]);
+    const corrupt = batch(1, 'b', 'c');
+    corrupt[corrupt.length - 1] = 0xff;
+    const records = Buffer.concat([batch(0, 'a'), corrupt, batch(3, 'd')]);
     const { delivery, error } = deliver(WHERE, 1, answer(records, [0, 3]), PLAIN);
-    expect(error?.message).toContain('damaged batch of t-0 at offset 1');
+    expect(error?.message).toContain('corrupt batch of t-0 at offset 1');
     expect(delivery.take()).toMatchObject({ offsets: [1, 2, 3], codes: [3, 3, 2] });
     expect(delivery.records).toHaveLength(1);
   });

@@ -3,11 +3,11 @@ import type { FakeCluster } from './fake-cluster.ts';
 
 /** The coordinator of a group with one member. It answers commits with these codes, and then takes them. */
 export function coordinate(cluster: FakeCluster, commitCodes: number[] = []): void {
-  const { answers } = cluster;
-  answers.set('FindCoordinator', () => ({
+  const { answers: results } = cluster;
+  results.set('FindCoordinator', () => ({
     coordinators: [{ key: 'g', nodeId: 1, host: 'b1', port: 9092, errorCode: 0 }],
   }));
-  answers.set('JoinGroup', ({ body }) => {
+  results.set('JoinGroup', ({ body }) => {
     const [{ name, metadata }] = body.protocols;
     const members = [{ memberId: 'm', metadata }];
     return {
@@ -20,11 +20,11 @@ export function coordinate(cluster: FakeCluster, commitCodes: number[] = []): vo
       members,
     };
   });
-  answers.set('SyncGroup', ({ body }) => ({ errorCode: 0, assignment: body.assignments[0].assignment }));
-  answers.set('Heartbeat', () => ({ errorCode: 0 }));
-  answers.set('LeaveGroup', () => ({ errorCode: 0, members: [] }));
-  answers.set('OffsetFetch', () => ({ groups: [{ groupId: 'g', errorCode: 0, topics: [] }] }));
-  answers.set('OffsetCommit', ({ body }) => {
+  results.set('SyncGroup', ({ body }) => ({ errorCode: 0, assignment: body.assignments[0].assignment }));
+  results.set('Heartbeat', () => ({ errorCode: 0 }));
+  results.set('LeaveGroup', () => ({ errorCode: 0, members: [] }));
+  results.set('OffsetFetch', () => ({ groups: [{ groupId: 'g', errorCode: 0, topics: [] }] }));
+  results.set('OffsetCommit', ({ body }) => {
     const errorCode = commitCodes.shift() ?? 0;
     // biome-ignore lint/suspicious/noExplicitAny: the topics of a decoded request
     const topics = body.topics.map((topic: any) => ({

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { BatchWriter } from '../../../src/client/producer/batch-writer.ts';
-import { AS_IT_IS, LineEncoder } from '../../../src/client/producer/line-encoder.ts';
+import { LineEncoder, PASS_THROUGH } from '../../../src/client/producer/line-encoder.ts';
 import type { BulkWriter } from '../../../src/client/producer/producer.ts';
 import type { ProducerSettings } from '../../../src/client/producer/settings.ts';
 import { linesInBackground } from '../../../src/commands/console-producer/background-lines.ts';
@@ -259,7 +259,7 @@ describe('input that is stopped', () => {
     const here = new Taker();
     await feedLines({ ...PLAIN, input: { ...NO_INPUT, read, isStopped }, bulk: here.bulk });
     expect(here.values).toEqual(values);
-    const pieces = ready([{ bytes: Buffer.from('one\ntw'), mark: AS_IT_IS }], isStopped);
+    const pieces = ready([{ bytes: Buffer.from('one\ntw'), mark: PASS_THROUGH }], isStopped);
     const inThread = new Taker();
     await feedLines({ ...PLAIN, input: NO_INPUT, bulk: inThread.bulk, pieces });
     expect(inThread.values).toEqual(values);
@@ -289,7 +289,7 @@ describe('a feed that fails', () => {
   it('counts what a thread has read', async () => {
     const pieces = ready([
       { bytes: Buffer.from('encoded'), mark: 7 },
-      { bytes: Buffer.from('one\ntwo\n'), mark: AS_IT_IS },
+      { bytes: Buffer.from('one\ntwo\n'), mark: PASS_THROUGH },
       { bytes: Buffer.from('encoded'), mark: 5 },
     ]);
     const failing = new Feed({ ...PLAIN, input: NO_INPUT, bulk: full, pieces });
@@ -300,7 +300,7 @@ describe('a feed that fails', () => {
 
 describe('pieces of a thread', () => {
   it('leave the loop of events its turns', async () => {
-    const pieces = ready(Array.from({ length: 64 }, () => ({ bytes: Buffer.from('one\n'), mark: AS_IT_IS })));
+    const pieces = ready(Array.from({ length: 64 }, () => ({ bytes: Buffer.from('one\n'), mark: PASS_THROUGH })));
     const taker = new Taker();
     let turns = 0;
     let isOver = false;
@@ -337,9 +337,9 @@ describe('a line that is longer than a piece', () => {
     });
     encoder.run();
     expect([...sizes]).toEqual([4_096]);
-    const values = seen.map(({ mark, bytes }) => (mark === AS_IT_IS ? `${bytes}` : `${decoded(bytes, mark)}\n`));
+    const values = seen.map(({ mark, bytes }) => (mark === PASS_THROUGH ? `${bytes}` : `${decoded(bytes, mark)}\n`));
     expect(values.join('')).toBe(text);
-    expect(seen.filter(({ mark }) => mark !== AS_IT_IS)).toHaveLength(2);
+    expect(seen.filter(({ mark }) => mark !== PASS_THROUGH)).toHaveLength(2);
   });
 });
 
@@ -370,7 +370,7 @@ describe('a thread that reads', () => {
     const descriptor = fs.openSync(file, 'r');
     const reader = new BackgroundReader({ ...options, descriptor });
     const piece = await reader.next();
-    expect(piece?.mark).not.toBe(AS_IT_IS);
+    expect(piece?.mark).not.toBe(PASS_THROUGH);
     const next = reader.next().then(() => reader.next());
     reader.abandon();
     expect(await next).toBeUndefined();
@@ -386,7 +386,7 @@ describe('a thread that reads', () => {
     let lines = (await reader.next())?.mark ?? 0;
     reader.stop();
     for (let piece = await reader.next(); piece !== undefined; piece = await reader.next()) {
-      expect(piece.mark).not.toBe(AS_IT_IS);
+      expect(piece.mark).not.toBe(PASS_THROUGH);
       lines += piece.mark;
     }
     expect(lines).toBe(Math.floor(4_096 / 'a line\n'.length));

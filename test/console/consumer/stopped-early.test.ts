@@ -41,7 +41,7 @@ it('leaves records that come behind the stop to the next member of its group', a
   const consumer = {
     cluster: { runtime: nodeRuntime },
     settings: { checkCrcs: true },
-    nextPiece: async (waitMs: number) => {
+    nextBatches: async (waitMs: number) => {
       if (waitMs === 0) return undefined;
       progress.stopped = true;
       return piece;

@@ -33,7 +33,7 @@ describe('the package as a program uses it', () => {
     [{ directory: 'data' }, 'directory is not an option of startBroker(); did you mean dataDirectory?'],
     [{ 'log.dirs': 'data' }, 'log.dirs is not an option of startBroker(); did you mean dataDirectory?'],
     [{ prot: 9092 }, 'prot is not an option of startBroker(); did you mean port?'],
-    [{ properties: { 'log.dirs': ['data'] } }, 'the property log.dirs takes text, a number, true or false'],
+    [{ properties: { 'log.dirs': ['data'] } }, 'property log.dirs must be a string, number or boolean'],
     // The node itself reads the number, and refuses it.
     [{ properties: { 'num.partitions': 0 } }, 'num.partitions'],
   ])('refuses to start a broker with %j', async (options, message) => {
@@ -81,7 +81,7 @@ describe('the package as a program uses it', () => {
       await using user = connect({ bootstrapServers: address });
       expect(await user.listTopics()).toEqual([]);
     }
-    const late = connect({ bootstrapServers: address, bootstrapPatienceMs: 1, apiTimeoutMs: 1 });
+    const late = connect({ bootstrapServers: address, bootstrapTimeoutMs: 1, apiTimeoutMs: 1 });
     await expect(late.listTopics()).rejects.toThrow();
     await late.close();
   });

@@ -180,8 +180,8 @@ export class StreamsMember {
     return this.#coordinators.call(STREAMS_GROUP, HEARTBEAT, request, { ...this.#once('heartbeat'), codeOf });
   }
 
-  #once(doing: string) {
-    return { doing, once: true, deadline: this.#cluster.deadline(REQUEST_MS) };
+  #once(operation: string) {
+    return { operation, once: true, deadline: this.#cluster.deadline(REQUEST_MS) };
   }
 }
 

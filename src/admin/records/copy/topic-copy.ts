@@ -83,7 +83,7 @@ export class TopicCopy {
     consumer.assign(open.map(([partition, offset]) => ({ topic: source, partition, offset })));
     this.#writer = await producer.bulk(target, () => undefined);
     while (!this.isStopped && this.remaining !== 0) {
-      const fetched = await consumer.nextPiece(this.#inTransaction ? WAIT_MS : 2 * WAIT_MS);
+      const fetched = await consumer.nextBatches(this.#inTransaction ? WAIT_MS : 2 * WAIT_MS);
       if (fetched === undefined) await this.#skipDeleted();
       else await this.#copyFetched(fetched);
       if (this.#inTransaction && (fetched === undefined || this.#shouldCommit())) await this.#commit();

@@ -8,22 +8,22 @@ import type { TopicPartitionState } from '../topic-partition-state.ts';
 import type { FetchedPartition } from './fetched-partition.ts';
 
 /** The maximum number of responses with unread records. */
-const MAX_ANSWERS = 2;
+const MAX_RESPONSES = 2;
 
 /** How many chunks of a response are unread, and how many may still be in use. */
-interface Answer {
+interface BufferedResponse {
   left: number;
   inUse: number;
 }
 
-export interface Piece {
+export interface Chunk {
   readonly state: TopicPartitionState;
   readonly fetched: FetchedPartition;
 }
 
 export class FetchBuffer {
-  #pieces: Piece[] = [];
-  #unreadAnswers = 0;
+  #chunks: Chunk[] = [];
+  #unreadResponses = 0;
   #unreadBytes = 0;
   readonly #aside = new Map<TopicPartitionState, FetchedPartition[]>();
   /**
@@ -33,63 +33,63 @@ export class FetchBuffer {
   readonly #copies = new WeakSet<Uint8Array>();
   /** Response buffers, which are reused if the reader calls `recycle`. */
   readonly #frames = new FramePool();
-  readonly #answers = new WeakMap<FetchedPartition, Answer>();
+  readonly #responses = new WeakMap<FetchedPartition, BufferedResponse>();
 
   readonly allocate = (bytes: number): Buffer => this.#frames.take(bytes);
 
   get isEmpty(): boolean {
-    return this.#pieces.length === 0;
+    return this.#chunks.length === 0;
   }
 
   /** Whether fetching must pause until the reader has taken some data. */
   isFull(maxBytes: number): boolean {
-    return this.#unreadAnswers >= MAX_ANSWERS || this.#unreadBytes > maxBytes;
+    return this.#unreadResponses >= MAX_RESPONSES || this.#unreadBytes > maxBytes;
   }
 
   /** Adds the chunks of one response. */
-  add(answered: readonly Piece[]): void {
+  add(answered: readonly Chunk[]): void {
     for (const { state, fetched } of answered) if (state.paused) this.putAside(state, fetched);
-    const pieces = answered.filter(({ state }) => !state.paused);
-    this.#add(pieces, pieces.length);
+    const chunks = answered.filter(({ state }) => !state.paused);
+    this.#add(chunks, chunks.length);
   }
 
-  #add(pieces: readonly Piece[], inUse: number): void {
-    if (pieces.length === 0) return;
-    const answer: Answer = { left: pieces.length, inUse };
-    this.#unreadAnswers++;
-    for (const piece of pieces) {
-      this.#pieces.push(piece);
-      this.#answers.set(piece.fetched, answer);
-      this.#unreadBytes += piece.fetched.records.length;
+  #add(chunks: readonly Chunk[], inUse: number): void {
+    if (chunks.length === 0) return;
+    const response: BufferedResponse = { left: chunks.length, inUse };
+    this.#unreadResponses++;
+    for (const chunk of chunks) {
+      this.#chunks.push(chunk);
+      this.#responses.set(chunk.fetched, response);
+      this.#unreadBytes += chunk.fetched.records.length;
     }
   }
 
-  take(): Piece | undefined {
-    const piece = this.#pieces.shift();
-    if (piece !== undefined) this.#stopWaiting(piece);
-    return piece;
+  take(): Chunk | undefined {
+    const chunk = this.#chunks.shift();
+    if (chunk !== undefined) this.#stopWaiting(chunk);
+    return chunk;
   }
 
   /** Sets aside the chunks of all paused partitions in one pass, since there may be thousands. */
   pause(): void {
-    const pieces = this.#pieces.filter(({ state }) => state.paused);
-    if (pieces.length === 0) return;
-    this.#pieces = this.#pieces.filter(({ state }) => !state.paused);
-    for (const piece of pieces) {
-      this.#stopWaiting(piece);
-      this.putAside(piece.state, piece.fetched);
-      this.recycle(piece.fetched);
+    const chunks = this.#chunks.filter(({ state }) => state.paused);
+    if (chunks.length === 0) return;
+    this.#chunks = this.#chunks.filter(({ state }) => !state.paused);
+    for (const chunk of chunks) {
+      this.#stopWaiting(chunk);
+      this.putAside(chunk.state, chunk.fetched);
+      this.recycle(chunk.fetched);
     }
   }
 
   /** Restores the chunks of resumed partitions. Their copies are never recycled as response buffers. */
   resume(states: readonly TopicPartitionState[]): void {
-    const pieces = states.flatMap((state) => {
+    const chunks = states.flatMap((state) => {
       const aside = this.#aside.get(state) ?? [];
       this.#aside.delete(state);
       return aside.map((fetched) => ({ state, fetched }));
     });
-    this.#add(pieces, Number.POSITIVE_INFINITY);
+    this.#add(chunks, Number.POSITIVE_INFINITY);
   }
 
   /**
@@ -98,29 +98,29 @@ export class FetchBuffer {
   putAside(state: TopicPartitionState, fetched: FetchedPartition): void {
     const records = this.#copies.has(fetched.records) ? fetched.records : Buffer.from(fetched.records);
     this.#copies.add(records);
-    const pieces = [...(this.#aside.get(state) ?? []), { ...fetched, records }].sort((a, b) => a.offset - b.offset);
-    this.#aside.set(state, pieces);
+    const chunks = [...(this.#aside.get(state) ?? []), { ...fetched, records }].sort((a, b) => a.offset - b.offset);
+    this.#aside.set(state, chunks);
   }
 
-  keepOnly(isKept: (piece: Piece) => boolean): void {
+  keepOnly(isKept: (chunk: Chunk) => boolean): void {
     for (const [state, [fetched]] of this.#aside) {
       if (fetched !== undefined && !isKept({ state, fetched })) this.#aside.delete(state);
     }
-    const pieces = this.#pieces;
-    this.#pieces = pieces.filter(isKept);
-    if (this.#pieces.length < pieces.length) for (const piece of pieces) if (!isKept(piece)) this.#stopWaiting(piece);
+    const chunks = this.#chunks;
+    this.#chunks = chunks.filter(isKept);
+    if (this.#chunks.length < chunks.length) for (const chunk of chunks) if (!isKept(chunk)) this.#stopWaiting(chunk);
   }
 
   /** Releases a chunk. Once all chunks of a response are released, its buffer is reused. */
   recycle(fetched: FetchedPartition): void {
-    const answer = this.#answers.get(fetched);
-    if (answer === undefined || !this.#answers.delete(fetched)) return;
-    if (--answer.inUse === 0) this.#frames.give(Buffer.from(fetched.records.buffer as ArrayBuffer));
+    const response = this.#responses.get(fetched);
+    if (response === undefined || !this.#responses.delete(fetched)) return;
+    if (--response.inUse === 0) this.#frames.give(Buffer.from(fetched.records.buffer as ArrayBuffer));
   }
 
-  #stopWaiting({ fetched }: Piece): void {
+  #stopWaiting({ fetched }: Chunk): void {
     this.#unreadBytes -= fetched.records.length;
-    const answer = this.#answers.get(fetched);
-    if (answer !== undefined && --answer.left === 0) this.#unreadAnswers--;
+    const response = this.#responses.get(fetched);
+    if (response !== undefined && --response.left === 0) this.#unreadResponses--;
   }
 }

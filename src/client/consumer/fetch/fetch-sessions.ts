@@ -28,7 +28,7 @@ export interface FetchSessionsOptions {
 export class FetchSessions {
   readonly #options: FetchSessionsOptions;
   readonly #purpose: string;
-  readonly #byNode = new Map<number, FetchSessionHandler<Wanted>>();
+  readonly #byNode = new Map<number, FetchSessionHandler<FetchTarget>>();
 
   constructor(options: FetchSessionsOptions) {
     this.#options = options;
@@ -39,14 +39,14 @@ export class FetchSessions {
    * Fetches exactly these partitions from a broker. Call `onResponse` or `failed` before the next request to that
    * broker.
    */
-  fetch(node: number, wanted: readonly Wanted[]): Promise<FetchResponse> {
+  fetch(node: number, wanted: readonly FetchTarget[]): Promise<FetchResponse> {
     const { cluster, settings } = this.#options;
     let session = this.#byNode.get(node);
     if (session === undefined) {
-      session = new FetchSessionHandler(wantedKey);
+      session = new FetchSessionHandler(targetKey);
       this.#byNode.set(node, session);
     }
-    session.replaceAll(wanted, isSameWanted);
+    session.replaceAll(wanted, isSameTarget);
     return this.#request(node, session.next(), cluster.settings.requestTimeoutMs + settings.fetchMaxWaitMs);
   }
 
@@ -74,7 +74,7 @@ export class FetchSessions {
     void Promise.allSettled(endings).then(() => cluster.endPurpose(this.#purpose));
   }
 
-  #request(node: number, fetch: SessionFetch<Wanted>, timeoutMs: number): Promise<FetchResponse> {
+  #request(node: number, fetch: SessionFetch<FetchTarget>, timeoutMs: number): Promise<FetchResponse> {
     const { cluster, settings, allocate } = this.#options;
     return cluster.call(FETCH, fetchBody(fetch, settings), {
       node,
@@ -95,7 +95,7 @@ export function isSessionGone(errorCode: number): boolean {
 
 /** Builds the Fetch request for a session's changes, with the consumer's limits and rack. */
 function fetchBody(
-  { sessionId, sessionEpoch, members, forgotten }: SessionFetch<Wanted>,
+  { sessionId, sessionEpoch, members, forgotten }: SessionFetch<FetchTarget>,
   settings: ConsumerSettings,
 ): Encodable<typeof fetchRequest> {
   return {
@@ -107,7 +107,7 @@ function fetchBody(
     sessionEpoch,
     topics: groupByTopic(members).map(([topic, partitions]) => ({
       topic,
-      topicId: (partitions[0] as Wanted).topicId,
+      topicId: (partitions[0] as FetchTarget).topicId,
       partitions: partitions.map(({ partition, leaderEpoch, offset }) => ({
         partition,
         currentLeaderEpoch: leaderEpoch,
@@ -120,7 +120,7 @@ function fetchBody(
     })),
     forgottenTopicsData: groupByTopic(forgotten).map(([topic, partitions]) => ({
       topic,
-      topicId: (partitions[0] as Wanted).topicId,
+      topicId: (partitions[0] as FetchTarget).topicId,
       partitions: partitions.map(({ partition }) => partition),
     })),
     rackId: settings.rack,
@@ -128,12 +128,12 @@ function fetchBody(
 }
 
 /** A topic without an id can only be fetched by its name. */
-function namesTopics({ members, forgotten }: SessionFetch<Wanted>): boolean {
+function namesTopics({ members, forgotten }: SessionFetch<FetchTarget>): boolean {
   return [...members, ...forgotten].some(({ topicId }) => topicId === ZERO_UUID);
 }
 
 /** One partition in a consumer's Fetch request. */
-export interface Wanted {
+export interface FetchTarget {
   readonly topic: string;
   /** ZERO_UUID if the brokers have no topic ids. */
   readonly topicId: Uuid;
@@ -142,11 +142,11 @@ export interface Wanted {
   readonly leaderEpoch: number;
 }
 
-export function wantedKey({ topic, topicId, partition }: Wanted): string {
+export function targetKey({ topic, topicId, partition }: FetchTarget): string {
   return `${topicId} ${topic} ${partition}`;
 }
 
 /** Whether the partition is unchanged, so that an incremental request can omit it. */
-export function isSameWanted(known: Wanted, wanted: Wanted): boolean {
+export function isSameTarget(known: FetchTarget, wanted: FetchTarget): boolean {
   return known.offset === wanted.offset && known.leaderEpoch === wanted.leaderEpoch;
 }

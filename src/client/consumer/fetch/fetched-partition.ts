@@ -17,7 +17,7 @@ import {
 } from '../../../protocol/batch/batch.ts';
 import { RecordCursor } from '../../../protocol/batch/record.ts';
 import { ProtocolError } from '../../../protocol/kafka-error.ts';
-import { DamagedBatchError } from '../corrupt-batch-error.ts';
+import { CorruptBatchError } from '../corrupt-batch-error.ts';
 
 export interface AbortedTransaction {
   readonly producerId: number;
@@ -78,8 +78,8 @@ function isAbortMarker(records: Buffer, at: number): boolean {
 export type AcceptsBatch = (records: Buffer, at: number) => boolean;
 
 /** A resumable iterator over the records of a chunk. */
-export class PieceReader {
-  readonly piece: FetchedPartition;
+export class ChunkReader {
+  readonly chunk: FetchedPartition;
   readonly #checkCrcs: boolean;
   readonly #accepts: AcceptsBatch | undefined;
   readonly #aborted: AbortedTransaction[];
@@ -92,12 +92,12 @@ export class PieceReader {
   #batchEnd = 0;
   #next: number;
 
-  constructor(piece: FetchedPartition, checkCrcs: boolean, accepts?: AcceptsBatch) {
-    this.piece = piece;
+  constructor(chunk: FetchedPartition, checkCrcs: boolean, accepts?: AcceptsBatch) {
+    this.chunk = chunk;
     this.#checkCrcs = checkCrcs;
     this.#accepts = accepts;
-    this.#aborted = [...piece.aborted].sort((a, b) => a.firstOffset - b.firstOffset);
-    this.#next = piece.offset;
+    this.#aborted = [...chunk.aborted].sort((a, b) => a.firstOffset - b.firstOffset);
+    this.#next = chunk.offset;
   }
 
   /** The offset after the last returned record. After the last record it is the offset after all skipped batches. */
@@ -119,7 +119,7 @@ export class PieceReader {
       const cursor = this.#cursor;
       if (cursor !== undefined) {
         while (cursor.next()) {
-          if (cursor.offset < this.piece.offset) continue;
+          if (cursor.offset < this.chunk.offset) continue;
           this.#next = cursor.offset + 1;
           return cursor;
         }
@@ -131,26 +131,26 @@ export class PieceReader {
   }
 
   /** Builds the error for a corrupt batch, with the offset at which the next batch starts. */
-  damaged(cause?: Error): DamagedBatchError {
-    const { topic, partition, records, nextOffset: end } = this.piece;
+  corrupt(cause?: Error): CorruptBatchError {
+    const { topic, partition, records, nextOffset: end } = this.chunk;
     const following = this.#batchAt + Math.max(0, wholeBatchSize(records, this.#batchAt, records.length));
     // The end offset in a corrupt batch may be wrong, so use the base offset of the following batch.
     const isThere = following > this.#batchAt && wholeBatchSize(records, following, records.length) > 0;
     const offset = this.#next;
     const nextOffset = Math.max(offset + 1, isThere ? baseOffsetAt(records, following) : end);
-    return new DamagedBatchError({ topic, partition, offset, nextOffset, cause });
+    return new CorruptBatchError({ topic, partition, offset, nextOffset, cause });
   }
 
   /** Returns false after the last complete batch. */
   #openBatch(): boolean {
-    const { piece } = this;
-    const { records } = piece;
+    const { chunk } = this;
+    const { records } = chunk;
     const at = this.#at;
     this.#batchAt = at;
     const size = wholeBatchSize(records, at, records.length);
-    if (size === BATCH_CORRUPT) throw this.damaged();
+    if (size === BATCH_CORRUPT) throw this.corrupt();
     if (size <= 0) return false;
-    if (this.#checkCrcs && !crcMatches(records, at)) throw this.damaged();
+    if (this.#checkCrcs && !crcMatches(records, at)) throw this.corrupt();
     const last = lastOffsetAt(records, at);
     const { length } = this.#aborted;
     let ended = 0;
@@ -163,7 +163,7 @@ export class PieceReader {
     const isAborted = isTransactionalAt(records, at) && this.#abortedIds.has(producerIdAt(records, at));
     if (isControlAt(records, at)) {
       if (this.#abortedIds.size > 0 && isAbortMarker(records, at)) this.#abortedIds.delete(producerIdAt(records, at));
-    } else if (last >= piece.offset && !isAborted && this.#accepts?.(records, at) !== false) {
+    } else if (last >= chunk.offset && !isAborted && this.#accepts?.(records, at) !== false) {
       this.#batchEpoch = partitionLeaderEpochAt(records, at);
       this.#cursor = RecordCursor.open(records, at);
       return true;
@@ -183,13 +183,13 @@ export function visitRecords(
   visit: (record: RecordCursor) => unknown,
   accepts?: AcceptsBatch,
 ): number {
-  const reader = new PieceReader(fetched, checkCrcs, accepts);
+  const reader = new ChunkReader(fetched, checkCrcs, accepts);
   try {
     for (let record = reader.next(); record !== undefined; record = reader.next()) {
       if (visit(record) === false) break;
     }
   } catch (error) {
-    throw error instanceof ProtocolError ? reader.damaged(error) : error;
+    throw error instanceof ProtocolError ? reader.corrupt(error) : error;
   }
   return reader.nextOffset;
 }

@@ -16,11 +16,11 @@ import type { TimerHandle } from '../../../runtime/runtime.ts';
 import type { ClusterClient } from '../../cluster/cluster-client.ts';
 import { toKafkaError } from '../../error-text.ts';
 import { partitionKey, type TopicPartition } from '../../offsets.ts';
-import { mayPass } from '../../unreachable-error.ts';
+import { isRetriable } from '../../unreachable-error.ts';
 import type { ConsumerSettings, OffsetReset } from '../settings.ts';
-import { type Place, TopicPartitionState } from '../topic-partition-state.ts';
-import { FetchBuffer, type Piece } from './fetch-buffer.ts';
-import type { Wanted } from './fetch-sessions.ts';
+import { type OffsetAndEpoch, TopicPartitionState } from '../topic-partition-state.ts';
+import { type Chunk, FetchBuffer } from './fetch-buffer.ts';
+import type { FetchTarget } from './fetch-sessions.ts';
 import { FetchSessions, isSessionGone } from './fetch-sessions.ts';
 import { endOf, type FetchedPartition } from './fetched-partition.ts';
 import { type FetchCommitted, PositionFinder } from './position-finder.ts';
@@ -84,9 +84,7 @@ export class Fetcher {
   state({ topic, partition }: TopicPartition): TopicPartitionState {
     const state = this.#states.get(partitionKey(topic, partition));
     if (state !== undefined) return state;
-    throw new RangeError(
-      `${topic}-${partition} is not assigned; with subscribe(), wait for onAssigned`,
-    );
+    throw new RangeError(`${topic}-${partition} is not assigned; with subscribe(), wait for onAssigned`);
   }
 
   /** Replaces the assignment. With `keep`, partitions that remain assigned keep their position. */
@@ -124,10 +122,10 @@ export class Fetcher {
       state.fetchOffset = state.position?.offset;
     }
     const dropped = new Set(states);
-    this.#unread.keepOnly((piece) => !dropped.has(piece.state));
+    this.#unread.keepOnly((chunk) => !dropped.has(chunk.state));
   }
 
-  seek(state: TopicPartitionState, place: Place): void {
+  seek(state: TopicPartitionState, place: OffsetAndEpoch): void {
     state.moveTo(place);
     state.validEpoch = -1;
     this.#drop([state]);
@@ -174,13 +172,13 @@ export class Fetcher {
   }
 
   /** Returns the next chunk that starts at its partition's position. */
-  take(): Piece | undefined {
+  take(): Chunk | undefined {
     for (;;) {
-      const piece = this.#unread.take();
-      if (piece === undefined) return undefined;
+      const chunk = this.#unread.take();
+      if (chunk === undefined) return undefined;
       if (this.#isHeld) this.#pump();
-      if (piece.state.position?.offset === piece.fetched.offset) return piece;
-      this.rewind(piece.state);
+      if (chunk.state.position?.offset === chunk.fetched.offset) return chunk;
+      this.rewind(chunk.state);
     }
   }
 
@@ -219,18 +217,18 @@ export class Fetcher {
     this.#isHeld = this.#unread.isFull(this.#options.settings.fetchMaxBytes);
     const now = this.#cluster.runtime.clock.monotonicMs();
     const byNode = new Map<number, TopicPartitionState[]>();
-    const unplaced: TopicPartitionState[] = [];
-    const unled: TopicPartitionState[] = [];
+    const unpositioned: TopicPartitionState[] = [];
+    const leaderless: TopicPartitionState[] = [];
     const unchecked = new Map<number, TopicPartitionState[]>();
     for (const known of this.#states.values()) {
       if (known.retryAtMs > now) continue;
-      const state = this.#isReplaced(known) ? this.#beginAnew(known) : known;
+      const state = this.#isReplaced(known) ? this.#restartRecreated(known) : known;
       if (state === undefined) continue;
-      if (state.position === undefined) unplaced.push(state);
-      else if (!state.paused && !state.isValidating) this.#place(state, now, { byNode, unled, unchecked });
+      if (state.position === undefined) unpositioned.push(state);
+      else if (!state.paused && !state.isValidating) this.#place(state, now, { byNode, leaderless, unchecked });
     }
-    if (unplaced.length > 0) void this.#find(unplaced);
-    if (unled.length > 0) void this.#lookUp(unled);
+    if (unpositioned.length > 0) void this.#find(unpositioned);
+    if (leaderless.length > 0) void this.#lookUp(leaderless);
     for (const [node, states] of unchecked) void this.#check(node, states);
     if (this.#isHeld) return;
     for (const [node, states] of byNode) if (!this.#busy.has(node)) void this.#fetch(node, states);
@@ -253,7 +251,7 @@ export class Fetcher {
    * Restarts at the beginning of a recreated topic: the old position would skip new records, all of which were written
    * after reading began. Returns undefined until the records fetched from the old topic have been delivered.
    */
-  #beginAnew(state: TopicPartitionState): TopicPartitionState | undefined {
+  #restartRecreated(state: TopicPartitionState): TopicPartitionState | undefined {
     const isStale = this.#isStale(this.#topicIdOf(state));
     if (isStale || state.fetchOffset !== state.position?.offset) {
       this.#postpone(state);
@@ -261,16 +259,16 @@ export class Fetcher {
       return undefined;
     }
     if (this.#options.settings.offsetReset === 'none') {
-      this.#fail(madeAgain(state));
+      this.#fail(topicRecreatedError(state));
       this.#postpone(state);
       return undefined;
     }
     this.#replaced.add(`${this.#cluster.metadata.clusterId} ${state.topicId}`);
-    const anew = new TopicPartitionState(state);
-    anew.paused = state.paused;
-    anew.reset = 'earliest';
-    this.#states.set(partitionKey(state.topic, state.partition), anew);
-    return anew;
+    const restarted = new TopicPartitionState(state);
+    restarted.paused = state.paused;
+    restarted.reset = 'earliest';
+    this.#states.set(partitionKey(state.topic, state.partition), restarted);
+    return restarted;
   }
 
   #place(
@@ -278,13 +276,13 @@ export class Fetcher {
     nowMs: number,
     to: {
       readonly byNode: Map<number, TopicPartitionState[]>;
-      readonly unled: TopicPartitionState[];
+      readonly leaderless: TopicPartitionState[];
       readonly unchecked: Map<number, TopicPartitionState[]>;
     },
   ): void {
     const view = this.#cluster.metadata.partition(state.topic, state.partition);
     if (view === undefined || view.leader < 0) {
-      to.unled.push(state);
+      to.leaderless.push(state);
       return;
     }
     if (view.leaderEpoch !== state.validEpoch) {
@@ -361,7 +359,7 @@ export class Fetcher {
     return this.#cluster.metadata.partition(topic, partition)?.leaderEpoch ?? -1;
   }
 
-  #cut(state: TopicPartitionState, cutAt: Place | undefined): void {
+  #cut(state: TopicPartitionState, cutAt: OffsetAndEpoch | undefined): void {
     if (this.#options.settings.offsetReset === 'none') {
       this.#fail(truncated(state, cutAt));
       this.#postpone(state);
@@ -376,12 +374,12 @@ export class Fetcher {
     if (this.#closed) return;
     const ms = this.#cluster.backoffMs(state.failures++);
     // Report only lasting failures: a leader that has just moved, or a new topic, is found within the next attempts.
-    if (state.failures > 2) this.#sayWhy(state);
+    if (state.failures > 2) this.#reportUnavailable(state);
     state.retryAtMs = this.#cluster.runtime.clock.monotonicMs() + ms;
     this.#retryIn(ms);
   }
 
-  #sayWhy({ topic, partition }: TopicPartitionState): void {
+  #reportUnavailable({ topic, partition }: TopicPartitionState): void {
     const hasLeader = (this.#cluster.metadata.partition(topic, partition)?.leader ?? -1) >= 0;
     const code = this.#cluster.metadata.topic(topic)?.errorCode || (hasLeader ? 0 : ErrorCode.LEADER_NOT_AVAILABLE);
     if (code !== 0) this.#cluster.reporter.topic(topic, code, partition);
@@ -407,7 +405,7 @@ export class Fetcher {
   /** Retries unreachable brokers, and reports other errors. */
   #handleError(states: readonly TopicPartitionState[], error: unknown): void {
     if (this.#closed) return;
-    if (!mayPass(error) || this.#cluster.isClosed) this.#fail(error);
+    if (!isRetriable(error) || this.#cluster.isClosed) this.#fail(error);
     for (const state of states) this.#postpone(state);
     for (const topic of new Set(states.map((state) => state.topic))) void this.#update(topic);
   }
@@ -416,7 +414,7 @@ export class Fetcher {
 
   async #fetch(node: number, states: readonly TopicPartitionState[]): Promise<void> {
     this.#busy.add(node);
-    const wanted: Wanted[] = states.map((state) => ({
+    const wanted: FetchTarget[] = states.map((state) => ({
       topic: state.topic,
       topicId: this.#topicIdOf(state),
       partition: state.partition,
@@ -440,9 +438,9 @@ export class Fetcher {
     }
   }
 
-  #take(response: FetchResponse, wanted: readonly Wanted[]): void {
+  #take(response: FetchResponse, wanted: readonly FetchTarget[]): void {
     const asked = new Map(wanted.map((entry) => [partitionKey(entry.topic, entry.partition), entry]));
-    const pieces: Piece[] = [];
+    const chunks: Chunk[] = [];
     for (const topic of response.responses) {
       const name = topic.topic !== '' ? topic.topic : (this.#cluster.metadata.topicName(topic.topicId) ?? '');
       for (const data of topic.partitions) {
@@ -455,11 +453,11 @@ export class Fetcher {
         else {
           state.topicId = asked.get(key)?.topicId ?? ZERO_UUID;
           const fetched = this.#fetched(state, data);
-          if (fetched !== undefined) pieces.push({ state, fetched });
+          if (fetched !== undefined) chunks.push({ state, fetched });
         }
       }
     }
-    this.#unread.add(pieces);
+    this.#unread.add(chunks);
   }
 
   /** Returns undefined if the response has no records for the partition. */
@@ -514,7 +512,7 @@ export class Fetcher {
       this.#fail(toKafkaError(errorCode, null, { topic: state.topic, partition: state.partition }));
       return;
     }
-    const isNews =
+    const hasNewLeader =
       currentLeader.leaderId >= 0 &&
       this.#cluster.metadata.learnLeader(
         state.topic,
@@ -522,7 +520,7 @@ export class Fetcher {
         currentLeader.leaderId,
         currentLeader.leaderEpoch,
       );
-    if (!isNews) void this.#update(state.topic);
+    if (!hasNewLeader) void this.#update(state.topic);
   }
 
   #outOfRange(state: TopicPartitionState): void {
@@ -536,7 +534,7 @@ export class Fetcher {
   }
 }
 
-function madeAgain({ topic, partition, position }: TopicPartitionState): Error {
+function topicRecreatedError({ topic, partition, position }: TopicPartitionState): Error {
   const text = `Topic ${topic} was deleted and recreated, and position ${position?.offset} refers to the old topic; call seek() to continue`;
   return toKafkaError(ErrorCode.OFFSET_OUT_OF_RANGE, text, { topic, partition });
 }

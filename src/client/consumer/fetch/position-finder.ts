@@ -12,7 +12,7 @@ import type { TopicPartitionState } from '../topic-partition-state.ts';
 
 export type FetchCommitted = (partitions: readonly TopicPartition[]) => Promise<Map<string, CommittedOffset>>;
 
-const PATIENCE_MS = 3_000;
+const TIMEOUT_MS = 3_000;
 
 type Policy = Exclude<OffsetReset, 'none'>;
 
@@ -75,24 +75,24 @@ export class PositionFinder {
 
   async #byPolicy(policy: Policy, states: readonly TopicPartitionState[]): Promise<void> {
     const { cluster } = this.#options;
-    const answers = await this.#ask(timestampOf(policy, cluster.runtime.clock.nowMs()), states);
+    const results = await this.#ask(timestampOf(policy, cluster.runtime.clock.nowMs()), states);
     // A partition that failed is retried instead of being reset to the end, which may be far past the requested time.
     const isMissing = (state: TopicPartitionState) => {
-      const answer = answers.get(partitionKey(state.topic, state.partition));
-      return answer?.errorCode === 0 && answer.offset === -1;
+      const result = results.get(partitionKey(state.topic, state.partition));
+      return result?.errorCode === 0 && result.offset === -1;
     };
     // No record is that recent, so reading starts at the end.
-    const young = typeof policy === 'object' ? states.filter(isMissing) : [];
-    const ends = young.length > 0 ? await this.#ask(OffsetSpec.latest, young) : undefined;
+    const pastEnd = typeof policy === 'object' ? states.filter(isMissing) : [];
+    const ends = pastEnd.length > 0 ? await this.#ask(OffsetSpec.latest, pastEnd) : undefined;
     for (const state of states) {
       const key = partitionKey(state.topic, state.partition);
-      const answer = ends?.get(key) ?? answers.get(key);
+      const result = ends?.get(key) ?? results.get(key);
       // If the policy changed in the meantime, the next round looks it up.
-      if (answer === undefined || state.position !== undefined || this.#policyOf(state) !== policy) continue;
-      if (answer.errorCode === 0) {
-        state.moveTo({ offset: answer.offset, leaderEpoch: answer.leaderEpoch });
+      if (result === undefined || state.position !== undefined || this.#policyOf(state) !== policy) continue;
+      if (result.errorCode === 0) {
+        state.moveTo({ offset: result.offset, leaderEpoch: result.leaderEpoch });
         state.validEpoch = cluster.metadata.partition(state.topic, state.partition)?.leaderEpoch ?? -1;
-      } else if (!errorRow(answer.errorCode).retriable) throw toKafkaError(answer.errorCode);
+      } else if (!errorRow(result.errorCode).retriable) throw toKafkaError(result.errorCode);
     }
   }
 
@@ -100,7 +100,7 @@ export class PositionFinder {
     const { cluster, settings } = this.#options;
     const queries = states.map(({ topic, partition }) => ({ topic, partition, timestamp }));
     // Partitions without a leader must not delay the others.
-    const deadline = cluster.deadline(Math.min(PATIENCE_MS, cluster.settings.requestTimeoutMs));
+    const deadline = cluster.deadline(Math.min(TIMEOUT_MS, cluster.settings.requestTimeoutMs));
     return listOffsets(cluster, queries, { readCommitted: settings.readCommitted, deadline });
   }
 }

@@ -14,13 +14,13 @@ import { groupByTopic } from '../../admin/groups.ts';
 import type { ClusterClient } from '../../cluster/cluster-client.ts';
 import { toKafkaError } from '../../error-text.ts';
 import { partitionKey } from '../../offsets.ts';
-import type { Place, TopicPartitionState } from '../topic-partition-state.ts';
+import type { OffsetAndEpoch, TopicPartitionState } from '../topic-partition-state.ts';
 
 const OFFSET_FOR_LEADER_EPOCH = api(offsetForLeaderEpochRequest, offsetForLeaderEpochResponse);
 const CONSUMER = -1;
 
 /** The result for a position: it is valid, it must be checked again, or the log was truncated before it. */
-export type Verdict = 'valid' | 'again' | { readonly cutAt: Place | undefined };
+export type Verdict = 'valid' | 'again' | { readonly cutAt: OffsetAndEpoch | undefined };
 
 /** Validates the positions of these partitions with their leader. `epoch` is the leader epoch that was used. */
 export async function checkPositions(
@@ -31,7 +31,7 @@ export async function checkPositions(
   const asked = new Map(
     states.map((state) => {
       const epoch = cluster.metadata.partition(state.topic, state.partition)?.leaderEpoch ?? -1;
-      return [partitionKey(state.topic, state.partition), { state, epoch, position: state.position as Place }];
+      return [partitionKey(state.topic, state.partition), { state, epoch, position: state.position as OffsetAndEpoch }];
     }),
   );
   const topics = groupByTopic(
@@ -48,34 +48,34 @@ export async function checkPositions(
         }),
       })),
     },
-    { node, once: true, doing: 'offsetForLeaderEpoch' },
+    { node, once: true, operation: 'offsetForLeaderEpoch' },
   );
   const verdicts = new Map<TopicPartitionState, { readonly verdict: Verdict; readonly epoch: number }>();
   for (const topic of response.topics) {
-    for (const answer of topic.partitions) {
-      const entry = asked.get(partitionKey(topic.topic, answer.partition));
+    for (const result of topic.partitions) {
+      const entry = asked.get(partitionKey(topic.topic, result.partition));
       if (entry === undefined) continue;
       // The response is stale if the position has moved in the meantime.
-      const verdict = entry.state.position === entry.position ? judge(answer, entry.position) : 'again';
+      const verdict = entry.state.position === entry.position ? compareEndOffset(result, entry.position) : 'again';
       verdicts.set(entry.state, { verdict, epoch: entry.epoch });
     }
   }
   return verdicts;
 }
 
-type Answer = OffsetForLeaderEpochResponse['topics'][number]['partitions'][number];
+type EpochEndOffset = OffsetForLeaderEpochResponse['topics'][number]['partitions'][number];
 
-function judge(answer: Answer, position: Place): Verdict {
-  if (answer.errorCode !== 0) {
-    if (errorRow(answer.errorCode).retriable) return 'again';
-    throw toKafkaError(answer.errorCode);
+function compareEndOffset(result: EpochEndOffset, position: OffsetAndEpoch): Verdict {
+  if (result.errorCode !== 0) {
+    if (errorRow(result.errorCode).retriable) return 'again';
+    throw toKafkaError(result.errorCode);
   }
-  if (answer.endOffset < 0 || answer.leaderEpoch < 0) return { cutAt: undefined };
-  if (answer.endOffset >= position.offset) return 'valid';
-  return { cutAt: { offset: answer.endOffset, leaderEpoch: answer.leaderEpoch } };
+  if (result.endOffset < 0 || result.leaderEpoch < 0) return { cutAt: undefined };
+  if (result.endOffset >= position.offset) return 'valid';
+  return { cutAt: { offset: result.endOffset, leaderEpoch: result.leaderEpoch } };
 }
 
-export function truncated(state: TopicPartitionState, cutAt: Place | undefined): Error {
+export function truncated(state: TopicPartitionState, cutAt: OffsetAndEpoch | undefined): Error {
   const { topic, partition, position } = state;
   const where = cutAt === undefined ? 'an unknown offset' : `offset ${cutAt.offset}`;
   return toKafkaError(

@@ -18,7 +18,7 @@ import type { ClusterClient } from '../../cluster/cluster-client.ts';
 import type { Coordinators } from '../../cluster/coordinator.ts';
 import { toKafkaError } from '../../error-text.ts';
 import type { TopicPartition } from '../../offsets.ts';
-import { mayPass } from '../../unreachable-error.ts';
+import { isRetriable } from '../../unreachable-error.ts';
 import type { ConsumerSettings } from '../settings.ts';
 import type { GroupAssignor } from './assignors.ts';
 import { decodeAssignment, decodeMember, encodeAssignment, encodeSubscription } from './subscription-metadata.ts';
@@ -70,7 +70,7 @@ export interface Membership {
   leave(reason: string, evenStatic?: boolean): Promise<void>;
 }
 
-export class GroupMember implements Membership {
+export class ClassicMember implements Membership {
   readonly #options: GroupMemberOptions;
   /**
    * A separate connection, because JoinGroup and SyncGroup wait for the other members and would delay other requests.
@@ -185,7 +185,7 @@ export class GroupMember implements Membership {
         groupId,
         LEAVE_GROUP,
         { groupId, members: [{ memberId, groupInstanceId, reason }] },
-        { codeOf: (r) => r.errorCode, deadline: cluster.deadline(LEAVE_TIMEOUT_MS), doing: 'leaveGroup' },
+        { codeOf: (r) => r.errorCode, deadline: cluster.deadline(LEAVE_TIMEOUT_MS), operation: 'leaveGroup' },
       );
     } catch {
       // The session will time out instead.
@@ -209,7 +209,7 @@ export class GroupMember implements Membership {
         } catch (error) {
           if (this.#stopped || cluster.isClosed) return;
           this.#needsJoin = true;
-          if (!mayPass(error)) throw error;
+          if (!isRetriable(error)) throw error;
         }
         await cluster.pause(attempt++, cluster.deadline());
       }
@@ -251,7 +251,7 @@ export class GroupMember implements Membership {
         deadline: cluster.deadline(rebalanceTimeoutMs + SLACK_MS),
         timeoutMs: rebalanceTimeoutMs + SLACK_MS,
         purpose: this.#purpose,
-        doing: 'joinGroup',
+        operation: 'joinGroup',
         once: true,
       },
     );
@@ -261,12 +261,12 @@ export class GroupMember implements Membership {
       return response;
     }
     if (response.errorCode === ErrorCode.MEMBER_ID_REQUIRED) this.#memberId = response.memberId;
-    else await this.#refused(response.errorCode);
+    else await this.#handleError(response.errorCode);
     return undefined;
   }
 
   /** Handles errors that require a rejoin, and throws all others. */
-  async #refused(code: number): Promise<void> {
+  async #handleError(code: number): Promise<void> {
     const { cluster } = this.#options;
     this.#needsJoin = true;
     if (code === ErrorCode.UNKNOWN_MEMBER_ID || code === ErrorCode.ILLEGAL_GENERATION) {
@@ -301,16 +301,16 @@ export class GroupMember implements Membership {
       {
         codeOf: (r) => r.errorCode,
         purpose: this.#purpose,
-        doing: 'syncGroup',
+        operation: 'syncGroup',
         once: true,
       },
     );
     if (response.errorCode !== 0) {
-      await this.#refused(response.errorCode);
+      await this.#handleError(response.errorCode);
       return false;
     }
     this.#joined = { partitions: decodeAssignment(response.assignment), isCooperative: this.isCooperative };
-    this.#beatIn(settings.heartbeatIntervalMs);
+    this.#scheduleHeartbeat(settings.heartbeatIntervalMs);
     return true;
   }
 
@@ -336,7 +336,7 @@ export class GroupMember implements Membership {
 
   // ---- heartbeats ----
 
-  #beatIn(ms: number): void {
+  #scheduleHeartbeat(ms: number): void {
     this.#heartbeat?.cancel();
     if (this.#stopped) return;
     this.#heartbeat = this.#options.cluster.runtime.timers.after(ms, () => void this.#beat(), { unref: true });
@@ -358,13 +358,13 @@ export class GroupMember implements Membership {
     try {
       const code = await this.#sendHeartbeat(identity);
       // Ignore the response if the member has started to rejoin, because it refers to the previous generation.
-      if (identity.generation === this.#generation && !this.#isJoining && code !== 0) this.#heard(code);
+      if (identity.generation === this.#generation && !this.#isJoining && code !== 0) this.#handleHeartbeatError(code);
     } catch (error) {
-      if (!mayPass(error)) this.#options.onFailure(error as Error);
+      if (!isRetriable(error)) this.#options.onFailure(error as Error);
       nextMs = Math.min(nextMs, cluster.settings.retryBackoffMs);
     } finally {
       this.#isBeating = false;
-      if (this.#generation >= 0 && !this.#isJoining) this.#beatIn(nextMs);
+      if (this.#generation >= 0 && !this.#isJoining) this.#scheduleHeartbeat(nextMs);
     }
   }
 
@@ -380,14 +380,14 @@ export class GroupMember implements Membership {
         deadline: cluster.deadline(settings.sessionTimeoutMs),
         timeoutMs,
         purpose: this.#purpose,
-        doing: 'heartbeat',
+        operation: 'heartbeat',
         once: true,
       },
     );
     return response.errorCode;
   }
 
-  #heard(code: number): void {
+  #handleHeartbeatError(code: number): void {
     if (code === ErrorCode.REBALANCE_IN_PROGRESS) {
       if (!this.#needsJoin) this.rejoin();
     } else if (code === ErrorCode.UNKNOWN_MEMBER_ID) this.lost(true);

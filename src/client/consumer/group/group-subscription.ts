@@ -12,13 +12,13 @@ import type { ClusterClient } from '../../cluster/cluster-client.ts';
 import type { Coordinators } from '../../cluster/coordinator.ts';
 import { toKafkaError } from '../../error-text.ts';
 import { partitionKey, type TopicPartition } from '../../offsets.ts';
-import { atMost } from '../../wait-at-most.ts';
+import { waitAtMost } from '../../wait-at-most.ts';
 import type { Commits } from '../commits.ts';
 import type { Fetcher } from '../fetch/fetcher.ts';
 import type { RebalanceListener } from '../record.ts';
 import type { ConsumerSettings } from '../settings.ts';
 import { ASSIGNORS, type GroupAssignor } from './assignors.ts';
-import { GroupMember, type Membership } from './classic-member.ts';
+import { ClassicMember, type Membership } from './classic-member.ts';
 import { HeartbeatMember } from './heartbeat-member.ts';
 
 /** How long a revocation waits for its commit. */
@@ -29,7 +29,7 @@ const LAST_COMMIT_MS = 10_000;
  */
 const REVOCATION_MS = 5_000;
 /** How long to wait for the leave request once the close timeout has expired. */
-const GOODBYE_MS = 100;
+const LEAVE_NOW_MS = 100;
 
 export interface GroupSubscriptionOptions {
   readonly cluster: ClusterClient;
@@ -50,7 +50,7 @@ export class GroupSubscription {
   #listener: RebalanceListener;
   /** The subscribed topic names as of the last metadata check. */
   #names: readonly string[] = [];
-  #look: TimerHandle | undefined;
+  #checkTimer: TimerHandle | undefined;
   #hasBegun: boolean;
   #stopped = false;
   /** The member identity under which partitions were last assigned. */
@@ -60,23 +60,24 @@ export class GroupSubscription {
 
   constructor(options: GroupSubscriptionOptions, topics: readonly string[] | RegExp, listener: RebalanceListener) {
     const { groupId } = options.settings;
-    if (groupId === undefined) throw new KtsError('a subscription needs a group', { hint: 'set groupId, or use assign()' });
+    if (groupId === undefined)
+      throw new KtsError('a subscription needs a group', { hint: 'set groupId, or use assign()' });
     this.#options = options;
     this.#topics = topics;
     this.#listener = listener;
-    const { isAlone } = options.settings;
-    this.#hasBegun = !isAlone;
-    const MemberOf = options.settings.groupProtocol === 'consumer' ? HeartbeatMember : GroupMember;
+    const { exclusive } = options.settings;
+    this.#hasBegun = !exclusive;
+    const MemberOf = options.settings.groupProtocol === 'consumer' ? HeartbeatMember : ClassicMember;
     this.#member = new MemberOf({
       ...options,
       groupId,
       assignors: options.settings.assignors.map(assignorOf),
       topics: () => this.#lookUp(),
-      owned: () => (isAlone ? [] : this.#owned),
+      owned: () => (exclusive ? [] : this.#owned),
       onPrepare: (round) => this.#prepare(round),
       onAssigned: (partitions, isCooperative) => this.#assigned(partitions, isCooperative),
     });
-    this.#lookLater();
+    this.#scheduleMetadataCheck();
   }
 
   get topics(): readonly string[] | RegExp {
@@ -143,7 +144,7 @@ export class GroupSubscription {
   /** Stops without leaving the group. */
   stop(): void {
     this.#stopped = true;
-    this.#look?.cancel();
+    this.#checkTimer?.cancel();
     this.#member.stop();
   }
 
@@ -153,7 +154,7 @@ export class GroupSubscription {
     const running = this.#revocation;
     const owned = this.#owned.filter(({ topic, partition }) => !running?.keys.has(partitionKey(topic, partition)));
     try {
-      if (running !== undefined) await atMost(this.#options.cluster.runtime.timers, REVOCATION_MS, running.over);
+      if (running !== undefined) await waitAtMost(this.#options.cluster.runtime.timers, REVOCATION_MS, running.over);
       if (owned.length > 0) await this.#giveUp(owned, this.#member.identity === undefined);
     } finally {
       await this.#member.leave(options.reason, options.evenStatic ?? false);
@@ -164,9 +165,9 @@ export class GroupSubscription {
    * Leaves the group after the close timeout has expired, for example because of a slow listener. Otherwise no member
    * would read the partitions until the session times out.
    */
-  async sayGoodbye(reason: string, evenStatic: boolean): Promise<void> {
+  async leaveNow(reason: string, evenStatic: boolean): Promise<void> {
     this.stop();
-    await atMost(this.#options.cluster.runtime.timers, GOODBYE_MS, this.#member.leave(reason, evenStatic));
+    await waitAtMost(this.#options.cluster.runtime.timers, LEAVE_NOW_MS, this.#member.leave(reason, evenStatic));
   }
 
   // ---- topics ----
@@ -198,10 +199,10 @@ export class GroupSubscription {
    * Periodically checks for added or deleted topics and partitions, which require a new assignment. While a subscribed
    * topic is missing, checks more often, because nothing else reports its creation.
    */
-  #lookLater(): void {
+  #scheduleMetadataCheck(): void {
     if (this.#stopped) return;
     const { cluster } = this.#options;
-    const look = async () => {
+    const check = async () => {
       try {
         const before = this.#names;
         const names = await this.#lookUp();
@@ -212,13 +213,13 @@ export class GroupSubscription {
       } catch {
         // If the error lasts, the next check or the next join reports it.
       }
-      this.#lookLater();
+      this.#scheduleMetadataCheck();
     };
     const isMissing = this.#watched.some((name) => (cluster.metadata.topic(name)?.errorCode ?? 0) !== 0);
     const { metadataMaxAgeMs, retryBackoffMaxMs } = cluster.settings;
     const ms = isMissing ? Math.min(metadataMaxAgeMs, retryBackoffMaxMs) : metadataMaxAgeMs;
-    this.#look?.cancel();
-    this.#look = cluster.runtime.timers.after(Math.max(100, ms), () => void look(), { unref: true });
+    this.#checkTimer?.cancel();
+    this.#checkTimer = cluster.runtime.timers.after(Math.max(100, ms), () => void check(), { unref: true });
   }
 
   /** This member's topics, and also those of the other members if this member computed the assignment. */
@@ -245,16 +246,16 @@ export class GroupSubscription {
     readonly isCooperative: boolean;
   }): Promise<void> {
     const owned = this.#owned;
-    if (owned.length === 0 || this.#options.settings.isAlone) return;
+    if (owned.length === 0 || this.#options.settings.exclusive) return;
     if (isCooperative && !isLost) {
-      await this.#options.commits.last(this.#patience());
+      await this.#options.commits.last(this.#deadline());
       return;
     }
     await this.#giveUp(owned, isLost);
     this.#options.fetcher.assign([]);
   }
 
-  #patience() {
+  #deadline() {
     return this.#options.cluster.deadline(Math.min(LAST_COMMIT_MS, this.#options.settings.maxPollIntervalMs));
   }
 
@@ -268,11 +269,11 @@ export class GroupSubscription {
   }
 
   async #revoke(partitions: readonly TopicPartition[], isLost: boolean): Promise<void> {
-    if (!isLost) await this.#options.commits.last(this.#patience());
+    if (!isLost) await this.#options.commits.last(this.#deadline());
     const { onRevoked, onLost } = this.#listener;
     await this.#call(isLost && onLost !== undefined ? onLost : onRevoked, partitions);
     // Also commit the records that the listener finished; otherwise the next owner would process them again.
-    if (!isLost && onRevoked !== undefined) await this.#options.commits.last(this.#patience());
+    if (!isLost && onRevoked !== undefined) await this.#options.commits.last(this.#deadline());
   }
 
   /** Calls a listener. An exception does not stop the rebalance; the poll throws it afterwards. */
@@ -295,8 +296,8 @@ export class GroupSubscription {
     const revoked = before.filter((one) => !wanted.has(keyOf(one)));
     if (revoked.length > 0) await this.#giveUp(revoked, false);
     this.#assignedAs = this.#member.identity;
-    fetcher.assign(partitions, isCooperative || settings.isAlone);
-    this.#lookLater();
+    fetcher.assign(partitions, isCooperative || settings.exclusive);
+    this.#scheduleMetadataCheck();
     await this.#call(this.#listener.onAssigned, added);
     return revoked.length > 0;
   }
@@ -306,7 +307,9 @@ function assignorOf(assignor: string | GroupAssignor): GroupAssignor {
   if (typeof assignor !== 'string') return assignor;
   const known = ASSIGNORS.get(assignor);
   if (known === undefined) {
-    throw new KtsError(`unknown assignor ${assignor}`, { hint: `valid assignors are ${[...ASSIGNORS.keys()].join(', ')}` });
+    throw new KtsError(`unknown assignor ${assignor}`, {
+      hint: `valid assignors are ${[...ASSIGNORS.keys()].join(', ')}`,
+    });
   }
   return known;
 }

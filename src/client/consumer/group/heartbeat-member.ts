@@ -14,7 +14,7 @@ import type { TimerHandle } from '../../../runtime/runtime.ts';
 import type { MemberIdentity } from '../../admin/groups.ts';
 import { toKafkaError } from '../../error-text.ts';
 import { partitionKey, type TopicPartition } from '../../offsets.ts';
-import { mayPass } from '../../unreachable-error.ts';
+import { isRetriable } from '../../unreachable-error.ts';
 import type { GroupMemberOptions, Membership } from './classic-member.ts';
 
 const HEARTBEAT = api(consumerGroupHeartbeatRequest, consumerGroupHeartbeatResponse);
@@ -23,7 +23,7 @@ const LEAVE_EPOCH = -1;
 const STATIC_LEAVE_EPOCH = -2;
 const LEAVE_TIMEOUT_MS = 3_000;
 
-interface News {
+interface HeartbeatFields {
   readonly rebalanceTimeoutMs: number;
   readonly subscribedTopicNames: string[] | null;
   readonly serverAssignor: string | null;
@@ -31,7 +31,7 @@ interface News {
 }
 
 /** A heartbeat without changes omits these fields. */
-const NOTHING_NEW: News = {
+const NO_CHANGES: HeartbeatFields = {
   rebalanceTimeoutMs: -1,
   subscribedTopicNames: null,
   serverAssignor: null,
@@ -62,7 +62,7 @@ export class HeartbeatMember implements Membership {
   /** Whether the next heartbeat must carry all fields, because the topics changed or a heartbeat failed. */
   #isFull = true;
   /** The owned partitions that were last reported to the coordinator. */
-  #told = '';
+  #reportedPartitions = '';
   #hasBegun = false;
   #stopped = false;
   #polledAtMs = 0;
@@ -94,7 +94,7 @@ export class HeartbeatMember implements Membership {
     }
     if (!this.#hasBegun) {
       this.#hasBegun = true;
-      this.#beatIn(0);
+      this.#scheduleHeartbeat(0);
     }
     const target = this.#target;
     if (target === undefined) return;
@@ -103,7 +103,7 @@ export class HeartbeatMember implements Membership {
     if (this.#target === target) this.#target = undefined;
     this.#options.cluster.reporter.rebalanced(this.#options.groupId, target);
     // Report the change at once, because other members may be waiting for the revoked partitions.
-    this.#beatIn(0);
+    this.#scheduleHeartbeat(0);
   }
 
   polled(): void {
@@ -112,7 +112,7 @@ export class HeartbeatMember implements Membership {
 
   rejoin(): void {
     this.#isFull = true;
-    if (this.#hasBegun) this.#beatIn(0);
+    if (this.#hasBegun) this.#scheduleHeartbeat(0);
   }
 
   /**
@@ -142,7 +142,7 @@ export class HeartbeatMember implements Membership {
     const isStatic = this.#options.settings.groupInstanceId !== undefined && !evenStatic;
     if (this.#epoch > 0) {
       // If the request fails, the session times out instead.
-      await this.#send(isStatic ? STATIC_LEAVE_EPOCH : LEAVE_EPOCH, NOTHING_NEW, LEAVE_TIMEOUT_MS).catch(
+      await this.#send(isStatic ? STATIC_LEAVE_EPOCH : LEAVE_EPOCH, NO_CHANGES, LEAVE_TIMEOUT_MS).catch(
         () => undefined,
       );
     }
@@ -150,7 +150,7 @@ export class HeartbeatMember implements Membership {
     this.#options.cluster.endPurpose(this.#purpose);
   }
 
-  #beatIn(ms: number): void {
+  #scheduleHeartbeat(ms: number): void {
     this.#timer?.cancel();
     if (this.#stopped) return;
     const beat = () => {
@@ -169,20 +169,20 @@ export class HeartbeatMember implements Membership {
         'warn',
         () => `the consumer was not polled for ${settings.maxPollIntervalMs} ms (maxPollIntervalMs)`,
       );
-      await this.#send(LEAVE_EPOCH, NOTHING_NEW, LEAVE_TIMEOUT_MS).catch(() => undefined);
+      await this.#send(LEAVE_EPOCH, NO_CHANGES, LEAVE_TIMEOUT_MS).catch(() => undefined);
       this.lost();
       return;
     }
     let nextMs = cluster.backoffMs(this.#failures++);
     try {
-      const news = await this.#news();
-      const answer = await this.#send(this.#epoch, news.fields, cluster.settings.requestTimeoutMs);
-      if (answer.errorCode === 0) {
+      const changes = await this.#changedFields();
+      const response = await this.#send(this.#epoch, changes.fields, cluster.settings.requestTimeoutMs);
+      if (response.errorCode === 0) {
         this.#failures = 0;
-        this.#epoch = answer.memberEpoch;
-        this.#told = news.owned;
-        nextMs = answer.heartbeatIntervalMs;
-        if (answer.assignment !== null && !(await this.#take(answer.assignment))) {
+        this.#epoch = response.memberEpoch;
+        this.#reportedPartitions = changes.owned;
+        nextMs = response.heartbeatIntervalMs;
+        if (response.assignment !== null && !(await this.#take(response.assignment))) {
           this.#isFull = true;
           nextMs = cluster.backoffMs(1);
         }
@@ -190,30 +190,30 @@ export class HeartbeatMember implements Membership {
         // The coordinator may still have changed the assignment. It sends the assignment again in response to a full
         // heartbeat.
         this.#isFull = true;
-        this.#refused(answer);
+        this.#handleError(response);
       }
     } catch (error) {
       this.#isFull = true;
-      if (!mayPass(error)) {
+      if (!isRetriable(error)) {
         // The next poll tries again.
         this.#hasBegun = false;
         onFailure(error as Error);
         return;
       }
     }
-    if (this.#hasBegun) this.#beatIn(nextMs);
+    if (this.#hasBegun) this.#scheduleHeartbeat(nextMs);
   }
 
   /** Returns the heartbeat fields that have changed since they were last sent. */
-  async #news(): Promise<{ readonly owned: string; readonly fields: News }> {
+  async #changedFields(): Promise<{ readonly owned: string; readonly fields: HeartbeatFields }> {
     const { settings, topics, owned } = this.#options;
     const partitions = this.#epoch === 0 ? [] : owned();
     const text = textOf(partitions);
     const isFull = this.#isFull || this.#epoch === 0;
-    if (!isFull && text === this.#told) return { owned: text, fields: NOTHING_NEW };
+    if (!isFull && text === this.#reportedPartitions) return { owned: text, fields: NO_CHANGES };
     this.#isFull = false;
     const topicPartitions = this.#byTopicId(partitions);
-    if (!isFull) return { owned: text, fields: { ...NOTHING_NEW, topicPartitions } };
+    if (!isFull) return { owned: text, fields: { ...NO_CHANGES, topicPartitions } };
     return {
       owned: text,
       fields: {
@@ -234,7 +234,7 @@ export class HeartbeatMember implements Membership {
     return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }));
   }
 
-  #refused({ errorCode, errorMessage }: ConsumerGroupHeartbeatResponse): void {
+  #handleError({ errorCode, errorMessage }: ConsumerGroupHeartbeatResponse): void {
     // After evicting this member, the group may have been deleted or converted to a classic group. Rejoining makes it a
     // consumer group again.
     const isGroupGone = errorCode === ErrorCode.GROUP_ID_NOT_FOUND && this.#epoch > 0;
@@ -244,7 +244,7 @@ export class HeartbeatMember implements Membership {
       throw toKafkaError(errorCode, errorMessage, { group: this.#options.groupId });
   }
 
-  #send(memberEpoch: number, news: News, timeoutMs: number) {
+  #send(memberEpoch: number, changes: HeartbeatFields, timeoutMs: number) {
     const { cluster, coordinators, groupId, settings } = this.#options;
     const request = {
       groupId,
@@ -252,13 +252,13 @@ export class HeartbeatMember implements Membership {
       memberEpoch,
       instanceId: settings.groupInstanceId ?? null,
       rackId: memberEpoch === 0 && settings.rack !== '' ? settings.rack : null,
-      ...news,
+      ...changes,
     };
     return coordinators.call(groupId, HEARTBEAT, request, {
       codeOf: (response) => response.errorCode,
       deadline: cluster.deadline(timeoutMs),
       purpose: this.#purpose,
-      doing: 'consumerGroupHeartbeat',
+      operation: 'consumerGroupHeartbeat',
       once: true,
     });
   }

@@ -22,7 +22,7 @@ const CLOSING: ReadonlySet<number> = new Set([
 ]);
 
 /** Classifies an error code from a coordinator. */
-export function judgeAnswer(code: number): TransactionVerdict {
+export function classifyErrorCode(code: number): TransactionVerdict {
   if (errorRow(code).retriable) return 'retry';
   return CLOSING.has(code) ? 'close' : 'abort';
 }
@@ -31,7 +31,7 @@ export function judgeAnswer(code: number): TransactionVerdict {
  * Classifies the error of a failed batch. A rejected epoch is not necessarily fatal: the coordinator then reveals
  * whether the transaction timed out or another producer took over.
  */
-export function judgeBatch(error: Error): 'abort' | 'close' {
+export function classifyBatchError(error: Error): 'abort' | 'close' {
   if (!(error instanceof KafkaError) || error.code === ErrorCode.INVALID_PRODUCER_EPOCH) return 'abort';
   return error.code !== ErrorCode.INVALID_TXN_STATE && CLOSING.has(error.code) ? 'close' : 'abort';
 }

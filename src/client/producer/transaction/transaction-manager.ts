@@ -16,7 +16,12 @@ import type { GroupMetadata } from '../../consumer/transactional-offsets.ts';
 import type { TopicPartition } from '../../offsets.ts';
 import { isUnreachable } from '../../unreachable-error.ts';
 import type { IdentitySource, ProducerIdentity } from '../producer-ids.ts';
-import { judgeAnswer, judgeBatch, TransactionError, type TransactionOutcome } from './transaction-error.ts';
+import {
+  classifyBatchError,
+  classifyErrorCode,
+  TransactionError,
+  type TransactionOutcome,
+} from './transaction-error.ts';
 import { TransactionPartitions } from './transaction-partitions.ts';
 import { TransactionRequests, type TransactionSettings } from './transaction-requests.ts';
 
@@ -68,7 +73,7 @@ export class TransactionManager implements IdentitySource {
     this.#requests = new TransactionRequests(cluster, settings);
     this.#partitions = new TransactionPartitions({
       timers: cluster.runtime.timers,
-      add: (partitions) => this.#requests.addPartitions(this.#owner, partitions, this.#patience()),
+      add: (partitions) => this.#requests.addPartitions(this.#owner, partitions, this.#deadline()),
       added: records.resume,
       failed: (error) => this.refused(error),
     });
@@ -109,14 +114,14 @@ export class TransactionManager implements IdentitySource {
     this.#cluster.reporter.limitLines(error, this.#failure === undefined ? 1 : 0);
     // Between two transactions there is nothing to fail.
     if (this.#state === 'over' || this.#state === 'ready') return;
-    if (judgeBatch(error) === 'close') this.#close(error);
+    if (classifyBatchError(error) === 'close') this.#close(error);
     else this.#fail(error);
   }
 
   /**
    * Fails the transaction for a record that the producer rejected locally. Outside a transaction, only that send fails.
    */
-  refusedByProducer(error: Error): void {
+  rejectedLocally(error: Error): void {
     if (this.#state === 'open' && this.#failure === undefined) this.refused(error);
   }
 
@@ -140,17 +145,17 @@ export class TransactionManager implements IdentitySource {
 
   /** Throws when nothing can be sent now. */
   checkOpen(): void {
-    this.#checkGoing();
+    this.#checkActive();
     // The commit would not wait for this record, which would then be sent after the transaction has ended.
     if (!this.#isFlushing) return;
-    const late = outOfTurn('the transaction is being committed', 'await all of its sends before committing');
+    const late = stateError('the transaction is being committed', 'await all of its sends before committing');
     this.refused(late);
     throw late;
   }
 
-  #checkGoing(): void {
+  #checkActive(): void {
     if (this.#state === 'over') throw this.#failure;
-    if (this.#state !== 'open') throw outOfTurn('no transaction is open', 'begin one, or send within transaction()');
+    if (this.#state !== 'open') throw stateError('no transaction is open', 'begin one, or send within transaction()');
     if (this.#failure !== undefined) throw this.describe('mustAbort', this.#failure);
   }
 
@@ -164,9 +169,9 @@ export class TransactionManager implements IdentitySource {
 
   async #initialize(): Promise<void> {
     if (this.#state === 'over') throw this.#failure;
-    if (this.#state !== 'new') throw outOfTurn('initTransactions was called already');
+    if (this.#state !== 'new') throw stateError('initTransactions was called already');
     try {
-      this.#identity = await this.#requests.initialize(this.#patience());
+      this.#identity = await this.#requests.initialize(this.#deadline());
     } catch (error) {
       throw isFinal(error) ? this.#close(error) : error;
     }
@@ -176,9 +181,10 @@ export class TransactionManager implements IdentitySource {
   begin(): void {
     if (this.#state === 'over') throw this.#failure;
     if (this.#state === 'new')
-      throw outOfTurn('the producer is not ready for transactions', 'await initTransactions()');
-    if (this.#state === 'open') throw outOfTurn('a transaction is open', 'a producer runs one transaction at a time');
-    if (this.#state === 'ending') throw outOfTurn('the previous transaction has not ended', 'repeat its commit or abort');
+      throw stateError('the producer is not ready for transactions', 'await initTransactions()');
+    if (this.#state === 'open') throw stateError('a transaction is open', 'a producer runs one transaction at a time');
+    if (this.#state === 'ending')
+      throw stateError('the previous transaction has not ended', 'repeat its commit or abort');
     this.#state = 'open';
   }
 
@@ -186,7 +192,7 @@ export class TransactionManager implements IdentitySource {
     this.checkOpen();
     if (offsets.length === 0) return Promise.resolve();
     this.#hasBegun = true;
-    const sent = this.#offsets.then(() => this.#requests.commitOffsets(this.#owner, group, offsets, this.#patience()));
+    const sent = this.#offsets.then(() => this.#requests.commitOffsets(this.#owner, group, offsets, this.#deadline()));
     this.#offsets = sent.catch((error: Error) => this.refused(error));
     return sent;
   }
@@ -194,14 +200,14 @@ export class TransactionManager implements IdentitySource {
   /** May be called again after the outcome `unknown`. */
   async commit(): Promise<void> {
     if (this.#state !== 'ending' || !this.#isCommit) {
-      this.#checkGoing();
+      this.#checkActive();
       this.#isFlushing = true;
       try {
         await Promise.race([this.#records.flush().then(() => this.#offsets), this.#whenFailed.promise]);
       } finally {
         this.#isFlushing = false;
       }
-      this.#checkGoing();
+      this.#checkActive();
       this.#state = 'ending';
       this.#isCommit = true;
     }
@@ -211,7 +217,7 @@ export class TransactionManager implements IdentitySource {
   /** Aborts the transaction, whether or not it has failed. */
   async abort(): Promise<void> {
     if (this.#state === 'ending' && this.#isCommit) {
-      throw outOfTurn(
+      throw stateError(
         'the transaction may be committed already, and cannot be aborted',
         'call commitTransaction again',
       );
@@ -251,7 +257,7 @@ export class TransactionManager implements IdentitySource {
   }
 
   async #endOnce(): Promise<void> {
-    const deadline = this.#patience();
+    const deadline = this.#deadline();
     const owner = this.#owner;
     try {
       if (this.#hasBegun) this.#identity = await this.#requests.end(owner, this.#isCommit, deadline);
@@ -306,11 +312,11 @@ export class TransactionManager implements IdentitySource {
   }
 
   get #owner(): ProducerIdentity {
-    if (this.#identity === undefined) throw outOfTurn('the producer has no producer id yet');
+    if (this.#identity === undefined) throw stateError('the producer has no producer id yet');
     return this.#identity;
   }
 
-  #patience(): Deadline {
+  #deadline(): Deadline {
     return this.#cluster.deadline(this.#settings.maxBlockMs);
   }
 
@@ -323,9 +329,9 @@ export class TransactionManager implements IdentitySource {
 
 /** Whether the error is a definite rejection by a broker, as opposed to a timeout or a retriable error. */
 function isFinal(error: unknown): error is KafkaError {
-  return error instanceof KafkaError && !isUnreachable(error) && judgeAnswer(error.code) !== 'retry';
+  return error instanceof KafkaError && !isUnreachable(error) && classifyErrorCode(error.code) !== 'retry';
 }
 
-function outOfTurn(what: string, hint?: string): KtsError {
+function stateError(what: string, hint?: string): KtsError {
   return new KtsError(what, hint === undefined ? {} : { hint });
 }

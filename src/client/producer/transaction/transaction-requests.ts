@@ -24,7 +24,7 @@ import type { GroupMetadata } from '../../consumer/transactional-offsets.ts';
 import { toKafkaError } from '../../error-text.ts';
 import type { TopicPartition } from '../../offsets.ts';
 import type { ProducerIdentity } from '../producer-ids.ts';
-import { judgeAnswer } from './transaction-error.ts';
+import { classifyErrorCode } from './transaction-error.ts';
 
 const API_VERSIONS = api(apiVersionsRequest, apiVersionsResponse);
 const INIT_PRODUCER_ID = api(initProducerIdRequest, initProducerIdResponse);
@@ -69,19 +69,19 @@ export class TransactionRequests {
    * Gets the identity for the transactional id, which fences earlier producers and aborts their open transaction. With
    * `previous`, it only renews that identity, and fails if another producer has taken over (KIP-360).
    */
-  async initialize(deadline: Deadline, former?: ProducerIdentity): Promise<ProducerIdentity> {
+  async initialize(deadline: Deadline, previous?: ProducerIdentity): Promise<ProducerIdentity> {
     await this.#learnVersion(deadline);
     const { transactionalId, transactionTimeoutMs, twoPhaseCommit } = this.#settings;
     const request = {
       transactionalId,
       transactionTimeoutMs,
       ...(twoPhaseCommit && { enable2Pc: true }),
-      ...(former && { producerId: former.id, producerEpoch: former.epoch }),
+      ...(previous && { producerId: previous.id, producerEpoch: previous.epoch }),
     };
-    const response = await this.#ask(INIT_PRODUCER_ID, request, {
+    const response = await this.#request(INIT_PRODUCER_ID, request, {
       codesOf: ({ errorCode }) => [errorCode],
       deadline,
-      doing: 'initTransactions',
+      operation: 'initTransactions',
     });
     return { id: response.producerId, epoch: response.producerEpoch };
   }
@@ -90,7 +90,7 @@ export class TransactionRequests {
     const software = { clientSoftwareName: 'kts', clientSoftwareVersion: KTS_VERSION };
     const { finalizedFeatures } = await this.#cluster.call(API_VERSIONS, software, {
       deadline,
-      doing: 'initTransactions',
+      operation: 'initTransactions',
     });
     const level = finalizedFeatures.find(({ name }) => name === 'transaction.version')?.maxVersionLevel ?? 0;
     this.#isAddedByBrokers = level >= 2;
@@ -106,14 +106,14 @@ export class TransactionRequests {
         partitions: list.map(({ partition }) => partition),
       })),
     };
-    await this.#ask(ADD_PARTITIONS, request, {
+    await this.#request(ADD_PARTITIONS, request, {
       codesOf: ({ resultsByTopicV3AndBelow: topics }) =>
         topics.flatMap(({ resultsByPartition }) =>
           resultsByPartition.map(({ partitionErrorCode }) => partitionErrorCode),
         ),
       maxVersion: LAST_CLASSIC.addPartitions,
       deadline,
-      doing: 'addPartitionsToTransaction',
+      operation: 'addPartitionsToTransaction',
     });
   }
 
@@ -125,9 +125,9 @@ export class TransactionRequests {
   ): Promise<void> {
     const { transactionalId } = this.#settings;
     const producer = { transactionalId, producerId: by.id, producerEpoch: by.epoch, groupId: group.groupId };
-    const doing = 'sendOffsetsToTransaction';
+    const operation = 'sendOffsetsToTransaction';
     if (!this.#isAddedByBrokers) {
-      await this.#ask(ADD_OFFSETS, producer, { codesOf: ({ errorCode }) => [errorCode], deadline, doing });
+      await this.#request(ADD_OFFSETS, producer, { codesOf: ({ errorCode }) => [errorCode], deadline, operation });
     }
     const { memberId = '', generation = -1, instanceId = null } = group;
     const request = {
@@ -145,12 +145,12 @@ export class TransactionRequests {
         })),
       })),
     };
-    await this.#ask(COMMIT_OFFSETS, request, {
+    await this.#request(COMMIT_OFFSETS, request, {
       group: group.groupId,
       codesOf: ({ topics }) => topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode)),
       maxVersion: this.#isAddedByBrokers ? LAST_OFFSETS_WITH_NAMES : LAST_CLASSIC.commitOffsets,
       deadline,
-      doing,
+      operation,
     });
   }
 
@@ -158,17 +158,17 @@ export class TransactionRequests {
   async end(by: ProducerIdentity, isCommit: boolean, deadline: Deadline): Promise<ProducerIdentity> {
     const { transactionalId } = this.#settings;
     const request = { transactionalId, producerId: by.id, producerEpoch: by.epoch, committed: isCommit };
-    const { producerId, producerEpoch } = await this.#ask(END, request, {
+    const { producerId, producerEpoch } = await this.#request(END, request, {
       codesOf: ({ errorCode }) => [errorCode],
       ...(this.#isAddedByBrokers ? {} : { maxVersion: LAST_CLASSIC.end }),
       deadline,
-      doing: isCommit ? 'commitTransaction' : 'abortTransaction',
+      operation: isCommit ? 'commitTransaction' : 'abortTransaction',
     });
     return producerId < 0 ? by : { id: producerId, epoch: producerEpoch };
   }
 
   /** Rejects with the first error that is not retriable, or when the deadline passes. */
-  async #ask<In, Out>(
+  async #request<In, Out>(
     which: Api<In, Out>,
     value: In,
     options: {
@@ -177,7 +177,7 @@ export class TransactionRequests {
       readonly group?: string;
       readonly maxVersion?: number;
       readonly deadline: Deadline;
-      readonly doing: string;
+      readonly operation: string;
     },
   ): Promise<Out> {
     const { codesOf, group, deadline, ...rest } = options;
@@ -189,7 +189,7 @@ export class TransactionRequests {
       const codes = codesOf(response).filter((code) => code !== ErrorCode.NONE);
       const [first] = codes;
       if (first === undefined) return response;
-      const final = codes.find((code) => judgeAnswer(code) !== 'retry');
+      const final = codes.find((code) => classifyErrorCode(code) !== 'retry');
       if (final !== undefined || deadline.passed)
         throw toKafkaError(final ?? first, null, group === undefined ? {} : { group });
       if (first !== ErrorCode.CONCURRENT_TRANSACTIONS) await this.#cluster.pause(attempt, deadline);

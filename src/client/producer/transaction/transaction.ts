@@ -53,7 +53,7 @@ export class TransactionRunner<K, V> {
    */
   readonly #consumers = new Set<ConsumerInTransaction>();
   /** The offsets of a commit that got no response. */
-  #unanswered: readonly TakenOffsets[] = [];
+  #unconfirmed: readonly TakenOffsets[] = [];
   #finished: Promise<void> | undefined;
 
   constructor(manager: TransactionManager, producer: Sends<K, V>) {
@@ -92,7 +92,7 @@ export class TransactionRunner<K, V> {
     // One of them may be closed before the function has called `sendOffsets`.
     for (const consumer of this.#consumers) retain(consumer);
     if (manager.isNew) await manager.initialize();
-    await this.#finishFormer();
+    await this.#finishPrevious();
     manager.begin();
     const running = new RunningTransaction(manager, this.#producer, retain);
     try {
@@ -102,9 +102,9 @@ export class TransactionRunner<K, V> {
       return result;
     } catch (error) {
       running.isCommitting = false;
-      throw await this.#takeBack(asError(error));
+      throw await this.#abort(asError(error));
     } finally {
-      running.isOver = true;
+      running.hasEnded = true;
     }
   }
 
@@ -112,16 +112,16 @@ export class TransactionRunner<K, V> {
    * Resolves a previous commit that got no response. If it turns out to have failed, its consumers are rewound and the
    * new transaction is not started, because the records read since would otherwise be written twice.
    */
-  async #finishFormer(): Promise<void> {
-    const unanswered = this.#unanswered;
+  async #finishPrevious(): Promise<void> {
+    const unconfirmed = this.#unconfirmed;
     try {
       await this.#manager.settle();
     } catch (error) {
       if (!isUnknown(error)) this.#rewind();
       throw error;
     }
-    this.#unanswered = [];
-    for (const { committed } of unanswered) committed();
+    this.#unconfirmed = [];
+    for (const { committed } of unconfirmed) committed();
   }
 
   async #commit(running: RunningTransaction<K, V>): Promise<void> {
@@ -136,7 +136,7 @@ export class TransactionRunner<K, V> {
       }
       await manager.commit();
     } catch (error) {
-      if (isUnknown(error)) this.#unanswered = taken;
+      if (isUnknown(error)) this.#unconfirmed = taken;
       else if (!(error instanceof TransactionError)) manager.refused(asError(error));
       throw error;
     }
@@ -144,7 +144,7 @@ export class TransactionRunner<K, V> {
   }
 
   /** Aborts the transaction, and returns the error to throw to the program. */
-  async #takeBack(error: Error): Promise<Error> {
+  async #abort(error: Error): Promise<Error> {
     if (isUnknown(error)) return error;
     const { failure } = this.#manager;
     try {
@@ -156,12 +156,12 @@ export class TransactionRunner<K, V> {
     this.#rewind();
     if (failure === undefined || !(error instanceof KafkaError)) return error;
     // A mistake in the program's own call would recur on retry, so report it as is instead of as `aborted`.
-    const isOfProgram = !(failure instanceof KafkaError || isUnreachable(failure));
-    return isOfProgram ? failure : this.#manager.describe('aborted', failure);
+    const isCallerError = !(failure instanceof KafkaError || isUnreachable(failure));
+    return isCallerError ? failure : this.#manager.describe('aborted', failure);
   }
 
   #rewind(): void {
-    this.#unanswered = [];
+    this.#unconfirmed = [];
     for (const consumer of this.#consumers) consumer.rewind();
   }
 }
@@ -176,7 +176,7 @@ class RunningTransaction<K, V> implements Transaction<K, V> {
   readonly #retain: Retain;
   /** The consumers whose offsets are committed at the end. */
   readonly followed = new Set<ConsumerInTransaction>();
-  isOver = false;
+  hasEnded = false;
   /**
    * Set once the commit has started. It may still succeed, so it does not report sends that are rejected from now on.
    */
@@ -190,19 +190,19 @@ class RunningTransaction<K, V> implements Transaction<K, V> {
 
   send(record: ProducerRecord<K, V>): Promise<RecordMetadata> {
     this.#check();
-    return this.#told(this.#producer.send(record));
+    return this.#markHandled(this.#producer.send(record));
   }
 
   sendAll(topic: string, records: readonly TopicRecord<K, V>[]): Promise<StoredRange[]> {
     this.#check();
-    return this.#told(this.#producer.sendAll(topic, records));
+    return this.#markHandled(this.#producer.sendAll(topic, records));
   }
 
   /**
    * Before the commit and during an abort, the transaction's result reports every failure, so a send need not be
    * awaited.
    */
-  #told<T>(sent: Promise<T>): Promise<T> {
+  #markHandled<T>(sent: Promise<T>): Promise<T> {
     if (!this.isCommitting) ignoreRejection(sent);
     return sent;
   }
@@ -210,8 +210,8 @@ class RunningTransaction<K, V> implements Transaction<K, V> {
   sendOffsets(from: OffsetSource | GroupMetadata, offsets?: readonly OffsetToCommit[]): Promise<void> {
     const sent = this.#sendOffsets(from, offsets);
     // The call need not be awaited, because the commit reports its failure.
-    if (!this.isOver && (!this.isCommitting || this.#manager.isOpen)) {
-      sent.catch((error) => this.#manager.refusedByProducer(asError(error)));
+    if (!this.hasEnded && (!this.isCommitting || this.#manager.isOpen)) {
+      sent.catch((error) => this.#manager.rejectedLocally(asError(error)));
     }
     return sent;
   }
@@ -224,15 +224,18 @@ class RunningTransaction<K, V> implements Transaction<K, V> {
       await this.#manager.sendOffsets(consumer?.group ?? groupOf(from), offsets);
       return;
     }
-    if (consumer === undefined) throw new TypeError('sendOffsets expects a consumer, or a group with a list of offsets');
+    if (consumer === undefined)
+      throw new TypeError('sendOffsets expects a consumer, or a group with a list of offsets');
     consumer.checkManual();
     this.#manager.checkOpen();
     this.followed.add(consumer);
   }
 
   #check(): void {
-    if (this.isOver)
-      throw new KtsError('the transaction has ended', { hint: 'await all of its work inside the transaction function' });
+    if (this.hasEnded)
+      throw new KtsError('the transaction has ended', {
+        hint: 'await all of its work inside the transaction function',
+      });
   }
 }
 

@@ -1,8 +1,8 @@
 /** The walk over what a Fetch brought: what is passed over, where it stops, where it goes on. */
 import { describe, expect, it } from 'vitest';
 import {
+  ChunkReader,
   type FetchedPartition,
-  PieceReader,
   visitRecords,
 } from '../../../../src/client/consumer/fetch/fetched-partition.ts';
 import { buildBatch, buildControlBatch } from '../../../../src/protocol/batch/batch-builder.ts';
@@ -43,7 +43,7 @@ function marker(offset: number, producerId: number, type: 'commit' | 'abort'): B
   return buildControlBatch([{ key, value: Buffer.alloc(6) }], 1, options);
 }
 
-function piece(batches: readonly Buffer[], more: Partial<FetchedPartition> = {}): FetchedPartition {
+function chunk(batches: readonly Buffer[], more: Partial<FetchedPartition> = {}): FetchedPartition {
   const records = Buffer.concat(batches);
   return {
     topic: 't',
@@ -68,7 +68,7 @@ function read(fetched: FetchedPartition): string[] {
 
 describe('what is read', () => {
   it('begins at the offset that was asked for, inside a batch', () => {
-    const fetched = piece([batch({ from: 10, values: ['a', 'b', 'c'], compression: CODEC.gzip })], { offset: 11 });
+    const fetched = chunk([batch({ from: 10, values: ['a', 'b', 'c'], compression: CODEC.gzip })], { offset: 11 });
     expect(read(fetched)).toEqual(['11=b', '12=c']);
   });
 
@@ -82,28 +82,28 @@ describe('what is read', () => {
       marker(5, 8, 'commit'),
       marker(6, 7, 'commit'),
     ];
-    expect(read(piece(batches, { aborted: [{ producerId: 8, firstOffset: 1 }] }))).toEqual([
+    expect(read(chunk(batches, { aborted: [{ producerId: 8, firstOffset: 1 }] }))).toEqual([
       '0=kept',
       '2=plain',
       '4=again',
     ]);
-    expect(read(piece(batches))).toEqual(['0=kept', '1=gone', '2=plain', '4=again']);
+    expect(read(chunk(batches))).toEqual(['0=kept', '1=gone', '2=plain', '4=again']);
   });
 
   it('ends before a batch that is not whole', () => {
     const whole = batch({ from: 0, values: ['a'] });
     const cut = batch({ from: 1, values: ['b'] }).subarray(0, 40);
-    const reader = new PieceReader(piece([whole, cut]), true);
+    const reader = new ChunkReader(chunk([whole, cut]), true);
     expect(reader.next()?.offset).toBe(0);
     expect(reader.next()).toBeUndefined();
     expect(reader.nextOffset).toBe(1);
   });
 
   it('goes on where it was left', () => {
-    const fetched = piece([batch({ from: 0, values: ['a', 'b'] }), batch({ from: 2, values: ['c'], epoch: 4 })]);
+    const fetched = chunk([batch({ from: 0, values: ['a', 'b'] }), batch({ from: 2, values: ['c'], epoch: 4 })]);
     const next = visitRecords(fetched, true, () => false);
     expect(next).toBe(1);
-    const reader = new PieceReader(fetched, true);
+    const reader = new ChunkReader(fetched, true);
     reader.next();
     expect([reader.nextOffset, reader.leaderEpoch]).toEqual([1, 3]);
     reader.next();
@@ -112,17 +112,17 @@ describe('what is read', () => {
   });
 
   it('counts on behind batches of which nothing is handed out', () => {
-    const reader = new PieceReader(piece([marker(0, 8, 'commit'), marker(1, 8, 'commit')]), true);
+    const reader = new ChunkReader(chunk([marker(0, 8, 'commit'), marker(1, 8, 'commit')]), true);
     expect(reader.next()).toBeUndefined();
     expect(reader.nextOffset).toBe(2);
   });
 
   it('tells of a damaged batch, unless checksums are not wanted', () => {
-    const damaged = batch({ from: 0, values: ['abc'] });
-    damaged[damaged.length - 2] = 120;
-    expect(() => read(piece([damaged]))).toThrow('damaged batch of t-0 at offset 0');
+    const corrupt = batch({ from: 0, values: ['abc'] });
+    corrupt[corrupt.length - 2] = 120;
+    expect(() => read(chunk([corrupt]))).toThrow('corrupt batch of t-0 at offset 0');
     const seen: unknown[] = [];
-    visitRecords(piece([damaged]), false, (record) => seen.push(record.offset));
+    visitRecords(chunk([corrupt]), false, (record) => seen.push(record.offset));
     expect(seen).toEqual([0]);
   });
 });
