@@ -1,11 +1,11 @@
-// Tests run in worker threads: a fork per file costs more than most of our files take. So does loading the modules anew.
+// Tests run in worker threads and mostly share modules, because a process per file would cost more than most files take.
 import fs from 'node:fs';
 import { availableParallelism } from 'node:os';
 import process from 'node:process';
 import { defineConfig } from 'vitest/config';
 import { longestFirst } from './test/support/longest-first.ts';
 
-/** Slow, and they rarely fail: they run on their own (`KTS_TEST_LONG=1 npx vitest run`), so that `npm test` stays short. */
+/** Slow tests that rarely fail. `npm run test:long` runs them, so that `npm test` stays short. */
 const LONG_TESTS = [
   'test/client/examples.test.ts',
   'test/e2e/cluster/share-group.test.ts',
@@ -14,7 +14,7 @@ const LONG_TESTS = [
   'test/coordinator/transaction/storm.test.ts',
   'test/e2e/image/image.test.ts',
   'test/e2e/image/testcontainers.test.ts',
-  'test/e2e/packaging/readme.test.ts',
+  'test/e2e/packaging/guides.test.ts',
   'test/server/securing.test.ts',
   'test/simulation/canaries.test.ts',
   'test/simulation/determinism.test.ts',
@@ -32,15 +32,15 @@ const LONGEST = [
   ...[
     'test/simulation/more-canaries.test.ts',
     'test/simulation/determinism.test.ts',
-    'test/e2e/packaging/readme.test.ts',
+    'test/e2e/packaging/guides.test.ts',
   ],
   'test/simulation/more-seeds.test.ts',
   ...['test/simulation/canaries.test.ts', 'test/e2e/tutorials/c.test.ts'],
 ];
 
 /**
- * Their files share the modules of their worker, so none of them may leave anything behind in those. Tests of other folders start
- * whole nodes and processes, or look at what is loaded.
+ * These files share the modules of their worker, so they must not leave state behind in a module. Tests in other folders
+ * start whole nodes and processes, or check which modules are loaded.
  */
 const SHARING = [
   ...['admin', 'base', 'broker', 'client', 'config', 'console', 'controller', 'coordinator', 'metadata', 'network'],
@@ -49,11 +49,11 @@ const SHARING = [
   'handlers',
 ].map((folder) => `test/${folder}/**/*.test.ts`);
 
-/** They put other modules in the place of those that they test, and the files behind them would get these. */
+/** These files replace modules with mocks, which would leak into the next file of a shared worker. */
 const MOCKING = fs.globSync(SHARING).filter((file) => fs.readFileSync(file, 'utf8').includes('vi.mock('));
 
-const isLong = process.env['KTS_TEST_LONG'] !== undefined;
-/** Also where the machine has much else to do. */
+const isLong = process.env['npm_lifecycle_event'] === 'test:long' || process.env['KTS_TEST_LONG'] !== undefined;
+/** Long enough for a heavily loaded machine. */
 const timeoutMs = 120_000;
 
 const NEVER = ['test/e2e/conformance/**', '**/node_modules/**', '**/fixtures/**'];

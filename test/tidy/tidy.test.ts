@@ -269,17 +269,6 @@ describe('files', () => {
   });
 });
 
-describe('docs/internals/architecture.md', () => {
-  it('names files and folders that are there', () => {
-    const text = fs.readFileSync(path.join(ROOT, 'docs/internals/architecture.md'), 'utf8');
-    const names = Array.from(text.matchAll(/`([a-z][a-z0-9-]*\/[a-z0-9./-]*)`/g), (match) => match[1] as string);
-    const isThere = (name: string) =>
-      [`src/${name}`, `src/${name}.ts`, name].some((file) => fs.existsSync(path.join(ROOT, file)));
-    expect(names.length).toBeGreaterThan(0);
-    expect(names.filter((name) => !isThere(name))).toEqual([]);
-  });
-});
-
 describe('the reader of the tree', () => {
   it('blanks comments, strings and patterns, and keeps the lines', () => {
     const text = "const a = 'process.exit'; // Date.now()\nconst b = /console.log/;\n/* eval(\n */ f(a / b, c / d);\n";

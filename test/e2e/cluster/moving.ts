@@ -119,9 +119,9 @@ async function replace(mover: Mover, old: ClusterNode, newId: number, engine: En
     OLD: String(old.id),
     BROKERS: cluster.brokers.flatMap((node) => (node === old ? [] : [node.id])).join(','),
   };
-  await mover.follow('A new node joins', variables, { start: fresh });
-  await mover.follow('The partitions move', variables, {});
-  await mover.follow('The old node goes', variables, { stop: old });
+  await mover.follow('Add a node', variables, { start: fresh });
+  await mover.follow('Move the partitions', variables, {});
+  await mover.follow('Remove the old node', variables, { stop: old });
   cluster.forget(old);
 }
 

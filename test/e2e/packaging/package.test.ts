@@ -61,9 +61,4 @@ describe('the README', () => {
   it('never tells to install the name that belongs to somebody else', () => {
     expect(read('README.md')).not.toMatch(/npm (?:i|install|add)(?: -\S+)* kts\b|npx kts@/);
   });
-
-  it('links to files that exist', () => {
-    const links = [...read('README.md').matchAll(/\]\((?!https?:)([^)#]+)\)/g)].map((match) => match[1] as string);
-    expect(links.filter((link) => !fs.existsSync(path.join(ROOT, link)))).toEqual([]);
-  });
 });

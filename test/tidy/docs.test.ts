@@ -1,0 +1,68 @@
+/** The manual is consistent: links and anchors resolve, the paths that it names exist, and the index lists every page. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { expect, it } from 'vitest';
+import { listFiles, ROOT } from './tree.ts';
+
+const PAGES = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...listFiles('docs')];
+
+const exists = (file: string) => fs.existsSync(path.join(ROOT, file));
+const read = (file: string) => fs.readFileSync(path.join(ROOT, file), 'utf8');
+const prose = (page: string) => read(page).replace(/^ *```[\s\S]*?^ *```/gm, '');
+
+/** Returns the anchors that GitHub generates for the headings of a page. */
+function anchorsOf(page: string): Set<string> {
+  const anchors = new Set<string>();
+  for (const [, heading = ''] of prose(page).matchAll(/^#+ (.*)$/gm)) {
+    const anchor = heading
+      .toLowerCase()
+      .replace(/[^\w -]/g, '')
+      .replaceAll(' ', '-');
+    let unique = anchor;
+    for (let count = 1; anchors.has(unique); count++) unique = `${anchor}-${count}`;
+    anchors.add(unique);
+  }
+  return anchors;
+}
+
+function linksOf(page: string): { file: string; anchor: string | undefined }[] {
+  const text = prose(page).replace(/`[^`\n]*`/g, '');
+  return Array.from(text.matchAll(/\]\((?!https?:)([^)#\s]*)(?:#([^)]+))?\)/g), ([, target = '', anchor]) => ({
+    file: target === '' ? page : path.posix.join(path.posix.dirname(page), target),
+    anchor,
+  }));
+}
+
+it('has no broken link', () => {
+  const anchors = new Map(PAGES.map((page) => [page, anchorsOf(page)]));
+  const broken = PAGES.flatMap((page) =>
+    linksOf(page)
+      .filter(({ file, anchor }) => !exists(file) || (anchor !== undefined && !anchors.get(file)?.has(anchor)))
+      .map(({ file, anchor }) => `${page} links to ${file}${anchor === undefined ? '' : `#${anchor}`}`),
+  );
+  expect(broken).toEqual([]);
+});
+
+it('lists every page in the index', () => {
+  const listed = new Set(['docs/README.md', 'docs/reference/commands.md'].flatMap(linksOf).map(({ file }) => file));
+  expect(listFiles('docs').filter((page) => page !== 'docs/README.md' && !listed.has(page))).toEqual([]);
+});
+
+it('names only source paths that exist', () => {
+  const roots = [...fs.readdirSync(path.join(ROOT, 'src')), 'src', 'test', 'scripts', 'bench'].join('|');
+  const named = new RegExp(`\`((?:${roots})/[a-z0-9./-]*)\``, 'g');
+  const pages = PAGES.filter((page) => page === 'CONTRIBUTING.md' || page.startsWith('docs/internals/'));
+  const missing = pages.flatMap((page) =>
+    Array.from(prose(page).matchAll(named), ([, name = '']) => name)
+      .filter((name) => ![name, `src/${name}`, `src/${name}.ts`].some(exists))
+      .map((name) => `${page} names ${name}`),
+  );
+  expect(missing).toEqual([]);
+});
+
+it('is referred to only by pages that exist', () => {
+  const missing = listFiles('src').flatMap((file) =>
+    (read(file).match(/\bdocs\/[\w/-]+\.md/g) ?? []).filter((page) => !exists(page)).map((page) => `${file}: ${page}`),
+  );
+  expect(missing).toEqual([]);
+});
