@@ -20,10 +20,10 @@ const LONG_TESTS = [
   'test/simulation/determinism.test.ts',
   'test/simulation/more-canaries.test.ts',
   'test/simulation/more-seeds.test.ts',
-  'test/e2e/tutorials/a.test.ts',
-  'test/e2e/tutorials/b.test.ts',
-  'test/e2e/tutorials/c.test.ts',
-  'test/e2e/tutorials/d.test.ts',
+  'test/e2e/tutorials/single-broker.test.ts',
+  'test/e2e/tutorials/three-hosts.test.ts',
+  'test/e2e/tutorials/ensemble-failover.test.ts',
+  'test/e2e/tutorials/cluster-over-ssh.test.ts',
   'test/e2e/tutorials/zk-server.test.ts',
 ];
 
@@ -35,7 +35,7 @@ const LONGEST = [
     'test/e2e/packaging/guides.test.ts',
   ],
   'test/simulation/more-seeds.test.ts',
-  ...['test/simulation/canaries.test.ts', 'test/e2e/tutorials/c.test.ts'],
+  ...['test/simulation/canaries.test.ts', 'test/e2e/tutorials/ensemble-failover.test.ts'],
 ];
 
 /**

@@ -52,13 +52,15 @@ const NOT_RUN: Readonly<Record<string, string>> = {
   'cd kts': 'the shell starts in a folder with bin and README.md',
   'npm start': 'installs and builds (test/bin/setup.test.ts); the test starts the node itself',
   'npm install git+https://HOST/PATH/kts.git': 'no such host; npm run package:check installs from git',
-  'kts dump-log orders --from 10m --grep error': 'the test broker has another data directory; test/commands/dump-log covers it',
+  'kts dump-log orders --from 10m --grep error':
+    'the test broker has another data directory; test/commands/dump-log covers it',
   'ssh host /opt/kafka/bin/kafka-server-stop.sh': 'needs another machine, and stops every node of that user',
   'kts cluster init h1 h2 h3': 'needs other hosts; the fleet tests cover it',
   'kts cluster rolling-restart': 'as above',
   'kts cluster logs --follow': 'as above',
   "kts cluster exec 'df -h | grep data'": 'as above',
   'kts cluster doctor': 'as above',
+  'npm test': 'runs this suite',
   'kts shims DIRECTORY': 'the shell has the shims on its PATH',
   'kafka-features.sh --bootstrap-server "$BOOTSTRAP" upgrade --feature kraft.version=1': 'is for a static quorum',
 };
@@ -113,7 +115,9 @@ async function type(
   const commands = commandsOf(text).filter((command) => !(command in NOT_RUN));
   const lines = commands.map((command) => substitute(REPLACEMENTS[command] ?? command, places));
   const typed = await shell.type(lines, prelude);
-  const wrong = typed.filter(({ exitCode }, i) => (exitCode !== 0) !== EXPECTED_TO_FAIL.includes(commands[i] as string));
+  const wrong = typed.filter(
+    ({ exitCode }, i) => (exitCode !== 0) !== EXPECTED_TO_FAIL.includes(commands[i] as string),
+  );
   expect(wrong, shell.stderr).toEqual([]);
   return new Map(commands.map((command, i) => [command, (typed[i] as Typed).stdout]));
 }
@@ -145,9 +149,9 @@ describe.skipIf(process.platform === 'win32').concurrent('the documented command
     const soon = "SOON='--override group.initial.rebalance.delay.ms=0'";
     const output = await type(shell, `${README}\n${sectionOf(DEPLOYMENT, 'One node')}`, own.places, soon);
     expect(output.get('kts topics --create --topic quickstart --partitions 3')).toBe('Created topic quickstart.\n');
-    expect(output.get('kts console-consumer --topic quickstart --group readers --from-beginning --timeout-ms 3000')).toBe(
-      README,
-    );
+    expect(
+      output.get('kts console-consumer --topic quickstart --group readers --from-beginning --timeout-ms 3000'),
+    ).toBe(README);
     expect(output.get('kts consumer-groups --describe --group readers')).toContain('quickstart');
     expect(output.get('kts server-start server.properties')).toMatch(/works\n$/);
 
@@ -189,7 +193,11 @@ describe.skipIf(process.platform === 'win32').concurrent('the documented command
     const first = await freePortsInARow(6);
     const shell = newShell(`localhost:${first}`);
     const places = [['9192', `${first}`]] as const;
-    const output = await type(shell, `${sectionOf(DEPLOYMENT, 'Several nodes on this machine')}\n${OPERATIONS}`, places);
+    const output = await type(
+      shell,
+      `${sectionOf(DEPLOYMENT, 'Several nodes on this machine')}\n${OPERATIONS}`,
+      places,
+    );
     expect(output.get('kts cluster status')).toMatch(/^3 .* ready /m);
 
     const port = (id: number) => `127.0.0.1:${first + id - 1}`;

@@ -28,7 +28,7 @@ describe.skipIf(isolated === undefined)('the tutorial of one ZooKeeper and one b
   afterEach(() => tutorial?.remove());
 
   it('runs as typed', { timeout: 150_000 }, async () => {
-    const shown = Object.fromEntries(await tutorial.run('a.sh', 140_000));
+    const shown = Object.fromEntries(await tutorial.run('single-broker.sh', 140_000));
     const broker = `localhost:${tutorial.port(9092)}`;
     expect(shown['zookeeper']).toEqual(['Starting zookeeper ... STARTED', 'Mode: standalone']);
     expect(shown['create']).toEqual(['Created topic topic1.']);

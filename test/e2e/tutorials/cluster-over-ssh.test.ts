@@ -34,7 +34,7 @@ describe.skipIf(isolated === undefined)('the tutorial of a cluster over ssh', ()
   it('runs as typed', { timeout: 180_000 }, async () => {
     const made = await install();
     const { root } = made;
-    const shown = Object.fromEntries(await made.run('d.sh', 170_000));
+    const shown = Object.fromEntries(await made.run('cluster-over-ssh.sh', 170_000));
     const banner = (host: string) => `--------- ${host} ----------`;
     expect(shown['none']).toEqual([...HOSTS.map(banner), 'No kafka server to stop', 'exit 1']);
     expect(shown['start']).toEqual([

@@ -32,7 +32,7 @@ describe.skipIf(isolated === undefined)('the tutorial of three hosts without Zoo
 
   it('runs as typed', { timeout: 150_000 }, async () => {
     const made = await install();
-    const shown = Object.fromEntries(await made.run('b.sh', 140_000));
+    const shown = Object.fromEntries(await made.run('three-hosts.sh', 140_000));
     expect(shown['uuid']).toEqual(['1']);
     expect(shown['format']?.filter((line) => line.startsWith('Formatting'))).toEqual(
       HOSTS.map(

@@ -60,7 +60,7 @@ describe.skipIf(isolated === undefined)('the tutorial of an ensemble and three b
   it('runs as typed, and loses nothing', { timeout: 280_000 }, async () => {
     const made = await install();
     const looks = KAFKA_JARS !== undefined;
-    const run = made.run('c.sh', 270_000, { KAFKA_LOOKS: looks ? '1' : '' });
+    const run = made.run('ensemble-failover.sh', 270_000, { KAFKA_LOOKS: looks ? '1' : '' });
     // The script comes to its end whatever was seen.
     const [looked] = await Promise.allSettled([looks && made.whenPaused('whole', () => lookWithKafka(made)), run]);
     if (looked.status === 'rejected') throw looked.reason;

@@ -16,7 +16,7 @@ describe.skipIf(isolated === undefined)('the environments of containers', () => 
     made.replaceText('172.17.0.1', '127.0.0.1');
     made.replacePath('/opt/kafka', 'kafka');
     made.install('kafka');
-    const shown = Object.fromEntries(await made.run('e.sh', 110_000));
+    const shown = Object.fromEntries(await made.run('containers.sh', 110_000));
     const port = made.port(9092);
     expect(shown).toMatchObject({
       wurstmeister: [
