@@ -1,9 +1,9 @@
-/** How far groups are behind where partitions do not tell their ends. */
+/** Group lag when some partitions do not report their log end offsets. */
 import { expect, it } from 'vitest';
 import { GroupDelays } from '../../src/admin/group-delays.ts';
 import { AdminCluster } from './support/admin-cluster.ts';
 
-it('a lag is uncertain without a leader, and not where the topic is gone', async () => {
+it('marks the lag as uncertain for a leaderless partition, but not for a deleted topic', async () => {
   const cluster = new AdminCluster({ brokers: 1 });
   cluster.place('led', [{ replicas: [1] }]);
   cluster.place('orphaned', [{ replicas: [1], leader: -1 }]);
@@ -11,7 +11,7 @@ it('a lag is uncertain without a leader, and not where the topic is gone', async
   for (const topic of groups) cluster.groups.set(topic, { state: 'Empty', committed: [[topic, 0, 0]] });
   const listed = groups.map((groupId) => ({ groupId, protocolType: '', groupState: 'Empty', groupType: 'classic' }));
   cluster.answers.set('ListGroups', () => ({ errorCode: 0, groups: listed }));
-  // Who looks while a broker is away does not wait for a minute.
+  // The sample must not wait for the full API timeout while a broker is down.
   const delays = await cluster.until(new GroupDelays().look(cluster.admin.cluster), 5_000);
   expect(delays.map(({ group, isUncertain }) => [group, isUncertain]).sort()).toEqual([
     ['gone', false],
@@ -20,7 +20,7 @@ it('a lag is uncertain without a leader, and not where the topic is gone', async
   ]);
 });
 
-it('who can wait is told what the others know when a broker says nothing', async () => {
+it('returns the offsets of the other brokers when one broker does not respond', async () => {
   const cluster = new AdminCluster({ brokers: 2 });
   cluster.place('near', [{ replicas: [1] }]);
   cluster.place('far', [{ replicas: [2] }]);

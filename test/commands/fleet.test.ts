@@ -1,6 +1,6 @@
 /**
- * A cluster of two hosts through a program named ssh, which runs the script here with the home directory of that host:
- * made, started, restarted one by one, looked at, stopped. All processes are real.
+ * The life cycle of a two-host cluster of real processes. A fake ssh runs each script locally, with that host's home
+ * directory.
  */
 import { execFile } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -28,7 +28,7 @@ echo "Welcome to $host"
 HOME="$HOSTS/$host" exec "$@"
 `;
 
-interface Ended {
+interface ProcessResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
@@ -37,12 +37,12 @@ interface Ended {
 let home: string;
 let env: NodeJS.ProcessEnv;
 
-async function cluster(...words: readonly string[]): Promise<Ended> {
+async function cluster(...args: readonly string[]): Promise<ProcessResult> {
   try {
-    const { stdout, stderr } = await run(process.execPath, [KTS, 'cluster', ...words], { env });
+    const { stdout, stderr } = await run(process.execPath, [KTS, 'cluster', ...args], { env });
     return { code: 0, stdout, stderr };
   } catch (error) {
-    const { code, stdout, stderr } = error as Ended;
+    const { code, stdout, stderr } = error as ProcessResult;
     return { code, stdout, stderr };
   }
 }
@@ -70,7 +70,7 @@ afterAll(async () => {
 });
 
 describe.skipIf(process.platform === 'win32')('kts cluster on several hosts', () => {
-  it('plans a cluster from the names of its hosts, with what each of them has', async () => {
+  it('plans a cluster from host names, using the paths that each host reports', async () => {
     const { code, stdout } = await cluster('init', 'h1', 'kafka@h2', '--run', KTS, '--ssh', '-p 2222', '--dry-run');
     expect(code).toBe(0);
     expect(stdout).toContain(`ssh=-p 2222\nrun=${KTS}\n`);
@@ -83,7 +83,7 @@ describe.skipIf(process.platform === 'win32')('kts cluster on several hosts', ()
     expect(existsSync(join(home, 'config'))).toBe(false);
   });
 
-  it('says in a line which host it cannot reach, and what helps', async () => {
+  it('names an unreachable host and suggests a fix', async () => {
     expect(await cluster('init', 'h1', 'gone', '--run', KTS)).toMatchObject({
       code: 5,
       stderr: expect.stringContaining('gone: cannot be reached: connect to host gone port 22: No route to host\n'),
@@ -96,7 +96,7 @@ describe.skipIf(process.platform === 'win32')('kts cluster on several hosts', ()
     expect(existsSync(join(home, 'config'))).toBe(false);
   });
 
-  it('makes, starts, restarts and stops the nodes of its file', async () => {
+  it('creates, starts, restarts and stops the nodes of a cluster file', async () => {
     const file = join(home, 'two.conf');
     const ports = [await freePort(), await freePort(), await freePort()];
     const lines = [
@@ -113,17 +113,17 @@ describe.skipIf(process.platform === 'win32')('kts cluster on several hosts', ()
       '',
       `h1: node 1 is ready in ${home}/hosts/h1/kafka`,
       `h2: node 2 is ready in ${home}/hosts/h2/kafka`,
-      `kts cluster start --file ${file} starts it`,
+      `start the cluster with: kts cluster start --file ${file}`,
     ]);
     expect(readFileSync(join(home, 'hosts/h2/kafka/server.properties'), 'utf8')).toContain('num.partitions=4\n');
     expect(statSync(join(home, 'hosts/h2/kafka/server.properties')).mode & 0o777).toBe(0o600);
-    expect((await cluster('init', '--file', file)).stdout).toContain('h1: node 1 was made before');
+    expect((await cluster('init', '--file', file)).stdout).toContain('h1: node 1 already exists');
 
     const started = await cluster('start', '--file', file);
     expect(started).toMatchObject({ code: 0, stderr: '' });
     expect(started.stdout).toMatch(/^h1: node 1 has started \(pid \d+\)\nh2: node 2 has started \(pid \d+\)\nNODE/);
     expect(started.stdout).toMatch(/^2 +broker +\d+ +ready/m);
-    expect((await cluster('start', '--file', file)).stdout).toMatch(/^h1: node 1 runs already/);
+    expect((await cluster('start', '--file', file)).stdout).toMatch(/^h1: node 1 is already running/);
 
     const rolled = await cluster('rolling-restart', '--file', file);
     expect(rolled).toMatchObject({ code: 0, stderr: '' });
@@ -151,10 +151,10 @@ describe.skipIf(process.platform === 'win32')('kts cluster on several hosts', ()
     expect((await cluster('stop', '--file', file)).stdout).toContain('h1: node 1 was not running\n');
     const checked = await cluster('doctor', '--file', file);
     expect(checked.code).toBe(1);
-    expect(checked.stdout).toContain('h2: node 2: it does not run\n    kts cluster start --node-id 2\n');
+    expect(checked.stdout).toContain('h2: node 2: not running\n    kts cluster start --node-id 2\n');
   }, 120_000);
 
-  it('asks which cluster is meant when there are two', async () => {
+  it('requires a choice if both a local and a multi-host cluster exist', async () => {
     mkdirSync(join(home, 'config/kts'), { recursive: true });
     writeFileSync(join(home, 'config/kts/cluster.conf'), `node id=1 host=h1 dir=${home}/hosts/h1/none`);
     expect((await cluster('status')).stdout).toMatch(/^1 +broker,controller +- +stopped/m);
@@ -165,7 +165,7 @@ describe.skipIf(process.platform === 'win32')('kts cluster on several hosts', ()
     );
     expect(await cluster('stop')).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('which cluster? there is one on h1, and one on this machine\n'),
+      stderr: expect.stringContaining('found two clusters: one on h1, and one on this machine\n'),
     });
     expect((await cluster('exec', '--dir', join(home, 'data/kts/cluster'), 'echo here')).stdout).toBe(
       'localhost: here\n',

@@ -133,7 +133,7 @@ describe('streams-application-reset', () => {
     expect(mixed.stdout.match(/^Topic: .*/gm)).toEqual(['Topic: clicks Partition: 0 Offset: 3']);
     expect(await own(words, 'clicks,0,3\ninvoices,0,0\n')).toMatchObject({
       exitCode: 2,
-      stderr: expect.stringContaining('invoices-0, which is of no input topic'),
+      stderr: expect.stringContaining('invoices-0, which does not belong to an input topic'),
     });
   });
 
@@ -143,9 +143,7 @@ describe('streams-application-reset', () => {
     const offsets = ['--group', 'pay-v2', '--topic', 'invoices', '--to-earliest', '--execute'];
     await own(['consumer-groups', '--reset-offsets', ...offsets]);
     const { stdout } = await own(['streams-application-reset', 'pay']);
-    expect(stdout).toContain(
-      `Leaving topics of other applications alone, which --internal-topics would delete [${others}]`,
-    );
+    expect(stdout).toContain(`Keeping topics of other applications; use --internal-topics to delete them [${others}]`);
     expect(stdout).toContain(`Deleting inferred internal topics [${mine}]\n`);
     const left = (await own(['topics', '--list'])).stdout;
     expect([left.includes(mine), left.includes(others)]).toEqual([false, true]);

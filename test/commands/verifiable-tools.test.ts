@@ -1,4 +1,4 @@
-/** The tools whose lines are read by programs. */
+/** The verifiable tools and the share group tools in default mode. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -16,8 +16,8 @@ beforeAll(async () => {
 
 afterAll(() => home.remove());
 
-const own = (words: readonly string[], options: ToolOptions = {}) =>
-  runTool([...words, '--bootstrap-server', bootstrap], options);
+const kts = (args: readonly string[], options: ToolOptions = {}) =>
+  runTool([...args, '--bootstrap-server', bootstrap], options);
 
 const eventsOf = ({ stdout }: Pick<ToolRun, 'stdout'>) =>
   stdout
@@ -26,7 +26,7 @@ const eventsOf = ({ stdout }: Pick<ToolRun, 'stdout'>) =>
     .map((line) => JSON.parse(line));
 const namesOf = (run: ToolRun) => eventsOf(run).map(({ name }) => name);
 
-/** Stops the command once its output has the text. */
+/** Stops the command once its output contains the text. */
 function stoppedAt(text: string): ToolOptions {
   let stop: (why: StopReason) => void = () => undefined;
   let seen = '';
@@ -42,8 +42,8 @@ function stoppedAt(text: string): ToolOptions {
 }
 
 describe('verifiable-producer', () => {
-  it('sends numbers with keys, a prefix and times of their own', async () => {
-    const words = [
+  it('sends numbers with keys, a value prefix and custom timestamps', async () => {
+    const args = [
       '--max-messages',
       '3',
       '--repeating-keys',
@@ -53,7 +53,7 @@ describe('verifiable-producer', () => {
       '--message-create-time',
       '5000',
     ];
-    const run = await own(['verifiable-producer', 'numbers', ...words]);
+    const run = await kts(['verifiable-producer', 'numbers', ...args]);
     expect(run.exitCode).toBe(0);
     const sent = eventsOf(run).filter(({ name }) => name === 'producer_send_success');
     expect(sent.map(({ key, value, offset }) => [key, value, offset])).toEqual([
@@ -62,7 +62,7 @@ describe('verifiable-producer', () => {
       ['0', '7.2', 2],
     ]);
     expect(eventsOf(run).at(-1)).toMatchObject({ name: 'tool_data', sent: 3, acked: 3 });
-    const read = await own([
+    const read = await kts([
       'console-consumer',
       'numbers',
       '--from-beginning',
@@ -74,8 +74,8 @@ describe('verifiable-producer', () => {
     expect(read.stdout).toContain('1970-01-01T00:00:05');
   });
 
-  it('tells what was not delivered, with the exception of Kafka', async () => {
-    const run = await own(['verifiable-producer', 'a?b', '--max-messages', '1']);
+  it("reports a failed record with Kafka's exception class", async () => {
+    const run = await kts(['verifiable-producer', 'a?b', '--max-messages', '1']);
     expect(run.exitCode).toBe(6);
     expect(eventsOf(run)[1]).toMatchObject({
       name: 'producer_send_error',
@@ -86,8 +86,8 @@ describe('verifiable-producer', () => {
     });
   });
 
-  it('keeps to the rate until it is stopped, and then tells the sum', async () => {
-    const run = await own(['verifiable-producer', 'rated', '--throughput', '200'], stoppedAt('"value":"20"'));
+  it('keeps the requested rate until it is stopped, and then prints the totals', async () => {
+    const run = await kts(['verifiable-producer', 'rated', '--throughput', '200'], stoppedAt('"value":"20"'));
     expect(run.exitCode).toBe(143);
     const { sent, acked, avg_throughput: rate } = eventsOf(run).at(-1);
     expect(acked).toBe(sent);
@@ -96,10 +96,10 @@ describe('verifiable-producer', () => {
 });
 
 describe('verifiable-consumer', () => {
-  it('reads so many as it is told, and goes on there', async () => {
-    await own(['verifiable-producer', 'read', '--max-messages', '10']);
-    const words = ['verifiable-consumer', 'read', '--group-id', 'g', '--max-messages'];
-    const [first, second] = [await own([...words, '4']), await own([...words, '6', '--verbose'])];
+  it('reads the requested number of records, and resumes from the committed offset', async () => {
+    await kts(['verifiable-producer', 'read', '--max-messages', '10']);
+    const args = ['verifiable-consumer', 'read', '--group-id', 'g', '--max-messages'];
+    const [first, second] = [await kts([...args, '4']), await kts([...args, '6', '--verbose'])];
     expect(namesOf(first)).toEqual([
       'startup_complete',
       'partitions_assigned',
@@ -113,44 +113,44 @@ describe('verifiable-consumer', () => {
     expect(values).toEqual(['4', '5', '6', '7', '8', '9']);
   });
 
-  it('takes the protocol of the group from its properties', async () => {
+  it('takes the group protocol from its properties file', async () => {
     const file = path.join(home.root, 'new.properties');
     fs.writeFileSync(file, 'group.protocol=consumer\n');
-    await own(['verifiable-consumer', 'read', '--group-id', 'new', '--command-config', file, '--max-messages', '1']);
-    expect((await own(['consumer-groups', '--list', '--type', 'consumer'])).stdout).toMatch(/^new /m);
+    await kts(['verifiable-consumer', 'read', '--group-id', 'new', '--command-config', file, '--max-messages', '1']);
+    expect((await kts(['consumer-groups', '--list', '--type', 'consumer'])).stdout).toMatch(/^new /m);
   });
 
   it('leaves the group when it is stopped while there is nothing to read', async () => {
-    const words = ['verifiable-consumer', 'read', '--group-id', 'g', '--enable-autocommit'];
-    const run = await own(words, stoppedAt('partitions_assigned'));
+    const args = ['verifiable-consumer', 'read', '--group-id', 'g', '--enable-autocommit'];
+    const run = await kts(args, stoppedAt('partitions_assigned'));
     expect(run.exitCode).toBe(143);
     expect(namesOf(run).slice(-3)).toEqual(['shutdown_requested', 'partitions_revoked', 'shutdown_complete']);
   });
 });
 
-describe('the tools for share groups', () => {
+describe('share group tools', () => {
   beforeAll(async () => {
-    await own(['verifiable-producer', 'shared', '--max-messages', '4']);
+    await kts(['verifiable-producer', 'shared', '--max-messages', '4']);
   });
 
   it('console-share-consumer prints records that no other member of its group gets', async () => {
-    const words = ['console-share-consumer', 'shared', '--group', 'sharing', '--max-messages', '2'];
-    const [first, second] = [await own([...words, '--from-beginning']), await own(words)];
+    const args = ['console-share-consumer', 'shared', '--group', 'sharing', '--max-messages', '2'];
+    const [first, second] = [await kts([...args, '--from-beginning']), await kts(args)];
     expect([first, second].map(({ exitCode, stdout }) => [exitCode, stdout])).toEqual([
       [0, '0\n1\n'],
       [0, '2\n3\n'],
     ]);
   });
 
-  it('verifiable-share-consumer tells what it has acknowledged', async () => {
-    const words = ['verifiable-share-consumer', 'shared', '--offset-reset-strategy', 'earliest', '--max-messages', '4'];
-    const run = await own(words);
+  it('verifiable-share-consumer reports its acknowledgements', async () => {
+    const args = ['verifiable-share-consumer', 'shared', '--offset-reset-strategy', 'earliest', '--max-messages', '4'];
+    const run = await kts(args);
     expect(run.exitCode).toBe(0);
     expect(namesOf(run)).toContain('offsets_acknowledged');
   });
 
   it('share-consumer-perf-test counts what it has read', async () => {
-    const run = await own(['share-consumer-perf-test', 'shared', '--from-beginning', '--num-records', '4']);
+    const run = await kts(['share-consumer-perf-test', 'shared', '--from-beginning', '--num-records', '4']);
     expect(run.exitCode).toBe(0);
     expect(run.stdout).toMatch(/, 4, \d+\n$/);
   });

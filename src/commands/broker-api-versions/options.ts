@@ -4,7 +4,7 @@ import { BOOTSTRAP, COMMAND_CONFIG, HELP, OUTPUT, tool, VERSION } from '../../co
 export const brokerApiVersionsTable = tool({
   name: 'broker-api-versions',
   parser: 'joptsimple',
-  summary: 'tell which requests each broker takes, and in which versions',
+  summary: 'list the APIs and API versions that each broker supports',
   options: [BOOTSTRAP, COMMAND_CONFIG, OUTPUT, HELP, VERSION],
-  examples: [{ what: 'is the broker up, and how new is it', line: 'kts broker-api-versions' }],
+  examples: [{ what: 'check that the brokers are up, and see what they support', line: 'kts broker-api-versions' }],
 });

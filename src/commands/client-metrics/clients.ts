@@ -1,6 +1,6 @@
 /**
- * `client-metrics --clients`: what clients have sent. All of them stand in one table, with the figures by which a slow one
- * is known; a client that is named is shown with all its metrics.
+ * `client-metrics --clients`: shows the metrics that clients have pushed. By default one table lists all clients, with
+ * the figures that reveal a slow one. A client that is given by name is shown with all its metrics.
  */
 import type { AdminClient } from '../../admin/admin-client.ts';
 import { type PushingClient, pushedMetrics } from '../../admin/pushed-metrics.ts';
@@ -15,16 +15,16 @@ import type { MetricPoint } from '../../protocol/otlp/reader.ts';
 const KAFKA = 'org.apache.kafka.';
 
 interface Figure extends Column {
-  /** Behind `org.apache.kafka.`. The first one that a client has counts. */
+  /** Metric names without the prefix `org.apache.kafka.`. The first one that the client reports is used. */
   readonly names: readonly string[];
   readonly text: (value: number) => string;
 }
 
 const milliseconds = (value: number): string => value.toFixed(value < 10 ? 1 : 0);
 const percent = (value: number): string => `${Math.round(value * 100)}%`;
-const badBeyondZero = (cell: Cell): Mark | undefined => (/[1-9]/.test(String(cell)) ? 'bad' : undefined);
+const markNonZero = (cell: Cell): Mark | undefined => (/[1-9]/.test(String(cell)) ? 'bad' : undefined);
 
-/** Of several brokers or partitions the largest value is told. */
+/** If a metric has values for several brokers or partitions, the largest one is shown. */
 const FIGURES: readonly Figure[] = [
   {
     head: 'RECORDS/S',
@@ -37,7 +37,7 @@ const FIGURES: readonly Figure[] = [
     text: countText,
   },
   {
-    // A consumer's other requests wait for records, which says nothing.
+    // Only commit latency is meaningful for a consumer, because its fetch requests wait for records.
     head: 'REQUEST MS',
     key: 'requestMs',
     names: [
@@ -57,7 +57,7 @@ const FIGURES: readonly Figure[] = [
       'consumer.share.fetch.manager.fetch.throttle.time.avg',
     ],
     text: milliseconds,
-    mark: badBeyondZero,
+    mark: markNonZero,
   },
   {
     head: 'LAG',
@@ -73,27 +73,26 @@ const FIGURES: readonly Figure[] = [
   },
 ];
 
-const NONE =
-  'no client has sent metrics lately; kts client-metrics --describe shows what they are asked for, and how often';
+const NONE = 'no client has pushed metrics recently; kts client-metrics --describe shows the subscriptions';
 
-export async function clientsAnswer(
+export async function showClients(
   admin: AdminClient,
   name: string | undefined,
   prefixes: readonly string[],
 ): Promise<{ readonly lines: readonly string[]; readonly shown: Shown }> {
   const clients = await pushedMetrics(admin, name === undefined ? [] : [name]);
   if (clients === null) {
-    throw new CommandError('these brokers do not keep the metrics of clients', {
+    throw new CommandError('these brokers do not store client metrics', {
       stage: 'run',
       exitCode: EXIT.refused,
-      hint: 'set kts.client.metrics=true in the properties of each node; Apache Kafka needs a plugin for it',
+      hint: 'set kts.client.metrics=true on each node; Apache Kafka needs a plugin',
     });
   }
   if (name !== undefined && clients.length === 0) {
-    throw new CommandError(`there are no metrics of a client '${name}'`, {
+    throw new CommandError(`no metrics found for client '${name}'`, {
       stage: 'run',
       exitCode: EXIT.notFound,
-      hint: 'kts client-metrics --clients shows the clients that have sent some',
+      hint: 'kts client-metrics --clients lists the clients that have pushed metrics',
     });
   }
   const wanted = prefixes.flatMap((prefix) => prefix.split(','));
@@ -140,7 +139,7 @@ function clientsSheet(clients: readonly PushingClient[]): Sheet {
   return { columns, rows };
 }
 
-/** Java's clients and others begin their names with it. Producers and consumers of kts may be one client. */
+/** Derives the client type from the prefix of its metric names. A kts client can be both a producer and a consumer. */
 function kindOf({ points }: PushingClient): string | null {
   const kinds = new Set(
     points.flatMap(({ name }) => /^org\.apache\.kafka\.(producer|consumer|admin|share|stream)/.exec(name)?.[1] ?? []),
@@ -156,14 +155,21 @@ function ageText({ ageMs, terminating }: PushingClient): string {
 
 const METRIC_COLUMNS: readonly Column[] = [
   { head: 'METRIC', key: 'metric' },
-  { head: 'OF', key: 'of' },
+  { head: 'ATTRIBUTES', key: 'of' },
   { head: 'VALUE', key: 'value', right: true },
 ];
 
 function metricsSheet(client: PushingClient): Sheet {
   const { clientId, softwareName, softwareVersion, address, principal, clientInstanceId } = client;
-  const said = resourceOf(client).map(([key, value]) => `${key}=${value}`);
-  const about = [`${softwareName} ${softwareVersion}`, address, principal, clientInstanceId, ...said, ageText(client)];
+  const resource = resourceOf(client).map(([key, value]) => `${key}=${value}`);
+  const about = [
+    `${softwareName} ${softwareVersion}`,
+    address,
+    principal,
+    clientInstanceId,
+    ...resource,
+    ageText(client),
+  ];
   const rows = client.points.map(({ name, attributes, value }) => [
     name.startsWith(KAFKA) ? name.slice(KAFKA.length) : name,
     attributes.map(([key, text]) => `${key}=${text}`).join(' ') || null,

@@ -17,28 +17,28 @@ import type { Shown } from '../../console/show/shown.ts';
 import { checkMetricsOptions, nameOf } from './check-options.ts';
 import { clientMetricsTable } from './options.ts';
 
-interface Answer {
+interface Result {
   readonly lines: readonly string[];
   readonly shown?: Shown;
   readonly subscriptions?: readonly MetricsSubscription[];
 }
 
-export default class ClientMetrics extends Command<Answer> {
+export default class ClientMetrics extends Command<Result> {
   static readonly table = clientMetricsTable;
 
   static strictFailure(error: CommandError): StrictFailure {
     return adminToolFailure('client metrics', error);
   }
 
-  async run(): Promise<Answer> {
+  async run(): Promise<Result> {
     const { context, options } = this;
     const action = checkMetricsOptions(context, options);
     const client = { cluster: await connectAdmin(context, options, '') };
     const name = nameOf(context, options);
     try {
       if (action === 'clients') {
-        const { clientsAnswer } = await import('./clients.ts');
-        return await clientsAnswer(client, name, options.values('metrics'));
+        const { showClients } = await import('./clients.ts');
+        return await showClients(client, name, options.values('metrics'));
       }
       if (action === 'alter') return await this.#alter(client, name);
       if (action === 'delete') return await this.#delete(client, name as string);
@@ -48,21 +48,21 @@ export default class ClientMetrics extends Command<Answer> {
     }
   }
 
-  /** The list as data has the settings with it. */
+  /** Only the text form of --list omits the settings. */
   get #isText(): boolean {
     return this.strict || !(this.options.has('output') || this.context.output.outIsTerminal);
   }
 
-  get #isRehearsal(): boolean {
+  get #isDryRun(): boolean {
     return !this.strict && this.options.has('dry-run');
   }
 
-  async #list(client: AdminClient): Promise<Answer> {
+  async #list(client: AdminClient): Promise<Result> {
     const names = await subscriptionNames(client);
     return { lines: this.strict ? [names.join('\n')] : names };
   }
 
-  async #describe(client: AdminClient, name: string | undefined): Promise<Answer> {
+  async #describe(client: AdminClient, name: string | undefined): Promise<Result> {
     const subscriptions = await describeSubscriptions(
       client,
       name === undefined ? await subscriptionNames(client) : [name],
@@ -79,27 +79,27 @@ export default class ClientMetrics extends Command<Answer> {
     return { lines, subscriptions };
   }
 
-  async #alter(client: AdminClient, given: string | undefined): Promise<Answer> {
+  async #alter(client: AdminClient, given: string | undefined): Promise<Result> {
     const { options, context } = this;
     const name = given ?? randomUuid((size) => context.runtime.random.bytes(size));
     const settings = new Map<string, string>();
     if (options.has('interval')) settings.set('interval.ms', options.value('interval') ?? '');
     for (const key of ['metrics', 'match']) if (options.has(key)) settings.set(key, options.values(key).join(','));
-    await alterSubscription(client, { name, settings }, { validateOnly: this.#isRehearsal });
-    return { lines: [this.#isRehearsal ? `Would alter ${name}.` : `Altered client metrics config for ${name}.`] };
+    await alterSubscription(client, { name, settings }, { validateOnly: this.#isDryRun });
+    return { lines: [this.#isDryRun ? `Would alter ${name}.` : `Altered client metrics config for ${name}.`] };
   }
 
-  async #delete(client: AdminClient, name: string): Promise<Answer> {
+  async #delete(client: AdminClient, name: string): Promise<Result> {
     if (!this.strict && !(await subscriptionNames(client)).includes(name)) throw noSuchSubscription(name);
-    await deleteSubscription(client, name, { validateOnly: this.#isRehearsal });
-    return { lines: [this.#isRehearsal ? `Would delete ${name}.` : `Deleted client metrics config for ${name}.`] };
+    await deleteSubscription(client, name, { validateOnly: this.#isDryRun });
+    return { lines: [this.#isDryRun ? `Would delete ${name}.` : `Deleted client metrics config for ${name}.`] };
   }
 
-  render({ lines }: Answer): void {
+  render({ lines }: Result): void {
     for (const line of lines) this.print(line);
   }
 
-  override async show({ subscriptions, shown }: Answer): Promise<Shown | undefined> {
+  override async show({ subscriptions, shown }: Result): Promise<Shown | undefined> {
     if (shown !== undefined) return shown;
     if (subscriptions === undefined) return undefined;
     const rows = subscriptions.map(({ name, settings }) => ({ name, ...Object.fromEntries(settings) }));
@@ -121,6 +121,6 @@ function noSuchSubscription(name: string): CommandError {
   return new CommandError(`there is no subscription '${name}'`, {
     stage: 'run',
     exitCode: EXIT.notFound,
-    hint: 'kts client-metrics --list shows what there is',
+    hint: 'kts client-metrics --list shows all subscriptions',
   });
 }

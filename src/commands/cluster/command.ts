@@ -1,4 +1,4 @@
-/** `kts cluster`: kafka-cluster.sh, and clusters of several nodes on this machine or on several hosts. */
+/** `kts cluster`: kafka-cluster.sh, plus subcommands that run a multi-node cluster locally or on several hosts. */
 
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';

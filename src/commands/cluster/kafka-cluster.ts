@@ -1,6 +1,6 @@
 /**
- * The work of kafka-cluster.sh: cluster-id, list-endpoints, api-versions and the two unregister commands, with brokers
- * or controllers.
+ * The subcommands of kafka-cluster.sh: cluster-id, list-endpoints, api-versions, unregister and unregister-controller.
+ * They connect to either brokers or controllers.
  */
 
 import { apisOf, type BrokerApis, brokerApis } from '../../admin/broker-apis.ts';
@@ -20,11 +20,11 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 
 const BROKERS = 1;
 const CONTROLLERS = 2;
-const UNREACHED_DEPRECATION =
+const CONFIG_DEPRECATION =
   'Option --config has been deprecated and will be removed in a future version. Use --command-config instead.';
 
-/** A connection to the cluster, by its brokers or its controllers. */
-interface Asked {
+/** A connection to the cluster's brokers or controllers. */
+interface Connection {
   readonly cluster: ClusterClient;
   readonly endpointType: typeof BROKERS | typeof CONTROLLERS;
 }
@@ -33,16 +33,16 @@ function configFile(context: CommandContext, options: ParsedOptions): string | u
   const old = options.value('config');
   const file = options.value('command-config');
   if (old !== undefined && file !== undefined) {
-    throw usageError('--config and --command-config cannot be specified together.', 'give --command-config alone');
+    throw usageError('--config and --command-config cannot be specified together.', 'use only --command-config');
   }
   if (old !== undefined) {
-    if (context.mode === 'strict') context.output.out(`${UNREACHED_DEPRECATION}\n`);
-    else context.output.err('kts: --config is called --command-config now\n');
+    if (context.mode === 'strict') context.output.out(`${CONFIG_DEPRECATION}\n`);
+    else context.output.err('kts: --config is deprecated; use --command-config\n');
   }
   return file ?? old;
 }
 
-async function open(context: CommandContext, options: ParsedOptions): Promise<Asked> {
+async function open(context: CommandContext, options: ParsedOptions): Promise<Connection> {
   const file = configFile(context, options);
   const controllers = options.value('bootstrap-controller');
   const bootstrap = controllers ?? (await bootstrapOf(context, options, '--bootstrap-server must be specified'));
@@ -51,31 +51,31 @@ async function open(context: CommandContext, options: ParsedOptions): Promise<As
   return { cluster, endpointType: controllers === undefined ? BROKERS : CONTROLLERS };
 }
 
-function describe({ cluster, endpointType }: Asked, includeFenced = false): Promise<ClusterDescription> {
+function describe({ cluster, endpointType }: Connection, includeFenced = false): Promise<ClusterDescription> {
   return describeCluster(cluster, { includeFenced, ofControllers: endpointType === CONTROLLERS });
 }
 
-async function within<T>(
+async function withConnection<T>(
   context: CommandContext,
   options: ParsedOptions,
-  use: (asked: Asked) => Promise<T>,
+  use: (connection: Connection) => Promise<T>,
 ): Promise<T> {
-  const asked = await open(context, options);
+  const connection = await open(context, options);
   try {
-    return await use(asked);
+    return await use(connection);
   } finally {
-    asked.cluster.close();
+    connection.cluster.close();
   }
 }
 
-export interface ClusterAnswer {
+export interface InspectionResult {
   readonly lines: readonly string[];
   readonly shown: Shown;
 }
 
-export function clusterId(context: CommandContext, options: ParsedOptions): Promise<ClusterAnswer> {
-  return within(context, options, async (asked) => {
-    const { clusterId } = await describe(asked);
+export function clusterId(context: CommandContext, options: ParsedOptions): Promise<InspectionResult> {
+  return withConnection(context, options, async (connection) => {
+    const { clusterId } = await describe(connection);
     return { lines: [`Cluster ID: ${clusterId}`], shown: { data: { clusterId }, sheets: [] } };
   });
 }
@@ -88,15 +88,15 @@ function widest(words: readonly string[], none: number): number {
   return words.length === 0 ? none : Math.max(...words.map((word) => word.length));
 }
 
-export function listEndpoints(context: CommandContext, options: ParsedOptions): Promise<ClusterAnswer> {
+export function listEndpoints(context: CommandContext, options: ParsedOptions): Promise<InspectionResult> {
   const includeFenced = options.has('include-fenced-brokers');
   if (includeFenced && options.has('bootstrap-controller')) {
     const text = 'The option --include-fenced-brokers is only supported with --bootstrap-server option';
-    throw usageError(text, 'leave one of them out');
+    throw usageError(text, 'remove one of them');
   }
-  return within(context, options, async (asked) => {
-    const isBrokers = asked.endpointType === BROKERS;
-    const { nodes: found } = await describe(asked, includeFenced);
+  return withConnection(context, options, async (connection) => {
+    const isBrokers = connection.endpointType === BROKERS;
+    const { nodes: found } = await describe(connection, includeFenced);
     const nodes = [...found].sort((a, b) => a.id - b.id);
     const widths = [
       10,
@@ -126,8 +126,8 @@ export function listEndpoints(context: CommandContext, options: ParsedOptions): 
   });
 }
 
-/** Kafka's tool leaves the reason to its client's log. */
-function refusedController(controllerId: number, cause: unknown): unknown {
+/** Kafka's tool prints the reason only through its admin client's log, so strict mode reproduces that log line. */
+function unregisterError(controllerId: number, cause: unknown): unknown {
   if (!(cause instanceof KafkaError)) return cause;
   const log = '[AdminClient clientId=adminclient-1] Unregister controller request for controller ID';
   return new CommandError(cause.message, {
@@ -140,18 +140,18 @@ export async function unregister(
   context: CommandContext,
   options: ParsedOptions,
   kind: 'broker' | 'controller',
-): Promise<ClusterAnswer> {
+): Promise<InspectionResult> {
   const id = options.integer('id') as number;
   const shown: Shown = { data: { unregistered: id }, sheets: [] };
-  const asked = await open(context, options);
-  let { cluster } = asked;
+  const connection = await open(context, options);
+  let { cluster } = connection;
   try {
     if (options.has('dry-run')) return { lines: [`Would unregister ${kind} ${id}.`], shown };
-    if (asked.endpointType === CONTROLLERS) cluster = await activeController(context, cluster);
+    if (connection.endpointType === CONTROLLERS) cluster = await activeController(context, cluster);
     if (kind === 'broker') await unregisterBroker(cluster, id);
     else {
       await unregisterController(cluster, id).catch((error: unknown) => {
-        throw refusedController(id, error);
+        throw unregisterError(id, error);
       });
     }
   } finally {
@@ -160,17 +160,17 @@ export async function unregister(
   return { lines: [`${kind === 'broker' ? 'Broker' : 'Controller'} ${id} is no longer registered.`], shown };
 }
 
-export function apiVersions(context: CommandContext, options: ParsedOptions): Promise<ClusterAnswer> {
-  return within(context, options, async (asked) => {
-    const isBrokers = asked.endpointType === BROKERS;
-    const nodes = isBrokers ? await brokerApis(asked.cluster) : await controllerApis(context, asked);
+export function apiVersions(context: CommandContext, options: ParsedOptions): Promise<InspectionResult> {
+  return withConnection(context, options, async (connection) => {
+    const isBrokers = connection.endpointType === BROKERS;
+    const nodes = isBrokers ? await brokerApis(connection.cluster) : await controllerApis(context, connection);
     return { lines: apiLines(nodes), shown: shownApis(nodes, isBrokers ? 'broker' : 'controller') };
   });
 }
 
-async function controllerApis(context: CommandContext, asked: Asked): Promise<BrokerApis[]> {
-  const { nodes } = await describe(asked);
-  const { settings } = asked.cluster;
+async function controllerApis(context: CommandContext, connection: Connection): Promise<BrokerApis[]> {
+  const { nodes } = await describe(connection);
+  const { settings } = connection.cluster;
   return Promise.all(
     [...nodes]
       .sort((a, b) => a.id - b.id)

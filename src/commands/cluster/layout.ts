@@ -1,6 +1,6 @@
 /**
- * The directories of a cluster of several nodes on this machine: DIR/node-N holds server.properties, data and logs of
- * node N. There is no other state: the nodes are found by their properties files.
+ * The directory layout of a local cluster. DIR/node-N holds the server.properties, data and logs of node N. There is no
+ * other state: nodes are discovered through their properties files.
  */
 import { join } from 'node:path';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
@@ -13,15 +13,15 @@ export interface LocalNode {
   readonly id: number;
   readonly roles: NodeRoles;
   readonly home: string;
-  /** The path of its server.properties. */
+  /** The path of the node's server.properties. */
   readonly file: string;
   readonly data: string;
-  /** HOST:PORT of its listeners; undefined where it does not have the role. */
+  /** The `host:port` of each listener. Undefined if the node does not have that role. */
   readonly brokerAddress: string | undefined;
   readonly controllerAddress: string | undefined;
 }
 
-/** The nodes listen on loopback only, because the cluster is meant for trying things out. */
+/** The nodes listen on loopback only, because a local cluster is meant for experiments. */
 const HOST = '127.0.0.1';
 const ROLES: Readonly<Record<NodeRoles, string>> = {
   both: 'broker,controller',
@@ -37,7 +37,7 @@ export function hasController(roles: NodeRoles): boolean {
   return roles !== 'broker';
 }
 
-/** Plans the nodes. Ids count from 1 in the order of the roles; `ports` has one port for each listener. */
+/** Plans the nodes. Ids start at 1 and follow the order of `roles`. `ports` is called once per listener. */
 export function planNodes(directory: string, roles: readonly NodeRoles[], ports: () => number): LocalNode[] {
   return roles.map((role, at) => {
     const home = join(directory, `node-${at + 1}`);
@@ -53,7 +53,7 @@ export function planNodes(directory: string, roles: readonly NodeRoles[], ports:
   });
 }
 
-/** Consecutive ports from `first` on: first those of the brokers, then those of the controllers. */
+/** Assigns consecutive ports starting at `first`: first to the brokers, then to the controllers. */
 export function consecutivePorts(roles: readonly NodeRoles[], first: number): number[] {
   let broker = first;
   let controller = first + roles.filter(hasBroker).length;
@@ -97,7 +97,7 @@ export function propertiesOf(
   ]);
 }
 
-/** The text of server.properties, which people edit: of all escapes it has only that of the backslash. */
+/** Formats a server.properties file. Only backslashes are escaped, because people edit this file. */
 export function propertiesText(properties: ReadonlyMap<string, string>): string {
   return [...properties].map(([key, value]) => `${key}=${value.replaceAll('\\', '\\\\')}\n`).join('');
 }
@@ -111,10 +111,10 @@ export function initialControllers(nodes: readonly LocalNode[], directoryIds: Re
     .join(',');
 }
 
-function addressIn(listeners: string, isMeant: (name: string) => boolean): string | undefined {
+function addressIn(listeners: string, matches: (name: string) => boolean): string | undefined {
   for (const listener of listeners.split(',')) {
     const [name = '', address] = listener.trim().split('://');
-    if (address !== undefined && isMeant(name.toUpperCase())) return address;
+    if (address !== undefined && matches(name.toUpperCase())) return address;
   }
   return undefined;
 }
@@ -139,15 +139,15 @@ function readNode(files: Files, directory: string, name: string): LocalNode | un
   };
 }
 
-/** The nodes in the directory; an empty list when there is no cluster. */
+/** Returns the nodes in the directory, or an empty list if it holds no cluster. */
 export function readNodes(files: Files, directory: string): LocalNode[] {
   if (files.statSync(directory)?.isDirectory !== true) return [];
   const nodes = files.listSync(directory).flatMap((name) => readNode(files, directory, name) ?? []);
   return nodes.sort((a, b) => a.id - b.id);
 }
 
-/** Whether a cluster with these ports and properties would be the one that is there. */
-export function wouldBeSame(
+/** Returns true if the existing nodes already have the requested ports and properties. */
+export function matchesExisting(
   files: Pick<Files, 'readFileSync'>,
   nodes: readonly LocalNode[],
   { port, overrides }: { readonly port: number | undefined; readonly overrides: ReadonlyMap<string, string> },
@@ -160,12 +160,12 @@ export function wouldBeSame(
   return [...overrides].every(([key, value]) => properties.every((one) => one.get(key) === value));
 }
 
-/** The nodes with these ids, by default all. */
+/** Returns the nodes with the given ids, or all nodes if no id is given. */
 export function chosenNodes(nodes: readonly LocalNode[], ids: readonly number[]): readonly LocalNode[] {
   const unknown = ids.find((id) => nodes.every((node) => node.id !== id));
   if (unknown !== undefined) {
     throw new KtsError(`there is no node ${unknown}`, {
-      hint: `there are ${nodes.map(({ id }) => id).join(', ')}`,
+      hint: `the node ids are ${nodes.map(({ id }) => id).join(', ')}`,
       exitCode: EXIT.notFound,
     });
   }

@@ -3,7 +3,7 @@ import type { CommandContext } from '../../console/command.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { rolesOf } from './arguments.ts';
-import { localFleet, meantFleet } from './fleet/select-cluster.ts';
+import { localFleet, selectFleet } from './fleet/select-cluster.ts';
 import { LocalCluster } from './local/local-cluster.ts';
 import { showStatus, statusText } from './status.ts';
 
@@ -41,7 +41,7 @@ export async function runNodeCommand(context: CommandContext, options: ParsedOpt
     return initFleet(context, options, options.has('roles') ? rolesOf(options) : undefined);
   }
   const local = new LocalCluster(context, options);
-  const fleet = meantFleet(context, options, local);
+  const fleet = selectFleet(context, options, local);
   if (fleet === undefined && LOCAL_SUBCOMMANDS.has(subcommand)) return runLocally(local, subcommand);
   const { FleetCommand } = await import('./fleet/fleet-command.ts');
   return new FleetCommand(context, options, fleet ?? localFleet(local.requireNodes())).run();

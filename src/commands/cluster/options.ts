@@ -1,4 +1,7 @@
-/** `cluster`: the subcommands of kafka-cluster.sh (argparse4j), and our own that run clusters on this machine and others. */
+/**
+ * `cluster`: the subcommands of kafka-cluster.sh (argparse4j), and the kts subcommands that run local and multi-host
+ * clusters.
+ */
 import {
   BROKERS,
   CONTROLLERS,
@@ -11,74 +14,90 @@ import {
   WATCH,
 } from '../../console/options/table.ts';
 
-const HELP = flag('--help', 'print this page', { short: '-h' });
+const HELP = flag('--help', 'show this help', { short: '-h' });
 const CONNECTION: readonly OptionRow[] = [
   HELP,
   { ...BROKERS, names: ['--bootstrap-server', '-b'] },
   { ...CONTROLLERS, names: ['--bootstrap-controller', '-C'] },
-  value('--config', 'FILE', 'old name', { type: 'file', replacedBy: '--command-config' }),
-  value('--command-config', 'FILE', 'properties for the client', { short: '-c', type: 'file' }),
+  value('--config', 'FILE', 'deprecated', { type: 'file', replacedBy: '--command-config' }),
+  value('--command-config', 'FILE', 'client properties file', { short: '-c', type: 'file' }),
 ];
 const ONE_BOOTSTRAP: Subcommand['exclusive'] = [
   { options: ['--bootstrap-server', '--bootstrap-controller'], oneRequired: true },
 ];
 
-const own = { ktsOnly: true } as const;
-const DIRECTORY = value('--dir', 'DIRECTORY', 'where its nodes live (default: kts/cluster among your data)', own);
+const KTS_ONLY = { ktsOnly: true } as const;
+const DIRECTORY = value(
+  '--dir',
+  'DIRECTORY',
+  'the directory of the local cluster (default: kts/cluster in your data directory)',
+  KTS_ONLY,
+);
 const FILE = value(
   '--file',
   'FILE',
-  'describes a cluster on several hosts (default: kts/cluster.conf among your settings)',
+  'the cluster file of a multi-host cluster (default: kts/cluster.conf in your config directory)',
   {
     ktsOnly: true,
     type: 'file',
   },
 );
-const PARALLEL = value('--parallel', 'N', 'how many nodes of several hosts to work on at once', {
+const PARALLEL = value('--parallel', 'N', 'how many nodes of a multi-host cluster to work on at a time', {
   ktsOnly: true,
   type: 'int32',
   default: '8',
 });
-const NODE_ID = value('--node-id', 'ID', 'only this node; may be repeated', {
+const NODE_ID = value('--node-id', 'ID', 'act on this node only; may be repeated', {
   ktsOnly: true,
   type: 'int32',
   many: true,
 });
-const TIMEOUT = value('--timeout', 'TIME', 'how long to wait at most', { ktsOnly: true, default: '60s' });
+const TIMEOUT = value('--timeout', 'TIME', 'how long to wait', { ktsOnly: true, default: '60s' });
 
 const INIT: Subcommand = {
   name: 'init',
-  summary: 'make a cluster on several hosts through ssh, or go on with what is missing of it',
+  summary: 'create a multi-host cluster over ssh, or finish an interrupted setup',
   ktsOnly: true,
-  word: { name: 'HOST…', help: 'a host for each node, as ssh knows it: h1, kafka@h2; without them, those of the file' },
+  word: {
+    name: 'HOST…',
+    help: 'one ssh host per node, such as h1 or kafka@h2 (default: the hosts in the cluster file)',
+  },
   options: [
     HELP,
     FILE,
     value(
       '--roles',
       'LIST',
-      'the role of each node: both, broker or controller (default: the first three have both)',
-      own,
+      'the role of each node: both, broker or controller (default: the first three are both)',
+      KTS_ONLY,
     ),
-    value('--port', 'PORT', 'of the brokers; the next one is for controllers', {
+    value('--port', 'PORT', 'the broker port; controllers use the next port', {
       ktsOnly: true,
       type: 'int32',
       default: '9092',
     }),
-    value('--dir', 'DIRECTORY', 'where the nodes live on their hosts', { ktsOnly: true, default: '~/kts-cluster' }),
-    value('--user', 'USER', 'who logs in', own),
-    value('--ssh', 'OPTIONS', 'more options for ssh, as in --ssh="-p 2222"', own),
-    value('--run', 'PATH', 'kts on the hosts, or the directory of an Apache Kafka (default: what is found)', own),
-    value('--override', 'KEY=VALUE', 'a property of every node; may be repeated', { ktsOnly: true, many: true }),
+    value('--dir', 'DIRECTORY', 'the directory for the nodes on each host', {
+      ktsOnly: true,
+      default: '~/kts-cluster',
+    }),
+    value('--user', 'USER', 'the ssh user', KTS_ONLY),
+    value('--ssh', 'OPTIONS', 'extra ssh options, for example --ssh="-p 2222"', KTS_ONLY),
+    value(
+      '--run',
+      'PATH',
+      'the path of kts or of an Apache Kafka directory on the hosts (default: detected)',
+      KTS_ONLY,
+    ),
+    value('--override', 'KEY=VALUE', 'set a property on every node; may be repeated', { ktsOnly: true, many: true }),
     PARALLEL,
-    flag('--dry-run', 'only print the file that would describe it', own),
+    flag('--dry-run', 'print the cluster file without creating anything', KTS_ONLY),
   ],
   exclusive: [],
 };
 
 const RESTART: Subcommand = {
   name: 'restart',
-  summary: 'stop all nodes, and start them again',
+  summary: 'stop all nodes, then start them again',
   ktsOnly: true,
   options: [HELP, FILE, DIRECTORY, NODE_ID, TIMEOUT, PARALLEL],
   exclusive: [],
@@ -86,14 +105,14 @@ const RESTART: Subcommand = {
 
 const ROLLING_RESTART: Subcommand = {
   name: 'rolling-restart',
-  summary: 'restart one node after the other, each when all replicas are in sync again',
+  summary: 'restart one node at a time, waiting for all replicas to be in sync',
   ktsOnly: true,
   options: [
     HELP,
     FILE,
     DIRECTORY,
     NODE_ID,
-    value('--timeout', 'TIME', 'how long a node may take to be back', { ktsOnly: true, default: '10m' }),
+    value('--timeout', 'TIME', 'how long each node may take to rejoin the cluster', { ktsOnly: true, default: '10m' }),
     PARALLEL,
   ],
   exclusive: [],
@@ -101,15 +120,15 @@ const ROLLING_RESTART: Subcommand = {
 
 const LOGS: Subcommand = {
   name: 'logs',
-  summary: 'print the ends of the logs, with the host in front of each line',
+  summary: "print the end of each node's log, prefixed with its host",
   ktsOnly: true,
   options: [
     HELP,
     FILE,
     DIRECTORY,
     NODE_ID,
-    value('--lines', 'N', 'how many lines of each', { short: '-n', ktsOnly: true, type: 'int32', default: '20' }),
-    flag('--follow', 'and what comes, until Ctrl-C', { short: '-f', ktsOnly: true }),
+    value('--lines', 'N', 'the number of lines per node', { short: '-n', ktsOnly: true, type: 'int32', default: '20' }),
+    flag('--follow', 'keep printing new lines until Ctrl-C', { short: '-f', ktsOnly: true }),
     PARALLEL,
   ],
   exclusive: [],
@@ -121,7 +140,7 @@ const EXEC: Subcommand = {
   ktsOnly: true,
   word: {
     name: 'COMMAND…',
-    help: 'the command and its words, or a line for the shell in quotation marks',
+    help: 'a command with its arguments, or one quoted shell command line',
     isCommand: true,
   },
   options: [HELP, FILE, DIRECTORY, NODE_ID, PARALLEL],
@@ -130,7 +149,7 @@ const EXEC: Subcommand = {
 
 const DOCTOR: Subcommand = {
   name: 'doctor',
-  summary: 'look for wrong addresses and ids, clocks apart, full disks, closed ports; say what to do',
+  summary: 'check addresses, node ids, clocks, disks and ports, and suggest fixes',
   ktsOnly: true,
   options: [HELP, FILE, DIRECTORY, NODE_ID, PARALLEL, OUTPUT],
   exclusive: [],
@@ -138,22 +157,27 @@ const DOCTOR: Subcommand = {
 
 const START: Subcommand = {
   name: 'start',
-  summary: 'make a cluster of several nodes on this machine, or start what is stopped of it',
+  summary: 'start the cluster, creating a local one if none exists',
   ktsOnly: true,
   options: [
     HELP,
     DIRECTORY,
-    value('--nodes', 'N', 'how many nodes with a broker', { ktsOnly: true, type: 'int32', default: '3' }),
-    value('--controllers', 'N', 'so many nodes that are only controllers; the others are then only brokers', {
+    value('--nodes', 'N', 'the number of brokers', { ktsOnly: true, type: 'int32', default: '3' }),
+    value('--controllers', 'N', 'the number of dedicated controllers; without it every broker is also a controller', {
       ktsOnly: true,
       type: 'int32',
     }),
-    value('--roles', 'LIST', 'the role of each node instead: both, broker or controller, as in both,both,broker', own),
-    value('--port', 'PORT', 'that of the first broker; the next ones follow it (default: free ports)', {
+    value(
+      '--roles',
+      'LIST',
+      'the role of each node: both, broker or controller, for example both,both,broker',
+      KTS_ONLY,
+    ),
+    value('--port', 'PORT', 'the first of a range of consecutive ports (default: random free ports)', {
       ktsOnly: true,
       type: 'int32',
     }),
-    value('--override', 'KEY=VALUE', 'a property of every node of a new cluster; may be repeated', {
+    value('--override', 'KEY=VALUE', 'set a property on every node of a new cluster; may be repeated', {
       ktsOnly: true,
       many: true,
     }),
@@ -171,15 +195,15 @@ const START: Subcommand = {
 
 const STOP: Subcommand = {
   name: 'stop',
-  summary: 'stop it: brokers before controllers',
+  summary: 'stop the cluster, brokers before controllers',
   ktsOnly: true,
   options: [
     HELP,
     DIRECTORY,
     FILE,
     NODE_ID,
-    flag('--kill', 'without a word (SIGKILL), as a crash would', own),
-    flag('--remove', 'and delete its nodes with all that they hold', own),
+    flag('--kill', 'send SIGKILL, to simulate a crash', KTS_ONLY),
+    flag('--remove', 'also delete the local cluster and all its data', KTS_ONLY),
     TIMEOUT,
     PARALLEL,
     OUTPUT,
@@ -189,7 +213,7 @@ const STOP: Subcommand = {
 
 const STATUS: Subcommand = {
   name: 'status',
-  summary: 'tell of each node whether it runs, what it does, and where it listens',
+  summary: 'show the state, roles and addresses of each node',
   ktsOnly: true,
   options: [HELP, DIRECTORY, FILE, PARALLEL, OUTPUT, WATCH],
   exclusive: [],
@@ -198,45 +222,45 @@ const STATUS: Subcommand = {
 export const clusterTable = tool({
   name: 'cluster',
   parser: 'argparse4j',
-  summary: 'look at a cluster, take nodes out of it, run one of several nodes on this machine',
+  summary: 'run a multi-node cluster locally or over ssh; inspect or unregister nodes',
   strictHelpExit: 1,
   options: [HELP],
   subcommands: [
     {
       name: 'cluster-id',
-      summary: 'print the id of the cluster',
+      summary: 'print the cluster id',
       options: [...CONNECTION, OUTPUT],
       exclusive: ONE_BOOTSTRAP,
     },
     {
       name: 'unregister',
-      summary: 'forget a broker that will not come back',
+      summary: 'unregister a broker that has been shut down permanently',
       options: [
         ...CONNECTION,
-        value('--id', 'ID', 'the broker', { short: '-i', type: 'int32', required: true }),
-        flag('--dry-run', 'only tell what would be done', own),
+        value('--id', 'ID', 'the broker id', { short: '-i', type: 'int32', required: true }),
+        flag('--dry-run', 'show what would be done', KTS_ONLY),
       ],
       exclusive: ONE_BOOTSTRAP,
     },
     {
       name: 'unregister-controller',
-      summary: 'forget a controller that will not come back',
+      summary: 'unregister a controller that has been shut down permanently',
       options: [
         ...CONNECTION,
-        value('--id', 'ID', 'the controller', { short: '-i', type: 'int32', required: true }),
-        flag('--dry-run', 'only tell what would be done', own),
+        value('--id', 'ID', 'the controller id', { short: '-i', type: 'int32', required: true }),
+        flag('--dry-run', 'show what would be done', KTS_ONLY),
       ],
       exclusive: ONE_BOOTSTRAP,
     },
     {
       name: 'list-endpoints',
-      summary: 'print where brokers or controllers listen',
-      options: [...CONNECTION, flag('--include-fenced-brokers', 'also brokers that are away'), OUTPUT],
+      summary: 'list the endpoints of the brokers or controllers',
+      options: [...CONNECTION, flag('--include-fenced-brokers', 'include fenced brokers'), OUTPUT],
       exclusive: ONE_BOOTSTRAP,
     },
     {
       name: 'api-versions',
-      summary: 'print what brokers or controllers can be asked, and in which versions',
+      summary: 'list the API versions that the brokers or controllers support',
       options: [...CONNECTION, OUTPUT],
       exclusive: ONE_BOOTSTRAP,
     },
@@ -251,13 +275,19 @@ export const clusterTable = tool({
     DOCTOR,
   ],
   examples: [
-    { what: 'three nodes to try things with', line: 'kts cluster start' },
-    { what: 'three brokers beside a controller', line: 'kts cluster start --nodes 3 --controllers 1 --port 9092' },
-    { what: 'how they are', line: 'kts cluster status' },
-    { what: 'a crash of one of them, and its return', line: 'kts cluster stop --node-id 2 --kill; kts cluster start' },
-    { what: 'and all of it gone', line: 'kts cluster stop --remove' },
-    { what: 'a cluster on three hosts', line: 'kts cluster init h1 h2 h3; kts cluster start' },
-    { what: 'new versions or settings, without a pause', line: 'kts cluster rolling-restart' },
-    { what: 'on every host', line: "kts cluster exec 'df -h | grep data'" },
+    { what: 'start a local three-node cluster', line: 'kts cluster start' },
+    {
+      what: 'start three brokers and one dedicated controller',
+      line: 'kts cluster start --nodes 3 --controllers 1 --port 9092',
+    },
+    { what: 'show the state of each node', line: 'kts cluster status' },
+    {
+      what: 'simulate a crash of node 2, then restart it',
+      line: 'kts cluster stop --node-id 2 --kill; kts cluster start',
+    },
+    { what: 'stop the cluster and delete its data', line: 'kts cluster stop --remove' },
+    { what: 'create and start a cluster on three hosts', line: 'kts cluster init h1 h2 h3; kts cluster start' },
+    { what: 'apply a new version or configuration without downtime', line: 'kts cluster rolling-restart' },
+    { what: 'run a command on every host', line: "kts cluster exec 'df -h | grep data'" },
   ],
 });

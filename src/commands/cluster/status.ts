@@ -1,4 +1,4 @@
-/** The state of a local cluster: its processes, and what its brokers and controllers report. */
+/** The status of a cluster: its processes, and the state that its brokers and controllers report. */
 import {
   type ClusterDescription,
   describeCluster,
@@ -12,9 +12,9 @@ import type { Runtime } from '../../runtime/runtime.ts';
 import { hasBroker, hasController, type LocalNode } from './layout.ts';
 import { runningNodes } from './local/node-processes.ts';
 
-const ANSWER_MS = 1_500;
-/** A controller that has not fetched for this long counts as not following. */
-const FOLLOWS_MS = 5_000;
+const REQUEST_TIMEOUT_MS = 1_500;
+/** A controller that has not fetched for this long is not considered to be following the leader. */
+const MAX_FETCH_AGE_MS = 5_000;
 
 export type NodeState = 'stopped' | 'starting' | 'fenced' | 'ready' | 'unreached';
 
@@ -22,31 +22,31 @@ export interface NodeStatus {
   readonly node: LocalNode;
   readonly pid: number | undefined;
   readonly state: NodeState;
-  /** Its role in the quorum, where an observer has no vote; undefined for a broker, and while no controller answers. */
+  /** The node's role in the quorum. Undefined for a broker-only node, or if the quorum could not be queried. */
   readonly quorum: 'leader' | 'voter' | 'observer' | undefined;
-  /** The number of partitions that it leads; undefined without a broker, and while no broker answers. */
+  /** The number of partitions that the node leads. Undefined for a controller-only node, or if no broker responds. */
   readonly leads: number | undefined;
 }
 
 export interface ClusterStatus {
   readonly clusterId: string | undefined;
   readonly nodes: readonly NodeStatus[];
-  /** The number of partitions with too few replicas in sync; undefined when no broker answers. */
+  /** The number of under-replicated partitions. Undefined if no broker responds. */
   readonly underReplicated: number | undefined;
-  /** The number of partitions that have no leader; undefined when no broker answers. */
+  /** The number of partitions without a leader. Undefined if no broker responds. */
   readonly leaderless: number | undefined;
-  /** The voters that have all of the metadata log; empty when no broker answers. */
+  /** The voters that have caught up with the metadata log. Empty if no broker responds. */
   readonly caughtUpVoters: ReadonlySet<number>;
 }
 
 export interface StatusOptions {
-  /** The pids of the nodes by their ids; undefined for a node whose host cannot be asked. */
+  /** The pids of the running nodes, by node id. The pid is undefined if the node's host could not be queried. */
   readonly running?: ReadonlyMap<number, number | undefined>;
   readonly settings?: Partial<ClientSettings>;
 }
 
-/** What brokers and controllers answered; undefined where none did. */
-export interface Told {
+/** The state that brokers and controllers report. A field is undefined if its request failed. */
+export interface ClusterReport {
   readonly cluster: ClusterDescription | undefined;
   readonly quorum: QuorumDescription | undefined;
   readonly led: ReadonlyMap<number, number> | undefined;
@@ -54,7 +54,7 @@ export interface Told {
   readonly leaderless: number | undefined;
 }
 
-const NOTHING: Told = {
+const EMPTY_REPORT: ClusterReport = {
   cluster: undefined,
   quorum: undefined,
   led: undefined,
@@ -62,30 +62,30 @@ const NOTHING: Told = {
   leaderless: undefined,
 };
 
-async function ask(
+async function queryCluster(
   runtime: Runtime,
   brokers: readonly string[],
   settings: Partial<ClientSettings> = {},
-): Promise<Told> {
-  if (brokers.length === 0) return NOTHING;
+): Promise<ClusterReport> {
+  if (brokers.length === 0) return EMPTY_REPORT;
   const view = new ClusterClient({
     runtime,
     settings: {
       ...settings,
       clientId: 'kts-cluster',
       bootstrapServers: brokers.join(','),
-      bootstrapTimeoutMs: ANSWER_MS,
-      connectTimeoutMs: ANSWER_MS,
-      requestTimeoutMs: ANSWER_MS,
-      apiTimeoutMs: ANSWER_MS,
+      bootstrapTimeoutMs: REQUEST_TIMEOUT_MS,
+      connectTimeoutMs: REQUEST_TIMEOUT_MS,
+      requestTimeoutMs: REQUEST_TIMEOUT_MS,
+      apiTimeoutMs: REQUEST_TIMEOUT_MS,
       retries: 1,
     },
   });
-  const orNothing = <T>(answer: Promise<T>): Promise<T | undefined> => answer.catch(() => undefined);
+  const ignoreFailure = <T>(result: Promise<T>): Promise<T | undefined> => result.catch(() => undefined);
   try {
-    const cluster = await orNothing(describeCluster(view, { includeFenced: true }));
-    const quorum = await orNothing(describeQuorum(view));
-    const metadata = await orNothing(view.refresh(null));
+    const cluster = await ignoreFailure(describeCluster(view, { includeFenced: true }));
+    const quorum = await ignoreFailure(describeQuorum(view));
+    const metadata = await ignoreFailure(view.refresh(null));
     const partitions = metadata?.topics.flatMap((topic) => topic.partitions);
     const led = new Map<number, number>();
     for (const { leaderId } of partitions ?? []) led.set(leaderId, (led.get(leaderId) ?? 0) + 1);
@@ -101,18 +101,18 @@ async function ask(
   }
 }
 
-/** By the clock of the quorum's leader, where it tells its time: those of the hosts may differ. */
+/** Returns the current time on the quorum leader's clock if it is known, because the clocks of the hosts may differ. */
 function leaderTime({ leaderId, voters }: QuorumDescription, nowMs: number): number {
   const own = Number(voters.find(({ replicaId }) => replicaId === leaderId)?.lastFetchTimestamp ?? -1);
   return own > 0 ? own : nowMs;
 }
 
-function followsQuorum({ id }: LocalNode, { quorum }: Told, nowMs: number): boolean {
+function followsQuorum({ id }: LocalNode, { quorum }: ClusterReport, nowMs: number): boolean {
   if (quorum === undefined || quorum.leaderId < 0) return false;
   if (quorum.leaderId === id) return true;
-  // A controller that lost its vote, or has none yet, follows as an observer; one with a new directory as well, while its
-  // former self is still among the voters.
-  const since = leaderTime(quorum, nowMs) - FOLLOWS_MS;
+  // A controller follows as an observer if it is not a voter, and also if it has a new directory id while its previous
+  // one is still in the voter set.
+  const since = leaderTime(quorum, nowMs) - MAX_FETCH_AGE_MS;
   return [...quorum.voters, ...quorum.observers].some(
     ({ replicaId, lastFetchTimestamp }) => replicaId === id && Number(lastFetchTimestamp) > since,
   );
@@ -120,18 +120,18 @@ function followsQuorum({ id }: LocalNode, { quorum }: Told, nowMs: number): bool
 
 function caughtUpVoters(quorum: QuorumDescription | undefined, nowMs: number): Set<number> {
   if (quorum === undefined || quorum.leaderId < 0) return new Set();
-  const since = leaderTime(quorum, nowMs) - FOLLOWS_MS;
+  const since = leaderTime(quorum, nowMs) - MAX_FETCH_AGE_MS;
   const caughtUp = quorum.voters.filter(
     ({ replicaId, lastCaughtUpTimestamp }) => replicaId === quorum.leaderId || Number(lastCaughtUpTimestamp) > since,
   );
   return new Set(caughtUp.map(({ replicaId }) => replicaId));
 }
 
-export function stateOf(node: LocalNode, pid: number | undefined, told: Told, nowMs: number): NodeState {
+export function stateOf(node: LocalNode, pid: number | undefined, report: ClusterReport, nowMs: number): NodeState {
   if (pid === undefined) return 'stopped';
-  if (hasController(node.roles) && !followsQuorum(node, told, nowMs)) return 'starting';
+  if (hasController(node.roles) && !followsQuorum(node, report, nowMs)) return 'starting';
   if (!hasBroker(node.roles)) return 'ready';
-  const registered = told.cluster?.nodes.find(({ id }) => id === node.id);
+  const registered = report.cluster?.nodes.find(({ id }) => id === node.id);
   if (registered === undefined) return 'starting';
   return registered.isFenced ? 'fenced' : 'ready';
 }
@@ -142,29 +142,29 @@ export async function clusterStatus(
   { running = runningNodes(nodes), settings }: StatusOptions = {},
 ): Promise<ClusterStatus> {
   const brokers = nodes.flatMap(({ id, brokerAddress }) => (running.has(id) ? (brokerAddress ?? []) : []));
-  const told = await ask(runtime, brokers, settings);
+  const report = await queryCluster(runtime, brokers, settings);
   const nowMs = runtime.clock.nowMs();
   return {
-    clusterId: told.cluster?.clusterId,
-    underReplicated: told.underReplicated,
-    leaderless: told.leaderless,
-    caughtUpVoters: caughtUpVoters(told.quorum, nowMs),
+    clusterId: report.cluster?.clusterId,
+    underReplicated: report.underReplicated,
+    leaderless: report.leaderless,
+    caughtUpVoters: caughtUpVoters(report.quorum, nowMs),
     nodes: nodes.map((node) => {
       const pid = running.get(node.id);
       const isUnreached = running.has(node.id) && pid === undefined;
-      const state = isUnreached ? 'unreached' : stateOf(node, pid, told, nowMs);
+      const state = isUnreached ? 'unreached' : stateOf(node, pid, report, nowMs);
       return {
         node,
         pid,
         state,
-        quorum: hasController(node.roles) && told.quorum !== undefined ? placeOf(node, told.quorum) : undefined,
-        leads: hasBroker(node.roles) && told.led !== undefined ? (told.led.get(node.id) ?? 0) : undefined,
+        quorum: hasController(node.roles) && report.quorum !== undefined ? quorumRole(node, report.quorum) : undefined,
+        leads: hasBroker(node.roles) && report.led !== undefined ? (report.led.get(node.id) ?? 0) : undefined,
       };
     }),
   };
 }
 
-function placeOf({ id }: LocalNode, { leaderId, voters }: QuorumDescription): 'leader' | 'voter' | 'observer' {
+function quorumRole({ id }: LocalNode, { leaderId, voters }: QuorumDescription): 'leader' | 'voter' | 'observer' {
   if (leaderId === id) return 'leader';
   return voters.some(({ replicaId }) => replicaId === id) ? 'voter' : 'observer';
 }
@@ -196,7 +196,7 @@ function cellsOf({ node, pid, state, quorum, leads }: NodeStatus): Cell[] {
   ];
 }
 
-/** Columns that people and awk can read, with `-` for missing values. */
+/** Formats the status as columns that both people and awk can read, with `-` for missing values. */
 export function statusText(status: ClusterStatus): string {
   const rows = [[...HEADS], ...status.nodes.map((one) => cellsOf(one).map((cell) => String(cell ?? '-')))];
   const widths = HEADS.map((_, at) => Math.max(...rows.map((row) => (row[at] as string).length)));
@@ -234,6 +234,6 @@ export function showStatus(status: ClusterStatus): Shown {
       properties: node.file,
     })),
   };
-  const note = underReplicated === 0 ? {} : { note: `${underReplicated} partitions lack replicas in sync` };
+  const note = underReplicated === 0 ? {} : { note: `under-replicated partitions: ${underReplicated}` };
   return { data, sheets: [{ columns, rows: status.nodes.map(cellsOf), ...note }] };
 }

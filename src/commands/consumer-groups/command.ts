@@ -17,8 +17,8 @@ import { javaText } from '../../console/errors/java-exceptions.ts';
 import { checkGroupsOptions, groupsOf } from '../../console/groups/check-options.ts';
 import { deleteOffsetsText, deleteText } from '../../console/groups/delete.ts';
 import { type DescribeGroupsResult, describeGroups, describeGroupsText } from '../../console/groups/describe.ts';
-import { parseTopicWord, type ResetResult, resetOffsets, resetText } from '../../console/groups/reset.ts';
-import { groupsAnswer } from '../../console/groups/strict-failure.ts';
+import { parseTopicArgument, type ResetResult, resetOffsets, resetText } from '../../console/groups/reset.ts';
+import { groupsFailure } from '../../console/groups/strict-failure.ts';
 import { counted, startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { type ListResult, list, listText } from './list.ts';
@@ -38,7 +38,7 @@ export default class ConsumerGroups extends Command<GroupsResult> {
 
   static strictFailure(error: CommandError): StrictFailure {
     const listException = 'java.util.concurrent.ExecutionException: org.apache.kafka.common.KafkaException: ';
-    return groupsAnswer({ kind: 'consumer', exitCode: 0, listException }, error);
+    return groupsFailure({ kind: 'consumer', exitCode: 0, listException }, error);
   }
 
   async run(): Promise<GroupsResult> {
@@ -58,7 +58,7 @@ export default class ConsumerGroups extends Command<GroupsResult> {
       if (action === 'reset-offsets') return { reset: await this.#reset(client, groups) };
       const how = { validateOnly: this.#dryRun };
       if (action === 'delete') return { deleted: await deleteConsumerGroups(client, groups, how) };
-      const topics = options.values('topic').map(parseTopicWord);
+      const topics = options.values('topic').map(parseTopicArgument);
       return { deletedOffsets: await deleteConsumerGroupOffsets(client, groups[0] as string, topics, how) };
     } finally {
       cluster.close();
@@ -101,15 +101,15 @@ export default class ConsumerGroups extends Command<GroupsResult> {
     if (listed !== undefined) return show.showList(listed);
     if (described !== undefined) return show.showDescribed(described);
     if (reset !== undefined) return show.showReset(reset, this.#resetFailure(reset));
-    if (deleted !== undefined) return this.#words(show.showDeleted(deleted, this.#deleteFailure(deleted)));
+    if (deleted !== undefined) return this.#withDryRun(show.showDeleted(deleted, this.#deleteFailure(deleted)));
     if (deletedOffsets !== undefined) {
-      return this.#words(show.showDeletedOffsets(deletedOffsets, this.#deleteOffsetsFailure(deletedOffsets)));
+      return this.#withDryRun(show.showDeletedOffsets(deletedOffsets, this.#deleteOffsetsFailure(deletedOffsets)));
     }
     return undefined;
   }
 
-  /** Deletions of a dry run are reported as sentences, not as a table. */
-  #words(shown: Shown): Shown {
+  /** A dry run reports deletions as sentences, not as a table. */
+  #withDryRun(shown: Shown): Shown {
     return this.#dryRun ? { ...shown, data: { dryRun: true, groups: shown.data }, sheets: [] } : shown;
   }
 
@@ -164,7 +164,7 @@ export default class ConsumerGroups extends Command<GroupsResult> {
     return this.#failure(lines, bad.length < deleted.partitions.length, bad[0]?.error);
   }
 
-  /** Failures in default mode are printed on stderr, and the exit code is not 0. The last line is the error. */
+  /** In default mode, prints all failures but the last to stderr, and returns the last one as the command's error. */
   #failure(lines: readonly string[], partly: boolean, cause?: unknown): CommandError | undefined {
     if (lines.length === 0) return undefined;
     for (const line of lines.slice(0, -1)) this.context.output.err(`kts: ${line}\n`);
@@ -183,7 +183,7 @@ export default class ConsumerGroups extends Command<GroupsResult> {
 
 const MISSING = 'Missing required argument "[bootstrap-server]"';
 
-/** With the library that brokers use for the expressions of members, which have the syntax of RE2. */
+/** Validates the regex with the library that brokers use for subscriptions, which implements RE2 syntax. */
 async function validateRegex(pattern: string): Promise<string> {
   const { RE2JS, RE2JSSyntaxException } = await import('re2js');
   try {

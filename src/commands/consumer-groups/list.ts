@@ -14,26 +14,26 @@ export interface ListResult {
   readonly showType: boolean;
 }
 
-/** The official spelling of each word of a list. */
-function parseWords(text: string, known: readonly string[], what: string): string[] {
+/** Parses a comma-separated list, ignoring case, and returns the canonical spelling of each item. */
+function parseList(text: string, known: readonly string[], what: string): string[] {
   return text.split(',').map((part) => {
     const word = part.trim().toLowerCase();
     const found = known.find((name) => name.toLowerCase() === word);
     if (found !== undefined) return found;
     const plural = what === 'state' ? 'state' : 'types';
     throw usageError(
-      `'${part}' is not a ${what} of a group`,
-      `${what}s are ${known.join(', ')}`,
+      `invalid group ${what} '${part}'`,
+      `valid ${what}s are ${known.join(', ')}`,
       `Invalid ${plural} list '${text}'. Valid ${what}s are: ${known.join(', ')}`,
     );
   });
 }
 
 export async function list(client: GroupsClient, options: ParsedOptions): Promise<ListResult> {
-  const stateWords = options.value('state');
-  const typeWords = options.value('type');
-  const states = stateWords === undefined ? [] : parseWords(stateWords, STATES, 'state');
-  const types = typeWords === undefined ? [] : parseWords(typeWords, TYPES, 'type');
+  const stateList = options.value('state');
+  const typeList = options.value('type');
+  const states = stateList === undefined ? [] : parseList(stateList, STATES, 'state');
+  const types = typeList === undefined ? [] : parseList(typeList, TYPES, 'type');
   const groups = await listConsumerGroups(client, options.has('state') ? { states, types } : { types });
   return { groups, showState: options.has('state'), showType: options.has('type') };
 }

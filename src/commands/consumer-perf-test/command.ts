@@ -10,7 +10,7 @@ import { failureText } from '../../console/errors/java-exceptions.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { clientCounters } from '../../console/perf/client-counters.ts';
 import { checkDateFormat } from '../../console/perf/java-date.ts';
-import { MeasuringCommand } from '../../console/perf/perf-command.ts';
+import { PerfCommand } from '../../console/perf/perf-command.ts';
 import { perfProperties } from '../../console/perf/perf-properties.ts';
 import { type ReadPlan, readLoad, wantedRecords } from '../../console/perf/read-load.ts';
 import { type ReadSpan, readHeader, readLine } from '../../console/perf/read-stats.ts';
@@ -24,11 +24,11 @@ import { consumerPerfTestTable } from './options.ts';
 
 const CLIENT_ID = 'perf-consumer-client';
 const GENERATED_GROUPS = 100_000;
-/** Without --num-records default mode reads until there was no record for so long. */
-const END_MS = 1_000;
-/** A group may need some seconds for its first assignment. */
+/** Without --num-records, default mode stops when no record has arrived for this long. */
+const IDLE_TIMEOUT_MS = 1_000;
+/** A group may need several seconds to get its first assignment. */
 const JOIN_MS = 10_000;
-/** How long a person who has stopped the tool waits for the coordinator. */
+/** How long to wait for the coordinator when leaving the group after an interrupt. */
 const LEAVE_MS = 1_000;
 
 interface Read {
@@ -36,7 +36,7 @@ interface Read {
   readonly counters: string | undefined;
 }
 
-export default class ConsumerPerfTest extends MeasuringCommand<Read> {
+export default class ConsumerPerfTest extends PerfCommand<Read> {
   static readonly table = consumerPerfTestTable;
 
   static strictFailure(error: CommandError): StrictFailure {
@@ -69,11 +69,12 @@ export default class ConsumerPerfTest extends MeasuringCommand<Read> {
         records = total.records;
         if (options.has('show-detailed-stats')) this.line(readLine(span, { pattern, total }));
       };
-      // Until here a signal ends the process at once.
+      // Before this point, a signal terminates the process immediately.
       using stop = new StopRequest(context);
       const span = await readLoad(consumer, { ...limits, topics, reportMs, report }, stop);
-      await consumer.close(stop.isMade ? { timeoutMs: LEAVE_MS } : {});
-      if (span.records < wanted && wanted !== Number.POSITIVE_INFINITY && !stop.isMade) this.warnOfTimeout(timeoutMs);
+      await consumer.close(stop.isRequested ? { timeoutMs: LEAVE_MS } : {});
+      if (span.records < wanted && wanted !== Number.POSITIVE_INFINITY && !stop.isRequested)
+        this.warnAboutTimeout(timeoutMs);
       this.exitCode = stop.exitCode;
       const counters = options.has('print-metrics') ? clientCounters(cluster, 'consumer', CLIENT_ID) : undefined;
       return { span, counters };
@@ -88,11 +89,11 @@ export default class ConsumerPerfTest extends MeasuringCommand<Read> {
     const pattern = options.value('include');
     const isNamed = options.has('topic');
     const word = this.strict ? undefined : singleArgument(options, isNamed);
-    const usual = this.strict || pattern !== undefined ? undefined : defaultTopic(context);
-    const topic = options.value('topic') ?? word ?? usual;
+    const fallback = this.strict || pattern !== undefined ? undefined : defaultTopic(context);
+    const topic = options.value('topic') ?? word ?? fallback;
     if ((topic === undefined) === (pattern === undefined)) {
       throw usageError(
-        topic === undefined ? 'which topic shall be read?' : '--topic and --include do not go together',
+        topic === undefined ? 'missing topic name' : '--topic cannot be combined with --include',
         'kts consumer-perf-test TOPIC',
         'Exactly one of the following arguments is required: [topic], [include]',
       );
@@ -103,7 +104,7 @@ export default class ConsumerPerfTest extends MeasuringCommand<Read> {
   #timeoutMs(wanted: number): number {
     const { options } = this;
     const isOpen = wanted === Number.POSITIVE_INFINITY && !options.has('timeout');
-    return isOpen ? END_MS : options.integerOrDefault('timeout');
+    return isOpen ? IDLE_TIMEOUT_MS : options.integerOrDefault('timeout');
   }
 
   #settings(): Partial<ConsumerSettings> {

@@ -28,7 +28,7 @@ import { printLegacyBatch } from './legacy-batch.ts';
 
 const DELETE_HORIZON_BIT = 0x40;
 
-/** Returns the exact text of a 64-bit number, because a damaged file may hold numbers beyond the safe integers. */
+/** Formats a 64-bit integer exactly, because a corrupt file may contain values outside the safe integer range. */
 export function int64Text(bytes: Buffer, at: number, plus = 0): string {
   const value = int64At(bytes, at) + plus;
   return Number.isSafeInteger(value)
@@ -40,7 +40,9 @@ export function timestampType(bytes: Buffer, at: number): 'CreateTime' | 'LogApp
   return isLogAppendTimeAt(bytes, at) ? 'LogAppendTime' : 'CreateTime';
 }
 
-/** Returns true when the checksum is right. In the old formats the records have checksums, not the batch. */
+/**
+ * Returns true if the batch's checksum is valid. In the legacy formats the records have checksums instead of the batch.
+ */
 export function isIntact({ bytes, at, size }: LogBatch): boolean {
   if (magicAt(bytes, at) < MAGIC_V2) return true;
   return size >= BATCH_HEADER_BYTES && crcMatches(bytes, at);

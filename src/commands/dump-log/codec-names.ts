@@ -1,12 +1,12 @@
-/** The names of codecs in the output of Kafka's tools. */
+/** Compression codec names as Kafka's tools print them. */
 
 import { javaError } from '../../console/dump/java-error.ts';
 import { CODEC, codecName } from '../../protocol/compression/compression.ts';
 
-/** Throws when no codec has the number. */
+/** Throws if the codec id is unknown. */
 export function knownCodec(codec: number): string {
   if (codec <= CODEC.zstd) return codecName(codec);
-  throw javaError(`a batch names compression ${codec}, and there is none of that number`, {
+  throw javaError(`a batch has the unknown compression type ${codec}`, {
     exception: 'java.lang.IllegalArgumentException',
     text: `Unknown compression type id: ${codec}`,
   });

@@ -1,4 +1,4 @@
-/** `kts dump-log` prints the content of log directories, as kafka-dump-log.sh does. It needs no broker. */
+/** `kts dump-log`: kafka-dump-log.sh. It prints the files in log directories and needs no broker. */
 import { EXIT } from '../../base/kts-error.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError } from '../../console/command-error.ts';
@@ -6,14 +6,14 @@ import { defaultDataDirectory } from '../../console/data-directory.ts';
 import { uncaught } from '../../console/dump/java-error.ts';
 import { formatOf } from '../../console/show/format.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
-import { decoderOf, namesDecoder } from './decoder.ts';
-import { DumpFiles, type DumpWorld } from './dump-files.ts';
+import { decoderOf, hasDecoderOption } from './decoder.ts';
+import { type DumpEnvironment, DumpFiles } from './dump-files.ts';
 import { dumpLogTable } from './options.ts';
 
 const MISSING = 'Missing required argument "[files]"';
-/** Options whose results exist as text only. */
+/** Options that support only text output. */
 const TEXT_ONLY = ['index-sanity-check', 'verify-index-only'];
-const OF_RECORDS = ['from', 'to', 'grep'];
+const RECORD_FILTERS = ['from', 'to', 'grep'];
 
 export default class DumpLog extends Command<void> {
   static readonly table = dumpLogTable;
@@ -27,18 +27,18 @@ export default class DumpLog extends Command<void> {
     const { context, options } = this;
     const paths = await this.#paths();
     const format = this.strict || TEXT_ONLY.some((name) => options.has(name)) ? 'text' : formatOf(context, options);
-    const isFiltered = OF_RECORDS.some((name) => options.has(name));
+    const isFiltered = RECORD_FILTERS.some((name) => options.has(name));
     if (format === 'text' && !isFiltered) return this.#print(paths);
-    const { dumpShown } = await import('./show.ts');
-    const isWhole = await dumpShown(paths, { context, options, format, world: this.#world() });
-    if (!isWhole) this.exitCode = EXIT.failed;
+    const { showFiles } = await import('./show.ts');
+    const isValid = await showFiles(paths, { context, options, format, environment: this.#environment() });
+    if (!isValid) this.exitCode = EXIT.failed;
   }
 
   /** Prints the files in the format of Kafka's tool. */
   async #print(paths: readonly string[]): Promise<void> {
     const { options } = this;
-    const printsRecords = options.has('print-data-log') || namesDecoder(options);
-    const dump = new DumpFiles(this.#world(), {
+    const printsRecords = options.has('print-data-log') || hasDecoderOption(options);
+    const dump = new DumpFiles(this.#environment(), {
       decoder: () => decoderOf(options, this.strict),
       printsRecords,
       isDeep: printsRecords || options.has('deep-iteration'),
@@ -49,11 +49,11 @@ export default class DumpLog extends Command<void> {
       maxMessageSize: () => options.integerOrDefault('max-message-size'),
     });
     for (const path of paths) await dump.dump(path);
-    const isSound = dump.finish();
-    if (!isSound && !this.strict) this.exitCode = EXIT.failed;
+    const isValid = dump.finish();
+    if (!isValid && !this.strict) this.exitCode = EXIT.failed;
   }
 
-  #world(): DumpWorld {
+  #environment(): DumpEnvironment {
     const { output, runtime } = this.context;
     return {
       files: runtime.files,
@@ -67,11 +67,11 @@ export default class DumpLog extends Command<void> {
   async #paths(): Promise<readonly string[]> {
     const { options, context } = this;
     const files = options.value('files')?.split(',') ?? [];
-    // Kafka's tool ignores other arguments, and empty names at the end of the list.
+    // Kafka's tool ignores positional arguments, and empty names at the end of the list.
     while (this.strict && files.at(-1) === '') files.pop();
     const words = this.strict ? files : [...files, ...options.words].filter((path) => path !== '');
     if (!options.has('files') && words.length === 0) {
-      throw usageError('which files?', 'kts dump-log FILE|DIR|TOPIC …', MISSING);
+      throw usageError('missing file, directory or topic', 'kts dump-log FILE|DIR|TOPIC …', MISSING);
     }
     const names = words.map((path) => path.replace(/\/+/g, '/').replace(/(?<=.)\/$/, ''));
     if (this.strict) return names;

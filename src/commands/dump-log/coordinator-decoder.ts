@@ -1,6 +1,6 @@
 /**
- * Decodes the records of __consumer_offsets, __transaction_state and __share_group_state to JSON. The JSON has the type of
- * the key, the version of the value, and their fields.
+ * Decodes the records of __consumer_offsets, __transaction_state and __share_group_state to JSON that contains the
+ * key's type, the value's version, and the fields of both.
  */
 
 import { withStatusNames } from '../../console/consumer/transaction-status.ts';
@@ -49,10 +49,10 @@ function coordinatorDecoder({ keys, values }: Schemas, explain: Explain = (_, js
   return ({ offset, key, value }) => {
     if (key === null) {
       const text = `Failed to decode message at offset ${offset} using the specified decoder (message had a missing key)`;
-      throw javaError(`the record at offset ${offset} has no key, which every record of that topic has`, {
+      throw javaError(`the record at offset ${offset} has no key, but this decoder requires one`, {
         exception: 'java.lang.RuntimeException',
         text,
-        hint: 'is this the log that the decoder is for?',
+        hint: 'check that the decoder matches the topic',
       });
     }
     try {
@@ -76,7 +76,7 @@ function coordinatorDecoder({ keys, values }: Schemas, explain: Explain = (_, js
 const GROUP_METADATA = group.groupMetadataKey.apiKey;
 const MEMBER_BYTES = /"(subscription|assignment)":"([A-Za-z0-9+/=]*)"/g;
 
-/** Decodes the subscriptions and assignments of consumers. Other kinds of members keep their bytes. */
+/** Decodes the subscriptions and assignments of consumers. Those of other protocols stay encoded. */
 function explainMembers(type: number, json: string): string {
   if (type !== GROUP_METADATA || !json.startsWith('{"protocolType":"consumer"')) return json;
   return json.replace(MEMBER_BYTES, (whole, field: string, text: string) => {

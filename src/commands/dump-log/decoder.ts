@@ -1,4 +1,4 @@
-/** Chooses how the keys and values of records are decoded: by a decoder for one of Kafka's topics, or by decoder classes. */
+/** Chooses how record keys and values are decoded: with the decoder for an internal topic, or with decoder classes. */
 
 import { javaUtf8Text } from '../../base/java/utf8.ts';
 import { usageError } from '../../console/command-error.ts';
@@ -11,9 +11,9 @@ const PACKAGES = ['org.apache.kafka.tools.api.', 'kafka.serializer.'];
 
 function atLeast(bytes: Buffer, size: number): Buffer {
   if (bytes.length >= size) return bytes;
-  throw javaError(`${bytes.length} bytes are no number of ${size}`, {
+  throw javaError(`cannot decode ${bytes.length} bytes as a number of ${size} bytes`, {
     exception: 'java.nio.BufferUnderflowException',
-    hint: 'without a decoder class keys and values are printed as text',
+    hint: 'omit the decoder class to print keys and values as text',
   });
 }
 
@@ -21,7 +21,7 @@ const DECODERS: Readonly<Record<string, Decode>> = {
   StringDecoder: javaUtf8Text,
   LongDecoder: (bytes) => String(atLeast(bytes, 8).readBigInt64BE(0)),
   IntegerDecoder: (bytes) => String(atLeast(bytes, 4).readInt32BE(0)),
-  // Kafka's tool prints the array's address in memory, which is of no use.
+  // Kafka's tool prints the array's identity hash, which is useless, so this prints the bytes.
   DefaultDecoder: (bytes) => `[${[...new Int8Array(bytes)].join(', ')}]`,
 };
 
@@ -29,10 +29,10 @@ function classDecoder(name: string): Decode {
   const start = PACKAGES.find((prefix) => name.startsWith(prefix)) ?? '';
   const plain = name.slice(start.length);
   if (start !== '' && Object.hasOwn(DECODERS, plain)) return DECODERS[plain] as Decode;
-  throw javaError(`there is no decoder ${name}`, {
+  throw javaError(`unknown decoder class ${name}`, {
     exception: 'java.lang.RuntimeException',
     text: `Failed to load decoder class\nCaused by: java.lang.ClassNotFoundException: ${name}`,
-    hint: `${Object.keys(DECODERS).join(', ')}, each with ${PACKAGES[0]} in front`,
+    hint: `use ${Object.keys(DECODERS).join(', ')}, with the prefix ${PACKAGES[0]}`,
   });
 }
 
@@ -42,7 +42,7 @@ export interface StoredRecord {
   readonly value: Buffer | null;
 }
 
-/** A part that is undefined is not printed. */
+/** An undefined key or value is not printed. */
 export interface RecordText {
   readonly key: string | undefined;
   readonly value: string | undefined;
@@ -50,8 +50,8 @@ export interface RecordText {
 
 export type Decoder = (record: StoredRecord) => RecordText;
 
-/** Kafka's tool uses the first of these that is given. */
-const OF_TOPICS: Readonly<Record<string, () => Promise<Decoder>>> = {
+/** If several of these options are given, Kafka's tool uses the first in this order. */
+const TOPIC_DECODERS: Readonly<Record<string, () => Promise<Decoder>>> = {
   'offsets-decoder': async () => (await import('./coordinator-decoder.ts')).offsetsDecoder(),
   'transaction-log-decoder': async () => (await import('./coordinator-decoder.ts')).transactionLogDecoder(),
   'cluster-metadata-decoder': async () => (await import('./metadata-decoder.ts')).clusterMetadataDecoder,
@@ -59,8 +59,8 @@ const OF_TOPICS: Readonly<Record<string, () => Promise<Decoder>>> = {
   'share-group-state-decoder': async () => (await import('./coordinator-decoder.ts')).shareGroupStateDecoder(),
 };
 
-/** The decoders that fit Kafka's internal topics. */
-const BY_TOPIC: Readonly<Record<string, keyof typeof OF_TOPICS>> = {
+/** The decoder for each of Kafka's internal topics. */
+const BY_TOPIC: Readonly<Record<string, keyof typeof TOPIC_DECODERS>> = {
   __consumer_offsets: 'offsets-decoder',
   __transaction_state: 'transaction-log-decoder',
   __cluster_metadata: 'cluster-metadata-decoder',
@@ -70,25 +70,25 @@ const BY_TOPIC: Readonly<Record<string, keyof typeof OF_TOPICS>> = {
 
 /** Returns undefined for a topic that is not internal. */
 export async function decoderOfTopic(topic: string): Promise<Decoder | undefined> {
-  return OF_TOPICS[BY_TOPIC[topic] ?? '']?.();
+  return TOPIC_DECODERS[BY_TOPIC[topic] ?? '']?.();
 }
 
-const OF_CLASSES = ['value-decoder-class', 'key-decoder-class'] as const;
+const CLASS_OPTIONS = ['value-decoder-class', 'key-decoder-class'] as const;
 
-/** Returns true when an option names a decoder. Records are printed in that case. */
-export function namesDecoder(options: ParsedOptions): boolean {
-  return [...Object.keys(OF_TOPICS), ...OF_CLASSES].some((name) => options.has(name));
+/** Returns true if an option selects a decoder, which implies that records are printed. */
+export function hasDecoderOption(options: ParsedOptions): boolean {
+  return [...Object.keys(TOPIC_DECODERS), ...CLASS_OPTIONS].some((name) => options.has(name));
 }
 
 export async function decoderOf(options: ParsedOptions, isStrict: boolean): Promise<Decoder> {
-  const names = Object.keys(OF_TOPICS).filter((name) => options.has(name));
+  const names = Object.keys(TOPIC_DECODERS).filter((name) => options.has(name));
   if (names.length > 1 && !isStrict) {
-    throw usageError(`${names.map((name) => `--${name}`).join(' and ')} do not go together`, 'one topic, one decoder');
+    throw usageError(`${names.map((name) => `--${name}`).join(' and ')} cannot be combined`, 'choose one decoder');
   }
-  const load = OF_TOPICS[names[0] ?? ''];
+  const load = TOPIC_DECODERS[names[0] ?? ''];
   if (load !== undefined) return load();
-  // Kafka's tool loads the class for values first, so that its error comes first.
-  const [value, key] = OF_CLASSES.map((name) => classDecoder(options.valueOrDefault(name) as string));
+  // Kafka's tool loads the value decoder first, so its error is reported first.
+  const [value, key] = CLASS_OPTIONS.map((name) => classDecoder(options.valueOrDefault(name) as string));
   return (record) => ({
     key: record.key === null ? undefined : key?.(record.key),
     value: record.value === null ? undefined : value?.(record.value),

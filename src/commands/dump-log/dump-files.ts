@@ -1,4 +1,4 @@
-/** Prints files in the format of Kafka's tool. The suffix of a file's name determines its kind. */
+/** Prints files in the format of Kafka's tool. The file extension determines the file type. */
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { javaError } from '../../console/dump/java-error.ts';
 import { LogFile } from '../../console/dump/log-file.ts';
@@ -6,15 +6,18 @@ import type { FileHandle, Files } from '../../runtime/runtime.ts';
 import type { Decoder } from './decoder.ts';
 import { type IndexFile, printOffsetIndex, printTimeIndex } from './index-text.ts';
 import { LogText } from './log-text.ts';
-import { Findings } from './mismatches.ts';
-import { abortedLines, BrokenSnapshot, producerLines } from './producer-text.ts';
-import { readable } from './read-error.ts';
+import { Mismatches } from './mismatches.ts';
+import { abortedLines, CorruptSnapshotError, producerLines } from './producer-text.ts';
+import { withReadErrors } from './read-error.ts';
 
 const BOOTSTRAP_SNAPSHOT = 'bootstrap.checkpoint';
 const OFFSET_DIGITS = 20;
 export const NO_LIMIT = 0x7fffffff;
 
-/** Functions are called only for files that need their value, because a wrong value is no error otherwise. */
+/**
+ * Some settings are functions that are called only when a file needs them, because an invalid value is otherwise not an
+ * error.
+ */
 export interface DumpSettings {
   readonly decoder: () => Promise<Decoder>;
   readonly printsRecords: boolean;
@@ -26,25 +29,25 @@ export interface DumpSettings {
   readonly maxMessageSize: () => number;
 }
 
-export interface DumpWorld {
+export interface DumpEnvironment {
   readonly files: Files;
   readonly workingDirectory: string;
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
-  /** Kafka's tool reports gaps that compaction made, and indexes without entries, as damage. */
+  /** Kafka's tool reports compaction gaps and empty indexes as mismatches. */
   readonly isStrict: boolean;
 }
 
 export class DumpFiles {
-  readonly #world: DumpWorld;
+  readonly #environment: DumpEnvironment;
   readonly #settings: DumpSettings;
-  readonly #findings: Findings;
-  #hasRefused = false;
+  readonly #mismatches: Mismatches;
+  #hasSkippedFile = false;
 
-  constructor(world: DumpWorld, settings: DumpSettings) {
-    this.#world = world;
+  constructor(environment: DumpEnvironment, settings: DumpSettings) {
+    this.#environment = environment;
     this.#settings = settings;
-    this.#findings = new Findings({ withGaps: world.isStrict });
+    this.#mismatches = new Mismatches({ withGaps: environment.isStrict });
   }
 
   async dump(path: string): Promise<void> {
@@ -70,25 +73,25 @@ export class DumpFiles {
         for (const line of abortedLines(path, this.#read(path))) this.#line(line);
         return;
       default:
-        this.#refuse(`Ignoring unknown file ${path}`);
+        this.#skipFile(`Ignoring unknown file ${path}`);
     }
   }
 
-  /** Prints the mismatches in all files. Returns false when there were any, or when a file could not be read. */
+  /** Prints the mismatches found in all files. Returns false if there were any, or if a file could not be read. */
   finish(): boolean {
-    const lines = this.#findings.lines();
-    if (lines.length > 0) this.#world.err(`${lines.join('\n')}\n`);
-    return lines.length === 0 && !this.#hasRefused;
+    const lines = this.#mismatches.lines();
+    if (lines.length > 0) this.#environment.err(`${lines.join('\n')}\n`);
+    return lines.length === 0 && !this.#hasSkippedFile;
   }
 
-  /** The other files are printed nevertheless. */
-  #refuse(message: string): void {
-    this.#hasRefused = true;
-    this.#world.err(`${message}\n`);
+  /** Reports a file that cannot be printed. The remaining files are still printed. */
+  #skipFile(message: string): void {
+    this.#hasSkippedFile = true;
+    this.#environment.err(`${message}\n`);
   }
 
   #line(text: string): void {
-    this.#world.out(`${text}\n`);
+    this.#environment.out(`${text}\n`);
   }
 
   async #log(path: string, name: string): Promise<void> {
@@ -100,9 +103,9 @@ export class DumpFiles {
     const log = new LogFile(file.handle, maxBytes);
     const text = new LogText(
       { isDeep, decoder: printsRecords ? decoder : undefined, withoutMetadata },
-      { path: this.#absolute(path), out: this.#world.out, findings: this.#findings },
+      { path: this.#absolute(path), out: this.#environment.out, mismatches: this.#mismatches },
     );
-    const left = log.end - readable(path, () => text.print(log));
+    const left = log.end - withReadErrors(path, () => text.print(log));
     if (left > 0 && maxBytes === NO_LIMIT) this.#line(`Found ${left} invalid bytes at the end of ${name}`);
   }
 
@@ -117,37 +120,37 @@ export class DumpFiles {
   #indexSettings() {
     const { sanityOnly, verifyOnly } = this.#settings;
     const out = (line: string) => this.#line(line);
-    return { sanityOnly, verifyOnly, withZeros: this.#world.isStrict, out, findings: this.#findings };
+    return { sanityOnly, verifyOnly, withZeros: this.#environment.isStrict, out, mismatches: this.#mismatches };
   }
 
   #producers(path: string): void {
     try {
       for (const line of producerLines(this.#read(path))) this.#line(line);
     } catch (error) {
-      if (!(error instanceof BrokenSnapshot)) throw error;
-      this.#refuse(error.message);
+      if (!(error instanceof CorruptSnapshotError)) throw error;
+      this.#skipFile(error.message);
     }
   }
 
   #absolute(path: string): string {
-    return isAbsolute(path) ? path : `${this.#world.workingDirectory}/${path}`;
+    return isAbsolute(path) ? path : `${this.#environment.workingDirectory}/${path}`;
   }
 
   #read(path: string): Buffer {
-    return readable(path, () => this.#world.files.readFileSync(path));
+    return withReadErrors(path, () => this.#environment.files.readFileSync(path));
   }
 
   #open(path: string): Disposable & { readonly handle: FileHandle } {
-    const handle = readable(path, () => this.#world.files.openSync(path, 'r'));
+    const handle = withReadErrors(path, () => this.#environment.files.openSync(path, 'r'));
     return { handle, [Symbol.dispose]: () => handle.close() };
   }
 }
 
-/** Returns the offset that the file is named after. */
+/** Returns the base offset in the file name. */
 function offsetOf(name: string): number {
   const digits = name.split('.')[0] as string;
   if (/^[+-]?\d+$/.test(digits)) return Number(digits);
-  throw javaError(`${name} is not named after an offset, as the files of a log are`, {
+  throw javaError(`invalid file name ${name}: expected the base offset of a segment`, {
     exception: 'java.lang.NumberFormatException',
     text: `For input string: "${digits}"`,
   });
@@ -158,7 +161,7 @@ function titleOf(name: string): string {
   if (name === BOOTSTRAP_SNAPSHOT) return 'KRaft bootstrap snapshot';
   const [, offset, epoch] = /^(\d{20})-(\d{10})\.checkpoint$/.exec(name) ?? [];
   if (offset !== undefined) return `Snapshot end offset: ${Number(offset)}, epoch: ${Number(epoch)}`;
-  throw javaError(`${name} is not named after an offset and an epoch, as snapshots are`, {
+  throw javaError(`invalid snapshot name ${name}: expected an end offset and an epoch`, {
     exception: 'java.lang.StringIndexOutOfBoundsException',
     text: `begin 0, end ${OFFSET_DIGITS}, length ${name.length}`,
   });

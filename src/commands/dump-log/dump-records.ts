@@ -1,4 +1,4 @@
-/** Shows the selected records of any number of partitions. Damaged batches are reported and skipped. */
+/** Shows the selected records of any number of partitions. Corrupt batches are reported and skipped. */
 import { dirname } from 'node:path';
 import { type LogBatch, LogFile, NoBatchError } from '../../console/dump/log-file.ts';
 import { baseOffsetAt, isControlAt, MAGIC_V2, magicAt } from '../../protocol/batch/batch.ts';
@@ -9,7 +9,7 @@ import { isIntact } from './batch-line.ts';
 import type { Decoder, RecordText, StoredRecord } from './decoder.ts';
 import { partitionOf, type StoredPartition } from './find-files.ts';
 import { legacyRecords } from './legacy-batch.ts';
-import { readable } from './read-error.ts';
+import { withReadErrors } from './read-error.ts';
 import type { RecordView, TimedRecord } from './record-view.ts';
 import type { PartitionSelection, Selection } from './selection.ts';
 
@@ -20,7 +20,7 @@ export interface RecordDump {
   readonly maxBytes: number;
   /** Returns undefined for topics whose keys and values need no decoder. */
   readonly decoderOf: (topic: string) => Promise<Decoder | undefined>;
-  readonly damaged: (message: string) => void;
+  readonly onCorruption: (message: string) => void;
 }
 
 interface Partition {
@@ -38,7 +38,8 @@ export async function dumpRecords(paths: readonly string[], dump: RecordDump): P
       const decoder = await dump.decoderOf(place.topic);
       for (const [i, path] of segments.entries()) {
         const start = selection.startIn(files, path, segments[i + 1]);
-        if (start !== undefined) readable(path, () => dumpSegment(path, start, { place, selection, decoder }, dump));
+        if (start !== undefined)
+          withReadErrors(path, () => dumpSegment(path, start, { place, selection, decoder }, dump));
       }
     }
   } finally {
@@ -52,24 +53,24 @@ function dumpSegment(path: string, start: number, partition: Partition, dump: Re
   try {
     const log = new LogFile(file, dump.maxBytes);
     for (const batch of log.batches(start)) {
-      // A compressed message of the old formats has the offset of the last one in it.
+      // In the legacy formats, a compressed wrapper message has the offset of its last inner message.
       const isOld = magicAt(batch.bytes, batch.at) < MAGIC_V2;
-      if (!isOld && selection.isBehind(baseOffsetAt(batch.bytes, batch.at))) return;
+      if (!isOld && selection.isPastEnd(baseOffsetAt(batch.bytes, batch.at))) return;
       if (!selection.hasBatch(batch)) continue;
       if (!isIntact(batch)) {
-        dump.damaged(`${path}: the batch at position ${batch.position} has another checksum than its bytes`);
+        dump.onCorruption(`${path}: the batch at position ${batch.position} has an invalid checksum`);
       }
       try {
         showBatch(batch, partition, dump.view);
       } catch (error) {
         if (!(error instanceof ProtocolError)) throw error;
-        dump.damaged(`${path}: the batch at position ${batch.position} cannot be read: ${error.message}`);
+        dump.onCorruption(`${path}: the batch at position ${batch.position} cannot be read: ${error.message}`);
       }
     }
   } catch (error) {
-    // Where the next batch of this file begins is not known. The other files are shown nevertheless.
+    // The start of the next batch in this file is unknown. The remaining files are still shown.
     if (!(error instanceof NoBatchError)) throw error;
-    dump.damaged(error.message);
+    dump.onCorruption(error.message);
   } finally {
     file.close();
   }
@@ -93,7 +94,7 @@ function showBatch(batch: LogBatch, { place, selection, decoder }: Partition, vi
   while (cursor.next()) show(cursor);
 }
 
-/** Decodes the text only when it is read, because most runs have no pattern to match. */
+/** Decodes the text lazily, because most runs have no pattern to match. */
 function plainText({ key, value }: StoredRecord): RecordText {
   return {
     get key() {

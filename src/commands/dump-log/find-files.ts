@@ -1,9 +1,9 @@
-/** Finds the logs for an argument: a file, the directory of a partition, a log directory, or the name of a topic. */
+/** Finds the log segments for an argument, which is a file, a partition directory, a log directory or a topic name. */
 import { basename, dirname, join } from 'node:path';
 import { EXIT } from '../../base/kts-error.ts';
 import { CommandError } from '../../console/command-error.ts';
 import type { Files } from '../../runtime/runtime.ts';
-import { readable } from './read-error.ts';
+import { withReadErrors } from './read-error.ts';
 
 const LOG = /^\d{20}\.log$/;
 const PARTITION = /^(.+)-(\d{1,10})$/;
@@ -20,21 +20,21 @@ export function partitionOf(path: string): StoredPartition | undefined {
 }
 
 function logsOf(files: Files, directory: string): string[] {
-  const names = readable(directory, () => files.listSync(directory)).filter((name) => LOG.test(name));
+  const names = withReadErrors(directory, () => files.listSync(directory)).filter((name) => LOG.test(name));
   return names.sort().map((name) => join(directory, name));
 }
 
-/** Returns the partition directories in `directory` that `isMeant` accepts, sorted by topic and partition. */
-function partitionsIn(files: Files, directory: string, isMeant: (topic: string, name: string) => boolean): string[] {
-  const found = readable(directory, () => files.listSync(directory)).flatMap((name) => {
+/** Returns the partition directories in `directory` that pass the filter, sorted by topic and partition. */
+function partitionsIn(files: Files, directory: string, matches: (topic: string, name: string) => boolean): string[] {
+  const found = withReadErrors(directory, () => files.listSync(directory)).flatMap((name) => {
     const [, topic, partition] = PARTITION.exec(name) ?? [];
-    return topic !== undefined && isMeant(topic, name) ? [{ name, topic, partition: Number(partition) }] : [];
+    return topic !== undefined && matches(topic, name) ? [{ name, topic, partition: Number(partition) }] : [];
   });
   found.sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1));
   return found.map(({ name }) => join(directory, name));
 }
 
-/** `data` has the log directories in which topics are searched. `topic-0` names a single partition. */
+/** `data` lists the log directories to search for topics. `topic-0` selects a single partition. */
 export function filesOf(files: Files, word: string, data: readonly string[]): string[] {
   const stat = files.statSync(word);
   if (stat?.isDirectory === false) return [word];
@@ -43,12 +43,12 @@ export function filesOf(files: Files, word: string, data: readonly string[]): st
     return own.length > 0 ? own : partitionsIn(files, word, () => true).flatMap((one) => logsOf(files, one));
   }
   const places = data.filter((directory) => files.statSync(directory)?.isDirectory === true);
-  const isMeant = (topic: string, name: string) => topic === word || name === word;
-  const found = places.flatMap((place) => partitionsIn(files, place, isMeant).flatMap((one) => logsOf(files, one)));
+  const matches = (topic: string, name: string) => topic === word || name === word;
+  const found = places.flatMap((place) => partitionsIn(files, place, matches).flatMap((one) => logsOf(files, one)));
   if (found.length > 0) return found;
   throw new CommandError(`there is no file, directory or topic '${word}'`, {
     stage: 'run',
     exitCode: EXIT.notFound,
-    hint: `topics are looked for in ${data.join(', ')}: --data-dir DIR names another place`,
+    hint: `searched for topics in ${data.join(', ')}; choose another directory with --data-dir`,
   });
 }

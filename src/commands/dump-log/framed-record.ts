@@ -1,6 +1,6 @@
 /**
- * Reads the frame around records of the metadata log and of remote log metadata: the frame version, the record's type and
- * version, and its fields. The errors have Kafka's words, because Kafka's tool prints them in the place of the record.
+ * Reads the framing of metadata and remote log metadata records: the frame version, the record type and version, and
+ * the fields. The error messages are Kafka's, because Kafka's tool prints them in place of the record.
  */
 import { readUnsignedVarint, varintEnd } from '../../base/varint.ts';
 import { decodePrefix } from '../../protocol/codec.ts';
@@ -48,10 +48,10 @@ export function readFramed(bytes: Buffer, messages: ReadonlyMap<number, Message>
   return { message, version, value };
 }
 
-function decodedOr<T>(words: string, decode: () => T): T {
+function decodedOr<T>(message: string, decode: () => T): T {
   try {
     return decode();
   } catch (cause) {
-    throw new RangeError(words, { cause });
+    throw new RangeError(message, { cause });
   }
 }

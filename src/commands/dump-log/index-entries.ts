@@ -1,4 +1,7 @@
-/** Reads the entries of offset and time indexes. The index files of a running Kafka are filled up with zeros, which end the entries. */
+/**
+ * Reads the entries of offset and time indexes. The indexes of a running Kafka broker are padded with zeros, which mark
+ * the end of the entries.
+ */
 import { int32At, int64At } from '../../protocol/batch/batch.ts';
 
 export const OFFSET_ENTRY_BYTES = 8;

@@ -1,4 +1,4 @@
-/** Prints offset and time indexes in the format of Kafka's tool, and compares them with the log of their segment. */
+/** Prints offset and time indexes in the format of Kafka's tool, and verifies them against their segment. */
 
 import { javaError } from '../../console/dump/java-error.ts';
 import { type LogBatch, type LogFile, recordsText } from '../../console/dump/log-file.ts';
@@ -7,7 +7,7 @@ import { RecordCursor } from '../../protocol/batch/record.ts';
 import { lastOffsetOf } from './batch-offsets.ts';
 import { OFFSET_ENTRY_BYTES, type OffsetEntry, offsetEntries, TIME_ENTRY_BYTES, timeEntries } from './index-entries.ts';
 import { legacyRecords } from './legacy-batch.ts';
-import type { Findings } from './mismatches.ts';
+import type { Mismatches } from './mismatches.ts';
 
 export interface IndexFile {
   readonly path: string;
@@ -20,21 +20,21 @@ export interface IndexFile {
 }
 
 export interface IndexTextSettings {
-  /** Only makes the check that a broker makes when it starts. */
+  /** Runs only the sanity check that a broker runs at startup. */
   readonly sanityOnly: boolean;
   /** Reports mismatches without printing the entries. */
   readonly verifyOnly: boolean;
-  /** Kafka's tool takes the first zeros of an index without entries for an entry. */
+  /** Kafka's tool treats the leading zeros of an empty index as an entry. */
   readonly withZeros: boolean;
   readonly out: (line: string) => void;
-  readonly findings: Findings;
+  readonly mismatches: Mismatches;
 }
 
-function corrupt(words: string): Error {
-  return javaError(words, {
+function corrupt(message: string): Error {
+  return javaError(message, {
     exception: 'org.apache.kafka.storage.internals.log.CorruptIndexException',
-    text: words,
-    hint: 'a broker makes it anew when it starts',
+    text: message,
+    hint: 'the broker rebuilds the index at startup',
   });
 }
 
@@ -53,10 +53,10 @@ function checkSize(what: string, path: string, size: number, entryBytes: number)
   throw corrupt(`${what} file ${path} is corrupt, ${why}`);
 }
 
-/** Refuses an entry with a position behind the end of the log. */
+/** Rejects an entry whose position is past the end of the segment. */
 function checkPosition({ path, log, logPath }: IndexFile, position: number): void {
   if (position <= log.end) return;
-  throw javaError(`${path} names position ${position}, and ${logPath} ends at ${log.end}`, {
+  throw javaError(`${path} points to position ${position}, but ${logPath} ends at ${log.end}`, {
     exception: 'java.lang.IllegalArgumentException',
     text: `Slice from position ${position} exceeds end position of ${recordsText(logPath, log.end)}`,
   });
@@ -65,15 +65,15 @@ function checkPosition({ path, log, logPath }: IndexFile, position: number): voi
 function lastOffsetOfFirst(index: IndexFile, position: number, maxBytes: number): number {
   checkPosition(index, position);
   for (const batch of index.log.batches(position, position + maxBytes)) return lastOffsetOf(batch);
-  throw javaError(`no whole batch of up to ${maxBytes} bytes begins at position ${position} of ${index.logPath}`, {
+  throw javaError(`no complete batch of up to ${maxBytes} bytes starts at position ${position} of ${index.logPath}`, {
     exception: 'java.util.NoSuchElementException',
-    hint: '--max-message-size is for larger ones',
+    hint: 'increase --max-message-size if batches are larger',
   });
 }
 
 export function printOffsetIndex(index: IndexFile, settings: IndexTextSettings & { readonly maxBytes: number }): void {
   const { path } = index;
-  const { out, findings, withZeros } = settings;
+  const { out, mismatches, withZeros } = settings;
   const entries = offsetEntries(index.bytes, index.baseOffset).filter(({ position }) => withZeros || position > 0);
   if (entries.length === 0) {
     out(`${path} is empty.`);
@@ -86,7 +86,7 @@ export function printOffsetIndex(index: IndexFile, settings: IndexTextSettings &
   }
   for (const { offset, position } of entries) {
     const last = lastOffsetOfFirst(index, position, settings.maxBytes);
-    if (last !== offset) findings.add('offsetIndex', index.absolutePath, [offset, last]);
+    if (last !== offset) mismatches.add('offsetIndex', index.absolutePath, [offset, last]);
     if (!settings.verifyOnly) out(`offset: ${offset} position: ${position}`);
   }
 }
@@ -113,10 +113,13 @@ function checkTimeIndex({ path, bytes, baseOffset }: IndexFile): void {
   checkSize('Time index', path, bytes.length, TIME_ENTRY_BYTES);
 }
 
-/** `offsets` is the content of the segment's offset index. It tells where the search for a batch begins. */
+/**
+ * `offsets` is the content of the segment's offset index, which gives the position at which to start searching for a
+ * batch.
+ */
 export function printTimeIndex(index: IndexFile, offsets: Buffer, settings: IndexTextSettings): void {
   const { absolutePath: path, log } = index;
-  const { out, findings } = settings;
+  const { out, mismatches } = settings;
   if (settings.sanityOnly) {
     checkTimeIndex(index);
     out(`${index.path} passed sanity check.`);
@@ -133,23 +136,23 @@ export function printTimeIndex(index: IndexFile, offsets: Buffer, settings: Inde
     checkPosition(index, position);
     const batch = batchOf(log, position, offset);
     const last = batch === undefined ? -1 : lastOffsetOf(batch);
-    if (batch === undefined || last !== offset) findings.add('offsetNotFound', path, [offset, last]);
+    if (batch === undefined || last !== offset) mismatches.add('offsetNotFound', path, [offset, last]);
     else {
       const max = maxTimestampOf(batch);
-      if (max !== timestamp) findings.add('timestamp', path, [timestamp, max]);
-      if (previous >= timestamp) findings.add('timestampOrder', path, [timestamp, previous]);
+      if (max !== timestamp) mismatches.add('timestamp', path, [timestamp, max]);
+      if (previous >= timestamp) mismatches.add('timestampOrder', path, [timestamp, previous]);
     }
     if (!settings.verifyOnly) out(`timestamp: ${timestamp} offset: ${offset}`);
     previous = timestamp;
   }
 }
 
-/** Returns true when the next entry is closer to the offset. The entries of a damaged index may not ascend. */
+/** Returns true if the next entry is closer to the offset. The entries of a corrupt index may be out of order. */
 function isBefore(entry: OffsetEntry | undefined, next: OffsetEntry | undefined, offset: number): boolean {
   return entry !== undefined && next !== undefined && next.offset > entry.offset && next.offset <= offset;
 }
 
-/** Returns the first batch from the position on whose last offset is not below `offset`. */
+/** Returns the first batch at or after the position whose last offset is at least `offset`. */
 function batchOf(log: LogFile, position: number, offset: number): LogBatch | undefined {
   for (const batch of log.batches(position)) if (lastOffsetOf(batch) >= offset) return batch;
   return undefined;

@@ -1,4 +1,4 @@
-/** Prints messages of the formats 0 and 1, which old directories may still contain. */
+/** Prints messages in the legacy formats v0 and v1, which old log directories may still contain. */
 
 import type { LogBatch } from '../../console/dump/log-file.ts';
 import { isOldIntact, oldCrcAt } from '../../protocol/batch/batch.ts';
@@ -29,7 +29,7 @@ export function printLegacyBatch({ bytes, at, size, position }: LogBatch, out: (
   );
 }
 
-/** Returns the messages in a compressed message, or the message itself. */
+/** Returns the inner messages of a compressed wrapper message, or the message itself if it is not compressed. */
 export function legacyRecords({ bytes, at, size }: Omit<LogBatch, 'position'>): LegacyRecord[] {
   return oldRecords(oldMessageAt(bytes, at, size)).map((record) => ({
     offset: record.offset,

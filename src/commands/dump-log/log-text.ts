@@ -1,4 +1,4 @@
-/** Prints a log or a snapshot in the format of Kafka's tool: a line for each batch, and on request one for each record. */
+/** Prints a segment or a snapshot in the format of Kafka's tool: one line per batch, and optionally one per record. */
 
 import { javaError } from '../../console/dump/java-error.ts';
 import type { LogBatch, LogFile } from '../../console/dump/log-file.ts';
@@ -25,7 +25,7 @@ import type { Message } from '../../protocol/schema.ts';
 import { printBatch, timestampType } from './batch-line.ts';
 import type { Decoder, StoredRecord } from './decoder.ts';
 import { legacyRecords } from './legacy-batch.ts';
-import type { Findings } from './mismatches.ts';
+import type { Mismatches } from './mismatches.ts';
 
 const MESSAGES: ReadonlyMap<number, readonly [string, Message]> = new Map([
   [2, ['LeaderChange:', leaderChangeMessage]],
@@ -40,7 +40,7 @@ interface ControlRecord {
   readonly value: Buffer | null;
 }
 
-/** Returns the text that Kafka's tool prints behind the record's metadata. */
+/** Returns the text that Kafka's tool prints after the metadata of a control record. */
 function controlText({ key, value }: ControlRecord): string {
   if (key === null || key.length < 4) {
     const bytes = key?.length ?? 0;
@@ -73,13 +73,13 @@ export interface LogTextSettings {
 interface LogTextOutput {
   readonly path: string;
   readonly out: (text: string) => void;
-  readonly findings: Findings;
+  readonly mismatches: Mismatches;
 }
 
 const NOTHING = { key: undefined, value: undefined };
 
-/** Converts errors about damaged records to the exceptions of Kafka's tool. */
-function readableRecords({ position }: LogBatch, read: () => void): void {
+/** Converts errors about corrupt records to the exceptions that Kafka's tool throws. */
+function withRecordErrors({ position }: LogBatch, read: () => void): void {
   try {
     read();
   } catch (error) {
@@ -88,7 +88,7 @@ function readableRecords({ position }: LogBatch, read: () => void): void {
     throw javaError(`the records of the batch at position ${position} cannot be read: ${error.message}`, {
       exception: `org.apache.kafka.common.${isOfCodec ? 'KafkaException' : 'InvalidRecordException'}`,
       text: isOfCodec ? 'Failed to decompress record stream' : error.message,
-      hint: 'without --print-data-log and --deep-iteration the batches alone are printed',
+      hint: 'omit --print-data-log and --deep-iteration to print only the batch headers',
     });
   }
 }
@@ -103,12 +103,12 @@ export class LogText {
     this.#output = output;
   }
 
-  /** Returns the position behind the last whole batch. */
+  /** Returns the position after the last complete batch. */
   print(log: LogFile): number {
     let end = 0;
     for (const batch of log.batches()) {
       printBatch(batch, this.#output.out);
-      if (this.#settings.isDeep) readableRecords(batch, () => this.#records(batch));
+      if (this.#settings.isDeep) withRecordErrors(batch, () => this.#records(batch));
       end = batch.position + batch.size;
     }
     return end;
@@ -142,9 +142,9 @@ export class LogText {
   }
 
   #record(record: StoredRecord, metadata: string, isControl: boolean): void {
-    const { out, path, findings } = this.#output;
+    const { out, path, mismatches } = this.#output;
     const { decoder, withoutMetadata } = this.#settings;
-    if (record.offset !== this.#lastOffset + 1) findings.gap(path, this.#lastOffset, record.offset);
+    if (record.offset !== this.#lastOffset + 1) mismatches.gap(path, this.#lastOffset, record.offset);
     this.#lastOffset = record.offset;
     // The metadata is printed before decoding, which may fail.
     if (!withoutMetadata) out(isControl ? `${metadata} ${controlText(record)}` : metadata);

@@ -1,4 +1,4 @@
-/** Collects the mismatches in files. Kafka's tool prints them behind everything else, in the order of Java's maps. */
+/** Collects the mismatches found in files. Kafka's tool prints them last, in the iteration order of its Java maps. */
 import { ComputedMap } from '../../base/java/order.ts';
 
 type Pair = readonly [number, number];
@@ -6,7 +6,10 @@ type Pair = readonly [number, number];
 interface Kind {
   readonly title: (path: string) => string;
   readonly line: (pair: Pair) => string;
-  /** Kafka's tool keeps these pairs in a sorted map, which has one pair for each first number. */
+  /**
+   * Kafka's tool keeps these pairs in a map that is sorted by the first number, so duplicates of that number are
+   * dropped.
+   */
   readonly order?: 'ascending' | 'descending';
 }
 
@@ -35,30 +38,33 @@ const KINDS = {
   },
 } as const satisfies Readonly<Record<string, Kind>>;
 
-export type FindingKind = keyof typeof KINDS;
+export type MismatchKind = keyof typeof KINDS;
 
-export class Findings {
+export class Mismatches {
   readonly #withGaps: boolean;
-  readonly #pairs = new Map<FindingKind, ComputedMap<Pair[]>>();
+  readonly #pairs = new Map<MismatchKind, ComputedMap<Pair[]>>();
 
-  /** Gaps are no damage: compaction leaves them, and Kafka's tool reports one when a log does not begin with offset 0. */
+  /**
+   * Gaps are not corruption: compaction creates them, and Kafka's tool also reports one if a segment does not start at
+   * offset 0.
+   */
   constructor({ withGaps }: { readonly withGaps: boolean }) {
     this.#withGaps = withGaps;
   }
 
-  add(kind: FindingKind, path: string, pair: Pair): void {
+  add(kind: MismatchKind, path: string, pair: Pair): void {
     const byPath = this.#pairs.get(kind) ?? new ComputedMap<Pair[]>();
     this.#pairs.set(kind, byPath);
     byPath.computeIfAbsent(path, () => []).push(pair);
   }
 
-  /** Reports that the record at `next` follows the one at `last`, although offsets are missing between them. */
+  /** Reports that offset `next` directly follows offset `last`, with offsets missing in between. */
   gap(path: string, last: number, next: number): void {
     if (this.#withGaps) this.add('gap', path, [last, next]);
   }
 
   lines(): string[] {
-    return (Object.keys(KINDS) as FindingKind[]).flatMap((name) => {
+    return (Object.keys(KINDS) as MismatchKind[]).flatMap((name) => {
       const kind: Kind = KINDS[name];
       const byPath = this.#pairs.get(name)?.entries() ?? [];
       return byPath.flatMap(([path, pairs]) => [kind.title(path), ...inOrder(pairs, kind.order).map(kind.line)]);

@@ -11,9 +11,9 @@ const ENTRIES_AT = 6;
 const ENTRY_BYTES = 46;
 const ABORTED_BYTES = 34;
 
-/** A producer snapshot is damaged. The message has Kafka's words. */
-export class BrokenSnapshot extends Error {
-  override readonly name = 'BrokenSnapshot';
+/** A producer snapshot is corrupt. The message is Kafka's. */
+export class CorruptSnapshotError extends Error {
+  override readonly name = 'CorruptSnapshotError';
 }
 
 const optionalLong = (value: number) => (value < 0 ? 'OptionalLong.empty' : `OptionalLong[${value}]`);
@@ -22,8 +22,8 @@ export function producerLines(bytes: Buffer): string[] {
   const { crc, producerEntries } = readSnapshot(bytes);
   const computed = crc32c(bytes, ENTRIES_AT);
   if (crc !== computed) {
-    const words = `Stored crc: ${crc}. Computed crc: ${computed}`;
-    throw new BrokenSnapshot(`Snapshot is corrupt (CRC is no longer valid). ${words}`);
+    const message = `Stored crc: ${crc}. Computed crc: ${computed}`;
+    throw new CorruptSnapshotError(`Snapshot is corrupt (CRC is no longer valid). ${message}`);
   }
   return producerEntries.map((entry) => {
     const { lastSequence, lastOffset, offsetDelta, timestamp } = entry;
@@ -37,7 +37,7 @@ export function producerLines(bytes: Buffer): string[] {
 }
 
 function readSnapshot(bytes: Buffer) {
-  const invalid = (why: string) => new BrokenSnapshot(`Snapshot failed schema validation: ${why}`);
+  const invalid = (why: string) => new CorruptSnapshotError(`Snapshot failed schema validation: ${why}`);
   // Kafka's tool prints `null` when the file is too short.
   if (bytes.length < CRC_AT) throw invalid('null');
   const version = bytes.readInt16BE(0);
@@ -57,7 +57,7 @@ export function abortedLines(path: string, bytes: Buffer): string[] {
   for (let at = 0; at + ABORTED_BYTES <= bytes.length; at += ABORTED_BYTES) {
     const version = bytes.readInt16BE(at);
     if (version !== 0) {
-      throw javaError(`${path} has an entry of version ${version}, which is not known`, {
+      throw javaError(`${path} has an entry with the unknown version ${version}`, {
         exception: 'org.apache.kafka.common.KafkaException',
         text: `Unexpected aborted transaction version ${version} in transaction index ${path}, supported version range is 0 to 0`,
       });

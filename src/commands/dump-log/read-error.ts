@@ -1,22 +1,22 @@
-/** Errors of the file system while files are read. */
+/** Converts file system errors that occur while reading files. */
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { javaError } from '../../console/dump/java-error.ts';
 
-/** Calls `read`, and converts its errors to errors that have words for both modes. */
-export function readable<T>(path: string, read: () => T): T {
+/** Calls `read`, and converts file system errors to errors that have a message for each mode. */
+export function withReadErrors<T>(path: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
     const { code, message, syscall } = error as NodeJS.ErrnoException;
-    // What is read may be printed at once, into the pipe of `head` or to a full disk.
+    // `read` may also print, so write errors, such as a closed pipe or a full disk, are passed on unchanged.
     if (syscall === 'write') throw error;
     if (code === 'ENOENT') {
       const exception = 'java.nio.file.NoSuchFileException';
-      throw javaError(`there is no file ${path}`, { exception, text: path, exitCode: EXIT.notFound });
+      throw javaError(`${path} does not exist`, { exception, text: path, exitCode: EXIT.notFound });
     }
     if (code === 'EACCES') {
       const exception = 'java.nio.file.AccessDeniedException';
-      throw javaError(`${path} may not be read by this user`, { exception, text: path });
+      throw javaError(`${path} cannot be read: permission denied`, { exception, text: path });
     }
     if (code === undefined || error instanceof KtsError) throw error;
     const text = `java.io.IOException: ${code === 'EISDIR' ? 'Is a directory' : message}`;

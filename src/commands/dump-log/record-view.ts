@@ -1,6 +1,6 @@
 /**
- * Shows the records of logs in a table, as JSON, YAML or CSV, or as lines of text. The JSON that decoders return becomes
- * a part of the data, not a string.
+ * Shows log records as a table, JSON, YAML, CSV or lines of text. JSON from a decoder is embedded as data, not as a
+ * string.
  */
 
 import { recordData } from '../../admin/records/record-view.ts';
@@ -19,12 +19,12 @@ export interface TimedRecord extends StoredRecord {
 }
 
 export interface RecordView {
-  /** `text` is the result of the decoder; undefined when the topic has none. */
+  /** `text` is the decoder's output. It is undefined if the topic has no decoder. */
   show(record: TimedRecord, place: StoredPartition, text: RecordText | undefined): void;
   flush(): void;
 }
 
-/** Parses JSON. Integers beyond the safe ones become strings, so that they stay exact. Other text is returned as it is. */
+/** Parses JSON, turning unsafe integers into strings so that they stay exact. Other text is returned unchanged. */
 function parsed(text: string | undefined): unknown {
   if (text === undefined) return null;
   if (!text.startsWith('{')) return text;
@@ -33,7 +33,7 @@ function parsed(text: string | undefined): unknown {
   try {
     return JSON.parse(text, exact);
   } catch {
-    // The text of a record may begin like JSON.
+    // The record's text may only look like JSON.
     return text;
   }
 }
@@ -72,7 +72,7 @@ export function recordView(format: Format, output: BulkOutput, settings: RecordV
     let last: string | undefined;
     return {
       show: (record, { topic, partition }, text) => {
-        // A table has no column for the topic, so that the name is printed above its rows.
+        // A table has no topic column, so the topic name is printed above its rows.
         if (format === 'table' && topic !== last && settings.hasTitles) {
           rows.flush();
           put(`${last === undefined ? '' : '\n'}${settings.paint('head', topic)}\n`);

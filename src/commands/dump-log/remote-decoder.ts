@@ -1,4 +1,6 @@
-/** Decodes the records of __remote_log_metadata to the text of Kafka's classes, which Kafka's tool prints. */
+/**
+ * Decodes the records of __remote_log_metadata to the `toString` form of Kafka's classes, as Kafka's tool prints them.
+ */
 import * as remoteLog from '../../protocol/records/remote-log.ts';
 import type { Decoded } from '../../protocol/schema.ts';
 import type { Decoder } from './decoder.ts';

@@ -4,10 +4,10 @@ import type { Cell, Format } from '../../console/show/shown.ts';
 import { drawTable, type TableOptions } from '../../console/show/table.ts';
 import { yamlText } from '../../console/show/yaml.ts';
 
-/** The number of rows that are drawn together, with columns of the same width. */
-const ROWS_TOGETHER = 500;
-/** The columns of batches in a table. The other formats have all fields. */
-const OF_BATCHES = ['baseOffset', 'lastOffset', 'count', 'time', 'size', 'codec', 'producerId', 'isValid'];
+/** The number of rows to buffer before drawing them with common column widths. */
+const ROWS_PER_CHUNK = 500;
+/** The batch fields that a table shows. The other formats show all fields. */
+const BATCH_COLUMNS = ['baseOffset', 'lastOffset', 'count', 'time', 'size', 'codec', 'producerId', 'isValid'];
 const NAMES: Readonly<Record<string, string>> = {
   isvalid: 'isValid',
   compresscodec: 'codec',
@@ -26,14 +26,14 @@ function cellOf(name: string, text: string): Cell {
   return Number.isSafeInteger(value) ? value : number;
 }
 
-/** Returns undefined when the line does not consist of such pairs. */
+/** Returns undefined if the line does not consist of `name: value` pairs. */
 export function rowOf(line: string): Row | undefined {
   const fields = [...line.matchAll(/(\w+): (\S+)/g)].map(([, name = '', text = '']) => {
     const known = NAMES[name] ?? name;
     return [known, cellOf(known, text)] as const;
   });
-  const isWhole = /^(?:\w+: \S+ ?)+$/.test(line);
-  return isWhole ? Object.fromEntries(fields) : undefined;
+  const hasOnlyPairs = /^(?:\w+: \S+ ?)+$/.test(line);
+  return hasOnlyPairs ? Object.fromEntries(fields) : undefined;
 }
 
 export interface RowView {
@@ -72,7 +72,7 @@ export function rowView(
   const draw = (): void => {
     const [first] = rows;
     if (first === undefined) return;
-    names = 'baseOffset' in first ? OF_BATCHES : Object.keys(first);
+    names = 'baseOffset' in first ? BATCH_COLUMNS : Object.keys(first);
     const heads = names.map((name) => name.replace(/(?<=[a-z])(?=[A-Z])/g, ' ').toUpperCase());
     const columns = names.map((key, i) => ({ head: heads[i] as string, key, right: typeof first[key] === 'number' }));
     const cells = rows.map((row) => names.map((name) => row[name] ?? null));
@@ -85,9 +85,9 @@ export function rowView(
   return {
     show: (row) => {
       rows.push(row);
-      if (rows.length >= ROWS_TOGETHER) draw();
+      if (rows.length >= ROWS_PER_CHUNK) draw();
     },
-    /** Prints the collected rows and ends the table. Each file has its own. */
+    /** Prints the buffered rows and ends the table. Each file gets its own table. */
     flush: () => {
       draw();
       widths = undefined;

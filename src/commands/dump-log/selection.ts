@@ -1,6 +1,6 @@
 /**
- * Selects records by `--from`, `--to` and `--grep`. The indexes of a segment tell where reading begins, so that the last
- * records of a large log are found at once.
+ * Selects records by `--from`, `--to` and `--grep`. A segment's indexes give the position at which to start reading, so
+ * the last records of a large log are found quickly.
  */
 
 import type { Bound } from '../../admin/records/range.ts';
@@ -21,7 +21,7 @@ interface Limits {
   readonly toMs: number;
 }
 
-/** Empty for a segment without such an index. */
+/** Returns an empty buffer if the segment has no such index. */
 function indexBytes(files: Files, path: string, suffix: '.index' | '.timeindex'): Buffer {
   const index = path.replace(/\.log$/, suffix);
   return index !== path && files.statSync(index) !== null ? files.readFileSync(index) : Buffer.alloc(0);
@@ -37,7 +37,7 @@ export class PartitionSelection {
     this.#pattern = pattern;
   }
 
-  /** Returns the position where reading begins, or undefined when the segment has no selected record. */
+  /** Returns the position at which to start reading, or undefined if the segment has no selected records. */
   startIn(files: Files, path: string, next: string | undefined): number | undefined {
     const { fromOffset, toOffset, fromMs } = this.#limits;
     const baseOffset = firstOffsetOf(path);
@@ -56,7 +56,7 @@ export class PartitionSelection {
     return lastOffsetAt(bytes, at) >= this.#limits.fromOffset && maxTimestampAt(bytes, at) >= this.#limits.fromMs;
   }
 
-  isBehind(offset: number): boolean {
+  isPastEnd(offset: number): boolean {
     return offset >= this.#limits.toOffset;
   }
 
@@ -83,7 +83,7 @@ export class Selection {
     this.#pattern = grep === undefined ? undefined : grepPattern(grep);
   }
 
-  /** `paths` are the segments of the partition in the order of their offsets. */
+  /** `paths` lists the partition's segments in offset order. */
   of(files: Files, paths: readonly string[]): PartitionSelection {
     const end = () => endOffsetOf(files, paths.at(-1) as string);
     const [fromOffset, fromMs] = limit(this.#from, Number.NEGATIVE_INFINITY, end);
@@ -92,7 +92,7 @@ export class Selection {
   }
 }
 
-/** Returns the bound as an offset and as a time. The one that it does not limit is `open`. */
+/** Returns the bound as an offset and a timestamp. Whichever of the two is not limited gets the value `open`. */
 function limit(bound: Bound | undefined, open: number, end: () => number): readonly [number, number] {
   switch (bound?.kind) {
     case 'offset':
@@ -114,16 +114,16 @@ function endOffsetOf(files: Files, path: string): number {
   const file = files.openSync(path, 'r');
   try {
     const [log, baseOffset] = [new LogFile(file), firstOffsetOf(path)];
-    // Only what lies behind the last entry of the index has to be read, unless the index is that of a longer log.
+    // Only the part after the last index entry has to be read, unless the index belongs to a longer segment.
     const start = offsetEntries(indexBytes(files, path, '.index'), baseOffset).at(-1)?.position ?? 0;
-    return endBehind(log, start) ?? endBehind(log, 0) ?? baseOffset;
+    return endOffsetFrom(log, start) ?? endOffsetFrom(log, 0) ?? baseOffset;
   } finally {
     file.close();
   }
 }
 
-/** Undefined when there is no batch from the position on. */
-function endBehind(log: LogFile, start: number): number | undefined {
+/** Returns the offset after the last batch, or undefined if there is no batch at or after the position. */
+function endOffsetFrom(log: LogFile, start: number): number | undefined {
   let end: number | undefined;
   try {
     for (const batch of log.batches(start)) end = lastOffsetOf(batch) + 1;

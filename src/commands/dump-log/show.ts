@@ -6,29 +6,29 @@ import { draw } from '../../console/output.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { paints } from '../../console/show/paint.ts';
 import type { Format } from '../../console/show/shown.ts';
-import { decoderOf, decoderOfTopic, namesDecoder } from './decoder.ts';
-import { DumpFiles, type DumpWorld } from './dump-files.ts';
+import { decoderOf, decoderOfTopic, hasDecoderOption } from './decoder.ts';
+import { type DumpEnvironment, DumpFiles } from './dump-files.ts';
 import { dumpRecords } from './dump-records.ts';
 import { partitionOf } from './find-files.ts';
 import { recordView } from './record-view.ts';
 import { rowOf, rowView } from './row-view.ts';
 import { Selection } from './selection.ts';
 
-export interface ShownDump {
+export interface ShowOptions {
   readonly context: CommandContext;
   readonly options: ParsedOptions;
   readonly format: Format;
-  readonly world: DumpWorld;
+  readonly environment: DumpEnvironment;
 }
 
-/** Returns false when a file was damaged. */
-export async function dumpShown(paths: readonly string[], dump: ShownDump): Promise<boolean> {
+/** Returns false if a file was corrupt. */
+export async function showFiles(paths: readonly string[], dump: ShowOptions): Promise<boolean> {
   const { options, format } = dump;
   const hasRecords = (path: string) => /\.(?:log|checkpoint)$/.test(path) && !options.has('batches');
   const others = paths.filter((path) => !hasRecords(path));
-  const areSound = others.length === 0 || format === 'text' || (await showRows(others, { ...dump, format }));
+  const areValid = others.length === 0 || format === 'text' || (await showRows(others, { ...dump, format }));
   const logs = paths.filter(hasRecords);
-  return logs.length === 0 ? areSound : (await showRecords(logs, dump)) && areSound;
+  return logs.length === 0 ? areValid : (await showRecords(logs, dump)) && areValid;
 }
 
 async function tableSettings({ output, terminal, options }: CommandContext) {
@@ -39,30 +39,33 @@ async function tableSettings({ output, terminal, options }: CommandContext) {
   };
 }
 
-async function showRecords(paths: readonly string[], { context, options, format, world }: ShownDump): Promise<boolean> {
-  let isWhole = true;
+async function showRecords(
+  paths: readonly string[],
+  { context, options, format, environment }: ShowOptions,
+): Promise<boolean> {
+  let isValid = true;
   const topics = new Set(paths.map((path) => partitionOf(path)?.topic));
   const { runtime, output } = context;
-  const given = namesDecoder(options) ? await decoderOf(options, false) : undefined;
+  const given = hasDecoderOption(options) ? await decoderOf(options, false) : undefined;
   await dumpRecords(paths, {
     files: runtime.files,
     selection: new Selection(options, runtime.clock.nowMs()),
     view: recordView(format, new BulkOutput(output), { ...(await tableSettings(context)), hasTitles: topics.size > 1 }),
     maxBytes: options.integerOrDefault('max-bytes'),
     decoderOf: async (topic) => given ?? decoderOfTopic(topic),
-    damaged: (message) => {
-      isWhole = false;
-      world.err(`kts: ${message}\n`);
+    onCorruption: (message) => {
+      isValid = false;
+      environment.err(`kts: ${message}\n`);
     },
   });
-  return isWhole;
+  return isValid;
 }
 
 async function showRows(
   paths: readonly string[],
-  { context, options, format, world }: ShownDump & { readonly format: Exclude<Format, 'text'> },
+  { context, options, format, environment }: ShowOptions & { readonly format: Exclude<Format, 'text'> },
 ): Promise<boolean> {
-  const put = format === 'table' ? (text: string) => draw(context.output, text) : world.out;
+  const put = format === 'table' ? (text: string) => draw(context.output, text) : environment.out;
   const rows = rowView(format, put, await tableSettings(context));
   let line = '';
   const out = (text: string): void => {
@@ -73,7 +76,7 @@ async function showRows(
     if (row !== undefined) rows.show(row);
   };
   const files = new DumpFiles(
-    { ...world, out },
+    { ...environment, out },
     {
       decoder: () => decoderOf(options, false),
       printsRecords: false,

@@ -13,7 +13,7 @@ import { bootstrapOf, clientProperties } from '../../console/connection/target.t
 import { javaText } from '../../console/errors/java-exceptions.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { Latencies } from '../../console/perf/latencies.ts';
-import { MeasuringCommand } from '../../console/perf/perf-command.ts';
+import { PerfCommand } from '../../console/perf/perf-command.ts';
 import { RandomNumbers } from '../../console/perf/random-numbers.ts';
 import { roundTripSheet } from '../../console/perf/sheets.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
@@ -26,13 +26,19 @@ import { type RecordShape, RoundTrips } from './round-trips.ts';
 
 const CLIENT_ID = 'e2e-latency';
 const STRICT_TIMEOUT_MS = 60_000;
-const OWN_TIMEOUT_MS = 10_000;
+const DEFAULT_TIMEOUT_MS = 10_000;
 const REPORT_EVERY = 1_000;
 const QUANTILES = [0.5, 0.99, 0.999] as const;
 
-/** The options whose values Kafka's tool took by their place, before it had options. */
-const PLACES = ['--bootstrap-server', '--topic', '--num-records', '--producer-acks', '--record-size'] as const;
-const POSITIONAL_WARNING = `WARNING: Positional argument usage is deprecated and will be removed in Apache Kafka 5.0. Please use named arguments instead: ${[...PLACES, '--command-config'].join(', ')}`;
+/** The options that Kafka's tool originally took as positional arguments, in order. */
+const POSITIONAL_OPTIONS = [
+  '--bootstrap-server',
+  '--topic',
+  '--num-records',
+  '--producer-acks',
+  '--record-size',
+] as const;
+const POSITIONAL_WARNING = `WARNING: Positional argument usage is deprecated and will be removed in Apache Kafka 5.0. Please use named arguments instead: ${[...POSITIONAL_OPTIONS, '--command-config'].join(', ')}`;
 
 interface Plan {
   readonly topic: string;
@@ -41,17 +47,19 @@ interface Plan {
   readonly shape: RecordShape;
 }
 
-export default class E2eLatency extends MeasuringCommand<Latencies> {
+export default class E2eLatency extends PerfCommand<Latencies> {
   static readonly table = e2eLatencyTable;
 
-  /** Puts the names in front of values that are given by their place. */
+  /** Converts legacy positional arguments to named options. */
   static withNames(argv: readonly string[], { mode, output }: CommandContext): readonly string[] {
     const isStrict = mode === 'strict';
-    const hasNames = argv.some((word) => (isStrict ? (PLACES as readonly string[]).includes(word) : /^-./.test(word)));
-    if (hasNames || (!isStrict && argv.length < PLACES.length)) return argv;
-    if (argv.length === PLACES.length || argv.length === PLACES.length + 1) {
+    const hasNames = argv.some((word) =>
+      isStrict ? (POSITIONAL_OPTIONS as readonly string[]).includes(word) : /^-./.test(word),
+    );
+    if (hasNames || (!isStrict && argv.length < POSITIONAL_OPTIONS.length)) return argv;
+    if (argv.length === POSITIONAL_OPTIONS.length || argv.length === POSITIONAL_OPTIONS.length + 1) {
       if (isStrict) output.out(`${POSITIONAL_WARNING}\n`);
-      return argv.flatMap((word, at) => [PLACES[at] ?? '--command-config', word]);
+      return argv.flatMap((word, at) => [POSITIONAL_OPTIONS[at] ?? '--command-config', word]);
     }
     const usage = 'bootstrap-server topic num-records producer-acks record-size [optional] command-config';
     throw usageError(
@@ -68,20 +76,20 @@ export default class E2eLatency extends MeasuringCommand<Latencies> {
     const checked = await checkProperties(context, 'consumer', properties);
     const cluster = connect(context, { bootstrap, clientId: CLIENT_ID, checked });
     const latencies = new Latencies();
-    const progress = startProgress(context, () => `${counted(latencies.count, 'record')} there and back`);
+    const progress = startProgress(context, () => `${counted(latencies.count, 'round trip')} completed`);
     try {
       if (this.strict) await this.#create(cluster, topic);
       else await awaitTopic(cluster, topic);
       const producer = new Producer(cluster, { ...settings, lingerMs: 0 });
-      // The broker answers a waiting fetch as soon as there is a record.
+      // The broker responds to a waiting fetch as soon as a record arrives.
       const consumer = new Consumer(cluster, { offsetReset: 'latest', autoCommit: false });
-      const timeoutMs = this.strict ? STRICT_TIMEOUT_MS : OWN_TIMEOUT_MS;
+      const timeoutMs = this.strict ? STRICT_TIMEOUT_MS : DEFAULT_TIMEOUT_MS;
       const trips = new RoundTrips(producer, consumer, { topic, shape, random: new RandomNumbers(0), timeoutMs });
       await trips.start();
-      // Until here a signal ends the process at once.
+      // Before this point, a signal terminates the process immediately.
       using stop = new StopRequest(context);
       const measuring = this.#measure(trips, { records, latencies, stop });
-      // A stopped command does not wait for the record that is under way.
+      // An interrupted command does not wait for the record in flight.
       measuring.catch(() => undefined);
       await Promise.race([measuring, stop.asked]);
       this.exitCode = stop.exitCode;
@@ -98,9 +106,9 @@ export default class E2eLatency extends MeasuringCommand<Latencies> {
     trips: RoundTrips,
     { records, latencies, stop }: { records: number; latencies: Latencies; stop: StopRequest },
   ): Promise<void> {
-    for (let i = 0; i < records && !stop.isMade; i++) {
+    for (let i = 0; i < records && !stop.isRequested; i++) {
       const elapsedMs = await trips.once();
-      if (stop.isMade) return;
+      if (stop.isRequested) return;
       if (i % REPORT_EVERY === 0) this.line(`${i}\t${javaDoubleText(Number(elapsedMs.toFixed(6)))}`);
       latencies.add(elapsedMs);
     }
@@ -113,12 +121,12 @@ export default class E2eLatency extends MeasuringCommand<Latencies> {
       if (this.strict && !options.has(name)) throw usageError(missing(name));
     }
     const topic = options.value('topic') ?? word;
-    if (topic === undefined) throw usageError('which topic shall the records go to?', 'kts e2e-latency TOPIC');
+    if (topic === undefined) throw usageError('missing topic name', 'kts e2e-latency TOPIC');
     const acks = options.value('producer-acks') ?? 'all';
     if (acks !== '1' && acks !== 'all') {
       throw usageError(
-        `--producer-acks takes 1 or all, not ${acks}`,
-        'without an acknowledgement nothing can be measured',
+        `--producer-acks must be 1 or all, not '${acks}'`,
+        'measuring latency requires acknowledgements',
         "Invalid value for --producer-acks. Latency testing requires synchronous acknowledgement. Please use '1' or 'all'.",
       );
     }
@@ -128,10 +136,10 @@ export default class E2eLatency extends MeasuringCommand<Latencies> {
   }
 
   #shape(): RecordShape {
-    const size = (name: string, usual = 0, least = 0): number => {
-      const number = this.options.integer(name) ?? usual;
-      if (number >= least) return number;
-      const orNull = least < 0 ? ' or -1 for null header value' : '';
+    const size = (name: string, fallback = 0, min = 0): number => {
+      const number = this.options.integer(name) ?? fallback;
+      if (number >= min) return number;
+      const orNull = min < 0 ? ' or -1 for null header value' : '';
       throw usageError(`Value for --${name} must be a non-negative integer${orNull}.`);
     };
     return {
@@ -143,7 +151,7 @@ export default class E2eLatency extends MeasuringCommand<Latencies> {
     };
   }
 
-  /** Kafka's tool makes the topic itself, and says so. */
+  /** Kafka's tool creates a missing topic and prints a message. */
   async #create(cluster: ClusterClient, topic: string): Promise<void> {
     if ((await listTopics(cluster)).some(({ name }) => name === topic)) return;
     this.line(`Topic "${topic}" does not exist. Will create topic with 1 partition(s) and replication factor = 1`);
@@ -155,7 +163,7 @@ export default class E2eLatency extends MeasuringCommand<Latencies> {
   }
 
   render(latencies: Latencies): void {
-    // A stopped tool of Kafka prints nothing more.
+    // Kafka's tool prints no summary when it is interrupted.
     if (this.exitCode !== 0 && (this.strict || latencies.count === 0)) return;
     const [p50, p99, p999] = latencies.quantiles(QUANTILES).map(Math.floor);
     this.print(`Avg latency: ${latencies.averageMs.toFixed(4)} ms`);

@@ -6,30 +6,33 @@ const BYTES = { type: 'int32', default: '0' } as const;
 export const e2eLatencyTable = tool({
   name: 'e2e-latency',
   parser: 'joptsimple',
-  summary: 'measure how long a record takes from the producer to a consumer',
-  word: { name: 'TOPIC', help: 'the same as --topic' },
+  summary: 'measure end-to-end latency from producer to consumer',
+  word: { name: 'TOPIC', help: 'same as --topic' },
   options: [
-    value('--topic', 'NAME', 'where the records go', { required: true }),
-    value('--num-records', 'N', 'how many, one after the other (default here: 1000)', {
+    value('--topic', 'NAME', 'the topic to use', { required: true }),
+    value('--num-records', 'N', 'the number of records, sent one at a time (optional in default mode: 1000)', {
       required: true,
       type: 'int32',
     }),
-    value('--producer-acks', 'HOW', '1 or all: which replicas must have a record (default here: all)', {
+    value('--producer-acks', 'ACKS', "the producer's acks: 1 or all (optional in default mode: all)", {
       required: true,
     }),
-    value('--record-size', 'BYTES', 'the length of the values (default here: 100)', { required: true, type: 'int32' }),
-    maybe('--record-key-size', 'BYTES', 'the length of the keys; 0: no keys', BYTES),
-    maybe('--num-headers', 'N', 'headers of each record', BYTES),
-    maybe('--record-header-key-size', 'BYTES', 'the length of the names of headers', BYTES),
-    maybe('--record-header-size', 'BYTES', 'the length of the values of headers; -1: null', BYTES),
+    value('--record-size', 'BYTES', 'the size of each value (optional in default mode: 100)', {
+      required: true,
+      type: 'int32',
+    }),
+    maybe('--record-key-size', 'BYTES', 'the size of each key; 0 means no key', BYTES),
+    maybe('--num-headers', 'N', 'the number of headers per record', BYTES),
+    maybe('--record-header-key-size', 'BYTES', 'the size of each header key', BYTES),
+    maybe('--record-header-size', 'BYTES', 'the size of each header value; -1 means null', BYTES),
     OUTPUT,
     BOOTSTRAP,
-    maybe('--command-config', 'FILE', 'properties for the producer and the consumer'),
+    maybe('--command-config', 'FILE', 'properties file for the producer and the consumer'),
     HELP,
     VERSION,
   ],
   examples: [
-    { what: 'the way there and back, a thousand times', line: 'kts e2e-latency orders' },
-    { what: 'when the leader alone is to have a record', line: 'kts e2e-latency orders --producer-acks 1' },
+    { what: 'measure 1,000 round trips', line: 'kts e2e-latency orders' },
+    { what: 'measure with acks=1', line: 'kts e2e-latency orders --producer-acks 1' },
   ],
 });

@@ -1,4 +1,4 @@
-/** Sends a record, waits until a consumer has it, and checks that it is the same one. */
+/** Sends a record, waits until a consumer receives it, and verifies that it is the same record. */
 import type { Consumer } from '../../client/consumer/consumer.ts';
 import type { ConsumerRecord } from '../../client/consumer/record.ts';
 import { partitionKey } from '../../client/offsets.ts';
@@ -7,7 +7,7 @@ import type { Header, ProducerRecord } from '../../client/producer/record.ts';
 import { CommandError } from '../../console/command-error.ts';
 import type { RandomNumbers } from '../../console/perf/random-numbers.ts';
 
-/** The sizes in bytes. A header's value of size -1 is null. */
+/** Sizes are in bytes. A header value size of -1 means null. */
 export interface RecordShape {
   readonly value: number;
   /** 0 for records without a key. */
@@ -34,7 +34,10 @@ function randomRecord(topic: string, shape: RecordShape, random: RandomNumbers):
 }
 
 function failed(text: string): CommandError {
-  return new CommandError(text, { stage: 'run', hint: 'nothing else may write to the topic meanwhile' });
+  return new CommandError(text, {
+    stage: 'run',
+    hint: 'make sure that no other producer writes to the topic during the test',
+  });
 }
 
 const isSame = (read: Buffer | null, sent: Buffer | null): boolean =>
@@ -54,14 +57,14 @@ function checkHeaders(record: ConsumerRecord, sent: SentRecord): void {
   });
 }
 
-/** Throws with the words of Kafka's tool. */
+/** Throws if the received record differs from the sent one. The messages are those of Kafka's tool. */
 export function checkRead(records: readonly ConsumerRecord[], sent: SentRecord, timeoutMs: number): void {
   const [record] = records;
   if (record === undefined) {
-    throw new CommandError(`the record did not come back within ${timeoutMs / 1000} s`, {
+    throw new CommandError(`the consumer did not receive the record within ${timeoutMs / 1000} s`, {
       stage: 'run',
       strictText: `poll() timed out before finding a result (timeout:[${timeoutMs}ms])`,
-      hint: 'see whether the partitions of the topic have leaders: kts topics --describe',
+      hint: 'check with kts topics --describe that all partitions have a leader',
     });
   }
   if (!isSame(record.value, sent.value)) {
@@ -84,7 +87,7 @@ export interface RoundTripOptions {
   readonly topic: string;
   readonly shape: RecordShape;
   readonly random: RandomNumbers;
-  /** The longest wait for a record. */
+  /** How long to wait for each record. */
   readonly timeoutMs: number;
 }
 
@@ -99,7 +102,7 @@ export class RoundTrips {
     this.#options = options;
   }
 
-  /** Begins to read at the end of each partition. */
+  /** Positions the consumer at the end of each partition. */
   async start(): Promise<void> {
     const { topic } = this.#options;
     const count = await this.#producer.partitionsOf(topic);

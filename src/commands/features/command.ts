@@ -25,10 +25,10 @@ const MISSING = 'You must specify either --bootstrap-controller or --bootstrap-s
 const METADATA_DEPRECATED = ' `metadata` flag is deprecated and may be removed in a future release.';
 const DONE = { upgrade: 'upgraded', downgrade: 'downgraded', disable: 'disabled' } as const;
 
-interface Answer {
+interface Result {
   readonly lines: readonly string[];
   readonly shown?: Shown;
-  /** Thrown after the lines were printed. */
+  /** Thrown after the lines have been printed. */
   readonly failure?: CommandError;
 }
 
@@ -36,7 +36,7 @@ function levelText({ name }: FeatureLevel, level: number): string {
   return name === METADATA_VERSION && level > 0 ? metadataVersionName(level) : String(level);
 }
 
-export default class Features extends Command<Answer> {
+export default class Features extends Command<Result> {
   static readonly table = featuresTable;
 
   static strictFailure({ cause, strictText }: CommandError): StrictFailure {
@@ -49,19 +49,19 @@ export default class Features extends Command<Answer> {
     return { err: `org.apache.kafka.common.errors.TimeoutException: ${text}\n`, exitCode: 1 };
   }
 
-  async run(): Promise<Answer> {
+  async run(): Promise<Result> {
     const { options, context } = this;
     const { subcommand } = options;
-    if (subcommand === 'describe') return this.#within((cluster) => this.#describe(cluster));
+    if (subcommand === 'describe') return this.#withConnection((cluster) => this.#describe(cluster));
     if (subcommand === 'upgrade' || subcommand === 'downgrade' || subcommand === 'disable') {
       return this.#change(subcommand);
     }
-    // kafka-storage.sh has these two subcommands as well.
+    // The remaining two subcommands are shared with kafka-storage.sh.
     const { default: Storage } = await import('../storage/command.ts');
     return new Storage(context, options).run();
   }
 
-  async #within<T>(use: (cluster: ClusterClient) => Promise<T>): Promise<T> {
+  async #withConnection<T>(use: (cluster: ClusterClient) => Promise<T>): Promise<T> {
     const cluster = await connectEither(this.context, this.options, MISSING);
     try {
       return await use(cluster);
@@ -70,7 +70,7 @@ export default class Features extends Command<Answer> {
     }
   }
 
-  async #describe(cluster: ClusterClient): Promise<Answer> {
+  async #describe(cluster: ClusterClient): Promise<Result> {
     const levels = await featureLevels(cluster, this.options.integer('node-id'));
     const lines = levels.features.map((feature) => {
       const { name, minSupported, maxSupported, finalized } = feature;
@@ -83,10 +83,10 @@ export default class Features extends Command<Answer> {
     return { lines, shown: shownLevels(levels) };
   }
 
-  async #change(kind: keyof typeof DONE): Promise<Answer> {
+  async #change(kind: keyof typeof DONE): Promise<Result> {
     const isDryRun = this.options.has('dry-run');
     const updates = this.#updates(kind);
-    const error = await this.#within((cluster) => changeFeatures(cluster, updates, isDryRun));
+    const error = await this.#withConnection((cluster) => changeFeatures(cluster, updates, isDryRun));
     const lines = updates.map(({ name, level }) => {
       const to = kind === 'disable' ? '' : ` to ${level}`;
       if (error === null) return `${name} ${isDryRun ? 'can be' : 'was'} ${DONE[kind]}${to}.`;
@@ -97,12 +97,12 @@ export default class Features extends Command<Answer> {
       stage: 'run',
       exitCode: EXIT.refused,
       strictText: `${updates.length} out of ${updates.length} operation(s) failed.`,
-      hint: 'kts features describe shows what is supported and in use',
+      hint: 'kts features describe shows the supported and finalized levels',
     });
     return { lines: this.strict ? lines : [], failure };
   }
 
-  /** Reads the given features by their names. */
+  /** Builds the requested feature updates, sorted by name. */
   #updates(kind: keyof typeof DONE): FeatureUpdate[] {
     const levels =
       kind === 'disable' ? new Map(this.options.values('feature').map((name) => [name, 0])) : this.#levels();
@@ -121,7 +121,11 @@ export default class Features extends Command<Answer> {
     const [metadata, release] = [options.value('metadata'), options.value('release-version')];
     if (release !== undefined && (metadata !== undefined || options.has('feature'))) {
       const text = 'Can not specify `release-version` with other feature flags.';
-      throw usageError('--release-version names all features', 'leave the others out', text);
+      throw usageError(
+        '--release-version cannot be combined with --feature or --metadata',
+        '--release-version sets the level of every feature',
+        text,
+      );
     }
     if (release !== undefined) {
       const version = levelOfRelease(release);
@@ -133,23 +137,23 @@ export default class Features extends Command<Answer> {
     if (this.strict) this.print(METADATA_DEPRECATED);
     else
       this.context.output.err(
-        'kts: --metadata is the old way to write --release-version, or --feature metadata.version=LEVEL\n',
+        'kts: --metadata is deprecated; use --release-version or --feature metadata.version=LEVEL\n',
       );
     return levels.set(METADATA_VERSION, levelOfRelease(metadata));
   }
 
-  render({ lines, failure }: Answer): void {
+  render({ lines, failure }: Result): void {
     for (const line of lines) this.print(line);
     if (failure !== undefined) throw failure;
   }
 
-  override async show({ shown, failure }: Answer): Promise<Shown | undefined> {
+  override async show({ shown, failure }: Result): Promise<Shown | undefined> {
     if (failure !== undefined) throw failure;
     return shown;
   }
 }
 
-/** This tool also accepts versions that are not stable yet. */
+/** Also accepts versions that are not stable yet, as Kafka's tool does. */
 function levelOfRelease(text: string): number {
   try {
     return metadataVersionOfRelease(text);
@@ -163,9 +167,9 @@ function levelOfRelease(text: string): number {
 function shownLevels({ epoch, features }: FeatureLevels): Shown {
   const columns = [
     { head: 'FEATURE', key: 'feature' },
-    { head: 'IN USE', key: 'finalized' },
-    { head: 'FROM', key: 'min' },
-    { head: 'TO', key: 'max' },
+    { head: 'FINALIZED', key: 'finalized' },
+    { head: 'MIN', key: 'min' },
+    { head: 'MAX', key: 'max' },
   ];
   const rows = features.map((one) => [
     one.name,

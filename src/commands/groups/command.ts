@@ -12,8 +12,8 @@ import { groupsTable } from './options.ts';
 
 const MISSING = 'Missing required option(s) [bootstrap-server]';
 const NO_ACTION = 'Command must include exactly one action: --list.';
-const LEAST_WIDTH = 20;
-/** What does not go with what, in the order in which Kafka's tool finds it. */
+const MIN_WIDTH = 20;
+/** Conflicting options, in the order in which Kafka's tool checks them. */
 const EXCLUSIVE: readonly (readonly [string, readonly string[]])[] = [
   ['consumer', ['group-type', 'protocol', 'share', 'streams']],
   ['share', ['consumer', 'group-type', 'protocol', 'streams']],
@@ -47,7 +47,7 @@ export default class Groups extends Command<readonly ListedGroup[]> {
       const other = options.has(one) ? others.find((name) => options.has(name)) : undefined;
       if (other === undefined) continue;
       const strictText = `Option "[${one}]" can't be used with option "[${other}]"`;
-      throw usageError(`--${one} and --${other} do not go together`, 'give one of them', strictText);
+      throw usageError(`--${one} cannot be combined with --${other}`, 'remove one of them', strictText);
     }
     if (options.has('consumer')) return { ofConsumers: true };
     if (options.has('share')) return { type: 'Share' };
@@ -58,13 +58,13 @@ export default class Groups extends Command<readonly ListedGroup[]> {
     const word = this.options.value('group-type');
     const type = GROUP_TYPES.find((one) => one.toLowerCase() === word?.toLowerCase());
     if (word === undefined || type !== undefined) return type;
-    const hint = `types are ${GROUP_TYPES.join(', ').toLowerCase()}`;
-    throw usageError(`'${word}' is no type of groups`, hint, '--group-type must be a valid group type.');
+    const hint = `valid types are ${GROUP_TYPES.join(', ').toLowerCase()}`;
+    throw usageError(`invalid group type '${word}'`, hint, '--group-type must be a valid group type.');
   }
 
   render(groups: readonly ListedGroup[]): void {
     const rows = inSetOrder(groups, ({ id }) => id).map(({ id, type, protocolType }) => [id, type, protocolType]);
-    const width = Math.max(LEAST_WIDTH, longest(rows.flat()));
+    const width = Math.max(MIN_WIDTH, longest(rows.flat()));
     this.print(['GROUP', 'TYPE', 'PROTOCOL'].map((head) => head.padEnd(width)).join(' '));
     for (const row of rows) this.print(row.map((cell) => `${cell.padEnd(width)} `).join(''));
   }

@@ -14,15 +14,15 @@ import {
 export const groupsTable = tool({
   name: 'groups',
   parser: 'joptsimple',
-  summary: 'list groups of every kind: of consumers, share groups, Kafka Streams, Kafka Connect',
+  summary: 'list groups of every type: consumer, share, streams and Kafka Connect',
   worksBare: true,
   options: [
-    flag('--list', 'the one thing it does (default mode: may be left out)'),
-    flag('--consumer', 'only groups of consumers, of either type'),
+    flag('--list', 'list the groups (optional in default mode)'),
+    flag('--consumer', 'only consumer groups, with either protocol'),
     flag('--share', 'only share groups'),
-    flag('--streams', 'only groups of Kafka Streams'),
+    flag('--streams', 'only streams groups'),
     value('--group-type', 'TYPE', 'only this type: classic, consumer, share or streams'),
-    value('--protocol', 'NAME', 'only groups of this protocol, as consumer or connect'),
+    value('--protocol', 'NAME', 'only groups with this protocol type, such as consumer or connect'),
     OUTPUT,
     WATCH,
     BOOTSTRAP,
@@ -31,7 +31,7 @@ export const groupsTable = tool({
     VERSION,
   ],
   examples: [
-    { what: 'all there are', line: 'kts groups' },
-    { what: 'those of Kafka Connect', line: 'kts groups --protocol connect' },
+    { what: 'list all groups', line: 'kts groups' },
+    { what: 'list the groups of Kafka Connect', line: 'kts groups --protocol connect' },
   ],
 });

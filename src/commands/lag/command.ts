@@ -1,5 +1,4 @@
-/** `kts lag`: how far groups are behind, and whether that grows. */
-
+/** `kts lag`: shows how far groups are behind, and how fast that changes. */
 import { type GroupDelay, GroupDelays, type PartitionDelay } from '../../admin/group-delays.ts';
 import { isCopyGroup } from '../../admin/records/copy/progress.ts';
 import { parseSpan } from '../../admin/records/time.ts';
@@ -20,7 +19,7 @@ const growthMark = (cell: Cell): Mark | undefined =>
 const AMOUNTS: readonly Column[] = [
   { head: 'LAG', key: 'lag', right: true },
   { head: 'BEHIND', key: 'behind', right: true },
-  { head: 'GROWS', key: 'growth', right: true, mark: growthMark },
+  { head: 'GROWTH', key: 'growth', right: true, mark: growthMark },
 ];
 
 function amountsOf({ lag, behindMs, growth }: Pick<PartitionDelay, 'lag' | 'behindMs' | 'growth'>): Cell[] {
@@ -35,7 +34,7 @@ export default class Lag extends Command<readonly GroupDelay[]> {
   static readonly table = lagTable;
   static readonly isReadOnly = true;
 
-  /** A word that names no group, beside others that do. */
+  /** The error for an argument that matches no group. It is reported after the groups that were found. */
   #missing: CommandError | undefined;
 
   async run(): Promise<readonly GroupDelay[]> {
@@ -49,18 +48,18 @@ export default class Lag extends Command<readonly GroupDelay[]> {
     const delays = (context.memory?.get('delays') as GroupDelays | undefined) ?? new GroupDelays();
     context.memory?.set('delays', delays);
     const cluster = await connectAdmin(context, options, '');
-    const silent = new Map<number, unknown>();
-    const leaveOut = (node: number, error: unknown) => silent.set(node, error);
+    const unreachable = new Map<number, unknown>();
+    const leaveOut = (node: number, error: unknown) => unreachable.set(node, error);
     try {
       const groups = await delays.look(cluster, { isMeant, leaveOut, isPatient: true });
       const isFound = (word: string, i: number) =>
         groups.some(({ group }) => group === word || patterns[i]?.test(group) === true);
       const missing = options.words.find((word, i) => !isFound(word, i));
-      for (const [node, error] of silent) {
+      for (const [node, error] of unreachable) {
         const failure = cluster.unreachable({ node }, error);
-        // The group may be one of those that this broker knows.
+        // The missing group may belong to this broker.
         if (missing !== undefined) throw failure;
-        context.output.err(`kts: ${failure.message}; its groups are missing\n`);
+        context.output.err(`kts: ${failure.message}; its groups are not shown\n`);
         this.exitCode = EXIT.partial;
       }
       if (missing !== undefined) {
@@ -72,11 +71,12 @@ export default class Lag extends Command<readonly GroupDelay[]> {
         if (groups.length === 0) throw this.#missing;
       }
       for (const { group, isUncertain } of limit === undefined ? [] : groups) {
-        if (isUncertain) context.output.err(`kts: ${group} may be further behind: a partition has no leader now\n`);
+        if (isUncertain) context.output.err(`kts: ${group} may be further behind: some offsets are unavailable\n`);
       }
-      const isOver = groups.some((group) => isFurther(group, limit)) || (limit !== undefined && silent.size > 0);
-      if (isOver) this.exitCode = EXIT.failed;
-      this.isSettled = limit !== undefined && !isOver;
+      const isOverLimit =
+        groups.some((group) => exceedsLagLimit(group, limit)) || (limit !== undefined && unreachable.size > 0);
+      if (isOverLimit) this.exitCode = EXIT.failed;
+      this.isSettled = limit !== undefined && !isOverLimit;
       return groups;
     } finally {
       cluster.close();
@@ -88,7 +88,8 @@ export default class Lag extends Command<readonly GroupDelay[]> {
     if (text === undefined) return undefined;
     if (/^\d+$/.test(text)) return { records: Number(text) };
     const ms = parseSpan(text);
-    if (ms === undefined) throw usageError(`--max does not understand '${text}'`, 'records (1000), or a time (30s)');
+    if (ms === undefined)
+      throw usageError(`invalid --max '${text}'`, 'give a number of records (1000) or a duration (30s)');
     return { ms };
   }
 
@@ -115,12 +116,12 @@ function patternOf(word: string): RegExp {
   try {
     return wordPattern(word);
   } catch (error) {
-    throw usageError(`'${word}' is not a regular expression`, (error as Error).message);
+    throw usageError(`invalid regex '${word}'`, (error as Error).message);
   }
 }
 
-/** A group whose lag is not known in full is no reason to go on. */
-function isFurther({ lag, behindMs, isUncertain }: GroupDelay, limit: Limit | undefined): boolean {
+/** A group whose lag is not fully known counts as over the limit. */
+function exceedsLagLimit({ lag, behindMs, isUncertain }: GroupDelay, limit: Limit | undefined): boolean {
   if (limit === undefined) return false;
   if (isUncertain) return true;
   return 'records' in limit ? lag > limit.records : (behindMs ?? 0) > limit.ms;
@@ -148,7 +149,7 @@ function partitionSheet({ group, state, lag, partitions }: GroupDelay): Sheet {
   };
 }
 
-/** A row for each partition, with plain numbers. */
+/** One row per partition, with plain numbers. */
 function csvSheet(groups: readonly GroupDelay[]): Sheet {
   const names = ['group', 'state', 'topic', 'partition', 'committed', 'end', 'lag', 'behind_ms', 'growth_per_second'];
   return {

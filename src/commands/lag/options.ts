@@ -1,4 +1,4 @@
-/** `lag`: how far groups are behind. */
+/** The options of `kts lag`. */
 import {
   BOOTSTRAP,
   COMMAND_CONFIG,
@@ -14,15 +14,15 @@ import {
 export const lagTable = tool({
   name: 'lag',
   parser: 'joptsimple',
-  summary: 'how far groups are behind, in records and in time',
-  word: { name: 'GROUP', help: "names, or patterns in quotes: 'billing-*'; without any all groups" },
-  exitCodes: '0 fine, 1 a group is further behind than --max, 2 usage, 3 not found, 4 refused, 5 unreachable',
+  summary: 'show how far groups are behind, in records and in time',
+  word: { name: 'GROUP', help: "group names, or quoted patterns such as 'billing-*' (default: all groups)" },
+  exitCodes: '0 success, 1 lag above --max, 2 usage, 3 not found, 4 rejected, 5 unreachable',
   options: [
-    flag('--partitions', 'show each partition; so it is for a single group', { ktsOnly: true }),
+    flag('--partitions', 'show each partition (the default for a single group)', { ktsOnly: true }),
     value(
       '--max',
       'LAG',
-      'end with 1 when a group is further behind: 1000 (records), or 30s; with --watch wait until none is',
+      "exit with 1 if a group's lag exceeds this: 1000 (records) or 30s; with --watch, wait until none does",
       {
         ktsOnly: true,
       },
@@ -35,9 +35,9 @@ export const lagTable = tool({
     VERSION,
   ],
   examples: [
-    { what: 'all groups, live, with how quickly they catch up', line: 'kts lag --watch' },
-    { what: 'each partition of a group', line: 'kts lag billing' },
-    { what: 'a check for a script', line: 'kts lag billing --max 1000 || echo behind' },
+    { what: 'watch the lag of all groups and how fast it changes', line: 'kts lag --watch' },
+    { what: 'show each partition of a group', line: 'kts lag billing' },
+    { what: 'check the lag in a script', line: 'kts lag billing --max 1000 || echo behind' },
     { what: 'wait until a group has read everything', line: 'kts lag billing --max 0 --watch' },
   ],
 });

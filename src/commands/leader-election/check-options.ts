@@ -1,4 +1,4 @@
-/** Checks which options of `leader-election` go together, in the same order as Kafka's tool. */
+/** Validates the option combinations of `leader-election`, in the same order as Kafka's tool. */
 import type { ElectionKind } from '../../admin/elections.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
@@ -7,7 +7,7 @@ import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 
 const SCOPES = ['topic', 'all-topic-partitions', 'path-to-json-file'] as const;
 
-function checkStrictly(options: ParsedOptions): void {
+function checkStrictMode(options: ParsedOptions): void {
   const missing = ['bootstrap-server', 'election-type'].filter((name) => !options.has(name));
   if (missing.length > 0) throw usageError('', undefined, `Missing required option(s): ${missing.join(', ')}`);
   if (options.has('admin.config') && options.has('command-config')) {
@@ -25,42 +25,42 @@ function checkStrictly(options: ParsedOptions): void {
   }
 }
 
-function checkOwn(options: ParsedOptions): void {
+function checkDefaultMode(options: ParsedOptions): void {
   if (options.has('admin.config') && options.has('command-config')) {
-    throw usageError('--admin.config is the old name of --command-config', 'give --command-config only');
+    throw usageError('--admin.config cannot be combined with --command-config', 'use only --command-config');
   }
   const scopes: string[] = SCOPES.filter((name) => options.has(name)).map((name) => `--${name}`);
   const [word, extra] = options.words;
   if (word !== undefined) scopes.push(`'${word}'`);
-  if (extra !== undefined) throw usageError(`unexpected argument '${extra}'`, 'name one topic');
-  if (scopes.length > 1) throw usageError(`${scopes.join(' and ')} do not go together`, 'give one of them');
+  if (extra !== undefined) throw usageError(`unexpected argument '${extra}'`, 'give only one topic');
+  if (scopes.length > 1) throw usageError(`${scopes.join(' and ')} cannot be combined`, 'use only one of them');
   if (options.has('partition') && !options.has('topic') && word === undefined) {
-    throw usageError('--partition needs a topic', '--topic NAME --partition N');
+    throw usageError('--partition requires a topic', '--topic NAME --partition N');
   }
   if (scopes.length === 0) {
     throw usageError(
-      'which partitions?',
-      '--all-topic-partitions, --topic NAME [--partition N] or --path-to-json-file FILE',
+      'no partitions selected',
+      'use --all-topic-partitions, --topic NAME [--partition N] or --path-to-json-file FILE',
     );
   }
 }
 
-/** Parses the values of Java's enum, in any case. */
+/** Parses the election type, ignoring case as Kafka's tool does. */
 function kindOf(options: ParsedOptions): ElectionKind {
   const text = options.value('election-type') ?? 'preferred';
   const kind = text.toLowerCase();
   if (kind === 'preferred' || kind === 'unclean') return kind;
   const strict = `Cannot parse argument '${text}' of option election-type`;
-  throw new CommandError(`there is no election '${text}'`, {
+  throw new CommandError(`invalid election type '${text}'`, {
     stage: 'usage',
     strictText: strict,
-    hint: '--election-type preferred, or unclean',
+    hint: 'use preferred or unclean',
     cause: new OptionError('conversion', 'election-type', strict),
   });
 }
 
 export function checkElectionOptions(context: CommandContext, options: ParsedOptions): ElectionKind {
-  if (context.mode === 'strict') checkStrictly(options);
-  else checkOwn(options);
+  if (context.mode === 'strict') checkStrictMode(options);
+  else checkDefaultMode(options);
   return kindOf(options);
 }

@@ -18,7 +18,14 @@ import type { Shown } from '../../console/show/shown.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { checkElectionOptions } from './check-options.ts';
-import { electedText, inSets, namingMissing, readElections, type ShownElections, showElections } from './elections.ts';
+import {
+  electedText,
+  inKafkaOrder,
+  readElections,
+  type ShownElections,
+  showElections,
+  withPartitionNames,
+} from './elections.ts';
 import { leaderElectionTable } from './options.ts';
 
 const TIMED_OUT = 'Timeout waiting for election results';
@@ -51,7 +58,7 @@ export default class LeaderElection extends Command<ShownElections> {
     const cluster = await this.#connect();
     const progress = startProgress(context, () => 'electing leaders');
     try {
-      return await this.#elect(cluster, kind, listed ?? (await this.#named(cluster)));
+      return await this.#elect(cluster, kind, listed ?? (await this.#selectedPartitions(cluster)));
     } finally {
       progress.stop();
       cluster.close();
@@ -65,7 +72,11 @@ export default class LeaderElection extends Command<ShownElections> {
   ): Promise<ShownElections> {
     const dryRun = this.options.has('dry-run');
     const elections = await runLeaderElection({ cluster }, { kind, partitions, validateOnly: dryRun });
-    return { kind, dryRun, ...(this.strict ? inSets(elections) : dryRun ? namingMissing(elections) : elections) };
+    return {
+      kind,
+      dryRun,
+      ...(this.strict ? inKafkaOrder(elections) : dryRun ? withPartitionNames(elections) : elections),
+    };
   }
 
   async #connect(): Promise<ClusterClient> {
@@ -73,7 +84,7 @@ export default class LeaderElection extends Command<ShownElections> {
     const old = options.value('admin.config');
     if (old !== undefined) {
       if (this.strict) context.output.out(`${DEPRECATED}\n`);
-      else context.output.err('kts: --admin.config is the old name of --command-config\n');
+      else context.output.err('kts: --admin.config is deprecated; use --command-config\n');
     }
     const bootstrap = await bootstrapOf(context, options, 'Missing required option(s): bootstrap-server');
     const properties = await clientProperties(context, options.value('command-config') ?? old);
@@ -88,7 +99,7 @@ export default class LeaderElection extends Command<ShownElections> {
   }
 
   /** Null selects all partitions. In default mode a topic without a partition selects all of its partitions. */
-  async #named(cluster: ClusterClient): Promise<readonly TopicPartition[] | null> {
+  async #selectedPartitions(cluster: ClusterClient): Promise<readonly TopicPartition[] | null> {
     const { options } = this;
     const topic = options.value('topic') ?? (this.strict ? undefined : options.words[0]);
     if (topic === undefined) return null;
@@ -124,15 +135,15 @@ export default class LeaderElection extends Command<ShownElections> {
     return elections.failed.length === 0 ? shown : { ...shown, failure: this.#failure(elections) };
   }
 
-  /** Prints each failure on stderr. The last line is the error. */
+  /** Prints all failures but the last to stderr, and returns the last one as the command's error. */
   #failure({ elected, notNeeded, failed }: ShownElections): CommandError {
     const lines = failed.map((one) => `${partitionText(one)}: ${one.error.message}`);
     for (const line of lines.slice(0, -1)) this.context.output.err(`kts: ${line}\n`);
     const isMissing = failed.every(({ error }) => error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-    const isPartly = elected.length + notNeeded.length > 0;
+    const isPartial = elected.length + notNeeded.length > 0;
     return new CommandError(lines.at(-1) as string, {
       stage: 'run',
-      exitCode: isPartly ? EXIT.partial : isMissing ? EXIT.notFound : EXIT.refused,
+      exitCode: isPartial ? EXIT.partial : isMissing ? EXIT.notFound : EXIT.refused,
       hint: isMissing
         ? 'kts topics --describe shows the partitions of topics'
         : 'kts topics --describe shows which replicas are in sync',

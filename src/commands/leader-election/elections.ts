@@ -1,4 +1,4 @@
-/** Reads the partitions for `leader-election`, and prints the outcome. */
+/** Reads the partition file of `leader-election`, and formats the results. */
 import type { ElectionKind, ElectionResult } from '../../admin/elections.ts';
 import { eachOnce, partitionText } from '../../admin/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
@@ -38,7 +38,7 @@ function partitionsIn(root: unknown): TopicPartition[] {
   });
 }
 
-/** Kafka's tool reports errors of the values behind the name of Jackson's exception. */
+/** Kafka's tool prefixes errors in the values with the name of Jackson's exception. */
 function readPartitions(root: unknown): TopicPartition[] {
   try {
     return partitionsIn(root);
@@ -57,17 +57,17 @@ export async function readElections(context: CommandContext, path: string): Prom
   const json = parseJson(context, text, path, 'Replica election data is empty');
   const partitions = inFile(path, () => readPartitions(json));
   const count = Map.groupBy(partitions, partitionText);
-  const double = partitions.filter((one) => (count.get(partitionText(one)) ?? []).length > 1);
-  const names = partitionsInSetOrder(eachOnce(double)).map(partitionText);
+  const duplicates = partitions.filter((one) => (count.get(partitionText(one)) ?? []).length > 1);
+  const names = partitionsInSetOrder(eachOnce(duplicates)).map(partitionText);
   if (names.length > 0) {
     const strict = `Replica election data contains duplicate partitions: [${names.join(', ')}]`;
-    throw fileError(`${names.join(', ')} stands there twice`, strict);
+    throw fileError(`duplicate partitions: ${names.join(', ')}`, strict);
   }
   return partitions;
 }
 
 /** Sorts partitions like the hash sets in which Kafka's tool keeps them. */
-export function inSets({ elected, notNeeded, failed }: ElectionResult): ElectionResult {
+export function inKafkaOrder({ elected, notNeeded, failed }: ElectionResult): ElectionResult {
   return {
     elected: partitionsInSetOrder(elected),
     notNeeded: partitionsInSetOrder(notNeeded),
@@ -75,8 +75,8 @@ export function inSets({ elected, notNeeded, failed }: ElectionResult): Election
   };
 }
 
-/** Adds the name of a partition that does not exist to its error. */
-export function namingMissing({ failed, ...elections }: ElectionResult): ElectionResult {
+/** Adds the partition name to the errors for partitions that do not exist. */
+export function withPartitionNames({ failed, ...elections }: ElectionResult): ElectionResult {
   const named = failed.map((one) => {
     if (one.error.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return one;
     return { ...one, error: new KafkaError(one.error.code, `there is no partition ${partitionText(one)}`) };
@@ -84,7 +84,7 @@ export function namingMissing({ failed, ...elections }: ElectionResult): Electio
   return { ...elections, failed: named };
 }
 
-/** The successful elections as Kafka's tool prints them. */
+/** Formats the successful elections as Kafka's tool does. */
 export function electedText({ kind, dryRun, elected, notNeeded }: ShownElections): string {
   const names = elected.map(partitionText).join(', ');
   const done = dryRun
@@ -100,7 +100,7 @@ export function showElections({ kind, dryRun, elected, notNeeded, failed }: Show
       { head: 'TOPIC', key: 'topic', mark: () => 'name' },
       { head: 'PARTITION', key: 'partition', right: true },
       { head: 'ELECTION', key: 'election', mark: (cell) => (cell === 'failed' ? 'bad' : 'good') },
-      { head: 'WHY', key: 'why' },
+      { head: 'REASON', key: 'why' },
     ],
     rows: [
       ...elected.map((one) => [one.topic, one.partition, dryRun ? 'would be held' : 'done', null]),
@@ -108,7 +108,7 @@ export function showElections({ kind, dryRun, elected, notNeeded, failed }: Show
       ...failed.map((one) => [one.topic, one.partition, 'failed', one.error.message]),
     ],
   };
-  const refusals = failed.map(({ topic, partition, error }) => ({ topic, partition, error: error.message }));
-  const data = { type: kind, ...(dryRun ? { dryRun } : {}), elected, notNeeded, failed: refusals };
-  return { data, sheets: [sheet], empty: 'no partition needs it' };
+  const failures = failed.map(({ topic, partition, error }) => ({ topic, partition, error: error.message }));
+  const data = { type: kind, ...(dryRun ? { dryRun } : {}), elected, notNeeded, failed: failures };
+  return { data, sheets: [sheet], empty: 'no partition needs an election' };
 }

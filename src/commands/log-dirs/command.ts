@@ -48,7 +48,7 @@ export default class LogDirs extends Command<LogDirectories> {
         stage: 'run',
         exitCode: EXIT.notFound,
         strictText: `ERROR: The given brokers do not exist from --broker-list: ${missing}. Current existent brokers: ${existing}`,
-        hint: `there are ${existing}`,
+        hint: `the broker ids are ${existing}`,
       });
     } finally {
       cluster.close();
@@ -62,7 +62,7 @@ export default class LogDirs extends Command<LogDirectories> {
   #brokers(): number[] {
     const ids = this.#list('broker-list').map((word) => {
       if (/^[+-]?\d+$/.test(word)) return Number(word);
-      throw usageError(`'${word}' is no broker's id`, 'for example --broker-list 1,2', `For input string: "${word}"`);
+      throw usageError(`invalid broker id '${word}'`, 'for example --broker-list 1,2', `For input string: "${word}"`);
     });
     return [...new Set(ids)];
   }

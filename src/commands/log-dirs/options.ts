@@ -4,10 +4,10 @@ import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, OUTPUT, tool, VERSION, value } f
 export const logDirsTable = tool({
   name: 'log-dirs',
   parser: 'joptsimple',
-  summary: 'tell which directories of the brokers hold which partitions, and how large they are',
-  word: { name: 'TOPIC', help: 'a topic, beside those of --topic-list; may be repeated' },
+  summary: "show the brokers' log directories and the size of each partition",
+  word: { name: 'TOPIC', help: 'a topic, in addition to --topic-list; may be repeated' },
   options: [
-    flag('--describe', 'the one thing it does (default mode: may be left out)'),
+    flag('--describe', 'describe the log directories (optional in default mode)'),
     value('--topic-list', 'TOPIC,…', 'only these topics (default: all)', { default: '' }),
     value('--broker-list', 'ID,…', 'only these brokers (default: all)', { default: '' }),
     OUTPUT,
@@ -17,7 +17,7 @@ export const logDirsTable = tool({
     VERSION,
   ],
   examples: [
-    { what: 'what takes so much of the disks', line: 'kts log-dirs' },
-    { what: 'where a topic lies, for programs', line: 'kts log-dirs orders --output json' },
+    { what: 'find the partitions that use the most disk space', line: 'kts log-dirs' },
+    { what: 'show where a topic is stored, as JSON', line: 'kts log-dirs orders --output json' },
   ],
 });

@@ -1,4 +1,4 @@
-/** Log directories: the JSON of kafka-log-dirs.sh, and tables with the largest partitions first. */
+/** Formats log directories as the JSON of kafka-log-dirs.sh, or as tables with the largest partitions first. */
 import type { LogDirectories } from '../../admin/log-directories.ts';
 import { compareNames, partitionText } from '../../admin/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
@@ -8,7 +8,7 @@ import type { Cell, Column, Sheet, Shown } from '../../console/show/shown.ts';
 import { sizeText } from '../../console/show/size.ts';
 import { errorRow } from '../../protocol/error-codes.ts';
 
-/** In one line, with the fields in the order in which Kafka's tool has them. */
+/** Returns a single line, with the fields in the same order as Kafka's tool. */
 export function directoriesJson({ asked, directories }: LogDirectories): string {
   const brokers = asked.map((broker) => ({
     broker,
@@ -32,8 +32,8 @@ const COLUMNS: readonly Column[] = [
   { head: 'TOPIC', key: 'topic' },
   { head: 'PARTITION', key: 'partition', right: true },
   { head: 'SIZE', key: 'size', right: true },
-  { head: 'BEHIND', key: 'offset_lag', right: true, mark: (cell) => (cell === 0 ? 'dim' : 'warn') },
-  { head: 'MOVES IN', key: 'is_future' },
+  { head: 'OFFSET LAG', key: 'offset_lag', right: true, mark: (cell) => (cell === 0 ? 'dim' : 'warn') },
+  { head: 'FUTURE', key: 'is_future' },
 ];
 
 function bySize({ replicas }: LogDirectory) {
@@ -49,10 +49,10 @@ function cellsOf(directory: LogDirectory, size: (bytes: number) => Cell): Cell[]
 function sheetOf(directory: LogDirectory): Sheet {
   const { brokerId, path, errorCode, totalBytes, usableBytes, isCordoned, replicas } = directory;
   const held = replicas.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
-  const disk = totalBytes < 0 ? '' : `; ${sizeText(usableBytes)} of ${sizeText(totalBytes)} are free`;
+  const disk = totalBytes < 0 ? '' : `; ${sizeText(usableBytes)} of ${sizeText(totalBytes)} free`;
   const cordon = isCordoned ? '; cordoned: new replicas go elsewhere' : '';
   const rows = cellsOf(directory, sizeText);
-  // A column that says the same of each partition says nothing.
+  // The last column is shown only if at least one replica is being moved.
   const isMoving = replicas.some(({ isFuture }) => isFuture);
   return {
     title: `broker ${brokerId}: ${path}`,

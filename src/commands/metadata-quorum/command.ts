@@ -14,12 +14,12 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { controllerOfFile, endpointsText, requirePropertiesFile } from './controller-file.ts';
 import { metadataQuorumTable } from './options.ts';
-import { type QuorumAnswer, quorumAnswer } from './show.ts';
+import { type QuorumResult, quorumResult } from './show.ts';
 
 const MISSING = 'one of the arguments --bootstrap-server --bootstrap-controller is required';
 const NO_FILE = 'You must supply the configuration file of the controller you are adding when using add-controller.';
 
-const otherWay = (id: number) =>
+const unregisterAdvice = (id: number) =>
   `To unregister the controller from the cluster, run \`kafka-cluster.sh unregister-controller --id ${id}\`.`;
 
 /** A controller that is not a voter, or whose quorum is static, can still be unregistered. */
@@ -29,21 +29,21 @@ function notRemoved(id: number, error: unknown): unknown {
   return new CommandError(`controller ${id} was not removed: ${error.message}`, {
     stage: 'run',
     exitCode: EXIT.refused,
-    strictText: `Failed to remove KRaft voter ${id}: ${error.message}. ${otherWay(id)}`,
-    hint: `kts cluster unregister-controller --id ${id} unregisters it alone`,
+    strictText: `Failed to remove KRaft voter ${id}: ${error.message}. ${unregisterAdvice(id)}`,
+    hint: `to only unregister it, run kts cluster unregister-controller --id ${id}`,
   });
 }
 
 function notUnregistered(id: number, error: Error): CommandError {
-  return new CommandError(`controller ${id} votes no more, but is still registered: ${error.message}`, {
+  return new CommandError(`controller ${id} was removed from the voters, but is still registered: ${error.message}`, {
     stage: 'run',
     exitCode: EXIT.partial,
-    strictText: `Failed to unregister controller ${id}: ${error.message}. ${otherWay(id)}`,
-    hint: `kts cluster unregister-controller --id ${id} tries it again`,
+    strictText: `Failed to unregister controller ${id}: ${error.message}. ${unregisterAdvice(id)}`,
+    hint: `retry with kts cluster unregister-controller --id ${id}`,
   });
 }
 
-export default class MetadataQuorum extends Command<QuorumAnswer> {
+export default class MetadataQuorum extends Command<QuorumResult> {
   static readonly table = metadataQuorumTable;
 
   static strictFailure(error: CommandError): StrictFailure {
@@ -55,7 +55,7 @@ export default class MetadataQuorum extends Command<QuorumAnswer> {
     return { err: `org.apache.kafka.common.errors.TimeoutException: ${text}\n`, exitCode: 1 };
   }
 
-  async run(): Promise<QuorumAnswer> {
+  async run(): Promise<QuorumResult> {
     const file = this.options.value('command-config');
     if (this.strict && file !== undefined) requirePropertiesFile(this.context, file);
     switch (this.options.subcommand) {
@@ -68,7 +68,7 @@ export default class MetadataQuorum extends Command<QuorumAnswer> {
     }
   }
 
-  async #within<T>(use: (cluster: ClusterClient) => Promise<T>): Promise<T> {
+  async #withConnection<T>(use: (cluster: ClusterClient) => Promise<T>): Promise<T> {
     const { context, options } = this;
     const cluster = await connectEither(context, options, MISSING);
     try {
@@ -78,37 +78,38 @@ export default class MetadataQuorum extends Command<QuorumAnswer> {
     }
   }
 
-  async #describe(): Promise<QuorumAnswer> {
+  async #describe(): Promise<QuorumResult> {
     const { options } = this;
     const [isStatus, isReplication, isHuman] = ['status', 'replication', 'human-readable'].map((name) =>
       options.has(name),
     );
-    const wrong = (text: string) => usageError(text, 'see kts metadata-quorum describe --help', text);
+    const invalid = (text: string) => usageError(text, 'see kts metadata-quorum describe --help', text);
     if (isStatus && isReplication) {
-      throw wrong('Only one of --status or --replication should be specified with describe sub-command');
+      throw invalid('Only one of --status or --replication should be specified with describe sub-command');
     }
     if (isHuman && !isReplication)
-      throw wrong('The option --human-readable is only supported along with --replication');
+      throw invalid('The option --human-readable is only supported along with --replication');
     if (this.strict && !isStatus && !isReplication) {
-      throw wrong('One of --status or --replication must be specified with describe sub-command');
+      throw invalid('One of --status or --replication must be specified with describe sub-command');
     }
-    const status = await this.#within((cluster) => quorumStatus(cluster, options.has('bootstrap-controller')));
+    const status = await this.#withConnection((cluster) => quorumStatus(cluster, options.has('bootstrap-controller')));
     const nowMs = isHuman ? this.context.runtime.clock.nowMs() : undefined;
-    return quorumAnswer(status, isReplication ? 'replication' : 'status', nowMs);
+    return quorumResult(status, isReplication ? 'replication' : 'status', nowMs);
   }
 
-  async #add(): Promise<QuorumAnswer> {
+  async #add(): Promise<QuorumResult> {
     const { options, context } = this;
     const file = options.value('command-config');
-    if (file === undefined) throw usageError(NO_FILE, '--command-config FILE, its server.properties', NO_FILE);
+    if (file === undefined)
+      throw usageError(NO_FILE, "pass the controller's server.properties with --command-config", NO_FILE);
     const { voter, endpoints } = await controllerOfFile(context, file);
     const what = `controller ${voter.id} with directory id ${voter.directoryId} and endpoints: ${endpointsText(endpoints)}`;
     if (options.has('dry-run')) return { lines: [`DRY RUN of adding ${what}`] };
-    await this.#within((cluster) => addVoter(cluster, voter, endpoints));
+    await this.#withConnection((cluster) => addVoter(cluster, voter, endpoints));
     return { lines: [`Added ${what}`] };
   }
 
-  async #remove(): Promise<QuorumAnswer> {
+  async #remove(): Promise<QuorumResult> {
     const { options } = this;
     const directoryId = options.value('controller-directory-id') as string;
     const voter = { id: options.integer('controller-id') as number, directoryId };
@@ -123,8 +124,8 @@ export default class MetadataQuorum extends Command<QuorumAnswer> {
       const bytes = Buffer.from(directoryId, 'base64url').length;
       const why = `Input string \`${directoryId}\` decoded as ${bytes} bytes, which is not equal to the expected 16 bytes of a base64-encoded UUID`;
       throw usageError(
-        `'${directoryId}' is no id of a directory`,
-        'kts metadata-quorum describe --replication shows them',
+        `invalid directory id '${directoryId}'`,
+        'kts metadata-quorum describe --replication shows the directory ids',
         `Failed to parse --controller-directory-id: ${why}`,
       );
     }
@@ -134,7 +135,7 @@ export default class MetadataQuorum extends Command<QuorumAnswer> {
       const more = isUnregistered ? [`DRY RUN of unregistering KRaft controller ${voter.id}`] : [];
       return { lines: [`DRY RUN of removing ${what}`, ...more] };
     }
-    return this.#within(async (cluster) => {
+    return this.#withConnection(async (cluster) => {
       await removeVoter(cluster, voter).catch((error: unknown) => {
         throw isUnregistered ? notRemoved(voter.id, error) : error;
       });
@@ -149,12 +150,12 @@ export default class MetadataQuorum extends Command<QuorumAnswer> {
     });
   }
 
-  render({ lines, failure }: QuorumAnswer): void {
+  render({ lines, failure }: QuorumResult): void {
     for (const line of lines) this.print(line);
     if (failure !== undefined) throw failure;
   }
 
-  override async show({ shown }: QuorumAnswer) {
+  override async show({ shown }: QuorumResult) {
     return shown;
   }
 }

@@ -5,44 +5,47 @@ import { DRY_RUN, flag, OUTPUT, tool, value, WATCH } from '../../console/options
 export const metadataQuorumTable = tool({
   name: 'metadata-quorum',
   parser: 'argparse4j',
-  summary: 'show the quorum of controllers, and change who belongs to it',
+  summary: 'describe the controller quorum, and add or remove voters',
   options: IN_FRONT,
   exclusive: [{ ...ONE_BOOTSTRAP, oneRequired: true }],
   subcommands: [
     withConnection({
       name: 'describe',
-      summary: 'tell who leads, and how far the others have followed',
+      summary: 'show the quorum leader and the replication progress',
       options: [
         SHORT_HELP,
-        flag('--status', 'the quorum as a whole (default mode: the default)'),
-        flag('--replication', 'each controller and each broker that follows'),
-        flag('--human-readable', 'times as they are ago, with --replication'),
+        flag('--status', 'show a summary of the quorum (the default, except in strict mode)'),
+        flag('--replication', 'show the progress of each voter and observer'),
+        flag('--human-readable', 'with --replication: show timestamps as time elapsed'),
         OUTPUT,
         WATCH,
       ],
     }),
     withConnection({
       name: 'add-controller',
-      summary: 'let a controller vote; --command-config names its server.properties',
+      summary: 'add a controller as a voter; --command-config is its server.properties',
       options: [SHORT_HELP, { ...DRY_RUN, ktsOnly: false }],
     }),
     withConnection({
       name: 'remove-controller',
-      summary: 'take the vote from a controller',
+      summary: 'remove a controller from the voters',
       options: [
         SHORT_HELP,
-        value('--controller-id', 'ID', 'the controller', { short: '-i', type: 'int32', required: true }),
-        value('--controller-directory-id', 'ID', 'that of its directory: describe --replication shows it', {
+        value('--controller-id', 'ID', 'the controller id', { short: '-i', type: 'int32', required: true }),
+        value('--controller-directory-id', 'ID', "the controller's directory id, as shown by describe --replication", {
           short: '-d',
           required: true,
         }),
         { ...DRY_RUN, ktsOnly: false },
-        flag('--unregister', 'and take it off the list of controllers'),
+        flag('--unregister', 'also unregister the controller'),
       ],
     }),
   ],
   examples: [
-    { what: 'who leads', line: 'kts metadata-quorum describe' },
-    { what: 'who is behind', line: 'kts metadata-quorum describe --replication --human-readable' },
+    { what: 'show the quorum leader', line: 'kts metadata-quorum describe' },
+    {
+      what: 'find lagging controllers and brokers',
+      line: 'kts metadata-quorum describe --replication --human-readable',
+    },
   ],
 });

@@ -1,4 +1,4 @@
-/** The quorum as kafka-metadata-quorum.sh prints it, and as tables and data. */
+/** Formats the quorum status as kafka-metadata-quorum.sh does, and as tables and data. */
 import type { QuorumReplica, QuorumStatus } from '../../admin/quorum.ts';
 import { addressText } from '../../base/address-text.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
@@ -6,17 +6,17 @@ import type { CommandError } from '../../console/command-error.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { tabbedTable } from '../../console/show/tabbed-table.ts';
 
-export interface QuorumAnswer {
+export interface QuorumResult {
   readonly lines: readonly string[];
   readonly shown?: Shown;
-  /** Thrown after the lines were printed, which report what was done before the failure. */
+  /** Thrown after the lines have been printed. The lines report what succeeded before the failure. */
   readonly failure?: CommandError;
 }
 
 const HEADS = ['NodeId', 'DirectoryId', 'LogEndOffset', 'Lag', 'LastFetchTimestamp', 'LastCaughtUpTimestamp', 'Status'];
 
-/** `nowMs` is the current time, from which ages are computed. */
-export function quorumAnswer(status: QuorumStatus, what: 'status' | 'replication', nowMs?: number): QuorumAnswer {
+/** If `nowMs` is given, timestamps are shown as the time elapsed. */
+export function quorumResult(status: QuorumStatus, what: 'status' | 'replication', nowMs?: number): QuorumResult {
   const cellsOf = (time: (ms: number) => number | string) =>
     status.replicas.map((one) => [
       one.nodeId,
@@ -57,7 +57,7 @@ function statusLines(status: QuorumStatus): string[] {
   return Object.entries(rows).map(([name, value]) => `${`${name}:`.padEnd(24)}${value}`);
 }
 
-/** JSON with a blank after each comma and colon, and without unknown values. */
+/** Returns JSON with a space after each comma and colon. Unknown values are omitted. */
 function replicaText({ nodeId, directoryId, endpoints }: QuorumReplica): string {
   const addresses = endpoints.map((one) => `"${one.name}://${addressText(one)}"`).join(', ');
   return `{${[

@@ -1,4 +1,4 @@
-/** `kts metadata-shell`: kafka-metadata-shell.sh. It reads files, or asks a running quorum. */
+/** `kts metadata-shell`: kafka-metadata-shell.sh. It reads metadata from files or from a running quorum. */
 import { EXIT } from '../../base/kts-error.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError } from '../../console/command-error.ts';
@@ -28,23 +28,26 @@ export default class MetadataShellCommand extends Command<void> {
   async run(): Promise<void> {
     const { context, options } = this;
     const isInteractive = options.words.length === 0;
-    if (options.has('output') && formatOf(context, options, FORMATS) !== 'text') return this.#answerAsData();
+    if (options.has('output') && formatOf(context, options, FORMATS) !== 'text') return this.#printAsData();
     const shell = new MetadataShell(metadataTree(await this.#image()), {
       isInteractive,
       screenWidth: isInteractive ? context.terminal?.columns : undefined,
       print: (line) => this.print(line),
       // Kafka's tool prints errors like any other line.
-      complain: (line) => (this.strict ? this.print(line) : context.output.err(`${line}\n`)),
+      printError: (line) => (this.strict ? this.print(line) : context.output.err(`${line}\n`)),
     });
-    if (isInteractive) return this.#converse(shell);
+    if (isInteractive) return this.#runInteractively(shell);
     shell.run(options.words);
     if (shell.hasFailed && !this.strict) this.exitCode = EXIT.failed;
   }
 
-  async #answerAsData(): Promise<void> {
+  async #printAsData(): Promise<void> {
     const { context, options } = this;
     if (options.words.length === 0) {
-      throw usageError('--output needs a command', 'for example kts metadata-shell --output json tree /image/topics');
+      throw usageError(
+        '--output requires a command',
+        'for example kts metadata-shell --output json tree /image/topics',
+      );
     }
     const { lineData } = await import('./node-data.ts');
     const data = lineData(metadataTree(await this.#image()), options.words);
@@ -54,13 +57,13 @@ export default class MetadataShellCommand extends Command<void> {
 
   async #image(): Promise<MetadataImage> {
     const { context, options } = this;
-    const isAsked = options.has('bootstrap-controller') || options.has('bootstrap-server');
-    if (!isAsked) {
+    const isRemote = options.has('bootstrap-controller') || options.has('bootstrap-server');
+    if (!isRemote) {
       const path = options.value('snapshot') ?? defaultDataDirectory(context.env, nodeProcesses.homeDirectory);
       return readImage(context.runtime.files, path);
     }
     if (options.has('snapshot'))
-      throw usageError('files or a running cluster?', 'leave out --snapshot, or the address');
+      throw usageError('--snapshot cannot be combined with a bootstrap address', 'remove one of them');
     const { fetchImage } = await import('./fetch-image.ts');
     const { connectController } = await import('../../console/connection/connect-either.ts');
     const leader = await connectController(context, options);
@@ -71,7 +74,7 @@ export default class MetadataShellCommand extends Command<void> {
     }
   }
 
-  async #converse(shell: MetadataShell): Promise<void> {
+  async #runInteractively(shell: MetadataShell): Promise<void> {
     const { context } = this;
     const use = (line: string): 'continue' | 'end' => {
       const next = shell.type(line);

@@ -1,4 +1,4 @@
-/** Builds the cluster's metadata from what the leader of a running quorum has committed. */
+/** Builds a metadata image from the committed log of a running quorum's leader. */
 import { describeQuorum } from '../../client/admin/cluster.ts';
 import { fetchMetadataLog, fetchMetadataSnapshot } from '../../client/admin/metadata-log.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -26,7 +26,7 @@ export async function fetchImage(leader: ClusterClient): Promise<MetadataImage> 
     const before = at.endOffset;
     const replay = new LogReplay(builder, SOURCE);
     forEachBatch(records, (bytes, start, size) => {
-      // What is not committed may still be taken back.
+      // Uncommitted batches may still be truncated.
       if (lastOffsetAt(bytes, start) >= highWatermark) return false;
       replay.add({ bytes, at: start, size });
       at = { endOffset: lastOffsetAt(bytes, start) + 1, epoch: partitionLeaderEpochAt(bytes, start) };

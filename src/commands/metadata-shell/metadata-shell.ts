@@ -1,6 +1,6 @@
 /**
- * The metadata shell: it walks through a tree, and prints what each line asks for. A line that fails is answered by a
- * message, and the next one follows.
+ * The metadata shell: runs commands against a tree of nodes. A command that fails prints a message and does not end the
+ * shell.
  */
 import { OptionError } from '../../console/parser/option-error.ts';
 import { linesOf, type MetadataNode } from './node.ts';
@@ -16,7 +16,7 @@ import {
 } from './shell-commands.ts';
 
 const GAP = 2;
-/** The narrowest column: a name of two letters and the gap. */
+/** The narrowest possible column: a two-letter name plus the gap. */
 const MIN_WIDTH = 4;
 
 function widthsOf(names: readonly string[], rows: number): number[] {
@@ -27,7 +27,7 @@ function widthsOf(names: readonly string[], rows: number): number[] {
   return widths;
 }
 
-/** As many columns as fit into `screenWidth`; a single one without it. */
+/** Arranges names in as many columns as fit into `screenWidth`, like `ls`. Without a width there is one column. */
 export function inColumns(names: readonly string[], screenWidth = 0): string[] {
   for (let columns = Math.min(names.length, Math.trunc(screenWidth / MIN_WIDTH)); columns > 1; columns--) {
     const rows = Math.ceil(names.length / columns);
@@ -42,13 +42,13 @@ export function inColumns(names: readonly string[], screenWidth = 0): string[] {
 }
 
 export interface ShellSettings {
-  /** Whether lines are typed, so that the shell has a directory and a history. */
+  /** An interactive shell has a working directory and a history. */
   readonly isInteractive: boolean;
-  /** The width of the terminal; undefined where output goes to a file or a pipe. */
+  /** The terminal width. Undefined if the output goes to a file or a pipe. */
   readonly screenWidth: number | undefined;
   readonly print: (line: string) => void;
-  /** Prints what is wrong with a line. */
-  readonly complain: (line: string) => void;
+  /** Prints an error message. */
+  readonly printError: (line: string) => void;
 }
 
 export class MetadataShell {
@@ -65,12 +65,12 @@ export class MetadataShell {
     this.#commands = SHELL_COMMANDS.filter((command) => settings.isInteractive || command.needsShell !== true);
   }
 
-  /** Whether anything that was asked for was wrong or absent. */
+  /** Whether any command has failed. */
   get hasFailed(): boolean {
     return this.#hasFailed;
   }
 
-  /** Runs a line as it was typed. */
+  /** Runs a line that the user entered. */
   type(line: string): 'continue' | 'end' {
     if (line.trim() !== '') this.#history.push(line);
     return this.run(wordsOf(line));
@@ -83,7 +83,7 @@ export class MetadataShell {
       const typed = parseShellLine(words, this.#commands);
       if (typed.wantsHelp) this.#print(manualLines(typed.command));
       else if (typed.command.name === 'exit') return 'end';
-      else this.#answer(typed);
+      else this.#execute(typed);
     } catch (error) {
       if (!(error instanceof OptionError)) throw error;
       this.#fail(error.message);
@@ -91,14 +91,14 @@ export class MetadataShell {
     return 'continue';
   }
 
-  /** Completions for the last word of a line. */
+  /** Returns the completions for the last word of a line. */
   complete(line: string): string[] {
     const words = line.trimStart().split(/\s+/);
     const typed = words.at(-1) as string;
     const names = this.#commands.map(({ name }) => `${name} `).filter((name) => name.startsWith(typed));
     if (words.length === 1 || (words.length === 2 && words[0] === 'man')) return names;
     const { argument } = SHELL_COMMANDS.find(({ name }) => name === words[0]) ?? {};
-    const takesPath = argument !== undefined && argument.isNumber !== true && words.length - 1 <= argument.most;
+    const takesPath = argument !== undefined && argument.isNumber !== true && words.length - 1 <= argument.max;
     return takesPath ? completePath(this.#root, typed, this.#workingDirectory) : [];
   }
 
@@ -108,13 +108,13 @@ export class MetadataShell {
 
   #fail(message: string): void {
     this.#hasFailed = true;
-    this.#settings.complain(message);
+    this.#settings.printError(message);
   }
 
-  #answer({ command, words }: TypedCommand): void {
+  #execute({ command, words }: TypedCommand): void {
     const paths = words.filter((word) => word !== '');
     const pathsOrHere = paths.length === 0 ? ['.'] : paths;
-    const answers: Readonly<Record<string, () => void>> = {
+    const handlers: Readonly<Record<string, () => void>> = {
       cat: () => this.#forEach(words, this.#cat),
       cd: () => this.#changeDirectory(words[0] ?? '/'),
       find: () => this.#forEach(pathsOrHere, this.#find),
@@ -125,14 +125,14 @@ export class MetadataShell {
       pwd: () => this.#settings.print(this.#workingDirectory),
       tree: () => this.#forEach(words, this.#tree),
     };
-    answers[command.name]?.();
+    handlers[command.name]?.();
   }
 
-  #forEach(paths: readonly string[], answer: (path: string) => void): void {
-    for (const path of paths) answer.call(this, path);
+  #forEach(paths: readonly string[], handler: (path: string) => void): void {
+    for (const path of paths) handler.call(this, path);
   }
 
-  /** Says so when there are none. */
+  /** Returns the nodes that match the path. If there are none, reports the message `missing`. */
   #nodes(path: string, missing: string): FoundNode[] {
     const found = findNodes(this.#root, absolutePath(path, this.#workingDirectory));
     if (found.length === 0) this.#fail(missing);
@@ -157,7 +157,7 @@ export class MetadataShell {
     }
   }
 
-  /** Paths begin as they were typed, also those with patterns, as in Kafka's tool. */
+  /** As in Kafka's tool, each printed path starts with the argument as it was typed, even if it is a pattern. */
   #find(path: string): void {
     for (const { node } of this.#nodes(path, `find: ${path}: no such file or directory.`)) {
       this.#print(pathsBelow(node, path));
@@ -173,7 +173,7 @@ export class MetadataShell {
     const hasTitles = files.length > 0 || directories.length > 1;
     for (const [index, directory] of directories.entries()) {
       const names = directory.node.names();
-      // An empty directory has no title either.
+      // An empty directory is not printed at all, not even its title.
       if (names.length === 0) continue;
       if (hasTitles && index + files.length > 0) print('');
       if (hasTitles) print(`${nameOf(directory)}:`);

@@ -1,4 +1,6 @@
-/** The answers of the metadata shell as data: directories are objects, and files their text. */
+/**
+ * Returns the results of metadata shell commands as data: a directory becomes an object, and a file becomes its text.
+ */
 import { EXIT } from '../../base/kts-error.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import type { MetadataNode } from './node.ts';
@@ -14,29 +16,32 @@ function dataOf(node: MetadataNode): unknown {
   return Object.fromEntries(children);
 }
 
-const ANSWERS: Readonly<Record<string, (node: MetadataNode) => unknown>> = {
+const DATA_HANDLERS: Readonly<Record<string, (node: MetadataNode) => unknown>> = {
   cat: dataOf,
   tree: dataOf,
   ls: (node) => node.text ?? node.names(),
 };
 
-/** The answer to one line. With several paths or a pattern it has a member for each node that was found. */
+/**
+ * Returns the result of one command. With several paths or a pattern, the result has one property per matching node.
+ */
 export function lineData(root: MetadataNode, line: readonly string[]): unknown {
   const { command, words } = parseShellLine(
     line,
     SHELL_COMMANDS.filter(({ needsShell }) => needsShell !== true),
   );
-  const answer = ANSWERS[command.name];
-  if (answer === undefined) throw usageError(`${command.name} has only text`, 'leave out --output, or use tree');
+  const handler = DATA_HANDLERS[command.name];
+  if (handler === undefined)
+    throw usageError(`${command.name} supports only text output`, 'omit --output, or use tree');
   const paths = words.length === 0 ? ['/'] : words;
   const found = paths.flatMap((path) => {
     const nodes = findNodes(root, path);
     if (nodes.length > 0) return nodes;
-    const hint = 'kts metadata-shell ls /image shows what there is';
-    throw new CommandError(`there is no ${path}`, { stage: 'run', exitCode: EXIT.notFound, hint });
+    const hint = 'kts metadata-shell ls /image lists the top-level entries';
+    throw new CommandError(`${path} does not exist`, { stage: 'run', exitCode: EXIT.notFound, hint });
   });
   const [first] = found;
   const isOne = paths.length === 1 && found.length === 1 && first !== undefined;
-  if (isOne) return answer(first.node);
-  return Object.fromEntries(found.map(({ path, node }) => [`/${path.join('/')}`, answer(node)]));
+  if (isOne) return handler(first.node);
+  return Object.fromEntries(found.map(({ path, node }) => [`/${path.join('/')}`, handler(node)]));
 }

@@ -1,9 +1,9 @@
-/** A node of the metadata shell's tree. Directories make their children when they are asked for. */
+/** A node in the metadata shell's tree. Directories create their children on demand. */
 
 export interface MetadataNode {
   /** The content of a file; undefined for a directory. */
   readonly text?: string;
-  /** The children of a directory, sorted; files have none. */
+  /** Returns the sorted names of a directory's children. A file has none. */
   readonly names: () => readonly string[];
   readonly child: (name: string) => MetadataNode | undefined;
 }
@@ -27,12 +27,12 @@ export function fixedDirectory(children: Readonly<Record<string, () => MetadataN
   );
 }
 
-/** A directory with a file for each entry of a map, which is made once. */
+/** A directory with one file per map entry. The map is built once, on first use. */
 export function mapDirectory<V>(entries: () => ReadonlyMap<string, V>, textOf: (value: V) => string): MetadataNode {
-  let made: ReadonlyMap<string, V> | undefined;
+  let cached: ReadonlyMap<string, V> | undefined;
   const all = (): ReadonlyMap<string, V> => {
-    made ??= entries();
-    return made;
+    cached ??= entries();
+    return cached;
   };
   return directoryNode(
     () => all().keys(),
@@ -43,7 +43,7 @@ export function mapDirectory<V>(entries: () => ReadonlyMap<string, V>, textOf: (
   );
 }
 
-/** The lines of `tree` and `cat`: directories as `name:`, and what is in them indented by two blanks. */
+/** Yields the output of `tree`: each child as `name:`, followed by its content indented by two spaces. */
 export function* linesOf(node: MetadataNode, indent = ''): Generator<string> {
   if (node.text !== undefined) yield `${indent}${node.text}`;
   for (const name of node.names()) {

@@ -1,7 +1,7 @@
-/** Paths of the metadata shell, with `*`, `?` and `{a,b}` in their components as in a Unix shell. */
+/** Paths in the metadata shell. Components can contain the glob patterns `*`, `?` and `{a,b}`. */
 import type { MetadataNode } from './node.ts';
 
-const REGULAR = /[$()+.[\]^{|*?\\}]/;
+const REGEX_SPECIAL = /[$()+.[\]^{|*?\\}]/;
 
 /** Multiple slashes count as one. */
 export function componentsOf(path: string): string[] {
@@ -17,7 +17,9 @@ export function absolutePath(path: string, workingDirectory: string): string {
   return path.startsWith('/') ? path : `${workingDirectory}/${path}`;
 }
 
-/** The pattern of one component; null for one that matches a single name, as a malformed one does. */
+/**
+ * Compiles the glob in one path component. Returns null for a literal name. A malformed glob is treated as a literal.
+ */
 export function patternOf(component: string): RegExp | null {
   let isLiteral = true;
   let inGroup = false;
@@ -31,19 +33,19 @@ export function patternOf(component: string): RegExp | null {
       source += { '*': '.*', '?': '.', '{': '(?:(?:', ',': ')|(?:', '}': '))' }[char];
     } else {
       const escaped = char === '\\' && at + 1 < component.length ? (component[++at] as string) : char;
-      source += REGULAR.test(escaped) ? `\\${escaped}` : escaped;
+      source += REGEX_SPECIAL.test(escaped) ? `\\${escaped}` : escaped;
     }
   }
   return isLiteral || inGroup ? null : new RegExp(`^${source}$`);
 }
 
 export interface FoundNode {
-  /** The components from the root. */
+  /** The path components, starting at the root. */
   readonly path: readonly string[];
   readonly node: MetadataNode;
 }
 
-/** The nodes that a path with patterns matches, in the order of their names. */
+/** Returns the nodes that match a path with globs, sorted by name. */
 export function findNodes(root: MetadataNode, path: string): FoundNode[] {
   let found: FoundNode[] = [{ path: [], node: root }];
   for (const component of componentsOf(path)) {
@@ -59,7 +61,7 @@ export function findNodes(root: MetadataNode, path: string): FoundNode[] {
   return found;
 }
 
-/** The completions of a path that was typed in part. Directories end with a slash, files with a blank. */
+/** Returns the completions of a partial path. Directories end with a slash, and files with a space. */
 export function completePath(root: MetadataNode, typed: string, workingDirectory: string): string[] {
   const typedDirectory = typed.slice(0, typed.lastIndexOf('/') + 1);
   const beginning = typed.slice(typedDirectory.length);

@@ -1,4 +1,4 @@
-/** Builds the cluster's metadata from files. It only reads them, so that the node they belong to may run meanwhile. */
+/** Builds a metadata image from files. The files are only read, so their node may be running. */
 import { basename, dirname, join } from 'node:path';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { javaError } from '../../console/dump/java-error.ts';
@@ -21,8 +21,8 @@ import type { Files } from '../../runtime/runtime.ts';
 const METADATA_DIRECTORY = '__cluster_metadata-0';
 const SEGMENT = /^\d{20}\.log$/;
 
-/** So many records make one step of the image at most. */
-const RECORDS_TOGETHER = 10_000;
+/** The maximum number of records to apply to the image in one step. */
+const MAX_MERGED_RECORDS = 10_000;
 
 interface LogBatch {
   readonly bytes: Uint8Array;
@@ -31,12 +31,12 @@ interface LogBatch {
 }
 
 /**
- * Adds the batches of a log to an image. An idle quorum writes two batches a second, so consecutive ones are joined: a
- * step of the image costs more than a record.
+ * Applies the batches of a log to an image. An idle quorum writes two batches per second, and each image update costs
+ * more than a record does, so consecutive batches are merged.
  */
 export class LogReplay {
   readonly #builder: ImageBuilder;
-  /** Where the batches come from, for the message when one is damaged. */
+  /** The source of the batches, for error messages. */
   readonly #path: string;
   #joined: CommittedBatch | undefined;
   #values: Uint8Array[] = [];
@@ -46,17 +46,17 @@ export class LogReplay {
     this.#path = path;
   }
 
-  /** Batches that are in the image already are passed over. */
+  /** Skips batches that the image already includes. */
   add({ bytes, at, size }: LogBatch): void {
     const lastOffset = lastOffsetAt(bytes, at);
     if (lastOffset <= (this.#joined?.lastOffset ?? this.#builder.image.offset)) return;
     const baseOffset = baseOffsetAt(bytes, at);
-    if (!crcMatches(bytes, at)) throw damaged(this.#path, `the checksum of the batch at offset ${baseOffset}`);
+    if (!crcMatches(bytes, at)) throw corruptionError(this.#path, `the checksum of the batch at offset ${baseOffset}`);
     if (isControlAt(bytes, at)) return;
-    // The offsets of records are counted from that of the first one.
+    // Record offsets are derived from the base offset, so only contiguous batches can be merged.
     const isNext = baseOffset === (this.#joined?.lastOffset ?? -1) + 1;
-    if (!isNext || this.#values.length >= RECORDS_TOGETHER) this.finish();
-    // The bytes may be overwritten with the next batch.
+    if (!isNext || this.#values.length >= MAX_MERGED_RECORDS) this.finish();
+    // Copy the values, because the next batch may overwrite the buffer.
     for (const value of batchValues(bytes, at)) this.#values.push(value.slice());
     this.#joined = {
       baseOffset: this.#joined?.baseOffset ?? baseOffset,
@@ -68,7 +68,7 @@ export class LogReplay {
     };
   }
 
-  /** Adds what is joined. Call it after the last batch. */
+  /** Applies the merged batches. Call this after the last batch. */
   finish(): void {
     if (this.#joined !== undefined) this.#builder.applyBatch(this.#joined);
     this.#joined = undefined;
@@ -76,13 +76,13 @@ export class LogReplay {
   }
 }
 
-function damaged(path: string, what: string): KtsError {
-  return new KtsError(`${path} is damaged: ${what} is wrong`, {
-    hint: `kts dump-log ${path} shows how far it is whole`,
+function corruptionError(path: string, what: string): KtsError {
+  return new KtsError(`${path} is corrupt: ${what} is invalid`, {
+    hint: `kts dump-log ${path} shows which batches are valid`,
   });
 }
 
-/** Adds the batches of a log or a snapshot that are behind the image. An unfinished batch at the end is left out. */
+/** Applies the batches of a segment or snapshot that are newer than the image. An incomplete final batch is ignored. */
 function applyFile(builder: ImageBuilder, files: Files, path: string): void {
   const file = files.openSync(path, 'r');
   try {
@@ -90,14 +90,14 @@ function applyFile(builder: ImageBuilder, files: Files, path: string): void {
     for (const batch of new LogFile(file).batches()) replay.add(batch);
     replay.finish();
   } catch (error) {
-    if (error instanceof ProtocolError) throw new KtsError(`${path} holds no metadata: ${error.message}`);
+    if (error instanceof ProtocolError) throw new KtsError(`${path} is not a metadata log: ${error.message}`);
     throw error;
   } finally {
     file.close();
   }
 }
 
-/** The latest snapshot, and the log behind it. */
+/** Applies the latest snapshot and the log after it. */
 function applyDirectory(builder: ImageBuilder, files: Files, directory: string): void {
   const names = files.listSync(directory).sort();
   const snapshots = names.flatMap((name) => parseSnapshotFileName(name) ?? []).sort(compareSnapshotIds);
@@ -115,15 +115,15 @@ function isSnapshot(name: string, id: NonNullable<ReturnType<typeof parseSnapsho
 }
 
 function notFound(path: string): Error {
-  return javaError(`there is no file or directory ${path}`, {
+  return javaError(`${path} does not exist`, {
     exception: 'java.nio.file.NoSuchFileException',
     text: path,
-    hint: '--snapshot names a snapshot, a log, or the directory of a node; --bootstrap-server asks a running cluster',
+    hint: 'give a snapshot, segment or log directory with --snapshot, or a running cluster with --bootstrap-server',
     exitCode: EXIT.notFound,
   });
 }
 
-/** `path` is a file, the directory of the metadata log, or the log directory around it. */
+/** `path` is a file, the metadata log's directory, or the log directory that contains it. */
 export function readImage(files: Files, path: string): MetadataImage {
   const stat = files.statSync(path);
   if (stat === null) throw notFound(path);
@@ -133,12 +133,12 @@ export function readImage(files: Files, path: string): MetadataImage {
     if (files.statSync(directory) === null) throw notFound(directory);
     applyDirectory(builder, files, directory);
   } else if (SEGMENT.test(basename(path)) && Number.parseInt(basename(path), 10) > 0) {
-    throw new KtsError(`${path} has only what changed after a snapshot`, {
-      hint: `--snapshot ${dirname(path)} reads the snapshot too`,
+    throw new KtsError(`${path} contains only the changes after a snapshot`, {
+      hint: `use --snapshot ${dirname(path)} to read the snapshot as well`,
     });
   } else {
     applyFile(builder, files, path);
   }
   if (builder.image.features.size > 0) return builder.image;
-  throw new KtsError(`${path} holds no metadata yet`, { exitCode: EXIT.notFound });
+  throw new KtsError(`${path} contains no metadata yet`, { exitCode: EXIT.notFound });
 }

@@ -1,4 +1,7 @@
-/** The directories of what an image holds as records: ACLs, quotas, SCRAM credentials and delegation tokens. */
+/**
+ * The tree nodes for metadata that the image stores as raw records: ACLs, quotas, SCRAM credentials and delegation
+ * tokens.
+ */
 
 import { javaDoubleText } from '../../base/java/double.ts';
 import { storedAcl } from '../../client/admin/acls.ts';
@@ -36,17 +39,19 @@ export function aclsNode({ acls }: MetadataImage): MetadataNode {
 
 // ---- quotas ----
 
-/** The types of a quota's entity, in the order in which Kafka's tool names them. */
+/** The quota entity types, in the order in which Kafka's tool prints them. */
 const ENTITY_TYPES = [
   ['client-id', 'clientId'],
   ['ip', 'ip'],
   ['user', 'user'],
 ] as const;
 
-/** The quota of all entities without one of their own. Kafka's tool shows none of these. */
+/** The name shown for a default quota. Kafka's tool does not show default quotas. */
 const DEFAULT_ENTITY = '<default>';
 
-/** Such as `clientId(app)_user(bob)`. Brackets and backslashes in names have a backslash in front. */
+/**
+ * Returns a name such as `clientId(app)_user(bob)`. Parentheses and backslashes in names are escaped with a backslash.
+ */
 function entityText(entity: Value<'clientQuota'>['entity']): string {
   const parts = ENTITY_TYPES.flatMap(([type, word]) => {
     const part = entity.find(({ entityType }) => entityType === type);
@@ -98,7 +103,7 @@ export function scramNode({ scram }: MetadataImage): MetadataNode {
 
 // ---- delegation tokens ----
 
-/** The brackets are those of Kafka's tool, which scripts may look for. */
+/** The unbalanced parentheses match Kafka's tool, because scripts may depend on them. */
 function tokenText(token: Value<'delegationToken'>): string {
   const who = `(owner=${token.owner}(tokenRequester=${token.requester}(renewers=${token.renewers.join(' ')}`;
   const times = `issueTimestamp=${token.issueTimestamp}, maxTimestamp=${token.maxTimestamp})`;

@@ -1,4 +1,4 @@
-/** Registrations of brokers, controllers and partitions, as Java prints the classes that Kafka keeps them in. */
+/** Formats broker, controller and partition registrations like the `toString` methods of Kafka's classes. */
 import type {
   BrokerRegistration,
   ControllerRegistration,
@@ -42,7 +42,7 @@ export function brokerText(broker: BrokerRegistration): string {
     `rack=${broker.rack === null ? 'Optional.empty' : `Optional[${broker.rack}]`}`,
     `fenced=${broker.fenced}`,
     `inControlledShutdown=${broker.inControlledShutdown}`,
-    // Only brokers of Kafka 3 could say otherwise.
+    // This can be true only for Kafka 3 brokers.
     'isMigratingZkBroker=false',
     `directories=${listText(broker.logDirs)}`,
     `cordonedDirectories=${listText(broker.cordonedLogDirs ?? [])}`,

@@ -1,16 +1,16 @@
-/** The commands of the metadata shell with their arguments, and the help that follows from them. */
+/** The commands of the metadata shell, their arguments, and the help generated from them. */
 import { OptionError } from '../../console/parser/option-error.ts';
 
 export interface ShellCommand {
   readonly name: string;
   readonly summary: string;
-  /** Known only where lines are typed. */
+  /** The command is available only in an interactive shell. */
   readonly needsShell?: boolean;
   readonly argument?: {
     readonly name: string;
     readonly help: string;
-    readonly least: 0 | 1;
-    readonly most: number;
+    readonly min: 0 | 1;
+    readonly max: number;
     readonly isNumber?: boolean;
   };
 }
@@ -21,43 +21,49 @@ export const SHELL_COMMANDS: readonly ShellCommand[] = [
   {
     name: 'cat',
     summary: 'print files',
-    argument: { name: 'targets', help: 'the files', least: 1, most: MANY },
+    argument: { name: 'targets', help: 'the files', min: 1, max: MANY },
   },
   {
     name: 'cd',
-    summary: 'go to another directory',
+    summary: 'change the working directory',
     needsShell: true,
-    argument: { name: 'target', help: 'the directory (default: /)', least: 0, most: 1 },
+    argument: { name: 'target', help: 'the directory (default: /)', min: 0, max: 1 },
   },
   { name: 'exit', summary: 'leave the shell', needsShell: true },
   {
     name: 'find',
-    summary: 'print the path of everything below',
-    argument: { name: 'paths', help: 'where to begin (default: here)', least: 0, most: MANY },
+    summary: 'list paths recursively',
+    argument: { name: 'paths', help: 'the starting paths (default: the working directory)', min: 0, max: MANY },
   },
   { name: 'help', summary: 'print this list', needsShell: true },
   {
     name: 'history',
-    summary: 'print the lines typed so far',
+    summary: 'print the command history',
     needsShell: true,
-    argument: { name: 'numEntriesToShow', help: 'only so many of the last', least: 0, most: 1, isNumber: true },
+    argument: {
+      name: 'numEntriesToShow',
+      help: 'the number of recent entries to show',
+      min: 0,
+      max: 1,
+      isNumber: true,
+    },
   },
   {
     name: 'ls',
     summary: 'list directories',
-    argument: { name: 'targets', help: 'directories and files (default: here)', least: 0, most: MANY },
+    argument: { name: 'targets', help: 'directories and files (default: the working directory)', min: 0, max: MANY },
   },
   {
     name: 'man',
-    summary: 'explain one command',
+    summary: 'show the help for a command',
     needsShell: true,
-    argument: { name: 'cmd', help: 'the command', least: 1, most: 1 },
+    argument: { name: 'cmd', help: 'the command', min: 1, max: 1 },
   },
-  { name: 'pwd', summary: 'print the directory that the shell is in', needsShell: true },
+  { name: 'pwd', summary: 'print the working directory', needsShell: true },
   {
     name: 'tree',
-    summary: 'print directories with the content of their files',
-    argument: { name: 'targets', help: 'where to begin', least: 1, most: MANY },
+    summary: 'print directories recursively, with file contents',
+    argument: { name: 'targets', help: 'the starting paths', min: 1, max: MANY },
   },
 ];
 
@@ -85,21 +91,21 @@ function commandOf(commands: readonly ShellCommand[], typed: string): ShellComma
 export function parseShellLine(line: readonly string[], commands: readonly ShellCommand[]): TypedCommand {
   const [typed = '', ...rest] = line;
   const command = commandOf(commands, typed);
-  const { least, most, name, isNumber } = command.argument ?? { least: 0, most: 0, name: '' };
+  const { min, max, name, isNumber } = command.argument ?? { min: 0, max: 0, name: '' };
   const end = rest.includes('--') ? rest.indexOf('--') : rest.length;
   const options = rest.slice(0, end).filter((word) => /^-./.test(word) && !(isNumber && /^-\d+$/.test(word)));
   if (options.some((word) => word === '-h' || word === '--help')) return { command, words: [], wantsHelp: true };
   const words = [...rest.slice(0, end), ...rest.slice(end + 1)];
-  const unknown = options[0] ?? words[most];
+  const unknown = options[0] ?? words[max];
   if (unknown !== undefined) throw usage(`unrecognized arguments: '${unknown}'`);
-  if (words.length < least) throw usage('too few arguments');
+  if (words.length < min) throw usage('too few arguments');
   if (isNumber && words[0] !== undefined && !/^[+-]?\d+$/.test(words[0])) {
     throw usage(`argument ${name}: could not convert '${words[0]}' to Integer (For input string: "${words[0]}")`);
   }
   return { command, words, wantsHelp: false };
 }
 
-/** Splits a line: blanks separate words, unless they are quoted. Backslashes belong to the names of quotas. */
+/** Splits a line at unquoted whitespace. Backslashes are kept, because they are part of quota names. */
 export function wordsOf(line: string): string[] {
   const words = line.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? [];
   return words.map((word) => word.replace(/"([^"]*)"|'([^']*)'/g, '$1$2'));
@@ -107,8 +113,8 @@ export function wordsOf(line: string): string[] {
 
 function usageOf({ name, argument }: ShellCommand): string {
   if (argument === undefined) return name;
-  const more = argument.most === MANY ? ` [${argument.name} ...]` : '';
-  return argument.least === 0 ? `${name} [${argument.name}${more}]` : `${name} ${argument.name}${more}`;
+  const more = argument.max === MANY ? ` [${argument.name} ...]` : '';
+  return argument.min === 0 ? `${name} [${argument.name}${more}]` : `${name} ${argument.name}${more}`;
 }
 
 export function helpLines(): string[] {

@@ -1,4 +1,4 @@
-/** The tree of Kafka's metadata shell: `/image` is the cluster's metadata, `/local` the version of the tool. */
+/** The tree of Kafka's metadata shell: `/image` holds the cluster metadata, and `/local` the version of the tool. */
 import { KAFKA_COMMIT, KAFKA_VERSION } from '../../base/versions.ts';
 import { METADATA_VERSION, metadataVersionName } from '../../metadata/features.ts';
 import { ConfigResourceType, configResourceOf, type MetadataImage, type TopicImage } from '../../metadata/image.ts';
@@ -62,7 +62,7 @@ function featuresNode({ features }: MetadataImage): MetadataNode {
   files.set('metadataVersion', level === undefined ? 'Optional.empty' : `Optional[${metadataVersionName(level)}]`);
   return directoryNode(
     () => files.keys(),
-    // A feature that is not finalized has level 0, whatever its name.
+    // Any feature that is not finalized has level 0, even if its name is unknown.
     (name) => {
       const text = files.get(name) ?? (name.startsWith(FINALIZED) ? '0' : undefined);
       return text === undefined ? undefined : fileNode(text);
@@ -70,7 +70,7 @@ function featuresNode({ features }: MetadataImage): MetadataNode {
   );
 }
 
-/** The time is printed like Java's ISO_ZONED_DATE_TIME, without zeros at the end of the seconds. */
+/** Formats the time like Java's ISO_ZONED_DATE_TIME, without trailing zeros in the fraction. */
 function provenanceText({ offset, epoch, timestampMs }: MetadataImage): string {
   const time = new Date(timestampMs).toISOString().replace(/\.?0*Z$/, 'Z');
   return `offset ${offset}, epoch ${epoch}, time ${time}[UTC]`;

@@ -11,8 +11,8 @@ import { failureText, javaText } from '../../console/errors/java-exceptions.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { clientCounters } from '../../console/perf/client-counters.ts';
-import { MeasuringCommand } from '../../console/perf/perf-command.ts';
-import { bootstrapAmong, perfProperties } from '../../console/perf/perf-properties.ts';
+import { PerfCommand } from '../../console/perf/perf-command.ts';
+import { perfBootstrapServers, perfProperties } from '../../console/perf/perf-properties.ts';
 import { SendStats, type Summary, totalLine, windowLine } from '../../console/perf/send-stats.ts';
 import { sendSheet } from '../../console/perf/sheets.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
@@ -36,7 +36,7 @@ interface Plan {
 
 interface Measured {
   readonly total: Summary;
-  /** Without the records of the warm-up. */
+  /** The summary without the warm-up records. */
   readonly steady: Summary | undefined;
   readonly failed: number;
   readonly firstError: Error | undefined;
@@ -51,7 +51,7 @@ function transactionsOf(producer: Producer, lengthMs: number): LoadTransactions 
   };
 }
 
-export default class ProducerPerfTest extends MeasuringCommand<Measured> {
+export default class ProducerPerfTest extends PerfCommand<Measured> {
   static readonly table = producerPerfTestTable;
   #failed = 0;
   #firstError: Error | undefined;
@@ -68,9 +68,9 @@ export default class ProducerPerfTest extends MeasuringCommand<Measured> {
     const { context, options } = this;
     const word = this.strict ? undefined : (singleArgument(options, options.has('topic')) ?? defaultTopic(context));
     const topic = options.value('topic') ?? word;
-    if (topic === undefined) throw usageError('which topic shall the records go to?', 'kts producer-perf-test TOPIC');
+    if (topic === undefined) throw usageError('missing topic name', 'kts producer-perf-test TOPIC');
     const properties = await perfProperties(context, options, 'producer');
-    const bootstrap = await bootstrapAmong(context, options, properties, NO_BROKERS);
+    const bootstrap = await perfBootstrapServers(context, options, properties, NO_BROKERS);
     const load = measuredLoad(context, options);
     const transactionalId = options.value('transactional-id');
     if (transactionalId !== undefined) properties.set('transactional.id', transactionalId);
@@ -101,11 +101,11 @@ export default class ProducerPerfTest extends MeasuringCommand<Measured> {
   async #measure(producer: Producer, { topic, load }: Plan): Promise<Omit<Measured, 'counters'>> {
     const { context } = this;
     const { runtime } = context;
-    // The topic is found, or made, before the clock starts.
+    // Fetch the topic's metadata, which may create the topic, before the measurement starts.
     const bulk = await producer.bulk(topic, () => undefined).catch((error: Error) => this.#withoutTopic(error));
     const total = new SendStats(runtime.clock);
     if (bulk === undefined) return { total: total.total(), steady: undefined, failed: 1, firstError: this.#firstError };
-    // Until here a signal ends the process at once.
+    // Before this point, a signal terminates the process immediately.
     using stop = new StopRequest(context);
     let steady: SendStats | undefined;
     const progress = startProgress(context, () => `${counted(total.count, 'record')} sent`);
@@ -140,7 +140,7 @@ export default class ProducerPerfTest extends MeasuringCommand<Measured> {
       const isTransactional = producer.settings.transactionalId !== undefined;
       const transactions = isTransactional ? transactionsOf(producer, load.transactionMs) : undefined;
       await sendLoad(runtime, bulk, load, { waiterOf, stop, transactions });
-      if (stop.isMade) producer.abort(new Error('stopped'));
+      if (stop.isRequested) producer.abort(new Error('stopped'));
       else await Promise.race([producer.flush(), stop.asked]);
     } finally {
       progress.stop();
@@ -149,7 +149,7 @@ export default class ProducerPerfTest extends MeasuringCommand<Measured> {
     return { total: total.total(), steady: steady?.total(), failed: this.#failed, firstError: this.#firstError };
   }
 
-  /** Kafka's tool goes on: it waits for each record anew, and sends none. */
+  /** Kafka's tool does not fail here: it waits for the topic again for each record, and sends none. */
   #withoutTopic(error: Error): undefined {
     if (!this.strict || !(error instanceof KafkaError)) throw error;
     this.#fail(error);
@@ -161,7 +161,7 @@ export default class ProducerPerfTest extends MeasuringCommand<Measured> {
   }
 
   render({ total, steady, counters, ...rest }: Measured): void {
-    // A stopped tool of Kafka prints nothing more.
+    // Kafka's tool prints no summary when it is interrupted.
     if (this.strict && this.exitCode !== 0) return;
     this.print(totalLine(total));
     if (steady !== undefined) this.print(totalLine(steady, ' steady state'));

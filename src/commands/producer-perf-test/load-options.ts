@@ -1,4 +1,4 @@
-/** Reads from the options of producer-perf-test what is to be sent, and refuses what Kafka's tool refuses. */
+/** Builds the load of producer-perf-test from its options, and rejects the same values as Kafka's tool. */
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
@@ -12,10 +12,10 @@ const DEFAULT_TRANSACTION_MS = 3_000;
 const DISTRIBUTIONS = ['none', 'range', 'random'] as const;
 
 export interface MeasuredLoad extends Load {
-  /** So many records at the beginning are left out of the second summary. */
+  /** The number of initial records that the steady-state summary excludes. */
   readonly warmup: number;
   readonly reportMs: number;
-  /** How long each transaction lasts, where there are any. */
+  /** The duration of each transaction, if transactions are used. */
   readonly transactionMs: number;
 }
 
@@ -25,7 +25,7 @@ function positive(options: ParsedOptions, name: string): number | undefined {
   return number;
 }
 
-/** Everything about the options that can be refused without a broker. */
+/** Performs all option validation that needs no broker. */
 export function measuredLoad(context: CommandContext, options: ParsedOptions): MeasuredLoad {
   const records = positive(options, 'num-records') ?? DEFAULT_RECORDS;
   const warmup = options.integerOrDefault('warmup-records');
@@ -47,26 +47,26 @@ export function measuredLoad(context: CommandContext, options: ParsedOptions): M
     transactionMs,
     rate: rate < 0 ? undefined : rate,
     value: valuesOf(context, options, size, random),
-    key: keysOf(keys.how, keys.range, random),
+    key: keysOf(keys.distribution, keys.range, random),
   };
 }
 
 function keyOptions(options: ParsedOptions) {
   const word = options.valueOrDefault('key-distribution');
-  const how = DISTRIBUTIONS.find((one) => one === word);
-  if (how === undefined) {
+  const distribution = DISTRIBUTIONS.find((one) => one === word);
+  if (distribution === undefined) {
     throw usageError(
       `argument --key-distribution: invalid choice: '${word}' (choose from {${DISTRIBUTIONS.join(',')}})`,
     );
   }
   const range = positive(options, 'record-key-range');
-  if (range === undefined && how !== 'none') {
+  if (range === undefined && distribution !== 'none') {
     throw usageError("--record-key-range is required when --key-distribution is 'range' or 'random'.");
   }
-  if (range !== undefined && how === 'none') {
+  if (range !== undefined && distribution === 'none') {
     throw usageError("--key-distribution must be 'range' or 'random' when --record-key-range is specified.");
   }
-  return { how, range: range ?? 0 };
+  return { distribution, range: range ?? 0 };
 }
 
 function valuesOf(context: CommandContext, options: ParsedOptions, size: number, random: RandomNumbers): NextBytes {
@@ -93,12 +93,12 @@ function readValues({ runtime }: CommandContext, path: string, delimiter: string
       stage: 'start',
       strictText: 'File does not exist or empty file provided.',
       exception: 'java.lang.IllegalArgumentException',
-      hint: 'name a file with a value in each line',
+      hint: 'give a file with one value per line',
       cause,
     });
   }
   const values = text.split(delimiter === '\\n' ? '\n' : delimiter);
-  // As in Java, empty values at the end do not count.
+  // Trailing empty values are dropped, as by Java's `split`.
   while (values.length > 1 && values.at(-1) === '') values.pop();
   return values.map((value) => Buffer.from(value));
 }

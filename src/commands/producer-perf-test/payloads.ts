@@ -4,10 +4,10 @@ import type { RandomNumbers } from '../../console/perf/random-numbers.ts';
 
 export type NextBytes = (index: number) => Bytes | null;
 
-/** Random letters repeat after so many bytes at the earliest, which is more than any batch holds. */
+/** The random data repeats only after this many bytes, which is more than any batch holds. */
 const LETTERS_BYTES = 4 * 1_048_576;
 
-/** Random capital letters, as in Kafka's tool. Each value continues where the one before it has ended. */
+/** Generates random capital letters, as Kafka's tool does. Each value is the next slice of a shared buffer. */
 export function lettersOf(size: number, random: RandomNumbers): NextBytes {
   const source = Buffer.allocUnsafe(LETTERS_BYTES + size);
   for (let at = 0; at < source.length; at++) source[at] = 65 + random.below(26);
@@ -24,7 +24,7 @@ export function anyOf(values: readonly Buffer[], random: RandomNumbers): NextByt
   return () => views[random.below(views.length)] as Bytes;
 }
 
-/** The number of the record as text. */
+/** Generates the record's index as decimal text. */
 export function numbers(): NextBytes {
   const source = Buffer.alloc(20);
   const view = { source, start: 0, end: 0 };
@@ -34,8 +34,8 @@ export function numbers(): NextBytes {
   };
 }
 
-export function keysOf(how: 'none' | 'range' | 'random', range: number, random: RandomNumbers): NextBytes {
-  if (how === 'none') return () => null;
+export function keysOf(distribution: 'none' | 'range' | 'random', range: number, random: RandomNumbers): NextBytes {
+  if (distribution === 'none') return () => null;
   const number = numbers();
-  return how === 'range' ? (index) => number(index % range) : () => number(random.below(range));
+  return distribution === 'range' ? (index) => number(index % range) : () => number(random.below(range));
 }

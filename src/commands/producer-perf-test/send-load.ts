@@ -1,6 +1,6 @@
 /**
- * Sends records at full speed or at a given rate. With a rate the load is an open loop: each record has a time at which
- * it is due, and its latency counts from then, also when the brokers or this process were too slow to take it in time.
+ * Sends records at full speed or at a fixed rate. At a fixed rate the load is an open loop: each record has a due time,
+ * and its latency is measured from that time, even if the brokers or this process were too slow to send it then.
  */
 import type { Waiter } from '../../client/producer/accumulator.ts';
 import type { BulkWriter } from '../../client/producer/producer.ts';
@@ -8,15 +8,15 @@ import type { StopRequest } from '../../console/perf/stop-request.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { NextBytes } from './payloads.ts';
 
-/** At full speed so many records share one look at the clock. */
-const RECORDS_PER_LOOK = 32;
-/** Requests and answers need the event loop, which the sending leaves free this often. */
-const TURN_MS = 2;
-const LONGEST_WAIT_MS = 1_000;
+/** At full speed, the clock is read once for this many records. */
+const RECORDS_PER_CLOCK_READ = 32;
+/** How often the send loop yields to the event loop, so that requests and responses are processed. */
+const YIELD_INTERVAL_MS = 2;
+const MAX_WAIT_MS = 1_000;
 
 export interface Load {
   readonly records: number;
-  /** Records a second; undefined for full speed. */
+  /** Records per second, or undefined for full speed. */
   readonly rate: number | undefined;
   readonly key: NextBytes;
   readonly value: NextBytes;
@@ -28,17 +28,17 @@ export interface SentRecord {
   readonly dueMs: number;
 }
 
-/** Groups the records by time. */
+/** Groups the records into transactions of a fixed duration. */
 export interface LoadTransactions {
   readonly lengthMs: number;
   begin(): void;
   commit(): Promise<void>;
 }
 
-/** Makes the waiter of a record. Records with the same values may share one. */
+/** Creates the completion callback for a record. Records with the same size and due time may share one. */
 export type WaiterOf = (record: SentRecord) => Waiter;
 
-/** Resolves when all records were given to the producer, or when the command is asked to stop. */
+/** Resolves when all records have been handed to the producer, or when the command is interrupted. */
 export async function sendLoad(
   { clock, timers }: Pick<Runtime, 'clock' | 'timers'>,
   bulk: BulkWriter,
@@ -54,13 +54,13 @@ export async function sendLoad(
   const startMs = clock.monotonicMs();
   const { records, rate, key, value } = load;
   const dueAt = (index: number): number => startMs + (index * 1000) / (rate as number);
-  let turnMs = startMs;
-  for (let index = 0; index < records && !stop.isMade; ) {
+  let lastYieldMs = startMs;
+  for (let index = 0; index < records && !stop.isRequested; ) {
     const nowMs = clock.monotonicMs();
     if (rate !== undefined && !(dueAt(index) <= nowMs)) {
       // With a rate of 0 no record is ever due.
-      await stop.pause(Math.min(LONGEST_WAIT_MS, dueAt(index) - nowMs || LONGEST_WAIT_MS));
-      turnMs = clock.monotonicMs();
+      await stop.pause(Math.min(MAX_WAIT_MS, dueAt(index) - nowMs || MAX_WAIT_MS));
+      lastYieldMs = clock.monotonicMs();
       continue;
     }
     if (transactions !== undefined && transactionMs === undefined) {
@@ -68,7 +68,7 @@ export async function sendLoad(
       transactionMs = nowMs;
     }
     bulk.tick();
-    for (let i = 0; i < RECORDS_PER_LOOK && index < records; i++, index++) {
+    for (let i = 0; i < RECORDS_PER_CLOCK_READ && index < records; i++, index++) {
       const dueMs = rate === undefined ? nowMs : dueAt(index);
       if (dueMs > nowMs) break;
       const keyBytes = key(index);
@@ -76,9 +76,9 @@ export async function sendLoad(
       const size = bytes === null ? 0 : bytes.end - bytes.start;
       const waiter = waiterOf({ index, bytes: size, dueMs });
       while (!bulk.record(keyBytes, bytes, [], waiter)) {
-        // Brokers that do not answer make no room until the delivery timeout.
+        // If the brokers do not respond, buffer space is not freed until the delivery timeout.
         await stop.until(bulk.room());
-        if (stop.isMade) return;
+        if (stop.isRequested) return;
       }
     }
     const isLast = index === records;
@@ -86,8 +86,8 @@ export async function sendLoad(
       if (transactions !== undefined) await stop.until(transactions.commit());
       transactionMs = undefined;
     }
-    if (nowMs - turnMs < TURN_MS) continue;
+    if (nowMs - lastYieldMs < YIELD_INTERVAL_MS) continue;
     await new Promise<void>((resolve) => timers.soon(resolve));
-    turnMs = clock.monotonicMs();
+    lastYieldMs = clock.monotonicMs();
   }
 }

@@ -1,4 +1,4 @@
-/** Checks which options of `reassign-partitions` go together, in the same order as Kafka's tool. */
+/** Validates the option combinations of `reassign-partitions`, in the same order as Kafka's tool. */
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
@@ -13,13 +13,13 @@ interface Rule {
   readonly required: readonly string[];
   readonly permitted: readonly string[];
   /** The options that only kts has. */
-  readonly own: readonly string[];
-  /** The action also works with controllers. */
-  readonly ofControllers?: boolean;
+  readonly ktsOnly: readonly string[];
+  /** The action also accepts --bootstrap-controller. */
+  readonly supportsControllers?: boolean;
 }
 
 const RULES: Readonly<Record<ReassignAction, Rule>> = {
-  generate: { required: [TOPICS, 'broker-list'], permitted: ['disable-rack-aware'], own: [] },
+  generate: { required: [TOPICS, 'broker-list'], permitted: ['disable-rack-aware'], ktsOnly: [] },
   execute: {
     required: [PLAN],
     permitted: [
@@ -29,11 +29,16 @@ const RULES: Readonly<Record<ReassignAction, Rule>> = {
       'timeout',
       'disallow-replication-factor-change',
     ],
-    own: ['dry-run'],
+    ktsOnly: ['dry-run'],
   },
-  verify: { required: [PLAN], permitted: ['preserve-throttles'], own: ['dry-run', 'watch'] },
-  cancel: { required: [PLAN], permitted: ['preserve-throttles', 'timeout'], own: ['dry-run'], ofControllers: true },
-  list: { required: [], permitted: [], own: ['watch'], ofControllers: true },
+  verify: { required: [PLAN], permitted: ['preserve-throttles'], ktsOnly: ['dry-run', 'watch'] },
+  cancel: {
+    required: [PLAN],
+    permitted: ['preserve-throttles', 'timeout'],
+    ktsOnly: ['dry-run'],
+    supportsControllers: true,
+  },
+  list: { required: [], permitted: [], ktsOnly: ['watch'], supportsControllers: true },
 };
 
 const SERVER = 'bootstrap-server';
@@ -43,7 +48,7 @@ function checkAddresses(context: CommandContext, options: ParsedOptions): void {
   const both = options.has(SERVER) && options.has(CONTROLLER);
   if (both) {
     const text = "Please don't specify both --bootstrap-server and --bootstrap-controller";
-    throw usageError('--bootstrap-server and --bootstrap-controller do not go together', 'give one of them', text);
+    throw usageError('--bootstrap-server cannot be combined with --bootstrap-controller', 'use only one of them', text);
   }
   if (context.mode === 'strict' && !options.has(SERVER) && !options.has(CONTROLLER)) {
     throw usageError('', undefined, 'Please specify either --bootstrap-server or --bootstrap-controller');
@@ -54,21 +59,24 @@ function checkAddresses(context: CommandContext, options: ParsedOptions): void {
 function checkValues(options: ParsedOptions): void {
   for (const name of [SERVER, CONTROLLER]) {
     if (!options.has(name) || options.value(name) !== undefined) continue;
-    throw new CommandError(`--${name} needs a value`, { stage: 'run', exitCode: 2, strictText: 'null' });
+    throw new CommandError(`--${name} requires a value`, { stage: 'run', exitCode: 2, strictText: 'null' });
   }
 }
 
-/** For Kafka's tool a negative number means no throttle. */
+/** Kafka's tool treats a negative rate as no throttle. Default mode rejects it. */
 function checkThrottles(context: CommandContext, options: ParsedOptions): void {
   if (context.mode === 'strict') return;
   for (const name of ['throttle', 'replica-alter-log-dirs-throttle']) {
     if ((options.integer(name) ?? 0) >= 0) continue;
-    throw usageError(`--${name} takes bytes a second, not ${options.value(name)}`, 'leave it out for no throttle');
+    throw usageError(
+      `--${name} must be 0 or more bytes per second, not ${options.value(name)}`,
+      'omit the option for no throttle',
+    );
   }
 }
 
 const HINTS: Readonly<Record<string, string>> = {
-  [PLAN]: '--reassignment-json-file names the plan; kts reassign-partitions --generate makes one',
+  [PLAN]: 'give the plan with --reassignment-json-file; kts reassign-partitions --generate creates one',
   [TOPICS]: 'kts reassign-partitions --generate TOPIC --broker-list 1,2,3',
 };
 
@@ -76,26 +84,26 @@ function checkRequired(context: CommandContext, options: ParsedOptions, action: 
   for (const name of RULES[action].required) {
     if (options.has(name)) continue;
     if (context.mode === 'default') {
-      // Without a list all brokers are used, and topics may be given as arguments.
+      // Without --broker-list all brokers are used, and topics can be given as arguments.
       if (name === 'broker-list' || (name === TOPICS && options.words.length > 0)) continue;
-      throw usageError(action === 'generate' ? 'which topics?' : 'which plan?', HINTS[name]);
+      throw usageError(action === 'generate' ? 'missing topics' : 'missing reassignment plan', HINTS[name]);
     }
     throw usageError('', undefined, `Missing required argument "[${name}]"`);
   }
   if (context.mode === 'default' && options.has(TOPICS) && options.words.length > 0) {
-    throw usageError(`--${TOPICS} and topics as words do not go together`, 'give one of them');
+    throw usageError(`--${TOPICS} cannot be combined with topic arguments`, 'use only one of them');
   }
 }
 
 function checkPermitted(context: CommandContext, options: ParsedOptions, action: ReassignAction): void {
-  const { required, permitted, own, ofControllers } = RULES[action];
-  const address = ofControllers && options.has(CONTROLLER) ? CONTROLLER : SERVER;
-  const fine = new Set([action, address, 'command-config', ...required, ...permitted]);
-  if (context.mode === 'default') for (const name of [...own, 'output']) fine.add(name);
-  const wrong = options.names().find((name) => !fine.has(name));
+  const { required, permitted, ktsOnly, supportsControllers } = RULES[action];
+  const address = supportsControllers && options.has(CONTROLLER) ? CONTROLLER : SERVER;
+  const allowed = new Set([action, address, 'command-config', ...required, ...permitted]);
+  if (context.mode === 'default') for (const name of [...ktsOnly, 'output']) allowed.add(name);
+  const wrong = options.names().find((name) => !allowed.has(name));
   if (wrong === undefined) return;
   const text = `Option "[${wrong}]" can't be used with action "[${action}]"`;
-  throw usageError(`--${wrong} does not go with --${action}`, 'leave it out', text);
+  throw usageError(`--${wrong} cannot be combined with --${action}`, `remove --${wrong}`, text);
 }
 
 export function checkReassignOptions(context: CommandContext, options: ParsedOptions): ReassignAction {
@@ -104,8 +112,8 @@ export function checkReassignOptions(context: CommandContext, options: ParsedOpt
   if (action === undefined || given.length > 1) {
     const all = ACTIONS.map((name) => `--${name}`).join(', ');
     throw usageError(
-      action === undefined ? 'reassign-partitions needs an action' : `--${given.join(' and --')} do not go together`,
-      `one of ${all}`,
+      action === undefined ? 'missing action' : `--${given.join(' and --')} cannot be combined`,
+      `use one of ${all}`,
       `Command must include exactly one action: ${all}`,
     );
   }
@@ -115,9 +123,10 @@ export function checkReassignOptions(context: CommandContext, options: ParsedOpt
   checkValues(options);
   checkThrottles(context, options);
   if (action !== 'generate' && context.mode === 'default' && options.words.length > 0) {
-    throw usageError(`unexpected argument '${options.words[0]}'`, 'topics go with --generate only');
+    throw usageError(`unexpected argument '${options.words[0]}'`, 'only --generate accepts topics');
   }
   const isRead = [PLAN, TOPICS].some((name) => options.value(name) === '-');
-  if (isRead && options.has('watch')) throw usageError('--watch cannot read standard input again', 'name a file');
+  if (isRead && options.has('watch'))
+    throw usageError('--watch cannot read standard input again', 'give a file instead of -');
   return action;
 }

@@ -16,35 +16,35 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Cancellation } from './cancel.ts';
 import { checkReassignOptions, type ReassignAction } from './check-options.ts';
 import type { Execution } from './execute.ts';
-import type { FiledProposal } from './generate.ts';
+import type { ProposalFiles } from './generate.ts';
 import { reassignPartitionsTable } from './options.ts';
 import { type Session, TERSE } from './session.ts';
 import type { Verification } from './verify.ts';
 
 interface ReassignResult {
-  /** The output of Kafka's tool, as far as the work has come. */
+  /** The output so far, in the format of Kafka's tool. */
   text: string;
-  /** The error that has interrupted the work. */
+  /** The error that interrupted the action. */
   failure?: unknown;
   listed?: readonly OngoingReassignment[];
-  proposal?: FiledProposal;
+  proposal?: ProposalFiles;
   execution?: Execution;
   verification?: Verification;
   cancellation?: Cancellation;
 }
 
 const PROGRESS: Readonly<Record<ReassignAction, string>> = {
-  generate: 'looking at topics and brokers',
-  execute: 'starting the moves',
-  verify: 'looking at the moves',
-  cancel: 'calling the moves off',
-  list: 'asking for reassignments',
+  generate: 'fetching topics and brokers',
+  execute: 'starting the reassignments',
+  verify: 'checking the reassignments',
+  cancel: 'cancelling the reassignments',
+  list: 'listing the reassignments',
 };
 
 export default class ReassignPartitions extends Command<ReassignResult> {
   static readonly table = reassignPartitionsTable;
 
-  /** Every failure of the work is printed on stdout. */
+  /** Kafka's tool prints all failures except usage errors to stdout. */
   static strictFailure(error: CommandError): StrictFailure {
     const { cause } = error;
     if (error.stage === 'usage') {
@@ -69,13 +69,13 @@ export default class ReassignPartitions extends Command<ReassignResult> {
       'Please specify either --bootstrap-server or --bootstrap-controller',
     );
     const result: ReassignResult = { text: '' };
-    const say = (text: string) => {
+    const print = (text: string) => {
       result.text += text;
     };
     let doing = PROGRESS[action];
     const progress = startProgress(context, () => doing);
     const session: Session = {
-      ...{ context, options, client, say },
+      ...{ context, options, client, print },
       doing: (text) => {
         doing = text;
       },
@@ -95,7 +95,7 @@ export default class ReassignPartitions extends Command<ReassignResult> {
   async #act(action: ReassignAction, session: Session, result: ReassignResult): Promise<void> {
     if (action === 'list') {
       result.listed = inOrder(await ongoingReassignments(session.client));
-      session.say(listText(result.listed));
+      session.print(listText(result.listed));
     } else if (action === 'generate') {
       const { generate } = await import('./generate.ts');
       result.proposal = await generate(session);
@@ -156,10 +156,10 @@ function listText(listed: readonly OngoingReassignment[]): string {
   return `Current partition reassignments:\n${lines.join('')}`;
 }
 
-/** A replica that is neither at its target nor on its way there means a failure. */
+/** A replica that is neither at its target nor moving to it counts as a failure. */
 function exitCodeOf({ partitions, moves }: Verification): number {
   const states = [...partitions, ...moves].map(({ state }) => state);
-  const isFine = (state: string) => state === 'complete' || state === 'in progress';
-  if (states.every(isFine)) return EXIT.ok;
-  return states.some(isFine) ? EXIT.partial : EXIT.failed;
+  const isOnTrack = (state: string) => state === 'complete' || state === 'in progress';
+  if (states.every(isOnTrack)) return EXIT.ok;
+  return states.some(isOnTrack) ? EXIT.partial : EXIT.failed;
 }

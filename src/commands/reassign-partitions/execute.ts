@@ -14,7 +14,7 @@ import {
   checkMoves,
   isDryRun,
   plural,
-  refusalLines,
+  rejectionLines,
   type Session,
   stepOptions,
   TERSE,
@@ -27,14 +27,14 @@ export interface Execution extends ReassignmentPlan {
   readonly rollback: PlanFile;
 }
 
-function refuseSecond(): CommandError {
-  return new CommandError('partitions are being reassigned already', {
+function alreadyInProgressError(): CommandError {
+  return new CommandError('another reassignment is in progress', {
     stage: 'run',
     exitCode: EXIT.refused,
     strictText:
       'Cannot execute because there is an existing partition assignment.  Use --additional to override this and create a new partition assignment in addition to the existing one. The --additional flag can also be used to change the throttle by resubmitting the current reassignment.',
     exception: TERSE,
-    hint: '--additional starts this beside it; kts reassign-partitions --list shows what is under way',
+    hint: 'use --additional to start this one as well; kts reassign-partitions --list shows the reassignments in progress',
   });
 }
 
@@ -48,26 +48,30 @@ function unknownPartitions(partitions: readonly TopicPartition[]): CommandError 
   });
 }
 
-function refused(session: Session, plan: ReassignmentPlan, partitions: readonly RefusedPartition[]): CommandError {
-  const lines = refusalLines(partitions);
+function rejectionError(
+  session: Session,
+  plan: ReassignmentPlan,
+  partitions: readonly RefusedPartition[],
+): CommandError {
+  const lines = rejectionLines(partitions);
   return new CommandError(`not reassigned: ${lines.join('; ')}`, {
     stage: 'run',
     exitCode: lines.length < plan.partitions.length ? EXIT.partial : EXIT.refused,
     strictText: `Error reassigning partition(s):\n${lines.join('\n')}`,
     exception: TERSE,
     hint: THROTTLES.some(([name]) => rateOf(session, name) !== undefined)
-      ? 'the throttles are set: --verify takes them away once nothing moves'
-      : 'kts reassign-partitions --list shows what is under way',
+      ? 'the throttles are still set; --verify removes them once no reassignment is in progress'
+      : 'kts reassign-partitions --list shows the reassignments in progress',
   });
 }
 
-/** The throttles by option, with their names in Kafka's tool. */
+/** The throttle options, each with the name that Kafka's tool prints for it. */
 const THROTTLES = [
   ['throttle', 'inter-broker'],
   ['replica-alter-log-dirs-throttle', 'replica-alter-dir'],
 ] as const;
 
-/** Bytes per second; a negative number means no throttle. */
+/** Returns bytes per second. A negative option value means no throttle. */
 function rateOf({ options }: Session, name: (typeof THROTTLES)[number][0]): number | undefined {
   const rate = options.integerOrDefault(name);
   return rate >= 0 ? rate : undefined;
@@ -82,7 +86,7 @@ async function finish(session: Session, plan: ReassignmentPlan, result: Reassign
     case 'invalid plan':
       throw planError(result.fault);
     case 'already under way':
-      throw refuseSecond();
+      throw alreadyInProgressError();
     case 'unknown brokers':
       throw new CommandError(`there is no broker ${result.brokers[0]}`, {
         stage: 'run',
@@ -95,31 +99,31 @@ async function finish(session: Session, plan: ReassignmentPlan, result: Reassign
     case 'unknown partitions':
       throw unknownPartitions(result.partitions);
     case 'refused':
-      throw refused(session, plan, result.partitions);
+      throw rejectionError(session, plan, result.partitions);
     case 'possible':
-      return rehearse(session, plan);
+      return printDryRun(session, plan);
     default:
       checkMoves(result);
   }
 }
 
-/** `told` gets the steps that were done, also when the work fails. */
-export async function execute(session: Session, told: (execution: Execution) => void): Promise<void> {
-  const { client, context, options, say } = session;
+/** `onResult` receives the steps that have completed, even if a later step fails. */
+export async function execute(session: Session, onResult: (execution: Execution) => void): Promise<void> {
+  const { client, context, options, print } = session;
   const plan = await readPlan(context, options.value('reassignment-json-file') as string);
   const dryRun = isDryRun(session);
   const steps = stepOptions(session, (step) => {
     if (step.step === 'checked') {
       const rollback = planFile(step.rollback);
-      say(`Current partition replica assignment\n\n${JSON.stringify(rollback)}\n\n`);
-      say('Save this to use as the --reassignment-json-file option during rollback\n');
-      told({ dryRun, rollback, ...plan });
+      print(`Current partition replica assignment\n\n${JSON.stringify(rollback)}\n\n`);
+      print('Save this to use as the --reassignment-json-file option during rollback\n');
+      onResult({ dryRun, rollback, ...plan });
     } else if (step.step === 'throttling') {
-      say(
+      print(
         'Warning: You must run --verify periodically, until the reassignment completes, to ensure the throttle is removed.\n',
       );
     } else if (step.step === 'partitions started') {
-      say(`Successfully started partition reassignment${plural(plan.partitions.length)} for ${namesOf(plan)}\n`);
+      print(`Successfully started partition reassignment${plural(plan.partitions.length)} for ${namesOf(plan)}\n`);
     }
   });
   const result = await reassignPartitions(client, plan, {
@@ -134,14 +138,14 @@ export async function execute(session: Session, told: (execution: Execution) => 
   await finish(session, plan, result);
 }
 
-function rehearse(session: Session, plan: ReassignmentPlan): void {
-  const { say } = session;
+function printDryRun(session: Session, plan: ReassignmentPlan): void {
+  const { print } = session;
   for (const [option, what] of THROTTLES) {
     const rate = rateOf(session, option);
-    if (rate !== undefined) say(`Would set the ${what} throttle limit to ${rate} B/s\n`);
+    if (rate !== undefined) print(`Would set the ${what} throttle limit to ${rate} B/s\n`);
   }
-  say(`Would start partition reassignment${plural(plan.partitions.length)} for ${namesOf(plan)}\n`);
+  print(`Would start partition reassignment${plural(plan.partitions.length)} for ${namesOf(plan)}\n`);
   for (const { topic, partition, brokerId, directory } of plan.moves) {
-    say(`Would move the replica of ${topic}-${partition} with broker ${brokerId} to ${directory}\n`);
+    print(`Would move the replica of ${topic}-${partition} with broker ${brokerId} to ${directory}\n`);
   }
 }

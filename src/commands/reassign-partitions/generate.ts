@@ -7,22 +7,22 @@ import { CommandError } from '../../console/command-error.ts';
 import { checkTopics, parseBrokers, readTopics } from './plan.ts';
 import { brokersHint, plural, type Session, unknownTopic } from './session.ts';
 
-export interface FiledProposal {
+export interface ProposalFiles {
   readonly current: PlanFile;
   readonly proposed: PlanFile;
 }
 
-/** Kafka's tool silently leaves out brokers that do not exist. */
-function tellOfUnknown({ context }: Session, proposal: Proposal): void {
+/** Warns about brokers that do not exist, which Kafka's tool ignores silently. */
+function warnAboutUnknownBrokers({ context }: Session, proposal: Proposal): void {
   if (proposal.outcome === 'unknown topics' || context.mode === 'strict') return;
   const { unknownBrokers, live } = proposal;
   if (unknownBrokers.length === 0) return;
   const brokers = `broker${plural(unknownBrokers.length)} ${unknownBrokers.join(', ')}`;
   const verb = unknownBrokers.length === 1 ? 'is' : 'are';
-  context.output.err(`kts: there ${verb} no ${brokers}, and none is proposed; ${brokersHint(live)}\n`);
+  context.output.err(`kts: ${brokers} ${verb} unknown and not included in the proposal; ${brokersHint(live)}\n`);
 }
 
-async function refusal(
+async function proposalError(
   session: Session,
   proposal: Exclude<Proposal, { readonly outcome: 'proposed' }>,
 ): Promise<Error> {
@@ -30,38 +30,41 @@ async function refusal(
     case 'unknown topics':
       return unknownTopic(session, proposal.topics[0] as string);
     case 'racks in part':
-      return new CommandError('some of these brokers have a rack, and some have none', {
+      return new CommandError('only some of these brokers have a rack', {
         stage: 'run',
         exitCode: EXIT.refused,
         strictText:
           'Not all brokers have rack information. Add --disable-rack-aware in command line to make replica assignment without rack information.',
-        hint: '--disable-rack-aware pays no heed to racks',
+        hint: 'use --disable-rack-aware to ignore racks',
       });
     case 'too few brokers': {
       const { topic, replicationFactor, brokers } = proposal;
-      return new CommandError(`${topic} has ${replicationFactor} replicas, and there are ${brokers.length} brokers`, {
-        stage: 'run',
-        exitCode: EXIT.refused,
-        strictText: placementRefusal(brokers, replicationFactor) ?? '',
-        hint: 'name more brokers',
-      });
+      return new CommandError(
+        `${topic} has replication factor ${replicationFactor}, but the number of brokers is ${brokers.length}`,
+        {
+          stage: 'run',
+          exitCode: EXIT.refused,
+          strictText: placementRefusal(brokers, replicationFactor) ?? '',
+          hint: 'add brokers to --broker-list',
+        },
+      );
     }
   }
 }
 
-export async function generate(session: Session): Promise<FiledProposal> {
-  const { context, options, say, client } = session;
+export async function generate(session: Session): Promise<ProposalFiles> {
+  const { context, options, print, client } = session;
   const list = options.value('broker-list');
   const brokers = list === undefined ? undefined : parseBrokers(list);
   const file = options.value('topics-to-move-json-file');
   const topics = file === undefined ? checkTopics(options.words) : await readTopics(context, file);
   const rackAware = !options.has('disable-rack-aware');
   const proposal = await proposeReassignment(client, { topics, brokers, rackAware });
-  tellOfUnknown(session, proposal);
-  if (proposal.outcome !== 'proposed') throw await refusal(session, proposal);
+  warnAboutUnknownBrokers(session, proposal);
+  if (proposal.outcome !== 'proposed') throw await proposalError(session, proposal);
   const current = planFile(proposal.current);
   const proposed = planFile(proposal.proposed);
-  say(`Current partition replica assignment\n${JSON.stringify(current)}\n\n`);
-  say(`Proposed partition reassignment configuration\n${JSON.stringify(proposed)}\n`);
+  print(`Current partition replica assignment\n${JSON.stringify(current)}\n\n`);
+  print(`Proposed partition reassignment configuration\n${JSON.stringify(proposed)}\n`);
   return { current, proposed };
 }

@@ -15,52 +15,64 @@ import {
 export const reassignPartitionsTable = tool({
   name: 'reassign-partitions',
   parser: 'joptsimple',
-  summary: 'move partitions to other brokers and directories',
+  summary: 'move partitions between brokers and log directories',
   word: { name: 'TOPIC', help: 'with --generate: a topic to move, instead of --topics-to-move-json-file' },
   options: [
-    flag('--generate', 'propose where the partitions of topics could go; nothing is moved'),
-    flag('--execute', 'start the moves of a plan'),
-    flag('--verify', 'tell how far the moves of a plan are; once they are done, take their throttles away'),
-    flag('--cancel', 'call the moves of a plan off'),
-    flag('--list', 'print the reassignments that are under way'),
-    value('--topics-to-move-json-file', 'FILE', 'the topics: {"topics":[{"topic":"a"}],"version":1}; - is stdin', {
+    flag('--generate', 'propose a reassignment plan without moving anything'),
+    flag('--execute', 'start the reassignments in a plan'),
+    flag('--verify', 'show the progress of a plan, and remove its throttles once it is complete'),
+    flag('--cancel', 'cancel the reassignments in a plan'),
+    flag('--list', 'list the reassignments in progress'),
+    value(
+      '--topics-to-move-json-file',
+      'FILE',
+      'the topics, as {"topics":[{"topic":"a"}],"version":1}; - reads stdin',
+      {
+        type: 'file',
+      },
+    ),
+    value('--broker-list', 'IDS', 'the target brokers, such as 1,2,3 (optional in default mode: all brokers)'),
+    flag('--disable-rack-aware', 'ignore racks when assigning replicas'),
+    value('--reassignment-json-file', 'FILE', 'the plan, in the format that --generate prints; - reads stdin', {
       type: 'file',
     }),
-    value('--broker-list', 'IDS', 'the brokers that shall have the partitions: 1,2,3 (default mode: all by default)'),
-    flag('--disable-rack-aware', 'pay no heed to racks'),
-    value('--reassignment-json-file', 'FILE', 'the plan, as --generate prints one; - is stdin', { type: 'file' }),
-    value('--throttle', 'BYTES', 'bytes a second that brokers may spend on it, each way', {
+    value('--throttle', 'BYTES', 'limit replication between brokers to this many bytes per second, in each direction', {
       type: 'int64',
       default: '-1',
     }),
-    value('--replica-alter-log-dirs-throttle', 'BYTES', 'bytes a second between directories of a broker', {
-      type: 'int64',
-      default: '-1',
-    }),
-    flag('--additional', 'although others are under way; also to change their throttle'),
-    flag('--disallow-replication-factor-change', 'refuse what gives a partition more or fewer replicas'),
-    flag('--preserve-throttles', 'leave throttles alone'),
-    value('--timeout', 'MS', 'how long to wait until brokers have begun to move between directories', {
+    value(
+      '--replica-alter-log-dirs-throttle',
+      'BYTES',
+      "limit moves between a broker's log directories to this many bytes per second",
+      {
+        type: 'int64',
+        default: '-1',
+      },
+    ),
+    flag('--additional', 'execute even if other reassignments are in progress; also used to change a throttle'),
+    flag('--disallow-replication-factor-change', 'reject reassignments that change the replication factor'),
+    flag('--preserve-throttles', 'do not remove throttles'),
+    value('--timeout', 'MS', 'how long to wait for moves between log directories to start', {
       type: 'int64',
       default: '10000',
     }),
     OUTPUT,
     WATCH,
     DRY_RUN,
-    maybe('--bootstrap-server', 'HOST:PORT,…', 'the brokers to ask first'),
-    maybe('--bootstrap-controller', 'HOST:PORT,…', 'ask controllers instead: --list and --cancel'),
+    maybe('--bootstrap-server', 'HOST:PORT,…', 'the brokers to connect to'),
+    maybe('--bootstrap-controller', 'HOST:PORT,…', 'connect to controllers instead; only for --list and --cancel'),
     COMMAND_CONFIG,
     HELP,
     VERSION,
   ],
   examples: [
-    { what: 'where could they go?', line: 'kts reassign-partitions --generate orders --broker-list 1,2,3' },
+    { what: 'propose a plan for a topic', line: 'kts reassign-partitions --generate orders --broker-list 1,2,3' },
     {
-      what: 'begin, at 10 MB a second',
+      what: 'start the plan, throttled to 10 MB/s',
       line: 'kts reassign-partitions --execute --reassignment-json-file plan.json --throttle 10000000',
     },
     {
-      what: 'watch it to its end, and end the throttle',
+      what: 'wait for the plan to complete, then remove the throttle',
       line: 'kts reassign-partitions --verify --reassignment-json-file plan.json --watch',
     },
   ],

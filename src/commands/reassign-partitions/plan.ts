@@ -1,6 +1,4 @@
-/**
- * Reads plans of `reassign-partitions` in Kafka's JSON, and explains their errors, which are found before any request.
- */
+/** Reads the JSON files of `reassign-partitions` and reports their errors before any request is sent. */
 
 import { partitionText } from '../../admin/partition-list.ts';
 import {
@@ -33,7 +31,10 @@ function checkVersion(object: Readonly<Record<string, unknown>>): void {
   if (!Object.hasOwn(object, 'version')) return;
   const version = asInteger(object['version']);
   if (version === PLAN_VERSION) return;
-  throw fileError(`"version" is ${version}, and there is 1 only`, `Not supported version field value ${version}`);
+  throw fileError(
+    `unsupported "version" ${version}; only 1 is supported`,
+    `Not supported version field value ${version}`,
+  );
 }
 
 /** The broker's error for an invalid topic name does not say which name it means. */
@@ -42,31 +43,31 @@ function checkTopicName({ mode }: CommandContext, topic: string): void {
   throw fileError(`invalid topic name '${topic}'`, undefined, TOPIC_NAME_HINT);
 }
 
-// ---- what to move ----
+// ---- topics and brokers ----
 
-/** Broker ids in the order in which they were typed. */
+/** Returns the broker ids in the order given. */
 export function parseBrokers(text: string): number[] {
-  // Java's split leaves out empty strings at the end.
+  // Java's `split` drops trailing empty strings.
   const words = /^,+$/.test(text) ? [] : text.replace(/,+$/, '').split(',');
   const ids = words.map((word) => {
     if (!/^[+-]?\d+$/.test(word) || (Number(word) | 0) !== Number(word)) {
-      throw fileError(`'${word}' is not a broker id`, `For input string: "${word}"`, 'for example --broker-list 1,2,3');
+      throw fileError(`invalid broker id '${word}'`, `For input string: "${word}"`, 'for example --broker-list 1,2,3');
     }
     return Number(word);
   });
-  const double = numbersInSetOrder(repeated(ids));
-  if (double.length > 0) {
-    const strict = `Broker list contains duplicate entries: [${double.join(', ')}]`;
-    throw fileError(`broker ${double.join(', ')} is named twice`, strict);
+  const duplicates = numbersInSetOrder(repeated(ids));
+  if (duplicates.length > 0) {
+    const strict = `Broker list contains duplicate entries: [${duplicates.join(', ')}]`;
+    throw fileError(`broker ${duplicates.join(', ')} is listed more than once`, strict);
   }
   return ids;
 }
 
 export function checkTopics(topics: readonly string[]): readonly string[] {
-  const double = inSetOrder(repeated(topics), (topic) => topic);
-  if (double.length === 0) return topics;
-  const strict = `List of topics to reassign contains duplicate entries: [${double.join(', ')}]`;
-  throw fileError(`topic ${double.join(', ')} is named twice`, strict);
+  const duplicates = inSetOrder(repeated(topics), (topic) => topic);
+  if (duplicates.length === 0) return topics;
+  const strict = `List of topics to reassign contains duplicate entries: [${duplicates.join(', ')}]`;
+  throw fileError(`topic ${duplicates.join(', ')} is listed more than once`, strict);
 }
 
 export async function readTopics(context: CommandContext, path: string): Promise<readonly string[]> {
@@ -130,14 +131,14 @@ export function planError(fault: PlanFault): CommandError {
     case 'repeated partitions': {
       const names = partitionsInSetOrder(fault.partitions).map(partitionText);
       const strict = `Partition reassignment contains duplicate topic partitions: ${names.join(',')}`;
-      return fileError(`the plan names ${names.join(', ')} twice`, strict);
+      return fileError(`the plan lists ${names.join(', ')} more than once`, strict);
     }
     case 'repeated replicas': {
       const wrong = fault.partitions.map(
         (one) => `${partitionText(one)} contains multiple entries for ${numbersInSetOrder(one.replicas).join(',')}`,
       );
       const strict = `Partition replica lists may not contain duplicate entries: ${wrong.join('. ')}`;
-      return fileError(`a broker holds a partition once: ${wrong.join(', ')}`, strict);
+      return fileError(`duplicate replicas: ${wrong.join(', ')}`, strict);
     }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The common part of the actions of `reassign-partitions`: the client, the output so far, and the messages for steps
- * that all of them have. The output is printed even when the work fails.
+ * State shared by the actions of `reassign-partitions`: the client, the output so far, and the messages for common
+ * steps. The output is printed even if the action fails.
  */
 import type { AdminClient } from '../../admin/admin-client.ts';
 import { partitionText } from '../../admin/partition-list.ts';
@@ -18,16 +18,16 @@ import type { CommandContext } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 
-/** Kafka's tool prints the message of this exception without "Error: " in front. */
+/** Kafka's tool prints this exception's message without the "Error: " prefix. */
 export const TERSE = 'org.apache.kafka.tools.TerseException';
 
 export interface Session {
   readonly context: CommandContext;
   readonly options: ParsedOptions;
   readonly client: AdminClient;
-  /** Prints a line like Kafka's tool. */
-  readonly say: (text: string) => void;
-  /** Shows the step that is taking long. */
+  /** Appends text to the output, which has the format of Kafka's tool. */
+  readonly print: (text: string) => void;
+  /** Sets the text of the progress indicator. */
   readonly doing: (text: string) => void;
 }
 
@@ -40,9 +40,9 @@ export function plural(count: number): string {
   return count === 1 ? '' : 's';
 }
 
-/** The ids of the brokers, for a hint. */
+/** Lists the broker ids for an error hint. */
 export function brokersHint(live: readonly LiveBroker[]): string {
-  return `there are ${live.map(({ id }) => id).join(', ')}`;
+  return `the broker ids are ${live.map(({ id }) => id).join(', ')}`;
 }
 
 export async function unknownTopic({ client }: Session, name: string): Promise<Error> {
@@ -56,8 +56,8 @@ export async function unknownTopic({ client }: Session, name: string): Promise<E
   });
 }
 
-function awayText(ids: readonly number[]): string {
-  return `${ids.length === 1 ? 'broker' : 'brokers'} ${ids.join(', ')} ${ids.length === 1 ? 'is' : 'are'} away`;
+function unavailableText(ids: readonly number[]): string {
+  return `${ids.length === 1 ? 'broker' : 'brokers'} ${ids.join(', ')} ${ids.length === 1 ? 'is' : 'are'} unavailable`;
 }
 
 function movesText(moves: readonly ReplicaMove[]): string {
@@ -68,7 +68,7 @@ function movesText(moves: readonly ReplicaMove[]): string {
   return lines.join('');
 }
 
-/** Empty for steps that only some actions report. */
+/** Returns an empty string for steps that only some actions report. */
 function stepText(step: ReassignmentStep): string {
   switch (step.step) {
     case 'brokers throttled':
@@ -86,21 +86,25 @@ function stepText(step: ReassignmentStep): string {
   }
 }
 
-function tell({ context, say, doing }: Session, step: ReassignmentStep): void {
+function reportStep({ context, print, doing }: Session, step: ReassignmentStep): void {
   if (step.step === 'brokers throttled' && step.away.length > 0) {
-    context.output.err(`kts: ${awayText(step.away)}: no throttle there\n`);
+    context.output.err(`kts: ${unavailableText(step.away)}, so no throttle was set there\n`);
   }
-  if (step.step === 'waiting for replicas') doing(`waiting until brokers have replicas to move: ${step.left} left`);
-  say(stepText(step));
+  if (step.step === 'waiting for replicas')
+    doing(`waiting for replicas to be created on their brokers: ${step.left} left`);
+  print(stepText(step));
 }
 
-/** `also` handles the steps that only this action reports. */
-export function stepOptions(session: Session, also: (step: ReassignmentStep) => void = () => undefined): StepOptions {
+/** `onActionStep` handles the steps that are specific to the calling action. */
+export function stepOptions(
+  session: Session,
+  onActionStep: (step: ReassignmentStep) => void = () => undefined,
+): StepOptions {
   return {
     isStrict: session.context.mode === 'strict',
     onStep: (step) => {
-      tell(session, step);
-      also(step);
+      reportStep(session, step);
+      onActionStep(step);
     },
   };
 }
@@ -108,38 +112,38 @@ export function stepOptions(session: Session, also: (step: ReassignmentStep) => 
 export async function clear(session: Session, plan: ReassignmentPlan): Promise<void> {
   const away = await clearThrottles(session.client, plan, stepOptions(session));
   if (away.length === 0) return;
-  throw new CommandError(`${awayText(away)}, and a throttle there stays`, {
+  throw new CommandError(`${unavailableText(away)}, so a throttle may remain there`, {
     stage: 'run',
     exitCode: EXIT.partial,
-    hint: 'kts reassign-partitions --verify takes it away later',
+    hint: 'run kts reassign-partitions --verify again later to remove it',
   });
 }
 
-/** One line for each refused partition. */
-export function refusalLines(refused: readonly RefusedPartition[]): string[] {
-  return refused.map((one) => `${partitionText(one)}: ${one.error.message}`);
+/** Returns one line per rejected partition. */
+export function rejectionLines(rejected: readonly RefusedPartition[]): string[] {
+  return rejected.map((one) => `${partitionText(one)}: ${one.error.message}`);
 }
 
-/** By then the partitions have begun to move to their brokers. */
+/** Throws if a log directory move failed. The reassignments between brokers have already started by then. */
 export function checkMoves(outcome: MovesOutcome): void {
   if (outcome.outcome === 'move refused') {
     const { move, error } = outcome;
-    const what = `${partitionText(move)} of broker ${move.brokerId} cannot be moved to ${move.directory}`;
+    const what = `${partitionText(move)} on broker ${move.brokerId} cannot be moved to ${move.directory}`;
     throw new CommandError(`${what}: ${error.message}`, {
       stage: 'run',
       exitCode: EXIT.partial,
       strictText: `Failed to alter dir for ${replicaText(move)}`,
-      hint: 'log_dirs takes directories of log.dirs that are not cordoned, or any',
+      hint: 'each entry of log_dirs must be "any", or a directory in log.dirs that is not cordoned',
     });
   }
   if (outcome.outcome === 'moves timed out') {
     const names = outcome.moves.map(replicaText);
-    throw new CommandError(`the brokers have not begun to move ${names.join(', ')} to its directory`, {
+    throw new CommandError(`timed out waiting for the log directory move of ${names.join(', ')} to start`, {
       stage: 'run',
       exitCode: EXIT.partial,
       strictText: `Timed out before log directory move${plural(names.length)} could be started for: ${names.join(',')}`,
       exception: TERSE,
-      hint: 'a replica has to come to its broker first; --timeout waits longer, and --additional goes on with the plan',
+      hint: 'the replica must exist on its broker first; increase --timeout, or run the plan again with --additional',
     });
   }
 }

@@ -1,4 +1,4 @@
-/** Reassignments as data, tables and CSV. */
+/** Formats reassignments as data, tables and CSV. */
 
 import { partitionText } from '../../admin/partition-list.ts';
 import { filedPartitions, type PlanFile } from '../../admin/reassignment/plan-file.ts';
@@ -6,7 +6,7 @@ import type { OngoingReassignment } from '../../client/admin/partitions.ts';
 import type { Cell, Mark, Sheet, Shown } from '../../console/show/shown.ts';
 import type { Cancellation } from './cancel.ts';
 import type { Execution } from './execute.ts';
-import type { FiledProposal } from './generate.ts';
+import type { ProposalFiles } from './generate.ts';
 import type { Verification } from './verify.ts';
 
 const TOPIC = { head: 'TOPIC', key: 'topic', mark: (): Mark => 'name' } as const;
@@ -23,10 +23,10 @@ export function showOngoing(list: readonly OngoingReassignment[]): Shown {
     ],
     rows: list.map((one) => [one.topic, one.partition, one.replicas, one.adding, one.removing]),
   };
-  return { data: list, sheets: [sheet], empty: 'nothing is being reassigned' };
+  return { data: list, sheets: [sheet], empty: 'no reassignments in progress' };
 }
 
-/** The current and the planned placement side by side. Directories are shown when the plan names any. */
+/** Shows the current and the planned assignment side by side. Directories are included if the plan specifies any. */
 function planSheet(current: PlanFile, proposed: PlanFile['partitions']): Sheet {
   const target = new Map(proposed.map((one) => [partitionText(one), one]));
   const named = proposed.some(({ log_dirs }) => log_dirs.some((directory) => directory !== 'any'));
@@ -35,16 +35,16 @@ function planSheet(current: PlanFile, proposed: PlanFile['partitions']): Sheet {
     const cells: Cell[] = [one.topic, one.partition, one.replicas, other?.replicas ?? null];
     return named ? [...cells, one.log_dirs, other?.log_dirs ?? null] : cells;
   });
-  const columns = [TOPIC, PARTITION, { head: 'NOW', key: 'replicas' }, { head: 'THEN', key: 'target' }];
+  const columns = [TOPIC, PARTITION, { head: 'CURRENT', key: 'replicas' }, { head: 'TARGET', key: 'target' }];
   const more = [
-    { head: 'DIRECTORIES NOW', key: 'log_dirs' },
-    { head: 'DIRECTORIES THEN', key: 'target_log_dirs' },
+    { head: 'CURRENT DIRECTORIES', key: 'log_dirs' },
+    { head: 'TARGET DIRECTORIES', key: 'target_log_dirs' },
   ];
   return { columns: named ? [...columns, ...more] : columns, rows };
 }
 
-/** The text of a proposal shows its JSON, which people have to save. A table would not be enough. */
-export function showProposal({ current, proposed }: FiledProposal, isCsv: boolean): Shown {
+/** A proposal is printed as JSON even on a terminal, because the user needs to save it. Only CSV uses a table. */
+export function showProposal({ current, proposed }: ProposalFiles, isCsv: boolean): Shown {
   return { data: { current, proposed }, sheets: isCsv ? [planSheet(current, proposed.partitions)] : [] };
 }
 
@@ -65,8 +65,8 @@ export function showVerification(verification: Verification): Shown {
   const { partitions, moves, throttles, anyInProgress } = verification;
   const count = (state: string) => [...partitions, ...moves].filter((one) => one.state === state).length;
   const left = count('in progress');
-  const others = anyInProgress ? { note: 'other partitions are moving: the throttles stay' } : {};
-  const note = left > 0 ? { note: `${left} still in progress: the throttles stay` } : others;
+  const others = anyInProgress ? { note: 'other reassignments are in progress; the throttles remain' } : {};
+  const note = left > 0 ? { note: `${left} still in progress; the throttles remain` } : others;
   const states: Sheet = {
     columns: [
       TOPIC,

@@ -1,6 +1,6 @@
 /**
- * `reassign-partitions --verify`: prints the progress of a plan. When nothing is under way any more, the throttles are
- * removed.
+ * `reassign-partitions --verify`: prints the progress of a plan, and removes the throttles once no reassignment is in
+ * progress.
  */
 import { partitionText } from '../../admin/partition-list.ts';
 import type { MoveProgress } from '../../admin/reassignment/moves.ts';
@@ -18,9 +18,7 @@ export interface Verification extends ReassignmentProgress {
   readonly throttles: 'cleared' | 'cleared in part' | 'kept';
 }
 
-/**
- * Kafka's tool has an error in the check of partition numbers, and fails at the first partition that does not exist.
- */
+/** Reproduces an off-by-one error in Kafka's tool, which fails if the partition number equals the partition count. */
 function checkIndexes(partitions: readonly PartitionProgress[]): void {
   const beyond = partitions.find(({ partition, partitionCount }) => partition === partitionCount);
   if (beyond === undefined) return;
@@ -39,7 +37,7 @@ function moveLine(move: MoveProgress): string {
   const where = `${partitionText(move)} on broker ${move.brokerId}`;
   switch (move.state) {
     case 'away':
-      return `Broker ${move.brokerId} is away: where replica ${replicaText(move)} is cannot be told.`;
+      return `Broker ${move.brokerId} is unavailable, so the location of replica ${replicaText(move)} is unknown.`;
     case 'missing':
       return `Partition ${partitionText(move)} is not found in any live log dir on broker ${move.brokerId}. There is likely an offline log directory on the broker.`;
     case 'in progress':
@@ -53,19 +51,19 @@ function moveLine(move: MoveProgress): string {
   }
 }
 
-export async function verify(session: Session, told: (verification: Verification) => void): Promise<void> {
-  const { client, context, options, say } = session;
+export async function verify(session: Session, onResult: (verification: Verification) => void): Promise<void> {
+  const { client, context, options, print } = session;
   const plan = await readPlan(context, options.value('reassignment-json-file') as string);
   const steps = stepOptions(session, (step) => {
     if (step.step !== 'partitions looked at') return;
     if (context.mode === 'strict') checkIndexes(step.partitions);
-    say(`Status of partition reassignment:\n${step.partitions.map(partitionLine).join('')}`);
+    print(`Status of partition reassignment:\n${step.partitions.map(partitionLine).join('')}`);
   });
   const progress = await reassignmentProgress(client, plan, steps);
-  say(`${progress.moves.map(moveLine).join('\n')}\n`);
-  told({ ...progress, throttles: 'kept' });
+  print(`${progress.moves.map(moveLine).join('\n')}\n`);
+  onResult({ ...progress, throttles: 'kept' });
   if (progress.anyInProgress || options.has('preserve-throttles') || isDryRun(session)) return;
-  told({ ...progress, throttles: 'cleared in part' });
+  onResult({ ...progress, throttles: 'cleared in part' });
   await clear(session, plan);
-  told({ ...progress, throttles: 'cleared' });
+  onResult({ ...progress, throttles: 'cleared' });
 }

@@ -18,7 +18,7 @@ const NO_TOPICS =
   'ERROR No topics found. [topics-include] if specified, is either filtering out all topics or there is no topic.';
 const STOPPED = { SIGINT: 130, SIGTERM: 143 } as const;
 
-/** `2026-01-31 12:00:00,123` in the time zone of this machine. */
+/** Formats a time as `2026-01-31 12:00:00,123` in the local time zone. */
 function timeText(ms: number): string {
   const date = new Date(ms);
   const part = (number: number, width = 2) => String(number).padStart(width, '0');
@@ -46,19 +46,19 @@ export default class ReplicaVerificationCommand extends Command {
     const release = context.onStop((why) => {
       isStopped = true;
       this.exitCode = why === 'SIGINT' || why === 'SIGTERM' ? STOPPED[why] : 0;
-      // What it waits for ends with the connections.
+      // Closing the connections aborts the pending requests.
       cluster.close();
     });
     try {
       const verification = await ReplicaVerification.start(cluster, (topic) => pattern.test(topic), time);
       if (verification === undefined) {
-        throw new CommandError('there is no such topic', {
+        throw new CommandError('no topic matches --topics-include', {
           stage: 'run',
           exitCode: EXIT.notFound,
           strictText: NO_TOPICS,
         });
       }
-      this.#say('verification process is started');
+      this.#log('verification process is started');
       await this.#verify(verification, isOnce);
     } catch (error) {
       if (!isStopped) throw error;
@@ -78,36 +78,38 @@ export default class ReplicaVerificationCommand extends Command {
     let reportedMs = context.runtime.clock.nowMs();
     for (;;) {
       const isThrough = isOnce && verification.isThrough;
-      if (isThrough) return this.#say(`compared ${counted(verification.size, 'partition')}`);
+      if (isThrough) return this.#log(`compared ${counted(verification.size, 'partition')}`);
       const round = await verification.round(limits);
-      if (this.#tellMismatches(round)) return;
+      if (this.#printMismatches(round)) return;
       const nowMs = context.runtime.clock.nowMs();
       if (nowMs - reportedMs <= intervalMs) continue;
       const { lag, offset, ...partition } = round.behind;
       const where = `for partition ${partitionText(partition)} at offset ${offset} among ${verification.size} partitions`;
-      this.#say(`max lag is ${lag} ${where}`);
+      this.#log(`max lag is ${lag} ${where}`);
       reportedMs = nowMs;
     }
   }
 
-  /** Returns whether there is no use in going on: replicas with different offsets do not meet again. */
-  #tellMismatches({ mismatches }: Round): boolean {
+  /**
+   * Prints the mismatches. Returns true if verification must stop, because replicas whose offsets differ never realign.
+   */
+  #printMismatches({ mismatches }: Round): boolean {
     for (const { kind, first, other, ...partition } of mismatches) {
       const name = partitionText(partition);
       this.exitCode = 1;
       if (kind === 'offset') {
         const offsets = `replica ${first.brokerId}'s offset ${first.lastOffset} doesn't match replica ${other.brokerId}'s offset ${other.lastOffset}`;
-        this.#say(`partition ${name}: ${offsets}`);
+        this.#log(`partition ${name}: ${offsets}`);
       } else {
         const sums = [first, other].map(({ brokerId, checksum }) => `replica ${brokerId}'s checksum ${checksum}`);
-        this.#say(`partition ${name} has unmatched checksum at offset ${other.lastOffset}; ${sums.join('; ')}`);
+        this.#log(`partition ${name} has unmatched checksum at offset ${other.lastOffset}; ${sums.join('; ')}`);
       }
     }
     return mismatches.some(({ kind }) => kind === 'offset');
   }
 
-  /** At once, since it runs on. */
-  #say(text: string): void {
+  /** Flushes immediately, because the command keeps running. */
+  #log(text: string): void {
     this.print(`${timeText(this.context.runtime.clock.nowMs())}: ${text}`);
     this.context.output.flush();
   }

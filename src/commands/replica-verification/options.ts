@@ -4,26 +4,31 @@ import { BROKERS, flag, HELP, tool, VERSION, value } from '../../console/options
 export const replicaVerificationTable = tool({
   name: 'replica-verification',
   parser: 'joptsimple',
-  summary: 'compare what the replicas of topics hold, until it is stopped',
+  summary: 'continuously verify that the replicas of each partition hold the same data',
   options: [
-    value('--topics-include', 'REGEX', 'the topics', { default: '.*' }),
-    value('--time', 'MS', 'begin at a time, with the next record (-1) or the oldest (-2)', {
+    value('--topics-include', 'REGEX', 'verify the topics that match this regex', { default: '.*' }),
+    value('--time', 'MS', 'start at this timestamp, at the latest offset (-1), or at the earliest (-2)', {
       type: 'int64',
       default: '-1',
     }),
-    flag('--once', 'begin with the oldest record, and end once all that there is has been compared', { ktsOnly: true }),
-    value('--report-interval-ms', 'MS', 'how often it tells how far it is', { type: 'int64', default: '30000' }),
-    value('--fetch-size', 'BYTES', 'how much of a partition is asked for at a time', {
+    flag('--once', 'start at the earliest offset, and exit when all existing records have been compared', {
+      ktsOnly: true,
+    }),
+    value('--report-interval-ms', 'MS', 'the interval between progress reports', { type: 'int64', default: '30000' }),
+    value('--fetch-size', 'BYTES', 'the maximum bytes to fetch per partition and request', {
       type: 'int32',
       default: '1048576',
     }),
-    value('--max-wait-ms', 'MS', 'how long brokers wait for new records', { type: 'int32', default: '1000' }),
-    value('--broker-list', 'HOST:PORT,…', 'the brokers to ask first', { required: true }),
+    value('--max-wait-ms', 'MS', 'how long each fetch waits for new records', { type: 'int32', default: '1000' }),
+    value('--broker-list', 'HOST:PORT,…', 'the brokers to connect to', { required: true }),
     { ...BROKERS, ktsOnly: true },
     HELP,
     VERSION,
   ],
   examples: [
-    { what: 'are all copies of a topic the same?', line: 'kts replica-verification --topics-include orders --once' },
+    {
+      what: 'check once that all replicas of a topic are identical',
+      line: 'kts replica-verification --topics-include orders --once',
+    },
   ],
 });

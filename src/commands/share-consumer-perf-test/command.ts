@@ -12,7 +12,7 @@ import { missingFeature } from '../../console/errors/missing-feature.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { clientCounters } from '../../console/perf/client-counters.ts';
 import { checkDateFormat } from '../../console/perf/java-date.ts';
-import { MeasuringCommand } from '../../console/perf/perf-command.ts';
+import { PerfCommand } from '../../console/perf/perf-command.ts';
 import { perfProperties } from '../../console/perf/perf-properties.ts';
 import { wantedRecords } from '../../console/perf/read-load.ts';
 import { sharedSheet } from '../../console/perf/sheets.ts';
@@ -29,7 +29,7 @@ interface Measured extends SharedRead {
   readonly counters: string | undefined;
 }
 
-export default class ShareConsumerPerfTest extends MeasuringCommand<Measured> {
+export default class ShareConsumerPerfTest extends PerfCommand<Measured> {
   static readonly table = shareConsumerPerfTestTable;
 
   static strictFailure(error: CommandError): StrictFailure {
@@ -60,8 +60,8 @@ export default class ShareConsumerPerfTest extends MeasuringCommand<Measured> {
       if (!this.strict) await (clusters[0] as ClusterClient).refresh([]);
       if (options.has('from-beginning')) await beginGroup(clusters[0] as ClusterClient, groupId, 'earliest');
       const read = await readShared(consumers, plan, stop);
-      if (read.total.records < plan.records && Number.isFinite(plan.records) && !stop.isMade)
-        this.warnOfTimeout(plan.timeoutMs);
+      if (read.total.records < plan.records && Number.isFinite(plan.records) && !stop.isRequested)
+        this.warnAboutTimeout(plan.timeoutMs);
       this.exitCode = stop.exitCode;
       const first = clusters[0] as ClusterClient;
       const counters = options.has('print-metrics')
@@ -71,7 +71,7 @@ export default class ShareConsumerPerfTest extends MeasuringCommand<Measured> {
     } catch (error) {
       if (!(error instanceof WakeupError)) throw this.strict ? error : missingFeature('share groups', error);
       this.exitCode = stop.exitCode;
-      return { ...NOTHING, counters: undefined };
+      return { ...EMPTY_RESULT, counters: undefined };
     } finally {
       await Promise.all(consumers.map((consumer) => consumer.close({ timeoutMs: 5_000 })));
       for (const cluster of clusters) cluster.close();
@@ -80,7 +80,7 @@ export default class ShareConsumerPerfTest extends MeasuringCommand<Measured> {
 
   #members(): string[] {
     const threads = this.options.integerOrDefault('threads');
-    if (threads <= 0) throw usageError('--threads takes a number above 0');
+    if (threads <= 0) throw usageError('--threads must be 1 or greater');
     return threads === 1 ? [CLIENT_ID] : Array.from({ length: threads }, (_, i) => `${CLIENT_ID}-${i + 1}`);
   }
 
@@ -90,7 +90,7 @@ export default class ShareConsumerPerfTest extends MeasuringCommand<Measured> {
     const topic = options.value('topic') ?? word;
     if (topic === undefined) {
       throw usageError(
-        'which topic shall be read?',
+        'missing topic name',
         'kts share-consumer-perf-test TOPIC',
         'Missing required argument "[topic]"',
       );
@@ -125,4 +125,4 @@ export default class ShareConsumerPerfTest extends MeasuringCommand<Measured> {
   }
 }
 
-const NOTHING: SharedRead = { total: { startMs: 0, endMs: 0, bytes: 0, records: 0, rebalanceMs: 0 }, members: [] };
+const EMPTY_RESULT: SharedRead = { total: { startMs: 0, endMs: 0, bytes: 0, records: 0, rebalanceMs: 0 }, members: [] };

@@ -1,44 +1,52 @@
 /** `share-consumer-perf-test`: the options of kafka-share-consumer-perf-test.sh. */
 import { BOOTSTRAP, flag, HELP, maybe, OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
 
-const BYTES = { type: 'int32' } as const;
+const INT32 = { type: 'int32' } as const;
 
 export const shareConsumerPerfTestTable = tool({
   name: 'share-consumer-perf-test',
   hidden: true,
   parser: 'joptsimple',
-  summary: 'measure how many records a second a share group can read',
-  word: { name: 'TOPIC', help: 'the same as --topic' },
+  summary: 'measure share consumer throughput',
+  word: { name: 'TOPIC', help: 'same as --topic' },
   options: [
-    value('--topic', 'NAME', 'what is read', { required: true }),
-    value('--num-records', 'N', 'how many (default here: until none comes)', { required: true, type: 'int64' }),
-    value('--messages', 'N', 'the old name', { type: 'int64', replacedBy: '--num-records' }),
-    value('--threads', 'N', 'how many members read', { ...BYTES, default: '1' }),
-    value('--group', 'GROUP', 'the share group that reads', { default: 'perf-share-consumer' }),
-    flag('--from-beginning', 'have the group begin with the oldest record, which it keeps as its setting', {
+    value('--topic', 'NAME', 'the topic to read', { required: true }),
+    value('--num-records', 'N', 'the number of records to read (optional in default mode: read until --timeout)', {
+      required: true,
+      type: 'int64',
+    }),
+    value('--messages', 'N', 'deprecated', { type: 'int64', replacedBy: '--num-records' }),
+    value('--threads', 'N', 'the number of share consumers', { ...INT32, default: '1' }),
+    value('--group', 'GROUP', 'the share group', { default: 'perf-share-consumer' }),
+    flag('--from-beginning', "start at the earliest offset; this is stored in the group's configuration", {
       ktsOnly: true,
     }),
-    maybe('--timeout', 'MS', 'the longest wait for the next record', { type: 'int64', default: '10000' }),
-    value('--fetch-size', 'BYTES', 'has no meaning in a share group', { ...BYTES, default: '1048576' }),
-    value('--socket-buffer-size', 'BYTES', "the socket's buffer, which the system sizes here", {
-      ...BYTES,
+    maybe('--timeout', 'MS', 'how long to wait for the next record', { type: 'int64', default: '10000' }),
+    value('--fetch-size', 'BYTES', 'ignored for share groups', { ...INT32, default: '1048576' }),
+    value('--socket-buffer-size', 'BYTES', 'ignored; the operating system sizes the socket buffer', {
+      ...INT32,
       default: '2097152',
     }),
-    flag('--show-detailed-stats', 'a line for each member in each interval too'),
-    flag('--show-consumer-stats', 'a line for each member at the end'),
-    value('--reporting-interval', 'MS', 'that interval', { type: 'int64', default: '5000' }),
-    value('--date-format', 'PATTERN', 'how times are printed', { default: 'yyyy-MM-dd HH:mm:ss:SSS' }),
-    flag('--hide-header', 'leave out the first line'),
-    flag('--print-metrics', 'print the counters of the client at the end'),
+    flag('--show-detailed-stats', "also print each consumer's statistics for each interval"),
+    flag('--show-consumer-stats', "print each consumer's statistics at the end"),
+    value('--reporting-interval', 'MS', 'the interval for --show-detailed-stats', { type: 'int64', default: '5000' }),
+    value('--date-format', 'PATTERN', 'the Java SimpleDateFormat pattern for times', {
+      default: 'yyyy-MM-dd HH:mm:ss:SSS',
+    }),
+    flag('--hide-header', 'omit the header line'),
+    flag('--print-metrics', "print the client's metrics at the end"),
     OUTPUT,
     BOOTSTRAP,
-    value('--command-property', 'KEY=VALUE', 'a property for the consumers; may be repeated', { many: true }),
-    value('--command-config', 'FILE', 'properties for the consumers', { type: 'file' }),
-    value('--consumer.config', 'FILE', 'the old name', { type: 'file', replacedBy: '--command-config' }),
+    value('--command-property', 'KEY=VALUE', 'a consumer property; may be repeated', { many: true }),
+    value('--command-config', 'FILE', 'consumer properties file', { type: 'file' }),
+    value('--consumer.config', 'FILE', 'deprecated', { type: 'file', replacedBy: '--command-config' }),
     HELP,
     VERSION,
   ],
   examples: [
-    { what: 'three members share the work', line: 'kts share-consumer-perf-test jobs --threads 3 --from-beginning' },
+    {
+      what: 'read a topic with three share consumers',
+      line: 'kts share-consumer-perf-test jobs --threads 3 --from-beginning',
+    },
   ],
 });

@@ -1,4 +1,4 @@
-/** Members of a share group read together and count their records. */
+/** Reads with several members of a share group, and counts their records. */
 import type { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
 import { javaDate } from '../../console/perf/java-date.ts';
 import { type ReadSpan, ratesOf } from '../../console/perf/read-stats.ts';
@@ -14,7 +14,7 @@ export interface SharedPlan {
   readonly records: number;
   readonly timeoutMs: number;
   readonly reportMs: number;
-  /** Gets what a member has read since the last call, and in all. */
+  /** Receives the amount that a member has read since the previous report, and in total. */
   readonly report: (member: number, span: ReadSpan, total: ReadSpan) => void;
 }
 
@@ -23,7 +23,10 @@ export interface SharedRead {
   readonly members: readonly ReadSpan[];
 }
 
-/** Resolves when the members have read enough together, when none came for too long, or when the command is to stop. */
+/**
+ * Resolves when the members have read enough records in total, when none has arrived within the timeout, or when the
+ * command is interrupted.
+ */
 export async function readShared(
   consumers: readonly ShareConsumer[],
   plan: SharedPlan,
@@ -33,31 +36,31 @@ export async function readShared(
   const startMs = clock.nowMs();
   const members = consumers.map(() => ({ startMs, endMs: startMs, bytes: 0, records: 0, rebalanceMs: 0 }));
   const read = { records: 0, lastMs: startMs };
-  const isOver = () => read.records >= plan.records || stop.isMade || clock.nowMs() - read.lastMs > plan.timeoutMs;
-  const readOn = async (consumer: ShareConsumer, index: number): Promise<void> => {
-    const own = members[index] as (typeof members)[number];
-    let reported: ReadSpan = { ...own };
-    while (!isOver()) {
+  const isDone = () => read.records >= plan.records || stop.isRequested || clock.nowMs() - read.lastMs > plan.timeoutMs;
+  const readLoop = async (consumer: ShareConsumer, index: number): Promise<void> => {
+    const member = members[index] as (typeof members)[number];
+    let reported: ReadSpan = { ...member };
+    while (!isDone()) {
       const records = await consumer.poll(WAIT_MS);
-      for (const { key, value } of records) own.bytes += (key?.length ?? 0) + (value?.length ?? 0);
-      own.records += records.length;
+      for (const { key, value } of records) member.bytes += (key?.length ?? 0) + (value?.length ?? 0);
+      member.records += records.length;
       read.records += records.length;
       const nowMs = clock.nowMs();
       if (records.length > 0) read.lastMs = nowMs;
       if (nowMs - reported.endMs < plan.reportMs) continue;
-      const total = { ...own, endMs: nowMs };
+      const total = { ...member, endMs: nowMs };
       const { bytes, endMs } = reported;
       plan.report(
         index + 1,
-        { ...total, startMs: endMs, bytes: own.bytes - bytes, records: own.records - reported.records },
+        { ...total, startMs: endMs, bytes: member.bytes - bytes, records: member.records - reported.records },
         total,
       );
       reported = total;
     }
   };
   for (const consumer of consumers) consumer.subscribe([plan.topic]);
-  await Promise.all(consumers.map(readOn));
-  // The silence after the last record is no part of the measurement.
+  await Promise.all(consumers.map(readLoop));
+  // The idle time after the last record is not part of the measurement.
   const endMs = Math.max(startMs + 1, read.records === 0 ? clock.nowMs() : read.lastMs);
   const bytes = members.reduce((sum, one) => sum + one.bytes, 0);
   return {
@@ -66,7 +69,7 @@ export async function readShared(
   };
 }
 
-/** `total`: what all spans until now have read, which the line names beside the rates of this one. */
+/** The line shows the rates of `span` and the cumulative amounts of `total`. */
 export function sharedLine(span: ReadSpan, pattern: string, total: ReadSpan = span): string {
   const rates = ratesOf(span);
   return [

@@ -1,4 +1,4 @@
-/** What `share-groups` changes: offsets are reset or forgotten, groups deleted. */
+/** The actions of `share-groups` that make changes: resetting offsets, deleting offsets and deleting groups. */
 import type { GroupsClient } from '../../admin/groups.ts';
 import { deleteShareGroups, resetShareGroup, SHARE_GROUPS } from '../../admin/share-groups.ts';
 import { deleteShareGroupOffsets } from '../../client/admin/share-groups.ts';
@@ -9,13 +9,13 @@ import { groupsOf } from '../../console/groups/check-options.ts';
 import { columns } from '../../console/groups/columns.ts';
 import { deleteText } from '../../console/groups/delete.ts';
 import { resetOffsets, resetText } from '../../console/groups/reset.ts';
-import type { GroupsAnswer } from '../../console/groups/result.ts';
+import type { GroupActionResult } from '../../console/groups/result.ts';
 import { showReset } from '../../console/groups/show.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 
 const HINT = 'kts share-groups --describe shows the group';
 
-/** Returns the group that is named. Words with more than one are refused before. */
+/** Returns the selected group. Option validation has already rejected multiple groups. */
 function oneGroup(context: CommandContext, options: ParsedOptions): string {
   return options.value('group') ?? groupsOf(context, options)[0] ?? '';
 }
@@ -24,12 +24,12 @@ export async function resetShareGroups(
   client: GroupsClient,
   context: CommandContext,
   options: ParsedOptions,
-): Promise<GroupsAnswer> {
+): Promise<GroupActionResult> {
   const group = oneGroup(context, options);
   const kind = { keeper: SHARE_GROUPS, commit: resetShareGroup };
   const result = await resetOffsets(client, context, options, [group], kind);
   if (context.mode === 'strict' && result.refused.length > 0) {
-    // Kafka's tool ends at once, as it does when the words are wrong.
+    // Kafka's tool exits immediately, as it does for a usage error.
     throw new CommandError(`Share group '${group}' is not empty.`, { stage: 'usage' });
   }
   const failure = partialFailure(context, result.refused, { of: result.groups, hint: HINT });
@@ -45,7 +45,7 @@ export async function removeShareGroups(
   client: GroupsClient,
   context: CommandContext,
   options: ParsedOptions,
-): Promise<GroupsAnswer> {
+): Promise<GroupActionResult> {
   const isAll = options.has('all-groups');
   const result = await deleteShareGroups(client, isAll ? undefined : groupsOf(context, options));
   const { deleted, failed } = result;
@@ -63,7 +63,7 @@ export async function removeShareOffsets(
   { coordinators }: GroupsClient,
   context: CommandContext,
   options: ParsedOptions,
-): Promise<GroupsAnswer> {
+): Promise<GroupActionResult> {
   const group = oneGroup(context, options);
   const { error, topics } = await deleteShareGroupOffsets(coordinators, group, options.values('topic'));
   const head = error === null ? '' : `\nError: ${error.message}\n`;

@@ -1,7 +1,7 @@
-/** Which options of `share-groups` go together, in the order in which Kafka's tool finds fault. */
+/** Validates the option combinations of `share-groups`, in the same order as Kafka's tool. */
 import type { CommandContext } from '../../console/command.ts';
 import { type CommandError, usageError } from '../../console/command-error.ts';
-import { checkNoneLeftOut, groupsOf } from '../../console/groups/check-options.ts';
+import { groupsOf, rejectExtraGroups } from '../../console/groups/check-options.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 
 const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'] as const;
@@ -10,62 +10,75 @@ export type ShareGroupsAction = (typeof ACTIONS)[number];
 const SCENARIOS = ['from-file', 'to-current', 'to-datetime', 'to-earliest', 'to-latest', 'to-offset'] as const;
 const MISSING = 'Missing required argument "[bootstrap-server]"';
 
-/** `hint` is how to go on; Kafka's words name the action in front. */
-function unfit(action: ShareGroupsAction, strictText: string, hint: string): CommandError {
-  return usageError(`--${action} does not go like this`, hint, `Option [${action}] ${strictText}`);
+/** In default mode `hint` explains the fix. Kafka's message is prefixed with the action. */
+function invalidOptions(action: ShareGroupsAction, strictText: string, hint: string): CommandError {
+  return usageError(`invalid options for --${action}`, hint, `Option [${action}] ${strictText}`);
 }
 
 function checkDescribe(options: ParsedOptions, isNamed: boolean, isStrict: boolean): void {
-  if (!isNamed && isStrict) throw unfit('describe', 'takes one of these options: [all-groups], [group]', '');
+  if (!isNamed && isStrict) throw invalidOptions('describe', 'takes one of these options: [all-groups], [group]', '');
   if (['members', 'offsets', 'state'].filter((part) => options.has(part)).length > 1) {
     const text = 'takes at most one of these options: [members], [offsets], [state]';
-    throw unfit('describe', text, 'give one of --members, --offsets, --state');
+    throw invalidOptions('describe', text, 'use only one of --members, --offsets, --state');
   }
   if (options.value('state') !== undefined) {
-    throw unfit('describe', 'does not take a value for [state]', 'states are filtered with --list');
+    throw invalidOptions('describe', 'does not take a value for [state]', '--state takes a value only with --list');
   }
 }
 
 function checkDelete(options: ParsedOptions, hasGroup: boolean): void {
   const isAll = options.has('all-groups');
-  if (!hasGroup && !isAll) throw unfit('delete', 'takes the options [group] or [all-groups].', 'name a group');
-  if (hasGroup && isAll) throw unfit('delete', 'takes either [group] or [all-groups], not both.', 'give one of them');
+  if (!hasGroup && !isAll)
+    throw invalidOptions('delete', 'takes the options [group] or [all-groups].', 'add --group ID');
+  if (hasGroup && isAll)
+    throw invalidOptions('delete', 'takes either [group] or [all-groups], not both.', 'use only one of them');
   if (options.has('topic') || options.has('all-topics')) {
-    throw unfit('delete', 'does not take the options [topic] or [all-topics].', '--delete-offsets takes topics');
+    throw invalidOptions(
+      'delete',
+      'does not take the options [topic] or [all-topics].',
+      'use --delete-offsets to delete the offsets of a topic',
+    );
   }
 }
 
 function checkReset(options: ParsedOptions, hasGroup: boolean, isStrict: boolean): void {
-  const [isRehearsal, isExecuted] = [options.has('dry-run'), options.has('execute')];
-  if (isRehearsal && isExecuted) {
-    throw unfit('reset-offsets', 'only accepts one of [execute] and [dry-run]', 'give --dry-run or --execute');
+  const [isDryRun, isExecuted] = [options.has('dry-run'), options.has('execute')];
+  if (isDryRun && isExecuted) {
+    throw invalidOptions(
+      'reset-offsets',
+      'only accepts one of [execute] and [dry-run]',
+      'use either --dry-run or --execute',
+    );
   }
-  if (!isRehearsal && !isExecuted && isStrict) {
-    throw unfit('reset-offsets', 'takes the option: [execute] or [dry-run]', '');
+  if (!isDryRun && !isExecuted && isStrict) {
+    throw invalidOptions('reset-offsets', 'takes the option: [execute] or [dry-run]', '');
   }
-  if (!hasGroup) throw unfit('reset-offsets', 'takes the option: [group]', 'name a group');
+  if (!hasGroup) throw invalidOptions('reset-offsets', 'takes the option: [group]', 'add --group ID');
   if (!['all-topics', 'from-file', 'topic'].some((name) => options.has(name))) {
     const text = 'takes one of these options: [all-topics], [from-file], [topic]';
-    throw unfit('reset-offsets', text, 'add --topic or --all-topics');
+    throw invalidOptions('reset-offsets', text, 'add --topic or --all-topics');
   }
   const [scenario, second] = SCENARIOS.filter((name) => options.has(name));
   if (scenario === undefined) {
     const all = SCENARIOS.map((name) => `[${name}]`).join(', ');
-    throw unfit('reset-offsets', `takes one of these options: ${all}`, 'for example --to-earliest');
+    throw invalidOptions('reset-offsets', `takes one of these options: ${all}`, 'for example --to-earliest');
   }
   if (second !== undefined) throw exclusive(scenario, second);
 }
 
-/** Only a reset can be rehearsed: the others would do what they were asked only to show. */
-function checkRehearsal(options: ParsedOptions): void {
+/** Only a reset supports --dry-run. The other actions would ignore it and make the change. */
+function checkDryRun(options: ParsedOptions): void {
   const change = ['delete', 'delete-offsets'].find((name) => options.has(name));
   if (change === undefined || !options.has('dry-run')) return;
-  throw usageError(`--dry-run does not go with --${change}`, 'kts share-groups --describe shows what there is');
+  throw usageError(
+    `--dry-run cannot be combined with --${change}`,
+    'use kts share-groups --describe to inspect the group first',
+  );
 }
 
 function exclusive(one: string, other: string): CommandError {
   const strictText = `Option "[${one}]" can't be used with option "[${other}]"`;
-  return usageError(`--${one} and --${other} do not go together`, 'give one of them', strictText);
+  return usageError(`--${one} cannot be combined with --${other}`, 'use only one of them', strictText);
 }
 
 function checkPairs(options: ParsedOptions): void {
@@ -85,18 +98,22 @@ export function checkShareGroupsOptions(context: CommandContext, options: Parsed
   if (options.has('describe')) checkDescribe(options, hasGroup || options.has('all-groups'), isStrict);
   if (options.has('delete')) checkDelete(options, hasGroup);
   if (options.has('reset-offsets')) checkReset(options, hasGroup, isStrict);
-  else if (!isStrict) checkRehearsal(options);
+  else if (!isStrict) checkDryRun(options);
   if (options.has('delete-offsets') && !(hasGroup && options.has('topic'))) {
-    throw unfit('delete-offsets', 'takes the following options: [group], [topic]', 'add --group ID --topic NAME');
+    throw invalidOptions(
+      'delete-offsets',
+      'takes the following options: [group], [topic]',
+      'add --group ID --topic NAME',
+    );
   }
   checkPairs(options);
-  checkNoneLeftOut(context, options, ['reset-offsets', 'delete-offsets']);
+  rejectExtraGroups(context, options, ['reset-offsets', 'delete-offsets']);
   const [action, second] = ACTIONS.filter((one) => options.has(one));
   if (action !== undefined && second === undefined) return action;
   const names = ACTIONS.map((one) => `--${one}`).join(', ');
   throw usageError(
-    'share-groups needs one action',
-    `one of ${names}`,
+    'exactly one action is required',
+    `use one of ${names}`,
     `Command must include exactly one action: ${names}.`,
   );
 }

@@ -11,10 +11,10 @@ import { connectAdmin } from '../../console/connection/connect.ts';
 import { missingFeature } from '../../console/errors/missing-feature.ts';
 import { groupsOf } from '../../console/groups/check-options.ts';
 import { coordinatorText } from '../../console/groups/describe.ts';
-import { listKind } from '../../console/groups/list-by-type.ts';
+import { listByType } from '../../console/groups/list-by-type.ts';
 import { missingGroup } from '../../console/groups/missing-group.ts';
-import { type GroupsAnswer, printAnswer } from '../../console/groups/result.ts';
-import { groupsAnswer } from '../../console/groups/strict-failure.ts';
+import { type GroupActionResult, printResult } from '../../console/groups/result.ts';
+import { groupsFailure } from '../../console/groups/strict-failure.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { removeShareGroups, removeShareOffsets, resetShareGroups } from './change.ts';
 import { checkShareGroupsOptions, type ShareGroupsAction } from './check-options.ts';
@@ -23,14 +23,14 @@ import { shareGroupTexts, showShareGroups } from './show.ts';
 
 const STATES = ['Dead', 'Stable', 'Empty'];
 
-export default class ShareGroups extends Command<GroupsAnswer> {
+export default class ShareGroups extends Command<GroupActionResult> {
   static readonly table = shareGroupsTable;
 
   static strictFailure(error: CommandError): StrictFailure {
-    return groupsAnswer({ kind: 'share', exitCode: 0 }, error);
+    return groupsFailure({ kind: 'share', exitCode: 0 }, error);
   }
 
-  async run(): Promise<GroupsAnswer> {
+  async run(): Promise<GroupActionResult> {
     const { context, options } = this;
     const action = checkShareGroupsOptions(context, options);
     const apiTimeoutMs = options.integerOrDefault('timeout');
@@ -44,16 +44,16 @@ export default class ShareGroups extends Command<GroupsAnswer> {
     }
   }
 
-  #act(action: ShareGroupsAction, client: GroupsClient): Promise<GroupsAnswer> {
+  #act(action: ShareGroupsAction, client: GroupsClient): Promise<GroupActionResult> {
     const { context, options } = this;
-    if (action === 'list') return listKind(client.cluster, options, { type: 'Share', states: STATES });
+    if (action === 'list') return listByType(client.cluster, options, { type: 'Share', states: STATES });
     if (action === 'describe') return this.#describe(client);
     if (action === 'delete') return removeShareGroups(client, context, options);
     const change = action === 'reset-offsets' ? resetShareGroups : removeShareOffsets;
     return change(client, context, options);
   }
 
-  async #describe(client: GroupsClient): Promise<GroupsAnswer> {
+  async #describe(client: GroupsClient): Promise<GroupActionResult> {
     const { context, options } = this;
     const part = options.has('members') ? 'members' : options.has('state') ? 'state' : 'offsets';
     const named = groupsOf(context, options);
@@ -70,11 +70,11 @@ export default class ShareGroups extends Command<GroupsAnswer> {
     return { texts: shareGroupTexts(described), shown: showShareGroups(described) };
   }
 
-  render(answer: GroupsAnswer): void {
-    printAnswer(this.context, answer);
+  render(result: GroupActionResult): void {
+    printResult(this.context, result);
   }
 
-  override async show({ shown }: GroupsAnswer): Promise<Shown | undefined> {
+  override async show({ shown }: GroupActionResult): Promise<Shown | undefined> {
     return shown;
   }
 }

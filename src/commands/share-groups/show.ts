@@ -1,4 +1,4 @@
-/** Share groups in the columns of kafka-share-groups.sh, and as data. */
+/** Formats share groups in the columns of kafka-share-groups.sh, and as data. */
 import type { ShareGroup } from '../../admin/share-groups.ts';
 import type { ShareGroupMember } from '../../client/admin/share-groups.ts';
 import { columns } from '../../console/groups/columns.ts';
@@ -10,7 +10,7 @@ export type ShareGroupPart = 'offsets' | 'members' | 'state';
 export interface DescribedShareGroups {
   readonly part: ShareGroupPart;
   readonly isVerbose: boolean;
-  /** With the address of the coordinator. */
+  /** Each group includes the address of its coordinator. */
   readonly groups: readonly (ShareGroup & { readonly address: string })[];
 }
 
@@ -18,7 +18,7 @@ type Described = DescribedShareGroups['groups'][number];
 
 interface PartTable {
   readonly heads: readonly string[];
-  readonly least: readonly number[];
+  readonly minWidths: readonly number[];
   readonly rows: readonly (readonly Cell[])[];
 }
 
@@ -26,7 +26,7 @@ function offsetsTable({ id, offsets = [] }: Described, isVerbose: boolean): Part
   const epoch = isVerbose ? ['LEADER-EPOCH'] : [];
   return {
     heads: ['GROUP', 'TOPIC', 'PARTITION', ...epoch, 'START-OFFSET', 'LAG'],
-    least: [15, 15, 10, ...epoch.map(() => 13), 13, 0],
+    minWidths: [15, 15, 10, ...epoch.map(() => 13), 13, 0],
     rows: offsets.map(({ topic, partition, leaderEpoch, offset, lag }) => {
       // Brokers send leader epoch 0 for a partition without a start offset. Kafka's tool shows neither.
       const known = (value: number | undefined) => (offset === undefined ? null : (value ?? null));
@@ -46,7 +46,7 @@ function membersTable({ id, members }: Described, isVerbose: boolean): PartTable
   const sorted = members.toSorted((a, b) => (a.memberId < b.memberId ? -1 : 1));
   return {
     heads: ['GROUP', 'CONSUMER-ID', 'HOST', 'CLIENT-ID', '#PARTITIONS', ...epoch, 'ASSIGNMENT'],
-    least: [15, 15, 15, 15, 12, ...epoch.map(() => 13), 0],
+    minWidths: [15, 15, 15, 15, 12, ...epoch.map(() => 13), 0],
     rows: sorted.map((member) => memberCells(id, member, isVerbose)),
   };
 }
@@ -58,17 +58,17 @@ function stateTable(
   const epochs = isVerbose ? ['GROUP-EPOCH', 'ASSIGNMENT-EPOCH'] : [];
   return {
     heads: ['GROUP', 'COORDINATOR (ID)', 'STATE', ...epochs, '#MEMBERS'],
-    least: [15, 25, 15, ...(isVerbose ? [12, 17] : []), 0],
+    minWidths: [15, 25, 15, ...(isVerbose ? [12, 17] : []), 0],
     rows: [[id, address, state, ...(isVerbose ? [groupEpoch, assignmentEpoch] : []), members.length]],
   };
 }
 
 const TABLES = { offsets: offsetsTable, members: membersTable, state: stateTable };
 
-/** What is printed for each group, and the notes for people. */
+/** Returns the text for stdout and the notes for stderr, for each group. */
 export function shareGroupTexts({ part, isVerbose, groups }: DescribedShareGroups) {
   return groups.map((group) => {
-    const { heads, least, rows } = TABLES[part](group, isVerbose);
+    const { heads, minWidths, rows } = TABLES[part](group, isVerbose);
     if (part === 'offsets' && rows.length === 0) {
       return { err: '', out: `\nShare group '${group.id}' has no offset information.\n` };
     }
@@ -76,7 +76,7 @@ export function shareGroupTexts({ part, isVerbose, groups }: DescribedShareGroup
     const isIdle = part !== 'offsets' && group.state === 'Empty';
     return {
       err: isIdle ? `\nShare group '${group.id}' has no active members.\n` : '',
-      out: part === 'members' && rows.length === 0 ? '' : `\n${columns([heads, ...texts], least)}`,
+      out: part === 'members' && rows.length === 0 ? '' : `\n${columns([heads, ...texts], minWidths)}`,
     };
   });
 }

@@ -14,44 +14,48 @@ import { checkMembers, deleteInternalTopics, resetTopics, topicNames } from './r
 
 const TARGETS = ['to-offset', 'to-datetime', 'by-duration', 'to-earliest', 'to-latest', 'from-file', 'shift-by'];
 
-/** Returns the application's id. */
+/** Validates the options in the same order as Kafka's tool, and returns the application id. */
 function checkResetOptions({ mode }: CommandContext, options: ParsedOptions): string {
   const isStrict = mode === 'strict';
   const id = options.value('application-id') ?? (isStrict ? undefined : singleArgument(options, false));
   if (id === undefined) {
-    throw usageError('which application?', 'name its application.id', 'Missing required option(s) [application-id]');
+    throw usageError(
+      'missing application id',
+      'give it as an argument or with --application-id',
+      'Missing required option(s) [application-id]',
+    );
   }
   const [first, second] = TARGETS.filter((name) => options.has(name));
   const pair = second === undefined ? ['config-file', 'command-config'] : [first, second];
   if (!pair.every((name) => name !== undefined && options.has(name))) return id;
   const [one, other] = pair;
   const strictText = `Option "[${one}]" can't be used with option "[${other}]"`;
-  throw usageError(`--${one} and --${other} do not go together`, 'give one of them', strictText);
+  throw usageError(`--${one} cannot be combined with --${other}`, 'use only one of them', strictText);
 }
 
 const OLD_CONFIG =
   'Option --config-file has been deprecated and will be removed in a future version. Use --command-config instead.';
 const OLD_TOPICS = 'WARN: `--intermediate-topics` is deprecated and will be removed in a future release';
 
-interface Answer {
+interface Result {
   readonly lines: readonly string[];
-  /** It ended the work in the middle. */
+  /** The error that interrupted the reset. */
   readonly failure?: unknown;
 }
 
-export default class StreamsApplicationReset extends Command<Answer> {
+export default class StreamsApplicationReset extends Command<Result> {
   static readonly table = streamsApplicationResetTable;
 
   static strictFailure(error: CommandError): StrictFailure {
     if (error.stage === 'usage') return { err: `${error.strictText}\n`, exitCode: 1 };
-    const isOfDuration = error.strictText.endsWith('to a Duration');
-    const text = `${isOfDuration ? 'java.time.format.DateTimeParseException: ' : ''}${failureText(error)}`;
-    // Words and files that cannot be read are named twice.
-    const isOfOffsets = /^java\.(?:text|io)\./.test(text);
-    return { err: `${isOfOffsets ? 'ERROR: Resetting offsets failed.\n' : ''}ERROR: ${text}\n`, exitCode: 1 };
+    const isDurationError = error.strictText.endsWith('to a Duration');
+    const text = `${isDurationError ? 'java.time.format.DateTimeParseException: ' : ''}${failureText(error)}`;
+    // Kafka's tool prints an extra line for an invalid time or an unreadable file.
+    const isOffsetsError = /^java\.(?:text|io)\./.test(text);
+    return { err: `${isOffsetsError ? 'ERROR: Resetting offsets failed.\n' : ''}ERROR: ${text}\n`, exitCode: 1 };
   }
 
-  async run(): Promise<Answer> {
+  async run(): Promise<Result> {
     const { context, options } = this;
     const id = checkResetOptions(context, options);
     const lines: string[] = [];
@@ -59,12 +63,12 @@ export default class StreamsApplicationReset extends Command<Answer> {
     if (this.strict && options.has('intermediate-topics')) lines.push(OLD_TOPICS);
     const cluster = await this.#connect();
     const client = { cluster, coordinators: new Coordinators(cluster) };
-    const work = { client, context, options, id, say: (line: string) => void lines.push(line) };
+    const work = { client, context, options, id, print: (line: string) => void lines.push(line) };
     try {
       await checkMembers(work);
       const topics = await topicNames(work);
       if (options.has('dry-run')) {
-        work.say('----Dry run displays the actions which will be performed when running Streams Reset Tool----');
+        work.print('----Dry run displays the actions which will be performed when running Streams Reset Tool----');
       }
       if (!(await resetTopics(work, topics))) this.exitCode = this.strict ? 1 : EXIT.partial;
       await deleteInternalTopics(work, topics);
@@ -86,7 +90,7 @@ export default class StreamsApplicationReset extends Command<Answer> {
     return connect(context, { bootstrap, clientId: 'adminclient-1', checked });
   }
 
-  render({ lines, failure }: Answer): void {
+  render({ lines, failure }: Result): void {
     for (const line of lines) this.print(line);
     if (failure !== undefined) throw failure;
   }

@@ -1,4 +1,4 @@
-/** The steps of `streams-application-reset`, each with what Kafka's tool says of it. */
+/** The steps of `streams-application-reset`. Each prints the same messages as Kafka's tool. */
 import type { GroupsClient } from '../../admin/groups.ts';
 import type { PlannedOffset, ResetTarget } from '../../admin/offset-reset.ts';
 import { partitionText } from '../../admin/partition-list.ts';
@@ -19,19 +19,19 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 const NOT_INTERNAL =
   'java.lang.IllegalArgumentException: Invalid topic specified in the --internal-topics option. Ensure that the topics specified are all internal topics. Do a dry run without the --internal-topics option to see the list of all internal topics that can be deleted.';
 
-export interface StreamsResetting {
+export interface ResetContext {
   readonly client: GroupsClient;
   readonly context: CommandContext;
   readonly options: ParsedOptions;
   readonly id: string;
-  /** Takes a line of what is done. */
-  readonly say: (line: string) => void;
+  /** Appends a line to the output. */
+  readonly print: (line: string) => void;
 }
 
 const listed = (options: ParsedOptions, name: string) =>
   options.values(name).flatMap((text) => text.split(',').filter((topic) => topic !== ''));
 
-export async function checkMembers({ client, options, id, say }: StreamsResetting): Promise<void> {
+export async function checkMembers({ client, options, id, print }: ResetContext): Promise<void> {
   const { cluster, coordinators } = client;
   const members = await describeGroup(cluster, coordinators, id).then(
     (group) => group.members,
@@ -42,13 +42,13 @@ export async function checkMembers({ client, options, id, say }: StreamsResettin
   );
   if (members.length === 0) return;
   if (options.has('force')) {
-    say(`Force deleting all active members in the group: ${id}`);
+    print(`Force deleting all active members in the group: ${id}`);
     return removeMembers(cluster, coordinators, id);
   }
   const names = members.map(
     ({ memberId, clientId, host }) => `(memberId=${memberId}, clientId=${clientId}, host=${host})`,
   );
-  throw new CommandError(`'${id}' still runs, with ${members.length} member${members.length === 1 ? '' : 's'}`, {
+  throw new CommandError(`'${id}' is still running, with ${members.length} member${members.length === 1 ? '' : 's'}`, {
     stage: 'run',
     exitCode: EXIT.refused,
     strictText: `java.lang.IllegalStateException: Consumer group '${id}' is still active and has following members: [${names.join(', ')}]. Make sure to stop all running application instances before running the reset tool. You can use option '--force' to remove active members from the group.`,
@@ -56,13 +56,16 @@ export async function checkMembers({ client, options, id, say }: StreamsResettin
   });
 }
 
-function targetOrStart({ context, options }: StreamsResetting): ResetTarget {
+function targetOrStart({ context, options }: ResetContext): ResetTarget {
   const target = targetOf(options, context.mode);
   return target === 'current' ? 'earliest' : target;
 }
 
-/** The rows for the application. Kafka's tool falls over a partition that is of no input topic, before it changes anything. */
-function filedOffsets(
+/**
+ * Returns the file's rows for the application. Like Kafka's tool, fails before any change if a partition does not
+ * belong to an input topic.
+ */
+function offsetsFromFile(
   rows: readonly NewOffset[],
   {
     file,
@@ -74,15 +77,15 @@ function filedOffsets(
   const own = rows.filter(({ group }) => group === id);
   const other = own.find((row) => !inputs.has(partitionText(row)));
   if (other === undefined) return own;
-  throw new CommandError(`${file} has an offset of ${partitionText(other)}, which is of no input topic`, {
+  throw new CommandError(`${file} has an offset for ${partitionText(other)}, which does not belong to an input topic`, {
     stage: 'run',
     exitCode: EXIT.usage,
-    hint: 'name its topic with --input-topics, or take the line out',
+    hint: 'add the topic to --input-topics, or remove the line',
   });
 }
 
 async function plannedOffsets(
-  resetting: StreamsResetting,
+  resetting: ResetContext,
   partitions: readonly TopicPartition[],
 ): Promise<readonly PlannedOffset[]> {
   const { client, context, options, id } = resetting;
@@ -90,40 +93,40 @@ async function plannedOffsets(
   const to =
     file === undefined
       ? targetOrStart(resetting)
-      : filedOffsets(await readOffsetsFile(context, file, [id]), { file, id, partitions });
+      : offsetsFromFile(await readOffsetsFile(context, file, [id]), { file, id, partitions });
   const plan = await planStreamsReset(client, id, partitions, to);
   if (plan.outcome === 'planned') return partitionsInSetOrder(plan.offsets);
   throw new CommandError(`offsets cannot be reset: ${plan.outcome}`, { stage: 'run', exitCode: EXIT.refused });
 }
 
-function tellOffsets(offsets: readonly PlannedOffset[], say: (line: string) => void): void {
+function printOffsets(offsets: readonly PlannedOffset[], print: (line: string) => void): void {
   for (const { topic, partition, offset, requested } of offsets) {
     if (requested === null) {
       const what = `Partition ${partition} from topic ${topic} is empty, without a committed record.`;
-      say(`${what} Falling back to latest known offset.`);
+      print(`${what} Falling back to latest known offset.`);
     } else if (requested !== offset) {
       const side = offset < requested ? 'higher than latest' : 'lower than earliest';
-      say(`New offset (${requested}) is ${side} offset. Value will be set to ${offset}`);
+      print(`New offset (${requested}) is ${side} offset. Value will be set to ${offset}`);
     }
   }
-  for (const one of offsets) say(`Topic: ${one.topic} Partition: ${one.partition} Offset: ${one.offset}`);
+  for (const one of offsets) print(`Topic: ${one.topic} Partition: ${one.partition} Offset: ${one.offset}`);
 }
 
-/** Returns whether every topic that was named is there. */
-export async function resetTopics(work: StreamsResetting, topics: ReadonlySet<string>): Promise<boolean> {
-  const { client, options, id, say } = work;
+/** Returns true if all the given topics exist. */
+export async function resetTopics(work: ResetContext, topics: ReadonlySet<string>): Promise<boolean> {
+  const { client, options, id, print } = work;
   const inputs = listed(options, 'input-topics');
   const skipped = listed(options, 'intermediate-topics');
   if (inputs.length + skipped.length === 0) {
-    say('No input or intermediate topics specified. Skipping seek.');
+    print('No input or intermediate topics specified. Skipping seek.');
     return true;
   }
-  if (inputs.length > 0) say(`Reset-offsets for input topics [${inputs.join(', ')}]`);
-  if (skipped.length > 0) say(`Seek-to-end for intermediate topics [${skipped.join(', ')}]`);
+  if (inputs.length > 0) print(`Reset-offsets for input topics [${inputs.join(', ')}]`);
+  if (skipped.length > 0) print(`Seek-to-end for intermediate topics [${skipped.join(', ')}]`);
   const missing = [inputs, skipped].map((names) => names.filter((topic) => !topics.has(topic)));
   for (const [at, names] of missing.entries()) {
-    if (names.length > 0) say(`Following ${at === 0 ? 'input' : 'intermediate'} topics are not found, skipping them`);
-    for (const topic of names) say(at === 0 ? `Topic: ${topic}` : `Topic:${topic}`);
+    if (names.length > 0) print(`Following ${at === 0 ? 'input' : 'intermediate'} topics are not found, skipping them`);
+    for (const topic of names) print(at === 0 ? `Topic: ${topic}` : `Topic:${topic}`);
   }
   const partitionsOf = (names: readonly string[]) =>
     names.flatMap((topic) =>
@@ -133,13 +136,13 @@ export async function resetTopics(work: StreamsResetting, topics: ReadonlySet<st
   if (read.length + ended.length === 0) return false;
   const offsets: PlannedOffset[] = [];
   if (read.length > 0) {
-    say(`Following input topics offsets will be reset to (for consumer group ${id})`);
+    print(`Following input topics offsets will be reset to (for consumer group ${id})`);
     offsets.push(...(await plannedOffsets(work, read)));
-    tellOffsets(offsets, say);
+    printOffsets(offsets, print);
   }
   if (ended.length > 0) {
-    say(`Following intermediate topics offsets will be reset to end (for consumer group ${id})`);
-    for (const { topic } of partitionsInSetOrder(ended)) say(`Topic: ${topic}`);
+    print(`Following intermediate topics offsets will be reset to end (for consumer group ${id})`);
+    for (const { topic } of partitionsInSetOrder(ended)) print(`Topic: ${topic}`);
     const plan = await planStreamsReset(client, id, ended, 'latest');
     if (plan.outcome === 'planned') offsets.push(...plan.offsets);
   }
@@ -148,13 +151,15 @@ export async function resetTopics(work: StreamsResetting, topics: ReadonlySet<st
       if (error !== null) throw error;
     }
   }
-  say('Done.');
+  print('Done.');
   return missing.every((names) => names.length === 0);
 }
 
-/** Kafka's tool takes the topics of every application whose id begins with this one's. */
-async function topicsOfOthers(
-  { client, context, id }: StreamsResetting,
+/**
+ * Finds the topics of other applications whose ids start with this application's id. Kafka's tool deletes those too.
+ */
+async function otherApplicationsTopics(
+  { client, context, id }: ResetContext,
   inferred: readonly string[],
 ): Promise<string[]> {
   if (context.mode === 'strict' || inferred.length === 0) return [];
@@ -162,8 +167,8 @@ async function topicsOfOthers(
   return inferred.filter((topic) => isTopicOfOther(id, topic, groups));
 }
 
-export async function deleteInternalTopics(work: StreamsResetting, topics: ReadonlySet<string>): Promise<void> {
-  const { client, options, id, say } = work;
+export async function deleteInternalTopics(work: ResetContext, topics: ReadonlySet<string>): Promise<void> {
+  const { client, options, id, print } = work;
   const others = new Set([...listed(options, 'input-topics'), ...listed(options, 'intermediate-topics')]);
   const inferred = inSetOrder([...topics], (name) => name).filter(
     (topic) => !others.has(topic) && isInternalTopic(id, topic),
@@ -171,25 +176,25 @@ export async function deleteInternalTopics(work: StreamsResetting, topics: Reado
   const named = listed(options, 'internal-topics');
   const foreign = named.find((topic) => !inferred.includes(topic));
   if (foreign !== undefined) {
-    throw new CommandError(`'${foreign}' is no internal topic of ${id}`, {
+    throw new CommandError(`'${foreign}' is not an internal topic of ${id}`, {
       stage: 'run',
       exitCode: EXIT.usage,
       strictText: NOT_INTERNAL,
       hint: '--dry-run without --internal-topics lists them',
     });
   }
-  const spared = named.length > 0 ? [] : await topicsOfOthers(work, inferred);
-  if (spared.length > 0) {
-    say(`Leaving topics of other applications alone, which --internal-topics would delete [${spared.join(', ')}]`);
+  const kept = named.length > 0 ? [] : await otherApplicationsTopics(work, inferred);
+  if (kept.length > 0) {
+    print(`Keeping topics of other applications; use --internal-topics to delete them [${kept.join(', ')}]`);
   }
-  const doomed = named.length > 0 ? named : inferred.filter((topic) => !spared.includes(topic));
-  say(`Deleting ${named.length > 0 ? 'specified' : 'inferred'} internal topics [${doomed.join(', ')}]`);
-  if (!options.has('dry-run') && doomed.length > 0) {
-    for (const error of (await deleteTopics(client.cluster, doomed)).values()) if (error !== null) throw error;
+  const toDelete = named.length > 0 ? named : inferred.filter((topic) => !kept.includes(topic));
+  print(`Deleting ${named.length > 0 ? 'specified' : 'inferred'} internal topics [${toDelete.join(', ')}]`);
+  if (!options.has('dry-run') && toDelete.length > 0) {
+    for (const error of (await deleteTopics(client.cluster, toDelete)).values()) if (error !== null) throw error;
   }
-  say('Done.');
+  print('Done.');
 }
 
-export async function topicNames({ client }: StreamsResetting): Promise<ReadonlySet<string>> {
+export async function topicNames({ client }: ResetContext): Promise<ReadonlySet<string>> {
   return new Set((await listTopics(client.cluster)).filter(({ isInternal }) => !isInternal).map(({ name }) => name));
 }

@@ -1,4 +1,7 @@
-/** What `streams-groups` changes: offsets are reset or deleted, groups deleted, internal topics with them. */
+/**
+ * The actions of `streams-groups` that make changes: resetting offsets, and deleting offsets, groups and internal
+ * topics.
+ */
 import { deleteConsumerGroupOffsets, type GroupsClient, type TopicSelection } from '../../admin/groups.ts';
 import type { PlannedOffset, ResetPlan, ResetTarget } from '../../admin/offset-reset.ts';
 import { partitionText } from '../../admin/partition-list.ts';
@@ -20,8 +23,8 @@ import { partialFailure } from '../../console/errors/partial-failure.ts';
 import { columns } from '../../console/groups/columns.ts';
 import { deleteOffsetsText, deleteText } from '../../console/groups/delete.ts';
 import { type NewOffset, readOffsetsFile } from '../../console/groups/offsets-file.ts';
-import { parseTopicWord, targetOf } from '../../console/groups/reset.ts';
-import type { GroupsAnswer } from '../../console/groups/result.ts';
+import { parseTopicArgument, targetOf } from '../../console/groups/reset.ts';
+import type { GroupActionResult } from '../../console/groups/result.ts';
 import { showReset } from '../../console/groups/show.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 
@@ -39,34 +42,34 @@ export interface StreamsChange {
 
 function selectionsOf(options: ParsedOptions): readonly TopicSelection[] | undefined {
   if (options.has('all-input-topics')) return undefined;
-  const topics = options.values('input-topic').map(parseTopicWord);
+  const topics = options.values('input-topic').map(parseTopicArgument);
   if (topics.length > 0) return topics;
-  throw usageError('which topics shall be reset?', 'add --input-topic NAME or --all-input-topics', NO_SCOPE);
+  throw usageError('missing topics to reset', 'add --input-topic NAME or --all-input-topics', NO_SCOPE);
 }
 
 function scenarioOf({ context, options }: StreamsChange): ResetTarget {
   const target = targetOf(options, context.mode);
   if (target !== 'current' || options.has('to-current')) return target;
   const strictText = `Option '[reset-offsets]' requires one of the following scenarios: ${SCENARIOS}`;
-  throw usageError('where shall the offsets go?', 'for example --to-earliest', strictText);
+  throw usageError('missing reset target', 'for example --to-earliest', strictText);
 }
 
 async function planOf(
   change: StreamsChange,
   group: string,
-  filed: readonly NewOffset[] | undefined,
+  fileRows: readonly NewOffset[] | undefined,
 ): Promise<ResetPlan | 'foreign topics'> {
   const { client, options } = change;
-  if (filed !== undefined) return planStreamsGroupReset(client, group, { offsets: filed });
-  // Kafka's tool looks at the group before it finds fault with the words.
+  if (fileRows !== undefined) return planStreamsGroupReset(client, group, { offsets: fileRows });
+  // Kafka's tool checks the group before it validates the arguments.
   const empty = await planStreamsGroupReset(client, group, { offsets: [] });
   if (empty !== 'foreign topics' && empty.outcome !== 'planned') return empty;
   const topics = selectionsOf(options);
   return planStreamsGroupReset(client, group, { to: scenarioOf(change), topics });
 }
 
-/** Returns why a group is left alone. */
-function refusalOf(plan: Exclude<ResetPlan, { outcome: 'planned' }> | 'foreign topics', group: string): string {
+/** Returns the reason why a group is not reset. */
+function rejectionReason(plan: Exclude<ResetPlan, { outcome: 'planned' }> | 'foreign topics', group: string): string {
   if (plan === 'foreign topics') return `One or more topics are not part of the group '${group}'.`;
   if (plan.outcome === 'group is active') {
     return `Assignments can only be reset if the group '${group}' is inactive, but the current state is ${plan.state}.`;
@@ -75,12 +78,15 @@ function refusalOf(plan: Exclude<ResetPlan, { outcome: 'planned' }> | 'foreign t
   throw new CommandError(`${plan.outcome}: nothing was reset`, { stage: 'run', exitCode: EXIT.notFound, strictText });
 }
 
-/** The internal topics that go with each group, and the names that are none, whereas Kafka's tool deletes any topic. */
+/**
+ * Returns the internal topics to delete for each group, and the given names that are not internal topics. Kafka's tool
+ * would delete any topic.
+ */
 async function topicsToDelete({ client, options }: StreamsChange, groups: readonly string[]) {
   const named = options.values('delete-internal-topic');
   const byGroup = new Map<string, readonly string[]>();
-  const isAsked = named.length > 0 || options.has('delete-all-internal-topics');
-  if (!options.has('execute') || !isAsked || groups.length === 0) return { byGroup, known: [], unknown: [] };
+  const isRequested = named.length > 0 || options.has('delete-all-internal-topics');
+  if (!options.has('execute') || !isRequested || groups.length === 0) return { byGroup, known: [], unknown: [] };
   for (const group of groups) byGroup.set(group, await internalTopics(client, group));
   const known = [...byGroup.values()].flat();
   if (named.length === 0) return { byGroup, known, unknown: [] };
@@ -89,7 +95,10 @@ async function topicsToDelete({ client, options }: StreamsChange, groups: readon
   return { byGroup, known, unknown: named.filter((topic) => !known.includes(topic)) };
 }
 
-/** Returns why offsets were not committed. Kafka's tool ends there, without a word of the groups that it has reset. */
+/**
+ * Returns the reason if the offsets could not be committed. Kafka's tool exits at that point, without reporting the
+ * groups that it has already reset.
+ */
 async function commit(
   { client, context }: StreamsChange,
   group: string,
@@ -108,33 +117,35 @@ function keptText({ context }: StreamsChange, group: string, { topic, error }: K
   return `Deleting internal topics for group '${group}' failed due to ${javaText(error)}`;
 }
 
-export async function resetStreamsGroups(change: StreamsChange): Promise<GroupsAnswer> {
+export async function resetStreamsGroups(change: StreamsChange): Promise<GroupActionResult> {
   const { client, context, options, groups } = change;
   const offsets: NewOffset[] = [];
   const refused: string[] = [];
   const plans: { group: string; planned: readonly PlannedOffset[] }[] = [];
   const file = options.value('from-file');
   const rows = file === undefined ? undefined : await readOffsetsFile(context, file, groups);
-  // All groups are planned before one is reset, as consumer-groups does.
+  // Plan all groups before resetting any, as consumer-groups does.
   for (const group of groups) {
-    const filed = rows?.filter((row) => row.group === group);
-    const plan = await planOf(change, group, filed);
-    if (plan === 'foreign topics' || plan.outcome !== 'planned') refused.push(refusalOf(plan, group));
-    else if (filed?.length === 0) refused.push(`No reset plan for group ${group} found.`);
+    const fileRows = rows?.filter((row) => row.group === group);
+    const plan = await planOf(change, group, fileRows);
+    if (plan === 'foreign topics' || plan.outcome !== 'planned') refused.push(rejectionReason(plan, group));
+    else if (fileRows?.length === 0) refused.push(`No reset plan for group ${group} found.`);
     else plans.push({ group, planned: plan.offsets });
   }
   const reset = plans.map(({ group }) => group);
   const { byGroup, known, unknown } = await topicsToDelete(change, reset);
   if (unknown.length > 0 && context.mode !== 'strict') {
-    const lines = unknown.map((topic) => `'${topic}' is no internal topic of ${reset.join(', ')}: nothing was reset`);
-    const hint = known.length === 0 ? HINT : `there are ${known.join(', ')}`;
+    const lines = unknown.map(
+      (topic) => `'${topic}' is not an internal topic of ${reset.join(', ')}: nothing was reset`,
+    );
+    const hint = known.length === 0 ? HINT : `the internal topics are ${known.join(', ')}`;
     throw partialFailure(context, [...refused, ...lines], { of: 0, hint });
   }
   for (const { group, planned } of plans) {
     if (options.has('execute')) {
-      const obstacle = await commit(change, group, planned);
-      if (obstacle !== undefined) {
-        refused.push(obstacle);
+      const commitError = await commit(change, group, planned);
+      if (commitError !== undefined) {
+        refused.push(commitError);
         continue;
       }
       const [kept] = await deleteInternalTopics(client, byGroup.get(group) ?? []);
@@ -169,7 +180,7 @@ function resetTable(offsets: readonly NewOffset[]): string {
   return `\n${columns([['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET'], ...rows], [30, 30, 10, 15])}`;
 }
 
-export async function removeStreamsGroups(change: StreamsChange): Promise<GroupsAnswer> {
+export async function removeStreamsGroups(change: StreamsChange): Promise<GroupActionResult> {
   const { client, context, options, groups } = change;
   const withTopics = options.has('delete-all-internal-topics');
   const result = await deleteStreamsGroups(client, groups, { withTopics });
@@ -187,7 +198,10 @@ export async function removeStreamsGroups(change: StreamsChange): Promise<Groups
   return { texts: deleted.length === 0 ? [] : [{ out: deleteText({ deleted, failed: [] }, 'streams') }], failure };
 }
 
-/** Kafka's tool has quotation marks where no group is named, and Java's own exception for one that is none. */
+/**
+ * Kafka's tool prints empty quotes if there is no group, and an IllegalArgumentException for a group that does not
+ * exist.
+ */
 function deletedText(result: DeletedStreamsGroups): string {
   const text = deleteText(result, 'streams')
     .replace('groups () was', "groups ('') was")
@@ -210,10 +224,15 @@ function deletedTopicsText({ cleaned, kept }: DeletedStreamsGroups): string {
   return `Deletion of associated internal topics of the streams groups ('${cleaned.join("', '")}') was successful.\n`;
 }
 
-export async function removeStreamsOffsets({ client, context, options, groups }: StreamsChange): Promise<GroupsAnswer> {
+export async function removeStreamsOffsets({
+  client,
+  context,
+  options,
+  groups,
+}: StreamsChange): Promise<GroupActionResult> {
   const [group = ''] = groups;
   const all = options.has('all-input-topics');
-  const topics = all ? await inputTopics(client, group) : options.values('input-topic').map(parseTopicWord);
+  const topics = all ? await inputTopics(client, group) : options.values('input-topic').map(parseTopicArgument);
   const result = await deleteConsumerGroupOffsets(client, group, topics);
   const lines = result.partitions.flatMap(({ topic, error }) => (error === null ? [] : [`${topic}: ${error.message}`]));
   const cause = result.partitions.find(({ error }) => error !== null)?.error;

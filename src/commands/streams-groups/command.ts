@@ -11,10 +11,10 @@ import { connectAdmin } from '../../console/connection/connect.ts';
 import { missingFeature } from '../../console/errors/missing-feature.ts';
 import { groupsOf } from '../../console/groups/check-options.ts';
 import { coordinatorText } from '../../console/groups/describe.ts';
-import { listKind } from '../../console/groups/list-by-type.ts';
+import { listByType } from '../../console/groups/list-by-type.ts';
 import { missingGroup } from '../../console/groups/missing-group.ts';
-import { type GroupsAnswer, printAnswer } from '../../console/groups/result.ts';
-import { groupsAnswer } from '../../console/groups/strict-failure.ts';
+import { type GroupActionResult, printResult } from '../../console/groups/result.ts';
+import { groupsFailure } from '../../console/groups/strict-failure.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { removeStreamsGroups, removeStreamsOffsets, resetStreamsGroups } from './change.ts';
@@ -26,30 +26,30 @@ import { topologyText } from './topology.ts';
 const STATES = ['Stable', 'Assigning', 'Empty', 'NotReady', 'Reconciling', 'Dead'];
 const LIST_EXCEPTION = 'java.util.concurrent.ExecutionException: org.apache.kafka.common.KafkaException: ';
 
-export default class StreamsGroups extends Command<GroupsAnswer> {
+export default class StreamsGroups extends Command<GroupActionResult> {
   static readonly table = streamsGroupsTable;
 
   static strictFailure(error: CommandError): StrictFailure {
     if (error.cause instanceof OptionError) return { err: `${error.strictText}\n`, exitCode: 1 };
-    return groupsAnswer({ kind: 'streams', exitCode: 1, listException: LIST_EXCEPTION }, error);
+    return groupsFailure({ kind: 'streams', exitCode: 1, listException: LIST_EXCEPTION }, error);
   }
 
-  async run(): Promise<GroupsAnswer> {
+  async run(): Promise<GroupActionResult> {
     const { context, options } = this;
     const action = checkStreamsGroupsOptions(context, options);
     const cluster = await connectAdmin(context, options, '', { apiTimeoutMs: options.integerOrDefault('timeout') });
     try {
       return await this.#act(action, { cluster, coordinators: new Coordinators(cluster) });
     } catch (error) {
-      throw missingFeature('groups of Kafka Streams', error);
+      throw missingFeature('streams groups', error);
     } finally {
       cluster.close();
     }
   }
 
-  async #act(action: StreamsGroupsAction, client: GroupsClient): Promise<GroupsAnswer> {
+  async #act(action: StreamsGroupsAction, client: GroupsClient): Promise<GroupActionResult> {
     const { context, options } = this;
-    if (action === 'list') return listKind(client.cluster, options, { type: 'Streams', states: STATES });
+    if (action === 'list') return listByType(client.cluster, options, { type: 'Streams', states: STATES });
     const named = groupsOf(context, options);
     const all = async () => (await listAllGroups(client.cluster, { type: 'Streams' })).map(({ id }) => id);
     const groups = named.length > 0 ? named : await all();
@@ -60,7 +60,7 @@ export default class StreamsGroups extends Command<GroupsAnswer> {
     return action === 'reset-offsets' ? resetStreamsGroups(change) : removeStreamsOffsets(change);
   }
 
-  async #describe(client: GroupsClient, ids: readonly string[]): Promise<GroupsAnswer> {
+  async #describe(client: GroupsClient, ids: readonly string[]): Promise<GroupActionResult> {
     const { options } = this;
     const part = options.has('members') ? 'members' : options.has('state') ? 'state' : 'offsets';
     const isVerbose = options.has('verbose');
@@ -74,17 +74,17 @@ export default class StreamsGroups extends Command<GroupsAnswer> {
     return { texts, shown: showStreamsGroups(groups, part, isVerbose) };
   }
 
-  async #topology(client: GroupsClient, ids: readonly string[]): Promise<GroupsAnswer> {
+  async #topology(client: GroupsClient, ids: readonly string[]): Promise<GroupActionResult> {
     const texts = [];
     for (const id of ids) {
       const { topologyDescription } = await this.#group(client, id, true);
       if (topologyDescription === null) {
         const text = `No topology description is stored for streams group '${id}'.`;
         if (!this.strict)
-          throw new CommandError(`'${id}' has told nothing of its topology`, {
+          throw new CommandError(`'${id}' has not reported its topology`, {
             stage: 'run',
             exitCode: EXIT.notFound,
-            hint: 'brokers of kts ask running applications for it with kts.streams.topology.descriptions=true; Apache Kafka needs a plugin',
+            hint: 'set kts.streams.topology.descriptions=true so that kts brokers collect it; Apache Kafka needs a plugin',
           });
         this.exitCode = 1;
         texts.push({ out: `\nError: ${text}\n` });
@@ -99,11 +99,11 @@ export default class StreamsGroups extends Command<GroupsAnswer> {
     });
   }
 
-  render(answer: GroupsAnswer): void {
-    printAnswer(this.context, answer);
+  render(result: GroupActionResult): void {
+    printResult(this.context, result);
   }
 
-  override async show({ shown }: GroupsAnswer): Promise<Shown | undefined> {
+  override async show({ shown }: GroupActionResult): Promise<Shown | undefined> {
     return shown;
   }
 }

@@ -1,4 +1,4 @@
-/** Groups of Kafka Streams in the columns of kafka-streams-groups.sh, and as data. */
+/** Formats streams groups in the columns of kafka-streams-groups.sh, and as data. */
 import type { StreamsLag } from '../../admin/streams-groups.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import type { StreamsGroupDescription, StreamsMember, StreamsTasks } from '../../client/admin/streams-groups.ts';
@@ -10,13 +10,13 @@ export type StreamsPart = 'offsets' | 'members' | 'state';
 export interface DescribedStreamsGroup extends StreamsGroupDescription {
   /** The coordinator's address and id. */
   readonly address: string;
-  /** Of the description of offsets. */
+  /** Empty unless offsets are being described. */
   readonly offsets: readonly StreamsLag[];
 }
 
 interface PartTable {
   readonly heads: readonly string[];
-  readonly least: readonly number[];
+  readonly minWidths: readonly number[];
   readonly rows: readonly (readonly Cell[])[];
 }
 
@@ -25,7 +25,7 @@ function offsetsTable({ groupId, offsets }: DescribedStreamsGroup, isVerbose: bo
   const epoch = (number: number | undefined) => (number === undefined || number < 0 ? null : number);
   return {
     heads: ['GROUP', 'TOPIC', 'PARTITION', ...(isVerbose ? more : []), 'OFFSET-LAG'],
-    least: [15, 15, 10, ...(isVerbose ? [15, 15, 15, 15] : [0])],
+    minWidths: [15, 15, 10, ...(isVerbose ? [15, 15, 15, 15] : [0])],
     rows: partitionsInSetOrder(offsets).map((one) => [
       ...[groupId, one.topic, one.partition],
       ...(isVerbose ? [one.currentOffset ?? null, epoch(one.leaderEpoch), one.logEndOffset] : []),
@@ -58,7 +58,7 @@ function memberCells(group: DescribedStreamsGroup, member: StreamsMember, isVerb
 function membersTable(group: DescribedStreamsGroup, isVerbose: boolean): PartTable {
   const rows = group.members.map((member) => memberCells(group, member, isVerbose));
   if (!isVerbose) {
-    return { heads: ['GROUP', 'MEMBER', 'PROCESS', 'CLIENT-ID', 'ASSIGNMENTS'], least: [15, 15, 15, 15, 0], rows };
+    return { heads: ['GROUP', 'MEMBER', 'PROCESS', 'CLIENT-ID', 'ASSIGNMENTS'], minWidths: [15, 15, 15, 15, 0], rows };
   }
   const epochs = ['TARGET-ASSIGNMENT-EPOCH', 'TOPOLOGY-EPOCH'];
   const heads = [
@@ -71,7 +71,7 @@ function membersTable(group: DescribedStreamsGroup, isVerbose: boolean): PartTab
     'CLIENT-ID',
     'ASSIGNMENTS',
   ];
-  return { heads, least: [15, 25, 14, 15, 15, 15, 15, 15, 0], rows };
+  return { heads, minWidths: [15, 25, 14, 15, 15, 15, 15, 15, 0], rows };
 }
 
 function stateTable(group: DescribedStreamsGroup, isVerbose: boolean): PartTable {
@@ -79,7 +79,7 @@ function stateTable(group: DescribedStreamsGroup, isVerbose: boolean): PartTable
   const epochs = isVerbose ? ['GROUP-EPOCH', 'TARGET-ASSIGNMENT-EPOCH'] : [];
   return {
     heads: ['GROUP', 'COORDINATOR (ID)', 'ASSIGNOR', 'STATE', ...epochs, '#MEMBERS'],
-    least: [15, 25, 15, 25, ...(isVerbose ? [15, 25] : []), 0],
+    minWidths: [15, 25, 15, 25, ...(isVerbose ? [15, 25] : []), 0],
     rows: [
       [groupId, address, assignorName, groupState, ...(isVerbose ? [groupEpoch, assignmentEpoch] : []), members.length],
     ],
@@ -88,14 +88,14 @@ function stateTable(group: DescribedStreamsGroup, isVerbose: boolean): PartTable
 
 const TABLES = { offsets: offsetsTable, members: membersTable, state: stateTable };
 
-/** A group without rows is told of by its state alone. */
+/** If the table has no rows, only the note about the group's state is printed. */
 export function streamsGroupText(group: DescribedStreamsGroup, part: StreamsPart, isVerbose: boolean): string {
-  const { heads, least, rows } = TABLES[part](group, isVerbose);
+  const { heads, minWidths, rows } = TABLES[part](group, isVerbose);
   const isIdle = part === 'state' && group.groupState === 'Empty';
   const note = isIdle ? `\nError: Streams group '${group.groupId}' has no active members.\n` : '';
   if (rows.length === 0) return note;
   const texts = rows.map((row) => row.map((cell) => (cell === null ? '-' : String(cell))));
-  return `${note}${columns([heads, ...texts], least)}`;
+  return `${note}${columns([heads, ...texts], minWidths)}`;
 }
 
 export function showStreamsGroups(

@@ -1,4 +1,4 @@
-/** The topology of an application as Kafka Streams prints it, from what the application has told the brokers. */
+/** Formats the topology that an application has reported to the brokers, in the same way as Kafka Streams. */
 import type { StreamsTopology } from '../../client/admin/streams-groups.ts';
 
 type TopologyNode = StreamsTopology['subtopologies'][number]['nodes'][number];
@@ -9,7 +9,7 @@ const PROCESSOR = 2;
 const sorted = (names: readonly string[]) => names.toSorted().join(', ');
 const others = (names: readonly string[]) => (names.length === 0 ? 'none' : sorted(names));
 
-/** The other end of an arrow is told by the node that it starts from. */
+/** A node lists only its successors, so its predecessors are derived from the other nodes. */
 function linesOf(node: TopologyNode, all: readonly TopologyNode[]): string[] {
   const before = others(all.filter(({ successors }) => successors.includes(node.name)).map(({ name }) => name));
   const after = `      --> ${others(node.successors)}`;

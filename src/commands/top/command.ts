@@ -1,4 +1,7 @@
-/** `kts top`: topics by their rate, groups by their lag, and brokers; live in a terminal, else one look as a table. */
+/**
+ * `kts top`: shows topic throughput, group lag and brokers. It is a live view on a terminal, and otherwise prints one
+ * sample.
+ */
 import { ActivityWatch, type ClusterActivity } from '../../admin/cluster-activity.ts';
 import { isCopyGroup } from '../../admin/records/copy/progress.ts';
 import { Command } from '../../console/command.ts';
@@ -12,10 +15,10 @@ import { activityData, brokerSheet, groupSheet, topicSheet } from './sheets.ts';
 
 const LIVE_SECONDS = 2;
 const TABLE_SECONDS = 1;
-/** How long a broker may take for an answer. */
-const PATIENCE_MS = 5_000;
+/** How long to wait for a broker's response. */
+const REQUEST_TIMEOUT_MS = 5_000;
 
-/** Undefined after a live view, which has shown everything. */
+/** The result is undefined after a live view, which leaves nothing to print. */
 export default class Top extends Command<ClusterActivity | undefined> {
   static readonly table = topTable;
   static readonly isReadOnly = true;
@@ -36,8 +39,8 @@ export default class Top extends Command<ClusterActivity | undefined> {
       bootstrap: await bootstrapOf(context, options, ''),
       clientId: 'kts-top',
       checked,
-      settings: { apiTimeoutMs: PATIENCE_MS, requestTimeoutMs: PATIENCE_MS },
-      // Messages would stand in the middle of the picture, which tells of them itself.
+      settings: { apiTimeoutMs: REQUEST_TIMEOUT_MS, requestTimeoutMs: REQUEST_TIMEOUT_MS },
+      // Connection warnings would corrupt the live view, which shows errors itself.
       isQuiet: isLive,
     });
     const watch = new ActivityWatch(cluster);
@@ -63,7 +66,7 @@ export default class Top extends Command<ClusterActivity | undefined> {
     if (text === undefined) return undefined;
     const seconds = /^\d+(?:\.\d+)?s?$/.test(text) ? Number.parseFloat(text) : 0;
     if (seconds >= 0.1 && seconds <= 3600) return seconds;
-    throw usageError(`--interval takes seconds, not '${text}'`, 'for example --interval 5');
+    throw usageError(`--interval must be between 0.1 and 3600 seconds, not '${text}'`, 'for example --interval 5');
   }
 
   render(): void {}

@@ -1,4 +1,6 @@
-/** One picture of `kts top`: exactly as many lines as the screen has, and none that reaches its edge. */
+/**
+ * Renders one frame of `kts top`. A frame has exactly as many lines as the screen, and no line reaches the last column.
+ */
 import type { ClusterActivity } from '../../admin/cluster-activity.ts';
 import { fitTable, shortened } from '../../console/show/fit-table.ts';
 import type { Paint } from '../../console/show/paint.ts';
@@ -11,12 +13,12 @@ export const SECTIONS = ['topics', 'groups', 'brokers'] as const;
 export type Section = (typeof SECTIONS)[number];
 
 export interface View {
-  /** Undefined for all of them, each with a part of the screen. */
+  /** If undefined, all sections share the screen. */
   readonly section: Section | undefined;
   readonly order: Order;
   readonly isPaused: boolean;
-  /** What went wrong at the last look. */
-  readonly trouble: string | undefined;
+  /** The error from the latest sample, if any. */
+  readonly error: string | undefined;
   readonly time: string;
 }
 
@@ -27,8 +29,8 @@ export interface Size {
 
 const KEYS = 'q:quit t:topics g:groups b:brokers a:all s:sort p:pause';
 
-/** Lines for each list: none takes what it does not need, and the others share that. */
-export function shares(wanted: readonly number[], available: number): number[] {
+/** Distributes the available lines evenly among the tables. Lines that one table does not need go to the others. */
+export function distributeLines(wanted: readonly number[], available: number): number[] {
   const given = wanted.map(() => 0);
   let left = available;
   for (let round = 0; left > 0 && given.some((lines, i) => lines < (wanted[i] as number)); round++) {
@@ -48,23 +50,23 @@ function headline({ topics, groups, brokers }: ClusterActivity, { time, order }:
   const sum = (rate: 'messagesPerSecond' | 'bytesPerSecond') => topics.reduce((all, one) => all + (one[rate] ?? 0), 0);
   const isMeasured = topics.some(({ messagesPerSecond }) => messagesPerSecond !== undefined);
   const lag = groups.reduce((all, one) => all + one.lag, 0);
-  const troubles = topics.reduce((all, one) => all + one.inTrouble, 0);
+  const unhealthy = topics.reduce((all, one) => all + one.inTrouble, 0);
   const rates = isMeasured
     ? `${countText(sum('messagesPerSecond'))} msg/s, ${sizeText(sum('bytesPerSecond'))}/s`
     : 'measuring';
-  const trouble = troubles === 0 ? '' : `, ${troubles} without all replicas`;
+  const error = unhealthy === 0 ? '' : `, ${unhealthy} under-replicated or offline`;
   const counted = [counts(brokers, 'broker'), `${counts(topics, 'topic')} by ${order}`, counts(groups, 'group')];
-  return [`${time}  ${counted.join(', ')}`, `${rates}, ${countText(lag)} records behind${trouble}`];
+  return [`${time}  ${counted.join(', ')}`, `${rates}, ${countText(lag)} records behind${error}`];
 }
 
-export function picture(activity: ClusterActivity, view: View, size: Size, paint: Paint): string[] {
+export function renderFrame(activity: ClusterActivity, view: View, size: Size, paint: Paint): string[] {
   const { rows } = size;
-  // What clears the rest of a line would take the character in the last column.
+  // Clearing to the end of the line would erase a character in the last column.
   const columns = size.columns - 1;
   const [first = '', second = ''] = headline(activity, view).map((line) => shortened(line, columns));
-  const isBad = view.trouble !== undefined || activity.topics.some(({ inTrouble }) => inTrouble > 0);
-  const told = view.trouble === undefined ? second : shortened(view.trouble, columns);
-  const head = [first, isBad ? paint('bad', told) : told];
+  const isBad = view.error !== undefined || activity.topics.some(({ inTrouble }) => inTrouble > 0);
+  const status = view.error === undefined ? second : shortened(view.error, columns);
+  const head = [first, isBad ? paint('bad', status) : status];
   const sheets: Readonly<Record<Section, () => Sheet>> = {
     topics: () => topicSheet(activity.topics, view.order),
     groups: () => groupSheet(activity.groups),
@@ -72,14 +74,14 @@ export function picture(activity: ClusterActivity, view: View, size: Size, paint
   };
   const shown = view.section === undefined ? SECTIONS : [view.section];
   const tables = shown.map((section) => fitTable(sheets[section](), columns, paint));
-  // Each table has an empty line above it, and the keys stand in the last line.
+  // Each table has an empty line above it, and the last line lists the keys.
   const room = Math.max(0, rows - head.length - 1 - tables.length);
-  const lines = shares(
+  const lines = distributeLines(
     tables.map((table) => table.length),
     room,
   );
   const body = tables.flatMap((table, i) => ['', ...table.slice(0, lines[i])]);
   const above = [...head, ...body].slice(0, rows - 1);
   const below = Array.from({ length: Math.max(0, rows - 1 - above.length) }, () => '');
-  return [...above, ...below, paint('dim', shortened(view.isPaused ? `paused, p goes on  ${KEYS}` : KEYS, columns))];
+  return [...above, ...below, paint('dim', shortened(view.isPaused ? `paused, p resumes  ${KEYS}` : KEYS, columns))];
 }

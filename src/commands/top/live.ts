@@ -1,4 +1,4 @@
-/** `kts top` in a terminal: looks at the cluster every few seconds, and follows the keys at once. */
+/** The live view of `kts top`. It samples the cluster every few seconds, and reacts to keys immediately. */
 
 import type { ActivityWatch, ClusterActivity } from '../../admin/cluster-activity.ts';
 import { isCopyGroup } from '../../admin/records/copy/progress.ts';
@@ -8,14 +8,14 @@ import { Cancellation } from '../../console/cancellation.ts';
 import type { CommandContext, StopReason, Terminal } from '../../console/command.ts';
 import { draw } from '../../console/output.ts';
 import { paints } from '../../console/show/paint.ts';
-import { picture, type Section, type View } from './frame.ts';
+import { renderFrame, type Section, type View } from './frame.ts';
 import { ORDERS, type Order } from './sheets.ts';
 
 const HOME = '\u001b[H';
 const CLEAR_LINE = '\u001b[K';
 const CLEAR_BELOW = '\u001b[J';
-/** Rates need two looks, so that the second one comes soon. */
-const FIRST_MS = 1_000;
+/** Rates need two samples, so the second one is taken early. */
+const FIRST_INTERVAL_MS = 1_000;
 
 const SECTION_KEYS: Readonly<Record<string, Section | undefined>> = {
   t: 'topics',
@@ -23,7 +23,7 @@ const SECTION_KEYS: Readonly<Record<string, Section | undefined>> = {
   b: 'brokers',
   a: undefined,
 };
-const ENDS: ReadonlySet<string> = new Set(['q', 'Q', '\u0003', '\u0004', '\u001b']);
+const QUIT_KEYS: ReadonlySet<string> = new Set(['q', 'Q', '\u0003', '\u0004', '\u001b']);
 
 export interface LiveOptions {
   readonly context: CommandContext;
@@ -38,8 +38,8 @@ export class LiveTop {
   #order: Order = 'messages';
   #isPaused = false;
   #stoppedBy: StopReason | undefined;
-  readonly #over = new Cancellation();
-  #trouble: string | undefined;
+  readonly #stopped = new Cancellation();
+  #error: string | undefined;
   #activity: ClusterActivity | undefined;
   #draw: () => void = () => undefined;
   #wake: () => void = () => undefined;
@@ -48,11 +48,11 @@ export class LiveTop {
     this.#options = options;
   }
 
-  /** Returns why it was stopped, unless a key has ended it. */
+  /** Returns the reason for stopping, or undefined if the user quit with a key. */
   async run(): Promise<StopReason | undefined> {
     const { context, terminal } = this.#options;
-    // An error of the first look is printed where the command was typed.
-    await this.#look(true);
+    // Take the first sample before switching screens, so that an error stays visible.
+    await this.#sample(true);
     const paint = await paints(context.output.colour);
     this.#draw = () => this.#print(terminal, paint);
     const releases = [
@@ -66,11 +66,11 @@ export class LiveTop {
     ];
     try {
       this.#draw();
-      for (let ms = FIRST_MS; !this.#over.isCancelled; ms = this.#options.everyMs) {
+      for (let ms = FIRST_INTERVAL_MS; !this.#stopped.isCancelled; ms = this.#options.everyMs) {
         await this.#wait(ms);
-        if (this.#over.isCancelled || this.#isPaused) continue;
-        // Brokers that do not answer must not hold the keys.
-        await this.#over.race(this.#look(false));
+        if (this.#stopped.isCancelled || this.#isPaused) continue;
+        // Unresponsive brokers must not delay quitting.
+        await this.#stopped.race(this.#sample(false));
         this.#draw();
       }
     } finally {
@@ -79,46 +79,46 @@ export class LiveTop {
     return this.#stoppedBy;
   }
 
-  async #look(isFirst: boolean): Promise<void> {
+  async #sample(isFirst: boolean): Promise<void> {
     try {
       this.#activity = await this.#options.watch.look((group) => !isCopyGroup(group));
-      this.#trouble = undefined;
+      this.#error = undefined;
     } catch (error) {
       if (isFirst) throw error;
-      this.#trouble = printable(asError(error).message);
+      this.#error = printable(asError(error).message);
     }
   }
 
-  /** Keys that were pressed while a look was being worked out come together. An arrow is one key of several characters. */
+  /** Keys pressed while a sample is being processed arrive together. An arrow key is a single escape sequence. */
   #type(typed: string): void {
     for (const key of typed.startsWith('\u001b') ? [typed] : typed) this.#press(key);
   }
 
   #press(key: string): void {
-    if (ENDS.has(key)) this.#end();
+    if (QUIT_KEYS.has(key)) this.#end();
     else if (Object.hasOwn(SECTION_KEYS, key)) this.#section = SECTION_KEYS[key];
     else if (key === 's') this.#order = ORDERS[(ORDERS.indexOf(this.#order) + 1) % ORDERS.length] as Order;
     else if (key === 'p' || key === ' ') this.#isPaused = !this.#isPaused;
-    if (!this.#over.isCancelled) this.#draw();
+    if (!this.#stopped.isCancelled) this.#draw();
   }
 
   #end(): void {
-    this.#over.cancel();
+    this.#stopped.cancel();
     this.#wake();
   }
 
-  #print({ columns, rows }: Terminal, paint: Parameters<typeof picture>[3]): void {
+  #print({ columns, rows }: Terminal, paint: Parameters<typeof renderFrame>[3]): void {
     const { output, runtime } = this.#options.context;
-    if (this.#activity === undefined || this.#over.isCancelled) return;
+    if (this.#activity === undefined || this.#stopped.isCancelled) return;
     const view: View = {
       section: this.#section,
       order: this.#order,
       isPaused: this.#isPaused,
-      trouble: this.#trouble,
+      error: this.#error,
       time: new Date(runtime.clock.nowMs()).toTimeString().slice(0, 8),
     };
-    const lines = picture(this.#activity, view, { columns, rows }, paint);
-    // In one write, over what was there: nothing is cleared first, so that nothing flickers.
+    const lines = renderFrame(this.#activity, view, { columns, rows }, paint);
+    // Overwrite the previous frame in a single write, without clearing first, to avoid flicker.
     draw(output, `${HOME}${lines.map((line) => `${line}${CLEAR_LINE}`).join('\r\n')}${CLEAR_BELOW}`);
     output.flush();
   }
@@ -130,7 +130,7 @@ export class LiveTop {
         timer.cancel();
         resolve();
       };
-      if (this.#over.isCancelled) this.#wake();
+      if (this.#stopped.isCancelled) this.#wake();
     });
   }
 }

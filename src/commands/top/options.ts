@@ -1,23 +1,23 @@
-/** `top`: what a cluster does at the moment. */
+/** The options of `kts top`. */
 import { BOOTSTRAP, COMMAND_CONFIG, HELP, OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
 
 export const topTable = tool({
   name: 'top',
   parser: 'joptsimple',
-  summary: 'watch topics by their rate, groups by their lag, and brokers',
+  summary: 'show a live view of topic throughput, group lag and brokers',
   options: [
-    value('--interval', 'SECONDS', 'how long between two looks (default: 2; for a table 1)', {
+    value('--interval', 'SECONDS', 'the time between samples (default: 2 for the live view, otherwise 1)', {
       short: '-d',
       ktsOnly: true,
     }),
-    { ...OUTPUT, help: 'table, json, yaml or csv: one look, as without a terminal' },
+    { ...OUTPUT, help: 'print a single sample as table, json, yaml or csv' },
     BOOTSTRAP,
     COMMAND_CONFIG,
     HELP,
     VERSION,
   ],
   examples: [
-    { what: 'live; q ends it, the last line has the other keys', line: 'kts top' },
-    { what: 'the busiest topics for a program', line: 'kts top --output json | jq .topics' },
+    { what: 'open the live view; q quits, and the last line lists the other keys', line: 'kts top' },
+    { what: 'print topic throughput as JSON', line: 'kts top --output json | jq .topics' },
   ],
 });

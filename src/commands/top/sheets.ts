@@ -1,4 +1,4 @@
-/** The tables of `kts top`, and the orders in which topics can be shown. */
+/** The tables of `kts top`, and the sort orders for topics. */
 import type { BrokerActivity, ClusterActivity, Rates, TopicActivity } from '../../admin/cluster-activity.ts';
 import type { GroupDelay } from '../../admin/group-delays.ts';
 import { countText, growthText, spanText } from '../../console/show/quantity.ts';
@@ -13,9 +13,9 @@ const RATES: readonly Column[] = [
   { head: 'BYTES/S', key: 'bytes_per_second', right: true, format: sizeText },
   { head: 'SIZE', key: 'size', right: true, format: sizeText },
 ];
-const SILENT = 'does not answer';
-const troubled = (cell: Cell): Mark | undefined => (cell === 0 ? 'dim' : 'bad');
-const growing = (cell: Cell): Mark | undefined => (growthText(Number(cell)).startsWith('+') ? 'bad' : 'dim');
+const NOT_RESPONDING = 'not responding';
+const unhealthyMark = (cell: Cell): Mark | undefined => (cell === 0 ? 'dim' : 'bad');
+const growthMark = (cell: Cell): Mark | undefined => (growthText(Number(cell)).startsWith('+') ? 'bad' : 'dim');
 
 function rateCells({ messagesPerSecond, bytesPerSecond, sizeBytes }: Rates): Cell[] {
   return [messagesPerSecond ?? null, bytesPerSecond ?? null, sizeBytes ?? null];
@@ -36,7 +36,7 @@ export function topicSheet(topics: readonly TopicActivity[], order: Order): Shee
       { head: 'TOPIC', key: 'topic', mark: () => 'name' },
       ...RATES,
       { head: 'PARTITIONS', key: 'partitions', right: true },
-      { head: 'TROUBLE', key: 'in_trouble', right: true, mark: troubled },
+      { head: 'UNHEALTHY', key: 'in_trouble', right: true, mark: unhealthyMark },
     ],
     rows: sorted.map((one) => [one.topic, ...rateCells(one), one.partitions, one.inTrouble]),
   };
@@ -48,7 +48,7 @@ export function groupSheet(groups: readonly GroupDelay[]): Sheet {
       { head: 'GROUP', key: 'group', mark: () => 'name' },
       { head: 'LAG', key: 'lag', right: true, format: countText },
       { head: 'BEHIND', key: 'behind', right: true, format: spanText },
-      { head: 'GROWS', key: 'growth', right: true, format: growthText, mark: growing },
+      { head: 'GROWTH', key: 'growth', right: true, format: growthText, mark: growthMark },
       { head: 'STATE', key: 'state' },
     ],
     rows: groups.map(({ group, lag, behindMs, growth, state }) => {
@@ -63,7 +63,7 @@ export function brokerSheet(brokers: readonly BrokerActivity[]): Sheet {
       { head: 'BROKER', key: 'broker', mark: () => 'name' },
       ...RATES,
       { head: 'LEADS', key: 'leads', right: true },
-      { head: '', key: 'role', mark: (cell) => (cell === SILENT ? 'bad' : undefined) },
+      { head: '', key: 'role', mark: (cell) => (cell === NOT_RESPONDING ? 'bad' : undefined) },
     ],
     rows: brokers.map((one) => {
       return [`${one.id} ${one.address}`, ...rateCells(one), one.leads, roleOf(one)];
@@ -72,11 +72,11 @@ export function brokerSheet(brokers: readonly BrokerActivity[]): Sheet {
 }
 
 function roleOf({ isSilent, isController }: BrokerActivity): string {
-  if (isSilent) return SILENT;
+  if (isSilent) return NOT_RESPONDING;
   return isController ? 'controller' : '';
 }
 
-/** For programs, with plain numbers. */
+/** The machine-readable form, with plain numbers. */
 export function activityData({ brokers, topics, groups }: ClusterActivity) {
   const plain = (rates: Rates) => ({
     messagesPerSecond: rates.messagesPerSecond ?? null,

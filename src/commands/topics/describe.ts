@@ -98,9 +98,9 @@ export async function describe(
   const found = asJava ? inJavaOrder(sorted, ({ name }) => name) : sorted;
   const overrides = options.has('topics-with-overrides');
   const topics = overrides ? found.filter(hasOverrides) : found;
-  const troubles = FILTERS.filter((filter) => options.has(filter)).map((filter) => TROUBLES[filter]);
-  const show = { topics: troubles.length === 0, partitions: !overrides };
-  return { topics: troubles.length === 0 ? topics : await inTrouble({ cluster }, topics, troubles), show };
+  const unhealthy = FILTERS.filter((filter) => options.has(filter)).map((filter) => TROUBLES[filter]);
+  const show = { topics: unhealthy.length === 0, partitions: !overrides };
+  return { topics: unhealthy.length === 0 ? topics : await inTrouble({ cluster }, topics, unhealthy), show };
 }
 
 function partitionLine(topic: TopicStatus, p: PartitionStatus): string {

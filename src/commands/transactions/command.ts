@@ -5,17 +5,17 @@ import type { CommandError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import type { Shown } from '../../console/show/shown.ts';
-import { end } from './abort.ts';
-import { look } from './describe.ts';
+import { runAbort } from './abort.ts';
+import { describe } from './describe.ts';
 import { transactionsTable } from './options.ts';
 import { showTable, type TransactionTable, tableLines } from './show.ts';
 
-interface Answer {
+interface Result {
   readonly table?: TransactionTable;
   readonly lines: readonly string[];
 }
 
-export default class Transactions extends Command<Answer> {
+export default class Transactions extends Command<Result> {
   static readonly table = transactionsTable;
 
   static strictFailure({ cause, strictText, exception }: CommandError): StrictFailure {
@@ -25,25 +25,25 @@ export default class Transactions extends Command<Answer> {
     return { err: `${isFile ? text : strictText}\n`, exitCode: 1 };
   }
 
-  async run(): Promise<Answer> {
+  async run(): Promise<Result> {
     const { context, options } = this;
     const cluster = await connectAdmin(context, options, 'argument --bootstrap-server is required');
     const client = { cluster, coordinators: new Coordinators(cluster, 'transaction') };
     try {
-      const table = await look(client, options);
+      const table = await describe(client, options);
       if (table !== undefined) return { table, lines: tableLines(table) };
-      const mode = { isStrict: this.strict, isRehearsal: !this.strict && options.has('dry-run') };
-      return { lines: await end(client, options, mode) };
+      const mode = { isStrict: this.strict, isDryRun: !this.strict && options.has('dry-run') };
+      return { lines: await runAbort(client, options, mode) };
     } finally {
       cluster.close();
     }
   }
 
-  render({ lines }: Answer): void {
+  render({ lines }: Result): void {
     for (const line of lines) this.print(line);
   }
 
-  override async show({ table }: Answer): Promise<Shown | undefined> {
+  override async show({ table }: Result): Promise<Shown | undefined> {
     return table === undefined ? undefined : showTable(table);
   }
 }

@@ -1,4 +1,6 @@
-/** What `transactions` shows: transactional ids, producers of a partition, and transactions that hang. */
+/**
+ * The read-only `transactions` subcommands: transactional ids, the producers of a partition, and hanging transactions.
+ */
 import { partitionText } from '../../admin/partition-list.ts';
 import { findHangingTransactions, type TransactionsClient } from '../../admin/transactions.ts';
 import { EXIT } from '../../base/kts-error.ts';
@@ -15,7 +17,7 @@ import { CommandError, usageError } from '../../console/command-error.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { explained } from './errors.ts';
+import { withFailureMessage } from './errors.ts';
 import { describedTable, hangingTable, listedTable, producersTable, type TransactionTable } from './show.ts';
 
 const MINUTE_MS = 60_000;
@@ -24,10 +26,12 @@ async function list({ cluster }: TransactionsClient, options: ParsedOptions): Pr
   const filter = { durationMs: options.integer('duration-filter'), pattern: options.value('transactional-id-pattern') };
   const reason = ({ broker }: KafkaError) =>
     `ListTransactions request sent to broker ${broker} failed with an unexpected exception`;
-  return listedTable(await explained('Failed to list transactions', listTransactions(cluster, filter), reason));
+  return listedTable(
+    await withFailureMessage('Failed to list transactions', listTransactions(cluster, filter), reason),
+  );
 }
 
-/** Also what a rehearsal of a forced end looks at. */
+/** Describes a transaction. Also used to check the id before a forced termination. */
 export async function transactionOf(
   { cluster, coordinators }: TransactionsClient,
   id: string,
@@ -37,7 +41,11 @@ export async function transactionOf(
   const reason = (error: KafkaError) =>
     `DescribeTransactions request for transactionalId \`${id}\` failed ${isMissing(error) ? 'because the ID could not be found' : 'due to unexpected error'}`;
   try {
-    return await explained(`Failed to describe transaction state of transactional-id \`${id}\``, request, reason);
+    return await withFailureMessage(
+      `Failed to describe transaction state of transactional-id \`${id}\``,
+      request,
+      reason,
+    );
   } catch (error) {
     const { cause, strictText } = error as CommandError;
     if (!(cause instanceof KafkaError && isMissing(cause))) throw error;
@@ -45,7 +53,7 @@ export async function transactionOf(
       stage: 'run',
       exitCode: EXIT.notFound,
       strictText,
-      hint: 'kts transactions list shows what there is',
+      hint: 'kts transactions list shows all transactional ids',
       cause,
     });
   }
@@ -67,7 +75,7 @@ async function describeOne({ cluster }: TransactionsClient, options: ParsedOptio
   const brokerId = options.integer('broker-id');
   const where = brokerId === undefined ? 'leader' : `broker ${brokerId}`;
   const what = `Failed to describe producers for partition ${partitionText(partition)} on ${where}`;
-  return producersTable(await explained(what, producersOf(cluster, partition, brokerId)));
+  return producersTable(await withFailureMessage(what, producersOf(cluster, partition, brokerId)));
 }
 
 async function findHanging(client: TransactionsClient, options: ParsedOptions): Promise<TransactionTable> {
@@ -78,25 +86,28 @@ async function findHanging(client: TransactionsClient, options: ParsedOptions): 
   ];
   if (topic === undefined && brokerId === undefined) {
     const text = 'The `find-hanging` command requires either --topic or --broker-id to limit the scope of the search';
-    throw usageError('where shall be searched?', 'add --topic or --broker-id', text);
+    throw usageError('find-hanging requires a topic or a broker', 'add --topic or --broker-id', text);
   }
   if (topic === undefined && partition !== undefined) {
     const text = 'The --partition argument requires --topic to be provided';
-    throw usageError('of which topic is that partition?', 'add --topic', text);
+    throw usageError('--partition requires --topic', 'add --topic', text);
   }
   const olderThanMs = options.integerOrDefault('max-transaction-timeout') * MINUTE_MS;
   const request = findHangingTransactions(client, { topic, partition, brokerId, olderThanMs });
-  const isOfTopic = topic !== undefined && partition === undefined;
-  const hanging = isOfTopic
+  const isWholeTopic = topic !== undefined && partition === undefined;
+  const hanging = isWholeTopic
     ? await withTopic(topic, request)
-    : await explained('Failed to find hanging transactions', request);
+    : await withFailureMessage('Failed to find hanging transactions', request);
   return hangingTable(hanging, client.cluster.runtime.clock.nowMs());
 }
 
-/** The partitions of the topic are looked up first: a mistyped name must not pass for a topic without such transactions. */
+/**
+ * Reports an unknown topic as an error, so that a mistyped name does not look like a topic without hanging
+ * transactions.
+ */
 async function withTopic<T>(topic: string, request: Promise<T>): Promise<T> {
   try {
-    return await explained('Failed to describe 1 topics', request);
+    return await withFailureMessage('Failed to describe 1 topics', request);
   } catch (error) {
     const { cause, strictText } = error as CommandError;
     if (!(cause instanceof KafkaError && cause.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)) throw error;
@@ -104,19 +115,22 @@ async function withTopic<T>(topic: string, request: Promise<T>): Promise<T> {
       stage: 'run',
       exitCode: EXIT.notFound,
       strictText,
-      hint: 'kts topics --list shows what there is',
+      hint: 'kts topics --list shows the topics',
       cause,
     });
   }
 }
 
-/** --topic and --partition, which the parser has found to be there. */
+/** Reads --topic and --partition, which the parser has already required. */
 export function partitionOf(options: ParsedOptions): TopicPartition {
   return { topic: options.value('topic') ?? '', partition: options.integerOrDefault('partition') };
 }
 
-/** Returns undefined for a subcommand that changes something. */
-export async function look(client: TransactionsClient, options: ParsedOptions): Promise<TransactionTable | undefined> {
+/** Returns undefined for subcommands that make changes. */
+export async function describe(
+  client: TransactionsClient,
+  options: ParsedOptions,
+): Promise<TransactionTable | undefined> {
   switch (options.subcommand) {
     case 'list':
       return list(client, options);

@@ -15,12 +15,12 @@ import {
 } from '../../console/options/table.ts';
 
 const CONNECTION: readonly OptionRow[] = [BROKERS, COMMAND_CONFIG];
-const ID = 'the id that the producer has in its transactional.id';
+const ID = "the producer's transactional.id";
 const TOPIC = value('--topic', 'TOPIC', 'the topic', { required: true });
 const PARTITION = value('--partition', 'N', 'the partition', { type: 'int32', required: true });
 const number = (name: string, type: 'int16' | 'int32' | 'int64', help: string) => value(name, 'N', help, { type });
 
-/** In default mode the connection stands anywhere. */
+/** In default mode the connection options are also accepted after the subcommand. */
 function command(name: string, summary: string, options: readonly OptionRow[]): Subcommand {
   const anywhere = CONNECTION.map((row) => ({ ...row, ktsOnly: true }));
   return { name, summary, options: [SHORT_HELP, ...options, ...anywhere], exclusive: [] };
@@ -29,42 +29,42 @@ function command(name: string, summary: string, options: readonly OptionRow[]): 
 export const transactionsTable = tool({
   name: 'transactions',
   parser: 'argparse4j',
-  summary: 'show transactions, find those that hang, and end them',
+  summary: 'list and describe transactions, and abort hanging ones',
   strictHelpExit: 1,
   strictVersionNote: ` (Commit:${KAFKA_COMMIT})`,
   options: [SHORT_HELP, flag('--version', 'print the version', { short: '-v' }), ...CONNECTION],
   exclusive: [{ options: ['--bootstrap-server'], oneRequired: true }],
   subcommands: [
-    command('list', 'list the transactional ids that the brokers know', [
-      value('--duration-filter', 'MS', 'only transactions that have lasted longer', { type: 'int64' }),
-      value('--transactional-id-pattern', 'REGEX', 'only ids that this regular expression matches as a whole'),
+    command('list', 'list the transactional ids', [
+      value('--duration-filter', 'MS', 'only transactions that have been running longer than this', { type: 'int64' }),
+      value('--transactional-id-pattern', 'REGEX', 'only ids that fully match this regex'),
       OUTPUT,
       WATCH,
     ]),
-    command('describe', 'show the transaction of one id', [
+    command('describe', 'describe the transaction of a transactional id', [
       value('--transactional-id', 'ID', ID, { required: true }),
       OUTPUT,
       WATCH,
     ]),
-    command('describe-producers', 'list the producers that a partition remembers', [
-      number('--broker-id', 'int32', 'as the replica on this broker remembers them (default: the leader)'),
+    command('describe-producers', 'list the active producers of a partition', [
+      number('--broker-id', 'int32', 'query the replica on this broker (default: the leader)'),
       TOPIC,
       PARTITION,
       OUTPUT,
       WATCH,
     ]),
-    command('abort', 'end a transaction that hangs in a partition', [
+    command('abort', 'abort a hanging transaction in a partition', [
       TOPIC,
       PARTITION,
-      number('--start-offset', 'int64', 'where the transaction begins, as find-hanging shows it'),
-      number('--producer-id', 'int64', 'its producer instead, for brokers before 3.0'),
-      number('--producer-epoch', 'int16', 'with --producer-id'),
-      number('--coordinator-epoch', 'int32', 'with --producer-id'),
+      number('--start-offset', 'int64', 'the first offset of the transaction, as shown by find-hanging'),
+      number('--producer-id', 'int64', 'identify the transaction by its producer, for brokers older than 3.0'),
+      number('--producer-epoch', 'int16', 'the producer epoch; required with --producer-id'),
+      number('--coordinator-epoch', 'int32', 'the coordinator epoch; required with --producer-id'),
       DRY_RUN,
     ]),
-    command('find-hanging', 'list transactions that are open although no coordinator knows of them', [
+    command('find-hanging', 'find open transactions that their coordinator does not know about', [
       number('--broker-id', 'int32', 'search the partitions of this broker'),
-      value('--max-transaction-timeout', 'MINUTES', 'leave out transactions that are younger', {
+      value('--max-transaction-timeout', 'MINUTES', 'ignore transactions younger than this', {
         type: 'int32',
         default: '15',
       }),
@@ -72,12 +72,12 @@ export const transactionsTable = tool({
       number('--partition', 'int32', 'search this partition of the topic'),
       OUTPUT,
     ]),
-    command('forceTerminateTransaction', 'end the open transaction of an id, and fence its producer', [
+    command('forceTerminateTransaction', 'abort the open transaction of a transactional id, and fence its producer', [
       value('--transactionalId', 'ID', ID, { required: true }),
       DRY_RUN,
     ]),
     {
-      ...command('force-terminate', 'the same, with names as those of the others', [
+      ...command('force-terminate', 'same as forceTerminateTransaction, with consistent option names', [
         value('--transactional-id', 'ID', ID, { required: true }),
         DRY_RUN,
       ]),
@@ -85,10 +85,16 @@ export const transactionsTable = tool({
     },
   ],
   examples: [
-    { what: 'transactions that have been open for a minute', line: 'kts transactions list --duration-filter 60000' },
-    { what: 'what holds up the consumers of a topic', line: 'kts transactions find-hanging --topic orders' },
     {
-      what: 'and its end',
+      what: 'list transactions that have been open for over a minute',
+      line: 'kts transactions list --duration-filter 60000',
+    },
+    {
+      what: 'find transactions that block read_committed consumers',
+      line: 'kts transactions find-hanging --topic orders',
+    },
+    {
+      what: 'abort a hanging transaction',
       line: 'kts transactions abort --topic orders --partition 0 --start-offset 4711',
     },
   ],

@@ -1,4 +1,4 @@
-/** Transactions and producers in the columns of kafka-transactions.sh, and as data. */
+/** Formats transactions and producers in the columns of kafka-transactions.sh, and as data. */
 import { partitionText } from '../../admin/partition-list.ts';
 import type { OpenTransaction } from '../../admin/transactions.ts';
 import type { ListedTransaction, ProducerState, TransactionDescription } from '../../client/admin/transactions.ts';
@@ -11,7 +11,7 @@ export interface TransactionTable {
   readonly heads: readonly string[];
   readonly rows: readonly (readonly Cell[])[];
   readonly data: unknown;
-  /** A terminal shows it in the place of no rows. */
+  /** The text shown on a terminal if there are no rows. */
   readonly empty: string;
 }
 
@@ -51,7 +51,7 @@ export function producersTable(producers: readonly ProducerState[]): Transaction
       one.transactionStartOffset < 0 ? null : one.transactionStartOffset,
     ]),
     data: producers,
-    empty: 'the partition remembers no producer',
+    empty: 'the partition has no active producers',
   };
 }
 
@@ -66,7 +66,7 @@ export function hangingTable(transactions: readonly OpenTransaction[], nowMs: nu
       ...[one.transactionStartOffset, one.lastTimestamp, Math.trunc((nowMs - one.lastTimestamp) / MINUTE_MS)],
     ]),
     data: transactions,
-    empty: 'no transaction hangs',
+    empty: 'no hanging transactions',
   };
 }
 

@@ -1,4 +1,4 @@
-/** `kts verifiable-consumer`: kafka-verifiable-consumer.sh. Programs read its lines. */
+/** `kts verifiable-consumer`: kafka-verifiable-consumer.sh. Its output is meant to be parsed by programs. */
 import { Consumer } from '../../client/consumer/consumer.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
@@ -8,8 +8,8 @@ import { bootstrapOf } from '../../console/connection/target.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { type ReadEventsPlan, readEvents } from '../../console/verifiable/consume-events.ts';
-import { liveAsMember, tellMemberFailure } from '../../console/verifiable/consumer-lifecycle.ts';
-import { Events, verifiableAnswer, verifiableProperties } from '../../console/verifiable/events.ts';
+import { reportConsumerFailure, runConsumerLifecycle } from '../../console/verifiable/consumer-lifecycle.ts';
+import { Events, verifiableFailure, verifiableProperties } from '../../console/verifiable/events.ts';
 import { verifiableConsumerTable } from './options.ts';
 
 const remoteAssignor = (name: string): [string, string] => ['group.remote.assignor', name];
@@ -19,7 +19,7 @@ export default class VerifiableConsumer extends Command {
   static readonly handlesOutput = true;
 
   static strictFailure(error: CommandError): StrictFailure {
-    return verifiableAnswer('verifiable-consumer', error);
+    return verifiableFailure('verifiable-consumer', error);
   }
 
   async run(): Promise<void> {
@@ -38,7 +38,7 @@ export default class VerifiableConsumer extends Command {
     const consumer = new Consumer(cluster, settings);
     let failure: Error | undefined;
     try {
-      failure = await liveAsMember({
+      failure = await runConsumerLifecycle({
         events,
         stop,
         read: () => readEvents(consumer, plan, { events, stop }),
@@ -49,15 +49,15 @@ export default class VerifiableConsumer extends Command {
       cluster.close();
     }
     const feature = 'groups of the consumer protocol';
-    if (failure !== undefined) tellMemberFailure(this, failure, { feature, role: 'consumer' });
+    if (failure !== undefined) reportConsumerFailure(this, failure, { feature, role: 'consumer' });
   }
 
-  /** The options as properties, which win over those of the file. */
+  /** Converts the options to properties, which override those of the file. */
   #properties(file: ReadonlyMap<string, string>): [string, string][] {
     const { context, options } = this;
     const protocol = options.valueOrDefault('group-protocol') as string;
     if (!/^(?:classic|consumer)$/i.test(protocol)) {
-      throw new CommandError(`--group-protocol takes classic or consumer, not ${protocol}`, {
+      throw new CommandError(`--group-protocol must be classic or consumer, not '${protocol}'`, {
         stage: 'start',
         strictText: `No enum constant org.apache.kafka.clients.consumer.GroupProtocol.${protocol.toUpperCase()}`,
         exception: 'java.lang.IllegalArgumentException',
@@ -75,7 +75,9 @@ export default class VerifiableConsumer extends Command {
     ];
   }
 
-  /** Each protocol has properties of its own. Kafka's tool takes the protocol from its option alone. */
+  /**
+   * Each protocol has its own properties. Kafka's tool takes the protocol only from the option, never from the file.
+   */
   #assignment(file: ReadonlyMap<string, string>, protocol: string): [string, string][] {
     const { options } = this;
     const fromFile = this.strict || options.has('group-protocol') ? undefined : file.get('group.protocol');
@@ -90,7 +92,7 @@ export default class VerifiableConsumer extends Command {
     const { context, options } = this;
     const word = this.strict ? undefined : (singleArgument(options, options.has('topic')) ?? defaultTopic(context));
     const topic = options.value('topic') ?? word;
-    if (topic === undefined) throw usageError('which topic shall be read?', 'kts verifiable-consumer TOPIC');
+    if (topic === undefined) throw usageError('missing topic name', 'kts verifiable-consumer TOPIC');
     const count = options.integerOrDefault('max-messages');
     return {
       topic,

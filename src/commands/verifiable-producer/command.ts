@@ -1,4 +1,4 @@
-/** `kts verifiable-producer`: kafka-verifiable-producer.sh. Programs read its lines. */
+/** `kts verifiable-producer`: kafka-verifiable-producer.sh. Its output is meant to be parsed by programs. */
 
 import { javaDoubleText } from '../../base/java/double.ts';
 import { EXIT } from '../../base/kts-error.ts';
@@ -11,20 +11,20 @@ import { bootstrapOf } from '../../console/connection/target.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { producerPlan } from '../../console/producer/producer-settings.ts';
-import { Events, verifiableAnswer, verifiableProperties } from '../../console/verifiable/events.ts';
+import { Events, verifiableFailure, verifiableProperties } from '../../console/verifiable/events.ts';
 import { verifiableProducerTable } from './options.ts';
-import { type NumbersPlan, SentNumbers } from './send-numbers.ts';
+import { NumberSender, type NumbersPlan } from './send-numbers.ts';
 
 const ACKS = ['0', '1', '-1'];
-/** How long numbers that were sent are waited for after a signal. */
-const LAST_ANSWERS_MS = 5_000;
+/** How long to wait for outstanding acknowledgements after a signal. */
+const CLOSE_TIMEOUT_MS = 5_000;
 
 export default class VerifiableProducer extends Command {
   static readonly table = verifiableProducerTable;
   static readonly handlesOutput = true;
 
   static strictFailure(error: CommandError): StrictFailure {
-    return verifiableAnswer('verifiable-producer', error);
+    return verifiableFailure('verifiable-producer', error);
   }
 
   async run(): Promise<void> {
@@ -37,19 +37,19 @@ export default class VerifiableProducer extends Command {
     const bootstrap = await bootstrapOf(context, options, 'one of the arguments --bootstrap-server is required');
     const plan = this.#plan();
     const given = await verifiableProperties(context, options, 'producer.config');
-    // What was not delivered is to be seen, so nothing is sent again unless the file says so.
+    // Retries are off unless the file enables them, so that failed deliveries are visible.
     const { checked, settings } = await producerPlan(context, new Map([['acks', acks], ['retries', '0'], ...given]));
     const cluster = connect(context, { bootstrap, clientId: 'producer-1', checked });
     using stop = new StopRequest(context);
     const events = new Events(context);
     const startMs = clock.monotonicMs();
     const producer = new Producer(cluster, settings);
-    const numbers = new SentNumbers(producer, plan, events);
+    const numbers = new NumberSender(producer, plan, events);
     try {
       events.print('startup_complete');
       await numbers.run(stop);
-      // An answer may take until the delivery timeout, which a person who has stopped the tool does not wait for.
-      await producer.close(stop.isMade && !this.strict ? { timeoutMs: LAST_ANSWERS_MS } : {});
+      // A response can take as long as the delivery timeout, which is too long to wait after an interrupt.
+      await producer.close(stop.isRequested && !this.strict ? { timeoutMs: CLOSE_TIMEOUT_MS } : {});
       events.print('shutdown_complete');
       const { sent, acked } = numbers;
       const throughput = (1000 * acked) / Math.max(1, clock.monotonicMs() - startMs);
@@ -65,7 +65,7 @@ export default class VerifiableProducer extends Command {
     const { context, options } = this;
     const word = this.strict ? undefined : (singleArgument(options, options.has('topic')) ?? defaultTopic(context));
     const topic = options.value('topic') ?? word;
-    if (topic === undefined) throw usageError('which topic shall the numbers go to?', 'kts verifiable-producer TOPIC');
+    if (topic === undefined) throw usageError('missing topic name', 'kts verifiable-producer TOPIC');
     const count = options.integerOrDefault('max-messages');
     const rate = options.integerOrDefault('throughput');
     const createTimeMs = options.integerOrDefault('message-create-time');

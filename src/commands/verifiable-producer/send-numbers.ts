@@ -1,19 +1,19 @@
-/** Sends increasing numbers and prints what became of each. */
+/** Sends increasing numbers and prints the result of each. */
 import type { Producer } from '../../client/producer/producer.ts';
 import { javaClass } from '../../console/errors/java-exceptions.ts';
 import type { StopRequest } from '../../console/perf/stop-request.ts';
 import type { Events } from '../../console/verifiable/events.ts';
 
-/** So many numbers may be on their way, which bounds the memory. */
+/** The maximum number of records in flight, which bounds memory use. */
 const MAX_PENDING = 10_000;
-/** Requests and answers need the event loop, which the sending leaves free this often. */
-const TURN_MS = 2;
-const LONGEST_TIMER_MS = 2 ** 31 - 1;
+/** How often the send loop yields to the event loop, so that requests and responses are processed. */
+const YIELD_INTERVAL_MS = 2;
+const MAX_TIMER_MS = 2 ** 31 - 1;
 
 export interface NumbersPlan {
   readonly topic: string;
   readonly count: number;
-  /** Numbers a second; undefined for as many as possible. */
+  /** Records per second, or undefined for no limit. */
   readonly rate: number | undefined;
   readonly valuePrefix: number | undefined;
   readonly repeatingKeys: number | undefined;
@@ -21,14 +21,14 @@ export interface NumbersPlan {
   readonly createTimeMs: number | undefined;
 }
 
-export class SentNumbers {
+export class NumberSender {
   readonly #producer: Producer;
   readonly #plan: NumbersPlan;
   readonly #events: Events;
   #pending = 0;
-  #turnMs = Number.NEGATIVE_INFINITY;
-  /** Resolves the wait for room. */
-  #roomy: (() => void) | undefined;
+  #lastYieldMs = Number.NEGATIVE_INFINITY;
+  /** Wakes the send loop when the number of records in flight drops below the limit. */
+  #onCapacity: (() => void) | undefined;
   sent = 0;
   acked = 0;
 
@@ -42,11 +42,11 @@ export class SentNumbers {
     const { clock } = this.#producer.cluster.runtime;
     const { count, rate } = this.#plan;
     const startMs = clock.monotonicMs();
-    for (let index = 0; index < count && !stop.isMade; index++) {
+    for (let index = 0; index < count && !stop.isRequested; index++) {
       const dueMs = rate === undefined || index === 0 ? startMs : startMs + (index * 1000) / rate;
       await this.#until(dueMs, stop);
-      if (this.#pending >= MAX_PENDING) await stop.until(this.#room());
-      if (!stop.isMade) this.#send(index, clock.monotonicMs() - startMs);
+      if (this.#pending >= MAX_PENDING) await stop.until(this.#waitForCapacity());
+      if (!stop.isRequested) this.#send(index, clock.monotonicMs() - startMs);
     }
   }
 
@@ -54,15 +54,15 @@ export class SentNumbers {
   async #until(dueMs: number, stop: StopRequest): Promise<void> {
     const { clock, timers } = this.#producer.cluster.runtime;
     const nowMs = clock.monotonicMs();
-    if (dueMs > nowMs) await stop.pause(Math.min(dueMs - nowMs, LONGEST_TIMER_MS));
-    else if (nowMs - this.#turnMs < TURN_MS) return;
+    if (dueMs > nowMs) await stop.pause(Math.min(dueMs - nowMs, MAX_TIMER_MS));
+    else if (nowMs - this.#lastYieldMs < YIELD_INTERVAL_MS) return;
     else await new Promise<void>((resolve) => timers.soon(resolve));
-    this.#turnMs = clock.monotonicMs();
+    this.#lastYieldMs = clock.monotonicMs();
   }
 
-  #room(): Promise<void> {
+  #waitForCapacity(): Promise<void> {
     return new Promise((resolve) => {
-      this.#roomy = resolve;
+      this.#onCapacity = resolve;
     });
   }
 
@@ -89,7 +89,7 @@ export class SentNumbers {
 
   #ended(): void {
     if (--this.#pending >= MAX_PENDING) return;
-    this.#roomy?.();
-    this.#roomy = undefined;
+    this.#onCapacity?.();
+    this.#onCapacity = undefined;
   }
 }

@@ -1,4 +1,6 @@
-/** `kts verifiable-share-consumer`: kafka-verifiable-share-consumer.sh. Programs read its lines. */
+/**
+ * `kts verifiable-share-consumer`: kafka-verifiable-share-consumer.sh. Its output is meant to be parsed by programs.
+ */
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { AcknowledgeType } from '../../client/share-consumer/acknowledgements.ts';
 import { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
@@ -11,8 +13,8 @@ import { singleArgument } from '../../console/parser/single-argument.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { beginGroup } from '../../console/share-consumer/begin-group.ts';
 import { shareConsumerPlan } from '../../console/share-consumer/share-consumer-plan.ts';
-import { liveAsMember, tellMemberFailure } from '../../console/verifiable/consumer-lifecycle.ts';
-import { Events, verifiableAnswer } from '../../console/verifiable/events.ts';
+import { reportConsumerFailure, runConsumerLifecycle } from '../../console/verifiable/consumer-lifecycle.ts';
+import { Events, verifiableFailure } from '../../console/verifiable/events.ts';
 import { verifiableShareConsumerTable } from './options.ts';
 import { ShareEvents, type ShareEventsPlan } from './share-events.ts';
 
@@ -23,7 +25,7 @@ export default class VerifiableShareConsumer extends Command {
   static readonly handlesOutput = true;
 
   static strictFailure(error: CommandError): StrictFailure {
-    return verifiableAnswer('verifiable-share-consumer', error);
+    return verifiableFailure('verifiable-share-consumer', error);
   }
 
   async run(): Promise<void> {
@@ -43,7 +45,7 @@ export default class VerifiableShareConsumer extends Command {
     const consumer = new ShareConsumer(cluster, { ...settings, groupId, onAcknowledged: shareEvents.acknowledged });
     let failure: Error | undefined;
     try {
-      failure = await liveAsMember({
+      failure = await runConsumerLifecycle({
         events,
         stop,
         read: async () => {
@@ -57,16 +59,16 @@ export default class VerifiableShareConsumer extends Command {
       cluster.close();
     }
     if (failure !== undefined) {
-      tellMemberFailure(this, failure, { feature: 'share groups', role: 'share consumer' });
+      reportConsumerFailure(this, failure, { feature: 'share groups', role: 'share consumer' });
     }
   }
 
-  /** Where a group begins is a setting of the group. */
+  /** A share group's reset strategy is a group config, not a consumer property. */
   async #begin(cluster: ClusterClient, groupId: string, events: Events): Promise<void> {
     const value = (this.options.valueOrDefault('offset-reset-strategy') as string).toLowerCase();
     if (value === '') return;
     if (value !== 'earliest' && value !== 'latest') {
-      throw new CommandError(`--offset-reset-strategy takes earliest or latest, not ${value}`, {
+      throw new CommandError(`--offset-reset-strategy must be earliest or latest, not '${value}'`, {
         stage: 'usage',
         strictText: `Unknown auto offset reset strategy: ${value}`,
       });
@@ -79,11 +81,11 @@ export default class VerifiableShareConsumer extends Command {
     const { context, options } = this;
     const word = this.strict ? undefined : (singleArgument(options, options.has('topic')) ?? defaultTopic(context));
     const topic = options.value('topic') ?? word;
-    if (topic === undefined) throw usageError('which topic shall be read?', 'kts verifiable-share-consumer TOPIC');
+    if (topic === undefined) throw usageError('missing topic name', 'kts verifiable-share-consumer TOPIC');
     const mode = (options.valueOrDefault('acknowledgement-mode') as string).toLowerCase();
     if (mode !== 'auto' && mode !== 'sync' && mode !== 'async') {
-      throw noSuchConstant('--acknowledgement-mode takes auto, sync or async', {
-        ofClass: 'org.apache.kafka.tools.VerifiableShareConsumer.AcknowledgementMode',
+      throw noSuchConstant('--acknowledgement-mode must be auto, sync or async', {
+        className: 'org.apache.kafka.tools.VerifiableShareConsumer.AcknowledgementMode',
         word: mode,
       });
     }
@@ -104,8 +106,8 @@ export default class VerifiableShareConsumer extends Command {
     const words = text.split(',').map((word) => word.trim().toLowerCase());
     const wrong = words.find((word) => !TYPES.includes(word));
     if (wrong !== undefined) {
-      throw noSuchConstant('--ack-pattern takes accept, release, reject and renew, with commas between them', {
-        ofClass: 'org.apache.kafka.clients.consumer.AcknowledgeType',
+      throw noSuchConstant('each type in --ack-pattern must be accept, release, reject or renew', {
+        className: 'org.apache.kafka.clients.consumer.AcknowledgeType',
         word: wrong,
       });
     }
@@ -114,7 +116,7 @@ export default class VerifiableShareConsumer extends Command {
     }
     if (words.every((word) => word === 'renew')) {
       throw usageError(
-        'a pattern of renew alone would keep the same records for ever',
+        'a pattern with only renew would never finish any record',
         'add accept',
         "--ack-pattern must contain at least one non-RENEW type; a pattern of only 'renew' would re-deliver every record indefinitely without ever resolving it",
       );
@@ -125,10 +127,10 @@ export default class VerifiableShareConsumer extends Command {
   render(): void {}
 }
 
-function noSuchConstant(message: string, { ofClass, word }: { ofClass: string; word: string }): CommandError {
-  return new CommandError(`${message}, not ${word}`, {
+function noSuchConstant(message: string, { className, word }: { className: string; word: string }): CommandError {
+  return new CommandError(`${message}, not '${word}'`, {
     stage: 'start',
-    strictText: `No enum constant ${ofClass}.${word.toUpperCase()}`,
+    strictText: `No enum constant ${className}.${word.toUpperCase()}`,
     exception: 'java.lang.IllegalArgumentException',
   });
 }

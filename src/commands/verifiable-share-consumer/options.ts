@@ -5,30 +5,37 @@ import { flag, tool, value } from '../../console/options/table.ts';
 export const verifiableShareConsumerTable = tool({
   name: 'verifiable-share-consumer',
   parser: 'argparse4j',
-  summary: 'read as a member of a share group, and print as JSON all that happens',
-  word: { name: 'TOPIC', help: 'the same as --topic' },
+  summary: 'consume as a share group member, and print every event as JSON',
+  word: { name: 'TOPIC', help: 'same as --topic' },
   strictHelpExit: 1,
   hidden: true,
   options: [
-    value('--topic', 'NAME', 'what is read', { required: true }),
-    value('--group-id', 'GROUP', 'the share group that reads (default here: a new one)', { required: true }),
-    value('--max-messages', 'N', 'until so many are acknowledged; -1: until it is stopped', {
+    value('--topic', 'NAME', 'the topic to read', { required: true }),
+    value('--group-id', 'GROUP', 'the share group (optional in default mode: a new group)', { required: true }),
+    value('--max-messages', 'N', 'stop after this many records are acknowledged, or -1 for no limit', {
       type: 'int32',
       default: '-1',
     }),
-    value('--acknowledgement-mode', 'HOW', 'auto (with the next poll), sync or async', { default: 'auto' }),
-    value('--ack-pattern', 'TYPE,…', 'accept, release, reject and renew, in turns', { default: '' }),
-    value('--offset-reset-strategy', 'HOW', 'earliest or latest: where the group begins, which it keeps', {
+    value('--acknowledgement-mode', 'MODE', 'auto (with the next poll), sync or async', { default: 'auto' }),
+    value('--ack-pattern', 'TYPE,…', 'cycle through these acknowledgement types: accept, release, reject, renew', {
       default: '',
     }),
-    flag('--verbose', 'a line for each record too'),
-    value('--bootstrap-server', 'HOST:PORT,…', 'the brokers to ask first', { required: true }),
-    value('--command-config', 'FILE', 'properties for the consumer'),
+    value(
+      '--offset-reset-strategy',
+      'STRATEGY',
+      "where the group starts: earliest or latest; stored in the group's configuration",
+      {
+        default: '',
+      },
+    ),
+    flag('--verbose', 'also print each record'),
+    value('--bootstrap-server', 'HOST:PORT,…', 'the brokers to connect to', { required: true }),
+    value('--command-config', 'FILE', 'consumer properties file'),
     SHORT_HELP,
   ],
   examples: [
     {
-      what: 'every third record is delivered once more',
+      what: 'release every third record for redelivery',
       line: 'kts verifiable-share-consumer jobs --group-id w --acknowledgement-mode sync --ack-pattern accept,accept,release',
     },
   ],

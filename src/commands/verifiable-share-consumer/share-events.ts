@@ -13,7 +13,7 @@ export interface ShareEventsPlan {
   readonly count: number;
   readonly isVerbose: boolean;
   readonly mode: 'auto' | 'async' | 'sync';
-  /** In turns; empty when the next poll or commit accepts all. */
+  /** The acknowledgement types to cycle through. If empty, the next poll or commit accepts all records. */
   readonly pattern: readonly AcknowledgeType[];
 }
 
@@ -32,12 +32,12 @@ function byPartition(records: readonly ShareRecord[]) {
 export class ShareEvents {
   readonly #plan: ShareEventsPlan;
   readonly #events: Events;
-  /** What was said of a record, until the broker has answered. */
+  /** The acknowledgement type of each record, kept until the broker responds. */
   readonly #types = new Map<string, AcknowledgeType>();
-  /** How often a record was renewed, which takes it to the next type of the pattern. */
+  /** How often each record was renewed. Each renewal advances it to the next type in the pattern. */
   readonly #renewals = new Map<string, number>();
   #acknowledged = 0;
-  /** Ends a poll that has nothing more to wait for. */
+  /** Interrupts the current poll once there is nothing left to wait for. */
   #wake: () => void = () => undefined;
 
   constructor(plan: ShareEventsPlan, events: Events) {
@@ -45,7 +45,7 @@ export class ShareEvents {
     this.#events = events;
   }
 
-  get #isEnough(): boolean {
+  get #hasReachedLimit(): boolean {
     return this.#acknowledged >= this.#plan.count;
   }
 
@@ -61,7 +61,7 @@ export class ShareEvents {
       if (type !== 'renew') this.#renewals.delete(key);
     }
     if (error === null) this.#acknowledged += count;
-    if (this.#isEnough) this.#wake();
+    if (this.#hasReachedLimit) this.#wake();
     this.#events.print('offsets_acknowledged', {
       count,
       partitions: [{ topic, partition, count, offsets }],
@@ -71,16 +71,16 @@ export class ShareEvents {
     });
   };
 
-  /** Resolves when enough was acknowledged, or when the command is asked to stop. */
+  /** Resolves when enough records have been acknowledged, or when the command is interrupted. */
   async read(consumer: ShareConsumer, stop: StopRequest): Promise<void> {
     const { topic, isVerbose, mode } = this.#plan;
     consumer.subscribe([topic]);
     this.#wake = () => consumer.wakeup();
     stop.asked.then(this.#wake);
-    while (!this.#isEnough && !stop.isMade) {
+    while (!this.#hasReachedLimit && !stop.isRequested) {
       const records = await consumer.poll(POLL_MS);
       if (records.length === 0) continue;
-      for (const record of records) this.#say(consumer, record);
+      for (const record of records) this.#acknowledge(consumer, record);
       if (isVerbose) for (const record of records) this.#events.print('record_data', recordFields(record));
       this.#events.print('records_consumed', { count: records.length, partitions: byPartition(records) });
       if (mode === 'sync') await consumer.commit();
@@ -88,7 +88,7 @@ export class ShareEvents {
     }
   }
 
-  #say(consumer: ShareConsumer, record: ShareRecord): void {
+  #acknowledge(consumer: ShareConsumer, record: ShareRecord): void {
     const { pattern } = this.#plan;
     if (pattern.length === 0) return;
     const key = `${record.topic}-${record.partition}:${record.offset}`;

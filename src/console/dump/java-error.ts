@@ -1,10 +1,10 @@
-/** Errors for which Kafka's tool ends with a Java exception. */
+/** Errors for which Kafka's tool exits with a Java exception. */
 import { EXIT } from '../../base/kts-error.ts';
 import { CommandError } from '../command-error.ts';
 
 export interface JavaException {
   readonly exception: string;
-  /** The message of the exception; left out when it has none. */
+  /** The exception's message, if it has one. */
   readonly text?: string;
   readonly hint?: string;
   readonly exitCode?: number;
@@ -20,7 +20,7 @@ export function javaError(message: string, { exception, text, hint, exitCode }: 
   });
 }
 
-/** Returns the line that Java prints for an exception that nothing has caught. */
+/** Returns the line that Java prints for an uncaught exception. */
 export function uncaught({ exception, strictText }: CommandError): string {
   const words = [exception, strictText].filter((word) => word !== undefined && word !== '');
   return `Exception in thread "main" ${words.join(': ')}\n`;

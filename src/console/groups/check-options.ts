@@ -1,4 +1,4 @@
-/** Checks which options of `consumer-groups` go together, in the same order as Kafka's tool. */
+/** Validates the option combinations of `consumer-groups`, in the same order as Kafka's tool. */
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
@@ -27,15 +27,15 @@ export function groupsOf(context: CommandContext, options: ParsedOptions): reado
   return options.words;
 }
 
-/** Kafka's tool passes over such words. `single` are the changes that take one group. */
-export function checkNoneLeftOut(context: CommandContext, options: ParsedOptions, single: readonly string[]): void {
+/** Rejects extra group arguments, which Kafka's tool ignores. `single` lists the actions that accept only one group. */
+export function rejectExtraGroups(context: CommandContext, options: ParsedOptions, single: readonly string[]): void {
   const change = ['delete', 'reset-offsets', 'delete-offsets'].find((name) => options.has(name));
   if (context.mode === 'strict' || change === undefined) return;
   const isSingle = single.includes(change);
   const isNamed = options.has('group') || options.has('all-groups');
   const extra = (isNamed ? options.words[0] : undefined) ?? (isSingle ? groupsOf(context, options)[1] : undefined);
   if (extra === undefined) return;
-  const hint = isSingle ? `--${change} takes one group` : 'repeat --group for each group';
+  const hint = isSingle ? `--${change} accepts only one group` : 'repeat --group for each group';
   throw usageError(`unexpected argument '${extra}'`, hint);
 }
 
@@ -46,22 +46,22 @@ function checkDescribe(options: ParsedOptions, hasGroup: boolean, strict: boolea
   const parts = ['members', 'offsets', 'state'].filter((part) => options.has(part));
   if (parts.length > 1) {
     throw usageError(
-      `--${parts.join(' and --')} do not go together`,
+      `--${parts.join(' and --')} cannot be combined`,
       'describe one of them at a time',
       'Option [describe] takes at most one of these options: [members], [offsets], [state]',
     );
   }
   if (options.value('state') !== undefined) {
     const strictText = 'Option [describe] does not take a value for [state]';
-    throw usageError('--state takes no value with --describe', 'states are filtered with --list', strictText);
+    throw usageError('--state takes no value with --describe', 'use --list --state to filter by state', strictText);
   }
 }
 
 function checkReset(context: CommandContext, options: ParsedOptions, hasGroup: boolean): void {
   if (options.has('dry-run') && options.has('execute')) {
     throw usageError(
-      '--dry-run and --execute do not go together',
-      'give one of them',
+      '--dry-run cannot be combined with --execute',
+      'use only one of them',
       'Option [reset-offsets] only accepts one of [execute] and [dry-run]',
     );
   }
@@ -71,27 +71,27 @@ function checkReset(context: CommandContext, options: ParsedOptions, hasGroup: b
   }
   if (!hasGroup && !options.has('all-groups')) {
     const strictText = 'Option [reset-offsets] takes one of these options: [group], [all-groups]';
-    throw usageError("which group's offsets shall be reset?", 'add --group ID or --all-groups', strictText);
+    throw usageError('missing group to reset', 'add --group ID or --all-groups', strictText);
   }
   const [first, second] = RESET_SCENARIOS.filter((scenario) => options.has(scenario)).sort();
   if (first !== undefined && second !== undefined) {
     throw usageError(
-      `--${first} and --${second} do not go together`,
-      'give one of them',
+      `--${first} cannot be combined with --${second}`,
+      'use only one of them',
       `Option "[${first}]" can't be used with option "[${second}]"`,
     );
   }
   if (first === undefined) {
     const all = RESET_SCENARIOS.map((scenario) => `[${scenario}]`).join(', ');
     throw usageError(
-      'where shall the offsets go?',
+      'missing reset target',
       'for example --to-earliest, --to-latest, --to-offset N, --shift-by N, --to-datetime TIME',
       `Option '[reset-offsets]' requires one of the following scenarios: [${all}]`,
     );
   }
   if (first !== 'from-file' && !options.has('topic') && !options.has('all-topics')) {
     const strictText = 'One of the reset scopes should be defined: --all-topics, --topic.';
-    throw usageError('which topics shall be reset?', 'add --topic NAME or --all-topics', strictText);
+    throw usageError('missing topics to reset', 'add --topic NAME or --all-topics', strictText);
   }
 }
 
@@ -99,7 +99,7 @@ function checkPairs(options: ParsedOptions): void {
   const not = (one: string, other: string) => {
     if (!options.has(one) || !options.has(other)) return;
     const strictText = `Option "[${one}]" can't be used with option "[${other}]"`;
-    throw usageError(`--${one} and --${other} do not go together`, 'give one of them', strictText);
+    throw usageError(`--${one} cannot be combined with --${other}`, 'use only one of them', strictText);
   };
   not('group', 'all-groups');
   not('group', 'list');
@@ -115,25 +115,25 @@ export function checkGroupsOptions(context: CommandContext, options: ParsedOptio
   if (options.has('delete')) {
     if (!hasGroup && !options.has('all-groups')) {
       const strictText = 'Option [delete] takes one of these options: [all-groups], [group]';
-      throw usageError('which group shall be deleted?', 'add --group ID or --all-groups', strictText);
+      throw usageError('missing group to delete', 'add --group ID or --all-groups', strictText);
     }
     if (options.has('topic')) {
       const strictText = 'The consumer does not support topic-specific offset deletion from a consumer group.';
-      throw usageError('--delete takes whole groups', '--delete-offsets takes topics', strictText);
+      throw usageError('--delete cannot be limited to topics', 'use --delete-offsets instead', strictText);
     }
   }
   if (options.has('delete-offsets') && (!hasGroup || !options.has('topic'))) {
     const strictText = 'Option [delete-offsets] takes the following options: [group], [topic]';
-    throw usageError('--delete-offsets needs a group and a topic', 'add --group ID --topic NAME', strictText);
+    throw usageError('--delete-offsets requires a group and a topic', 'add --group ID --topic NAME', strictText);
   }
   if (options.has('reset-offsets')) checkReset(context, options, hasGroup);
   checkPairs(options);
-  checkNoneLeftOut(context, options, ['delete-offsets']);
+  rejectExtraGroups(context, options, ['delete-offsets']);
   const [action] = actions;
   if (action === undefined || actions.length > 1) {
     throw usageError(
-      action === undefined ? 'consumer-groups needs an action' : `--${actions.join(' and --')} do not go together`,
-      'one of --list, --describe, --reset-offsets, --delete, --delete-offsets, --validate-regex',
+      action === undefined ? 'missing action' : `--${actions.join(' and --')} cannot be combined`,
+      'use one of --list, --describe, --reset-offsets, --delete, --delete-offsets, --validate-regex',
       'Command must include exactly one action: --list, --describe, --delete, --reset-offsets, --delete-offsets, --validate-regex',
     );
   }

@@ -1,8 +1,10 @@
-/** The tables of Kafka's tools for groups. */
+/** The table layout of Kafka's group tools. */
 import { longest } from '../show/longest.ts';
 
-/** Aligns columns with at least the given widths. The last one is padded only when it has a width. */
-export function columns(rows: readonly (readonly string[])[], least: readonly number[]): string {
-  const widths = least.map((width, i) => (width === 0 ? 0 : Math.max(width, longest(rows.map((row) => row[i] ?? '')))));
+/** Aligns columns to the given minimum widths. A column with width 0 is not padded. */
+export function columns(rows: readonly (readonly string[])[], minWidths: readonly number[]): string {
+  const widths = minWidths.map((width, i) =>
+    width === 0 ? 0 : Math.max(width, longest(rows.map((row) => row[i] ?? ''))),
+  );
   return rows.map((row) => `${row.map((cell, i) => cell.padEnd(widths[i] as number)).join(' ')}\n`).join('');
 }

@@ -1,4 +1,4 @@
-/** The output of `consumer-groups --delete` and `--delete-offsets`, in Kafka's words. */
+/** Formats the output of `consumer-groups --delete` and `--delete-offsets` as Kafka's tool does. */
 import type { DeletedGroups, DeletedOffsets } from '../../admin/groups.ts';
 import { javaText } from '../errors/java-exceptions.ts';
 import { longest } from '../show/longest.ts';
@@ -7,7 +7,7 @@ function quoted(groups: readonly string[]): string {
   return groups.map((group) => `'${group}'`).join(', ');
 }
 
-/** `kind` is that of the groups, as `consumer`. */
+/** `kind` is the group type, such as `consumer`. */
 export function deleteText(result: DeletedGroups, kind = 'consumer'): string {
   const { deleted, failed } = result;
   if (failed.length === 0) return `Deletion of requested ${kind} groups (${quoted(deleted)}) was successful.\n`;
@@ -17,7 +17,7 @@ export function deleteText(result: DeletedGroups, kind = 'consumer'): string {
   return text;
 }
 
-/** The error of the whole request. A topic that does not exist is not an error of its partitions. */
+/** Returns the error of the whole request. A topic that does not exist does not count as a partition-level error. */
 function errorOf({ error, partitions }: DeletedOffsets): string | undefined {
   if (error !== null) return error.message;
   const isPartial = partitions.some((one) => one.partition !== undefined && one.error !== null);

@@ -6,7 +6,7 @@ import type { TopicPartition } from '../../client/offsets.ts';
 import { addressText } from '../../network/address.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { columns } from './columns.ts';
-import { checkOfConsumers, groupError } from './group-error.ts';
+import { groupError, requireConsumerGroup } from './group-error.ts';
 
 export interface DescribedGroup {
   readonly group: GroupDescription;
@@ -33,7 +33,7 @@ export async function describeGroups(
 ): Promise<DescribeGroupsResult> {
   const { cluster, coordinators } = client;
   const what = options.has('members') ? 'members' : options.has('state') ? 'state' : 'offsets';
-  // Kafka's tool sorts the groups only where it describes their offsets.
+  // Kafka's tool sorts the groups only when it describes offsets.
   const groups = await inSlices(
     what === 'offsets' ? names.toSorted() : names,
     async (name): Promise<DescribedGroup> => {
@@ -42,7 +42,7 @@ export async function describeGroups(
           what === 'offsets'
             ? await groupLag(client, name)
             : { group: await describeGroup(cluster, coordinators, name) };
-        checkOfConsumers(described.group);
+        requireConsumerGroup(described.group);
         return { ...described, coordinator: coordinatorText(client, described.group.coordinator) };
       } catch (error) {
         throw await groupError(client, name, error);
@@ -56,7 +56,7 @@ function orDash(value: number | string | undefined): string {
   return value === undefined || value === '' || value === -1 ? '-' : String(value);
 }
 
-/** The partitions of one member after the other, beginning with the busiest; last those that none reads. */
+/** Sorts partitions by member, starting with the member that has the most. Unassigned partitions come last. */
 function byMember({ group, partitions = [] }: DescribedGroup): PartitionLag[] {
   const members = group.members.toSorted((a, b) => b.assignment.length - a.assignment.length);
   const places = new Map(members.map(({ memberId }, at) => [memberId, at]));
@@ -120,7 +120,7 @@ function membersText({ group }: DescribedGroup, verbose: boolean): string {
         : []),
     ]);
   }
-  const least = [
+  const minWidths = [
     15,
     15,
     ...(withInstance ? [17] : []),
@@ -129,7 +129,7 @@ function membersText({ group }: DescribedGroup, verbose: boolean): string {
     verbose ? 15 : 16,
     ...(verbose ? [15, 20, 15, 20] : []),
   ];
-  return `\n${columns(rows, least)}`;
+  return `\n${columns(rows, minWidths)}`;
 }
 
 function stateText({ group, coordinator }: DescribedGroup, verbose: boolean): string {
@@ -150,7 +150,7 @@ function stateText({ group, coordinator }: DescribedGroup, verbose: boolean): st
 
 const TEXTS = { offsets: offsetsText, members: membersText, state: stateText };
 
-/** The text for stdout and the notes for stderr, group by group. */
+/** Returns the text for stdout and the notes for stderr, for each group. */
 export function describeGroupsText(result: DescribeGroupsResult): { readonly out: string; readonly err: string }[] {
   return result.groups.map((described) => {
     const { id, state } = described.group;

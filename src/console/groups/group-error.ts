@@ -1,4 +1,4 @@
-/** Explains an error of a broker that concerns a group. */
+/** Converts broker errors about a consumer group to command errors. */
 import { type GroupsClient, listConsumerGroups } from '../../admin/groups.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
@@ -27,11 +27,11 @@ export async function groupError(client: GroupsClient, group: string, error: unk
   });
 }
 
-/** Refuses a group whose members are no consumers. Kafka's tool wraps the exception where it resets offsets. */
-export function checkOfConsumers(group: GroupDescription, wrapper = ''): void {
+/** Rejects a group that is not a consumer group. Kafka's tool wraps the exception when it resets offsets. */
+export function requireConsumerGroup(group: GroupDescription, wrapper = ''): void {
   if (isOfConsumers(group)) return;
   const { id, protocolType } = group;
-  throw new CommandError(`'${id}' is a group of ${protocolType}, not of consumers`, {
+  throw new CommandError(`'${id}' is not a consumer group: its protocol is ${protocolType}`, {
     stage: 'run',
     exitCode: EXIT.refused,
     strictText: `${wrapper}java.lang.IllegalArgumentException: GroupId ${id} is not a consumer group (${protocolType}).`,

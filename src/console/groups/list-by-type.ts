@@ -1,15 +1,15 @@
-/** `--list` of the tools for one kind of groups, with the filter of states. */
+/** `--list` for share groups and streams groups, with the state filter. */
 import { type GroupType, listAllGroups } from '../../admin/all-groups.ts';
 import { inSetOrder } from '../../base/java/order.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { usageError } from '../command-error.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { longest } from '../show/longest.ts';
-import type { GroupsAnswer } from './result.ts';
+import type { GroupActionResult } from './result.ts';
 
-const LEAST_WIDTH = 15;
+const MIN_WIDTH = 15;
 
-/** Refuses words that are no states of such groups. */
+/** Parses --state, and rejects states that the group type does not have. */
 export function statesOf(options: ParsedOptions, known: readonly string[]): readonly string[] {
   const text = options.value('state') ?? '';
   return (text === '' ? [] : text.split(',')).map((word) => {
@@ -17,25 +17,25 @@ export function statesOf(options: ParsedOptions, known: readonly string[]): read
     if (state !== undefined) return state;
     const all = known.join(', ');
     throw usageError(
-      `'${word}' is no state`,
-      `states are ${all}`,
+      `invalid group state '${word}'`,
+      `valid states are ${all}`,
       `Invalid state list '${text}'. Valid states are: ${all}`,
     );
   });
 }
 
-export async function listKind(
+export async function listByType(
   cluster: ClusterClient,
   options: ParsedOptions,
   { type, states }: { readonly type: GroupType; readonly states: readonly string[] },
-): Promise<GroupsAnswer> {
+): Promise<GroupActionResult> {
   const wanted = statesOf(options, states);
   const found = await listAllGroups(cluster, { type });
   const groups = inSetOrder(
     found.filter(({ state }) => wanted.length === 0 || wanted.includes(state)),
     ({ id }) => id,
   );
-  const width = Math.max(LEAST_WIDTH, longest(groups.map(({ id }) => id)));
+  const width = Math.max(MIN_WIDTH, longest(groups.map(({ id }) => id)));
   const rows = groups.map(({ id, state }) => `${id.padEnd(width)} ${state}\n`);
   const table = `${'GROUP'.padEnd(width)} STATE\n${rows.join('')}`;
   const columns = [
@@ -47,7 +47,7 @@ export async function listKind(
     shown: {
       data: groups.map(({ id, state }) => ({ group: id, state })),
       sheets: [{ columns, rows: groups.map(({ id, state }) => [id, state]) }],
-      empty: 'no such groups yet',
+      empty: 'no matching groups',
     },
   };
 }

@@ -1,4 +1,4 @@
-/** A broker's refusal to describe a share group or a group of Kafka Streams, as people and scripts need it. */
+/** Converts a failure to describe a share group or a streams group to a command error. */
 import { EXIT } from '../../base/kts-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -6,7 +6,7 @@ import { CommandError } from '../command-error.ts';
 import { aclHint } from '../errors/acl-hint.ts';
 import { javaText } from '../errors/java-exceptions.ts';
 
-/** `kind` is `share` or `streams`. Other errors are returned as they are. */
+/** `kind` is `share` or `streams`. Other errors are returned unchanged. */
 export function missingGroup(kind: string, group: string, error: unknown): unknown {
   if (!(error instanceof KafkaError) || error.code === ErrorCode.UNSUPPORTED_VERSION) return error;
   const isMissing = error.code === ErrorCode.GROUP_ID_NOT_FOUND;
@@ -14,7 +14,7 @@ export function missingGroup(kind: string, group: string, error: unknown): unkno
     stage: 'run',
     exitCode: isMissing ? EXIT.notFound : EXIT.refused,
     strictText: javaText(error),
-    hint: aclHint(error) ?? `kts ${kind}-groups --list shows what there is`,
+    hint: aclHint(error) ?? `kts ${kind}-groups --list shows the groups`,
     cause: error,
   });
 }

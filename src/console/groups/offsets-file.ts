@@ -1,7 +1,7 @@
 /**
- * The file of `consumer-groups --reset-offsets --from-file`: topic, partition and offset by line, with the group in front when
- * several are meant. Kafka's tool reads commas and nothing else; default mode also takes what spreadsheets write, and what
- * `--output csv` has printed, by the names in its first row.
+ * Reads the file of `--reset-offsets --from-file`. Each line has a topic, a partition and an offset, preceded by the
+ * group if several groups are reset. Kafka's tool accepts only comma-separated lines. Default mode also accepts
+ * spreadsheet exports and the output of `--output csv`, whose columns it identifies by the header row.
  */
 
 import { EXIT } from '../../base/kts-error.ts';
@@ -17,11 +17,11 @@ export interface NewOffset extends TopicPartition {
   readonly offset: number;
 }
 
-/** The message of the library with which Kafka's tool reads the file. */
+/** The error message of the CSV library that Kafka's tool uses. */
 const NO_LINES =
   'com.fasterxml.jackson.databind.exc.MismatchedInputException: No content to map due to end-of-input\n at [Source: (StringReader); line: UNKNOWN, column: UNKNOWN]';
 
-/** Names of columns, compared by their letters only. The first one that exists counts. */
+/** The accepted column names, in order of preference. Only their letters are compared. */
 const NAMES = {
   group: ['group', 'groupid', 'consumergroup'],
   topic: ['topic', 'topicname'],
@@ -31,7 +31,7 @@ const NAMES = {
 
 type Columns = Readonly<Record<keyof typeof NAMES, number>>;
 
-/** Undefined when the row contains no column names. A missing column has the index -1. */
+/** Returns undefined if the row is not a header. A missing column has the index -1. */
 function columnsOf(row: CsvRow): Columns | undefined {
   const names = row.cells.map((cell) => cell.toLowerCase().replace(/[^a-z]/g, ''));
   const find = (column: keyof typeof NAMES) => {
@@ -46,11 +46,11 @@ const WITH_GROUP: Columns = { group: 0, topic: 1, partition: 2, offset: 3 };
 const WITHOUT_GROUP: Columns = { group: -1, topic: 0, partition: 1, offset: 2 };
 
 function noLines(path: string): CommandError {
-  return new CommandError(`${path} holds no offsets`, {
+  return new CommandError(`${path} contains no offsets`, {
     stage: 'run',
     exitCode: EXIT.usage,
     strictText: NO_LINES,
-    hint: 'a line is TOPIC,PARTITION,OFFSET; --export prints such a file',
+    hint: 'each line must be TOPIC,PARTITION,OFFSET; --export prints such a file',
   });
 }
 
@@ -58,16 +58,16 @@ function offsetOf({ line, cells }: CsvRow, columns: Columns, path: string, group
   const { [columns.topic]: topic, [columns.partition]: partition, [columns.offset]: offset } = cells;
   if (!topic || !/^\d+$/.test(partition ?? '') || !/^-?\d+$/.test(offset ?? '')) {
     const text = cells.join(',');
-    throw new CommandError(`line ${line} of ${path} is no line of offsets: '${text}'`, {
+    throw new CommandError(`line ${line} of ${path} is invalid: '${text}'`, {
       stage: 'run',
       exitCode: EXIT.usage,
       strictText: `'${text}' is not a line of offsets`,
-      hint: 'a line is TOPIC,PARTITION,OFFSET, or GROUP,TOPIC,PARTITION,OFFSET',
+      hint: 'each line must be TOPIC,PARTITION,OFFSET or GROUP,TOPIC,PARTITION,OFFSET',
     });
   }
   const named = cells[columns.group];
-  const meant = named === undefined ? groups.slice(0, 1) : [named];
-  return meant.map((group) => ({ group, topic, partition: Number(partition), offset: Number(offset) }));
+  const targets = named === undefined ? groups.slice(0, 1) : [named];
+  return targets.map((group) => ({ group, topic, partition: Number(partition), offset: Number(offset) }));
 }
 
 export async function readOffsetsFile(

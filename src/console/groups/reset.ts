@@ -1,4 +1,4 @@
-/** `consumer-groups --reset-offsets`: reads the request and prints the outcome. */
+/** `consumer-groups --reset-offsets`: parses the options, resets the offsets and formats the result. */
 import type { GroupsClient, TopicSelection } from '../../admin/groups.ts';
 import {
   CONSUMER_GROUPS,
@@ -21,7 +21,7 @@ import { javaText } from '../errors/java-exceptions.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { longest } from '../show/longest.ts';
 import { noSuchTopic } from '../topics/select.ts';
-import { checkOfConsumers } from './group-error.ts';
+import { requireConsumerGroup } from './group-error.ts';
 import { type NewOffset, readOffsetsFile } from './offsets-file.ts';
 
 export interface ResetResult {
@@ -33,7 +33,7 @@ export interface ResetResult {
 }
 
 /** Accepts `topic`, or `topic:0,1`. */
-export function parseTopicWord(word: string): TopicSelection {
+export function parseTopicArgument(word: string): TopicSelection {
   const colon = word.indexOf(':');
   if (colon < 0) return { topic: word, partitions: undefined };
   const partitions = word
@@ -42,7 +42,7 @@ export function parseTopicWord(word: string): TopicSelection {
     .map((part) => {
       if (/^\d+$/.test(part)) return Number(part);
       const strictText = `Invalid partition '${part}' specified in topic arg '${word}''`;
-      throw usageError(`'${part}' is not a partition`, 'for example --topic orders:0,1', strictText);
+      throw usageError(`invalid partition '${part}'`, 'for example --topic orders:0,1', strictText);
     });
   return { topic: word.slice(0, colon), partitions };
 }
@@ -76,7 +76,7 @@ function nothingCommitted(partitions: readonly TopicPartition[]): CommandError {
   const names = namesOf(partitions);
   return new CommandError(`Cannot shift offset for partition ${names} since there is no current committed offset`, {
     stage: 'usage',
-    hint: 'reset them to an offset first',
+    hint: 'first reset the group with --to-offset, --to-earliest or --to-latest',
     exitCode: EXIT.refused,
   });
 }
@@ -108,7 +108,7 @@ function parseKafkaDateTime(text: string): number {
   return ms;
 }
 
-/** People say `2h`, which Kafka's tool refuses. */
+/** Default mode also accepts durations such as `2h`, which Kafka's tool rejects. */
 function durationOf(text: string, mode: CommandContext['mode']): number {
   const ms = mode === 'strict' ? parseDuration(text) : parseSpan(text);
   if (ms !== undefined) return ms;
@@ -131,19 +131,19 @@ export function targetOf(options: ParsedOptions, mode: CommandContext['mode']): 
   return shiftBy === undefined ? 'current' : { shiftBy };
 }
 
-interface Asked {
+interface ParsedReset {
   readonly how: ResetOptions;
   readonly fault?: CommandError;
 }
 
 /**
- * Kafka's tool reports an invalid value only after everything that it checks before is valid, so that the plan is made
- * up to that point.
+ * Kafka's tool reports an invalid value only after its earlier checks have passed. To match that order, the error is
+ * returned together with options for planning up to that point.
  */
-function askedOf(options: ParsedOptions, mode: CommandContext['mode']): Asked {
+function parseReset(options: ParsedOptions, mode: CommandContext['mode']): ParsedReset {
   let how: ResetOptions = { offsets: [] };
   try {
-    const topics = options.has('all-topics') ? undefined : options.values('topic').map(parseTopicWord);
+    const topics = options.has('all-topics') ? undefined : options.values('topic').map(parseTopicArgument);
     how = { to: 'latest', topics };
     return { how: { to: targetOf(options, mode), topics } };
   } catch (fault) {
@@ -153,7 +153,7 @@ function askedOf(options: ParsedOptions, mode: CommandContext['mode']): Asked {
 }
 
 /** Reports offsets that differ from the requested ones. */
-function tellOfChanges({ mode, output }: CommandContext, offsets: readonly PlannedOffset[]): void {
+function reportAdjustedOffsets({ mode, output }: CommandContext, offsets: readonly PlannedOffset[]): void {
   for (const { topic, partition, requested } of offsets) {
     if (requested !== null) continue;
     const text = `\nWarn: Partition ${partition} from topic ${topic} is empty. Falling back to latest known offset.\n`;
@@ -170,7 +170,7 @@ function tellOfChanges({ mode, output }: CommandContext, offsets: readonly Plann
   }
 }
 
-/** The new offsets of a group, or the reason why it cannot be reset. */
+/** Returns the new offsets of a group, or the reason why it cannot be reset. */
 async function offsetsOf(client: GroupsClient, plan: ResetPlan): Promise<readonly PlannedOffset[] | string> {
   switch (plan.outcome) {
     case 'planned':
@@ -186,7 +186,7 @@ async function offsetsOf(client: GroupsClient, plan: ResetPlan): Promise<readonl
   }
 }
 
-/** A kind of groups whose offsets can be reset. */
+/** The operations needed to reset the offsets of one group type. */
 export interface ResettableKind {
   readonly keeper: GroupOffsetStore;
   readonly commit: (client: GroupsClient, group: string, offsets: readonly PlannedOffset[]) => Promise<void>;
@@ -201,11 +201,12 @@ export async function resetOffsets(
 ): Promise<ResetResult> {
   const file = options.value('from-file');
   const rows = file === undefined ? undefined : await readOffsetsFile(context, file, groups);
-  const { how, fault }: Partial<Asked> = rows === undefined ? askedOf(options, context.mode) : {};
+  const { how, fault }: Partial<ParsedReset> = rows === undefined ? parseReset(options, context.mode) : {};
   const refused: string[] = [];
   const isStrict = context.mode === 'strict';
   const plans: { group: string; planned: readonly PlannedOffset[] }[] = [];
-  // All groups are planned before one is reset: a --shift-by that ends halfway would shift the first ones again.
+  // Plan all groups before resetting any. Otherwise, repeating a --shift-by that failed halfway would shift the first
+  // groups twice.
   for (const group of isStrict ? inSetOrder(groups, (id) => id) : groups) {
     const own = (rows ?? []).filter((row) => row.group === group);
     const plan = await planOffsetReset(client, group, how ?? { offsets: own }, kind.keeper);
@@ -215,7 +216,7 @@ export async function resetOffsets(
     else if (rows !== undefined && own.length === 0) refused.push(`No reset plan for group ${group} found.`);
     else {
       if (fault !== undefined) throw fault;
-      tellOfChanges(context, planned);
+      reportAdjustedOffsets(context, planned);
       plans.push({ group, planned });
     }
   }
@@ -250,7 +251,7 @@ const CONSUMER_KIND: ResettableKind = {
     ...CONSUMER_GROUPS,
     stateOf: async ({ cluster, coordinators }, group) => {
       const described = await describeGroup(cluster, coordinators, group);
-      checkOfConsumers(described, 'java.util.concurrent.ExecutionException: ');
+      requireConsumerGroup(described, 'java.util.concurrent.ExecutionException: ');
       return described.state;
     },
   },

@@ -1,18 +1,18 @@
-/** What an action of the tools for share groups and groups of Kafka Streams has to say, in each mode. */
+/** The result of a `share-groups` or `streams-groups` action, for both modes. */
 import type { CommandContext } from '../command.ts';
 import type { CommandError } from '../command-error.ts';
 import type { Shown } from '../show/shown.ts';
 
-export interface GroupsAnswer {
-  /** In Kafka's words. */
+export interface GroupActionResult {
+  /** The output in the format of Kafka's tool. */
   readonly texts: readonly { readonly out: string; readonly err?: string }[];
-  /** Undefined where the words are all there is. */
+  /** Undefined if the action has only text output. */
   readonly shown?: Shown | undefined;
-  /** What was not done, which default mode does not end with 0. */
+  /** A partial failure, which makes default mode exit with a non-zero code. */
   readonly failure?: CommandError | undefined;
 }
 
-export function printAnswer({ output, mode }: CommandContext, { texts, failure }: GroupsAnswer): void {
+export function printResult({ output, mode }: CommandContext, { texts, failure }: GroupActionResult): void {
   for (const { out, err = '' } of texts) {
     if (err !== '') output.err(err);
     output.out(out);

@@ -1,4 +1,4 @@
-/** Consumer groups as data, tables and CSV. */
+/** Formats consumer groups as data, tables and CSV. */
 import type { DeletedGroups, DeletedOffsets, PartitionLag } from '../../admin/groups.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import type { ListResult } from '../../commands/consumer-groups/list.ts';
@@ -7,7 +7,7 @@ import type { DescribedGroup, DescribeGroupsResult } from './describe.ts';
 import type { NewOffset } from './offsets-file.ts';
 import type { ResetResult } from './reset.ts';
 
-const NO_GROUPS = 'no groups yet; kts console-consumer TOPIC --group ID is a member of one';
+const NO_GROUPS = 'no groups yet; kts console-consumer TOPIC --group ID creates one';
 
 function stateMark(cell: Cell): Mark | undefined {
   if (cell === 'Stable') return 'good';
@@ -20,7 +20,7 @@ const STATE: Column = { head: 'STATE', key: 'state', mark: stateMark };
 const TOPIC: Column = { head: 'TOPIC', key: 'topic' };
 const PARTITION: Column = { head: 'PARTITION', key: 'partition', right: true };
 
-/** A sheet with the same columns for people and for programs. */
+/** A result that uses the same columns for tables and CSV. */
 function one(data: unknown, sheet: Sheet, empty = ''): Shown {
   return { data, sheets: [sheet], empty };
 }
@@ -76,7 +76,7 @@ function offsetsSheet({ group, partitions: rows = [] }: DescribedGroup): Sheet {
     // The last three columns describe members, which an idle group does not have.
     columns: isIdle ? OFFSETS.slice(0, 5) : OFFSETS,
     rows: rows.map((row) => (isIdle ? offsetCells(row).slice(0, 5) : offsetCells(row))),
-    ...(rows.length === 0 ? { note: 'it has committed nothing' } : {}),
+    ...(rows.length === 0 ? { note: 'no committed offsets' } : {}),
   };
 }
 
@@ -133,7 +133,7 @@ function membersSheet(described: DescribedGroup): Sheet {
     detail,
     columns: MEMBERS,
     rows,
-    ...(rows.length === 0 ? { note: 'it has no active members' } : {}),
+    ...(rows.length === 0 ? { note: 'no active members' } : {}),
   };
 }
 
@@ -216,7 +216,7 @@ export function showDeleted({ deleted, failed }: DeletedGroups, failure: Error |
     ...failed.map(({ group, error }) => ({ group, deleted: false, error: error.message })),
   ];
   const sheet: Sheet = {
-    columns: [GROUP, { head: 'DELETED', key: 'deleted' }, { head: 'WHY NOT', key: 'error', mark: () => 'bad' }],
+    columns: [GROUP, { head: 'DELETED', key: 'deleted' }, { head: 'ERROR', key: 'error', mark: () => 'bad' }],
     rows: rows.map((row) => [row.group, row.deleted, row.error]),
   };
   return { ...one(rows, sheet), ...(failure === undefined ? {} : { failure }) };
@@ -231,7 +231,7 @@ export function showDeletedOffsets(result: DeletedOffsets, failure: Error | unde
     error: row.error?.message ?? null,
   }));
   const sheet: Sheet = {
-    columns: [GROUP, TOPIC, PARTITION, { head: 'DELETED', key: 'deleted' }, { head: 'WHY NOT', key: 'error' }],
+    columns: [GROUP, TOPIC, PARTITION, { head: 'DELETED', key: 'deleted' }, { head: 'ERROR', key: 'error' }],
     rows: rows.map((row) => [row.group, row.topic, row.partition, row.deleted, row.error]),
   };
   return { ...one(rows, sheet), ...(failure === undefined ? {} : { failure }) };

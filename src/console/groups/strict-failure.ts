@@ -1,17 +1,17 @@
-/** What Kafka's tools for groups say when something fails: on stdout, and mostly with 0. */
+/** Reports failures as Kafka's group tools do: on stdout, and usually with exit code 0. */
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import type { StrictFailure } from '../command.ts';
 import { type CommandError, withException } from '../command-error.ts';
 
 export interface GroupsTool {
-  /** As `consumer`. */
+  /** The group type, such as `consumer`. */
   readonly kind: string;
   readonly exitCode: number;
-  /** What stands before the words when no broker lists its groups. */
+  /** The exception prefix to print if no broker could list its groups. */
   readonly listException?: string;
 }
 
-export function groupsAnswer({ kind, exitCode, listException = '' }: GroupsTool, error: CommandError): StrictFailure {
+export function groupsFailure({ kind, exitCode, listException = '' }: GroupsTool, error: CommandError): StrictFailure {
   if (error.stage === 'usage') {
     const text = error.exception ? `Exception in thread "main" ${withException(error)}` : error.strictText;
     return { err: `${text}\n`, exitCode: 1 };

@@ -1,8 +1,8 @@
-/** What --print-metrics prints: the client's counters under Kafka's names, in the form of Kafka's tools. */
+/** The output of --print-metrics: the client's counters under Kafka's metric names, formatted as by Kafka's tools. */
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { Counts } from '../../client/events/metrics.ts';
 
-const OF_BOTH: readonly (readonly [string, keyof Counts])[] = [
+const COMMON_METRICS: readonly (readonly [string, keyof Counts])[] = [
   ['connection-count', 'connections'],
   ['request-total', 'requests'],
 ];
@@ -12,9 +12,9 @@ const NAMES: Readonly<Record<'producer' | 'consumer', readonly (readonly [string
     ['record-error-total', 'sendErrors'],
     ['record-retry-total', 'sendRetries'],
     ['record-send-total', 'recordsSent'],
-    ...OF_BOTH,
+    ...COMMON_METRICS,
   ],
-  consumer: [['incoming-byte-total', 'bytesRead'], ['records-consumed-total', 'recordsRead'], ...OF_BOTH],
+  consumer: [['incoming-byte-total', 'bytesRead'], ['records-consumed-total', 'recordsRead'], ...COMMON_METRICS],
 };
 
 export function clientCounters(cluster: ClusterClient, kind: 'producer' | 'consumer', clientId: string): string {

@@ -1,12 +1,12 @@
 /**
- * Counts latencies for exact percentiles: one counter for each tenth of a millisecond, as many as the longest latency
- * needs. Nothing is sampled.
+ * A latency histogram for exact percentiles. It has one counter per tenth of a millisecond, up to the longest latency
+ * seen, and does not sample.
  */
 
 const PER_MS = 10;
 const FIRST_SIZE = 4_096;
-/** Longer latencies than an hour count as an hour, which bounds the memory. */
-const LONGEST = 3_600_000 * PER_MS;
+/** Latencies over an hour are counted as one hour, which bounds memory use. */
+const MAX_BUCKET = 3_600_000 * PER_MS;
 
 export class Latencies {
   count = 0;
@@ -18,7 +18,7 @@ export class Latencies {
     this.count++;
     this.sumMs += ms;
     if (ms > this.maxMs) this.maxMs = ms;
-    const at = Math.min(LONGEST, Math.max(0, Math.round(ms * PER_MS)));
+    const at = Math.min(MAX_BUCKET, Math.max(0, Math.round(ms * PER_MS)));
     if (at >= this.#counts.length) this.#grow(at);
     this.#counts[at] = (this.#counts[at] as number) + 1;
   }
@@ -29,12 +29,15 @@ export class Latencies {
     this.#counts = larger;
   }
 
-  /** NaN where nothing was counted. */
+  /** NaN if no latency has been recorded. */
   get averageMs(): number {
     return this.sumMs / this.count;
   }
 
-  /** For each of the ascending quantiles the latency in ms that so many did not exceed; 0 where nothing was counted. */
+  /**
+   * Returns the latency in ms for each quantile. The quantiles must be ascending. The result is 0 if no latency has
+   * been recorded.
+   */
   quantiles(wanted: readonly number[]): number[] {
     let at = 0;
     let seen = this.#counts[0] as number;

@@ -1,4 +1,4 @@
-/** The client's properties of a measuring tool, from its options of today or their old names. */
+/** Collects the client properties of a performance tool from its options, including the deprecated ones. */
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { bootstrapOf } from '../connection/target.ts';
@@ -12,11 +12,11 @@ const WARNINGS: Readonly<Record<Kind, (old: string) => string>> = {
   consumer: (old) => `Warning: --${old} is deprecated.`,
 };
 
-/** The name under which an option was given. The old one leads to the warning of Kafka's tool. */
+/** Returns the name under which an option was given, and warns if that is the deprecated name. */
 function nameOf(context: CommandContext, options: ParsedOptions, kind: Kind, [now, old]: readonly [string, string]) {
   if (!options.has(old)) return now;
   if (options.has(now)) throw usageError(`--${now} and --${old} cannot be specified together.`);
-  if (context.mode === 'default') context.output.err(`kts: --${old} is the old name of --${now}\n`);
+  if (context.mode === 'default') context.output.err(`kts: --${old} is deprecated; use --${now}\n`);
   else context.output.out(`${WARNINGS[kind](old)} Use --${now} instead.\n`);
   return old;
 }
@@ -30,7 +30,7 @@ export async function perfProperties(
   const file = nameOf(context, options, kind, ['command-config', `${kind}.config`]);
   const wrong = kind === 'producer' ? options.values(pairs).find((pair) => !pair.includes('=')) : undefined;
   if (wrong !== undefined) {
-    throw new CommandError(`'${wrong}' is no property`, {
+    throw new CommandError(`invalid property '${wrong}'`, {
       stage: 'start',
       strictText: `Invalid property: ${wrong}`,
       exception: 'java.lang.IllegalArgumentException',
@@ -40,8 +40,11 @@ export async function perfProperties(
   return gatherProperties(context, options, { file, pairs, ofClient: true });
 }
 
-/** The brokers of the option, else of the properties, else in default mode the usual ones. */
-export async function bootstrapAmong(
+/**
+ * Returns the bootstrap servers from the option, then from the properties, and finally (in default mode) the default
+ * ones.
+ */
+export async function perfBootstrapServers(
   context: CommandContext,
   options: ParsedOptions,
   properties: ReadonlyMap<string, string>,

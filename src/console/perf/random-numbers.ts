@@ -1,4 +1,4 @@
-/** Random numbers that a seed determines, so that two runs of a measurement send the same records (mulberry32). */
+/** A seeded random number generator (mulberry32), so that two runs of a test send the same records. */
 export class RandomNumbers {
   #state: number;
 
@@ -6,7 +6,7 @@ export class RandomNumbers {
     this.#state = seed | 0;
   }
 
-  /** A whole number in [0, limit). */
+  /** Returns an integer in [0, limit). */
   below(limit: number): number {
     this.#state = (this.#state + 0x6d2b79f5) | 0;
     let mixed = Math.imul(this.#state ^ (this.#state >>> 15), 1 | this.#state);

@@ -1,4 +1,4 @@
-/** Reads records as a member of a group and counts them, without making objects of them. */
+/** Reads records as a group member and counts them, without allocating an object per record. */
 import type { Consumer } from '../../client/consumer/consumer.ts';
 import { visitRecords } from '../../client/consumer/fetch/fetched-partition.ts';
 import type { CommandContext } from '../command.ts';
@@ -12,20 +12,20 @@ const WAIT_MS = 100;
 export interface ReadPlan {
   readonly topics: readonly string[] | RegExp;
   readonly records: number;
-  /** The longest wait for the next record. */
+  /** How long to wait for the next record. */
   readonly timeoutMs: number;
-  /** The longest wait for the group's first assignment, if it is longer than that. */
+  /** How long to wait for the group's first assignment, if that is longer than `timeoutMs`. */
   readonly joinMs?: number;
   readonly reportMs: number;
-  /** Gets what was read since the last call, and in all. */
+  /** Receives the amount read since the previous report, and in total. */
   readonly report: (span: ReadSpan, total: Pick<ReadSpan, 'bytes' | 'records'>) => void;
 }
 
-/** The time without partitions, in a whole and since the last report. */
+/** Measures the time spent without an assignment. */
 class Rebalances {
   readonly #now: () => number;
   #sinceMs: number | undefined;
-  /** Counts once partitions are assigned, as in Kafka's tool. */
+  /** As in Kafka's tool, a rebalance is counted only once partitions have been assigned. */
   sumMs = 0;
 
   constructor(now: () => number) {
@@ -43,7 +43,10 @@ class Rebalances {
   }
 }
 
-/** Resolves when enough records were read, when none came for too long, or when the command is asked to stop. */
+/**
+ * Resolves when enough records have been read, when none has arrived within the timeout, or when the command is
+ * interrupted.
+ */
 export async function readLoad(consumer: Consumer, plan: ReadPlan, stop: StopRequest): Promise<ReadSpan> {
   const { clock } = consumer.cluster.runtime;
   const startMs = clock.nowMs();
@@ -66,7 +69,7 @@ export async function readLoad(consumer: Consumer, plan: ReadPlan, stop: StopReq
     plan.report(difference(total, reported), total);
     reported = total;
   };
-  while (records < plan.records && !stop.isMade) {
+  while (records < plan.records && !stop.isRequested) {
     const piece = await consumer.nextBatches(WAIT_MS);
     const nowMs = clock.nowMs();
     if (piece !== undefined) {
@@ -77,11 +80,11 @@ export async function readLoad(consumer: Consumer, plan: ReadPlan, stop: StopReq
       consumer.markConsumed(piece, piece.nextOffset);
       consumer.recycle(piece);
       lastMs = nowMs;
-      // As in Kafka's tool, silence is part of the next report, and makes none.
+      // As in Kafka's tool, idle time produces no report and is counted in the next one.
       report();
     } else if (nowMs - lastMs > waitMs) break;
   }
-  // The silence after the last record is no part of the measurement.
+  // The idle time after the last record is not part of the measurement.
   const endMs = records === 0 ? clock.nowMs() : Math.max(lastMs, startMs + 1);
   return { startMs, endMs, bytes, records, rebalanceMs: Math.min(rebalances.sumMs, endMs - startMs) };
 }
@@ -96,14 +99,14 @@ function difference(now: ReadSpan, before: ReadSpan): ReadSpan {
   };
 }
 
-/** The number of --num-records, or of its old name; in default mode without limit when none is given. */
+/** Returns --num-records or its deprecated alias. In default mode there is no limit if neither is given. */
 export function wantedRecords(context: CommandContext, options: ParsedOptions): number {
   const isStrict = context.mode === 'strict';
   const hasOld = options.has('messages');
   if (hasOld === options.has('num-records') && (isStrict || hasOld)) {
     throw usageError(
-      hasOld ? '--messages is the old name of --num-records' : 'how many records?',
-      'give --num-records',
+      hasOld ? '--messages cannot be combined with --num-records' : 'missing number of records',
+      'use --num-records',
       'Exactly one of the following arguments is required: [messages], [num-records]',
     );
   }

@@ -1,4 +1,4 @@
-/** What was read in some time, and how long the group took to assign partitions. */
+/** Consumer statistics: the amount read in a time span, and the time spent rebalancing. */
 import { javaDate } from './java-date.ts';
 
 const MB = 1_048_576;
@@ -8,11 +8,11 @@ export interface ReadSpan {
   readonly endMs: number;
   readonly bytes: number;
   readonly records: number;
-  /** The part of the time in which there were no partitions. */
+  /** The part of the span during which no partitions were assigned. */
   readonly rebalanceMs: number;
 }
 
-/** The rates as Kafka's tool has them: over the whole time, and over that without rebalances. */
+/** Computes the rates as Kafka's tool does: over the whole span, and over the span minus rebalances. */
 export function ratesOf({ startMs, endMs, bytes, records, rebalanceMs }: ReadSpan) {
   const elapsedMs = Math.max(endMs - startMs, 1);
   const fetchMs = Math.max(elapsedMs - rebalanceMs, 1);
@@ -34,7 +34,7 @@ export function readHeader(isDetailed: boolean): string {
   return isDetailed ? `time, threadId, ${COLUMNS}` : `start.time, end.time, ${COLUMNS}`;
 }
 
-/** `total`: what all spans until now have read, which the line names beside the rates of this one. */
+/** The line shows the rates of `span` and the cumulative amounts of `total`. */
 export function readLine(
   span: ReadSpan,
   { pattern, total }: { readonly pattern: string; readonly total?: Pick<ReadSpan, 'bytes' | 'records'> },

@@ -1,18 +1,18 @@
-/** What became of the sent records: counts, bytes and latencies, of the whole run and since the last report. */
+/** Producer statistics: counts, bytes and latencies, for the whole run and since the previous report. */
 import type { Clock } from '../../runtime/runtime.ts';
 import { Latencies } from './latencies.ts';
 
 const MB = 1_048_576;
 export const QUANTILES = [0.5, 0.95, 0.99, 0.999] as const;
 
-/** Rates and latencies of some time. */
+/** The rates and latencies of a time span. */
 export interface Summary {
   readonly records: number;
   readonly recordsPerSecond: number;
   readonly megabytesPerSecond: number;
   readonly averageMs: number;
   readonly maxMs: number;
-  /** The latencies of QUANTILES. */
+  /** The latency for each of `QUANTILES`. */
   readonly quantilesMs: readonly number[];
 }
 
@@ -35,7 +35,7 @@ export class SendStats {
     return this.#latencies.count;
   }
 
-  /** No window has ended yet. */
+  /** True until the first report has been taken. */
   get isFirstWindow(): boolean {
     return this.#window.startMs === this.#startMs;
   }
@@ -55,7 +55,7 @@ export class SendStats {
     if (latencyMs > window.maxMs) window.maxMs = latencyMs;
   }
 
-  /** What happened since the last call. */
+  /** Returns the statistics since the previous call, and starts a new window. */
   takeWindow(): Omit<Summary, 'quantilesMs'> {
     const { count, bytes, sumMs, maxMs, startMs } = this.#window;
     const nowMs = this.#clock.monotonicMs();
@@ -79,14 +79,14 @@ function rates(records: number, bytes: number, elapsedMs: number) {
   return { records, recordsPerSecond: records / seconds, megabytesPerSecond: bytes / seconds / MB };
 }
 
-/** The line of Kafka's tool about the time since the last one. */
+/** Formats the periodic progress line of Kafka's tool. */
 export function windowLine(window: Omit<Summary, 'quantilesMs'>): string {
   const { records, recordsPerSecond, megabytesPerSecond, averageMs, maxMs } = window;
   const rate = `${recordsPerSecond.toFixed(1)} records/sec (${megabytesPerSecond.toFixed(2)} MB/sec)`;
   return `${records} records sent, ${rate}, ${averageMs.toFixed(1)} ms avg latency, ${maxMs.toFixed(1)} ms max latency.`;
 }
 
-/** The last line of Kafka's tool. `kind` stands between the number and its noun. */
+/** Formats the final summary of Kafka's tool. `kind` is inserted before the word "records". */
 export function totalLine(summary: Summary, kind = ''): string {
   const { records, recordsPerSecond, megabytesPerSecond, averageMs, maxMs } = summary;
   const rate = `${recordsPerSecond.toFixed(6)} records/sec (${megabytesPerSecond.toFixed(2)} MB/sec)`;

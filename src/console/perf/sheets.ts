@@ -1,4 +1,4 @@
-/** The results of the measurements as tables and data. */
+/** Formats the results of the performance tools as tables and data. */
 import type { Shown } from '../show/shown.ts';
 import type { Latencies } from './latencies.ts';
 import { type ReadSpan, ratesOf } from './read-stats.ts';
@@ -63,8 +63,8 @@ export function readSheet(span: ReadSpan): Shown {
     { head: 'SECONDS', key: 'seconds', right: true },
     { head: 'RECORDS/S', key: 'records_per_second', right: true },
     { head: 'MB/S', key: 'megabytes_per_second', right: true },
-    { head: 'JOINING MS', key: 'rebalance_ms', right: true },
-    { head: 'THEN RECORDS/S', key: 'fetch_records_per_second', right: true },
+    { head: 'REBALANCE MS', key: 'rebalance_ms', right: true },
+    { head: 'FETCH RECORDS/S', key: 'fetch_records_per_second', right: true },
   ];
   const { recordsPerSecond, fetchRecordsPerSecond } = data;
   const rate = [Math.round(recordsPerSecond), round(data.megabytesPerSecond, 2), Math.round(data.rebalanceMs)];
@@ -88,7 +88,7 @@ export function roundTripSheet(latencies: Latencies): Shown {
   return { data: { records: count, latencyMs }, sheets: [{ columns, rows: [[count, ...Object.values(latencyMs)]] }] };
 }
 
-/** One row for the group, and below it one for each member where there are several. */
+/** Shows one row for the group, followed by one per member if there are several. */
 export function sharedSheet(total: ReadSpan, members: readonly ReadSpan[]): Shown {
   const data = (span: ReadSpan) => {
     const { recordsPerSecond, megabytesPerSecond } = ratesOf(span);

@@ -1,4 +1,4 @@
-/** A command that runs until it is asked to stop, with pauses that end at once then. */
+/** Tracks whether a long-running command has been asked to stop, and provides waits that end as soon as it is. */
 import type { Timers } from '../../runtime/runtime.ts';
 import { Cancellation } from '../cancellation.ts';
 import type { CommandContext, StopReason } from '../command.ts';
@@ -19,11 +19,11 @@ export class StopRequest {
     });
   }
 
-  get isMade(): boolean {
+  get isRequested(): boolean {
     return this.#reason !== undefined;
   }
 
-  /** What a shell reports for the signal; 0 while there was none. */
+  /** The shell's exit code for the signal, or 0 if there was no signal. */
   get exitCode(): number {
     const codes: Partial<Record<StopReason, number>> = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 };
     return this.#reason === undefined ? 0 : (codes[this.#reason] ?? 1);
@@ -33,21 +33,21 @@ export class StopRequest {
     return this.#asked.promise;
   }
 
-  /** Resolves with the work, or as soon as the command is asked to stop. */
+  /** Resolves when the work finishes or the command is asked to stop, whichever comes first. */
   async until(work: Promise<unknown>): Promise<void> {
     await this.#end.race(work);
   }
 
-  /** Resolves after the time, or when the command is asked to stop. */
+  /** Resolves after `ms`, or earlier if the command is asked to stop. */
   async pause(ms: number): Promise<void> {
-    if (this.isMade) return;
+    if (this.isRequested) return;
     const over = Promise.withResolvers<void>();
     const timer = this.#timers.after(ms, over.resolve);
     await this.until(over.promise);
     timer.cancel();
   }
 
-  /** The signals end the process again. */
+  /** Restores the default signal handling. */
   [Symbol.dispose](): void {
     this.#release();
   }

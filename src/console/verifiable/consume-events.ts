@@ -22,7 +22,7 @@ export interface RecordSetSummary extends TopicPartition {
   readonly maxOffset: number;
 }
 
-/** The records of each partition, in the order in which the partitions came. */
+/** Summarizes the records per partition, in the order in which the partitions first appear. */
 export function summaries(records: readonly Pick<ConsumerRecord, 'topic' | 'partition' | 'offset'>[]) {
   const all = new Map<string, RecordSetSummary>();
   for (const { topic, partition, offset } of records) {
@@ -40,7 +40,7 @@ export function recordFields({ key, value, topic, partition, offset }: ConsumerR
 const named = (partitions: readonly TopicPartition[]) =>
   partitions.map(({ topic, partition }) => ({ topic, partition }));
 
-/** Resolves when there were enough records, or when the command is asked to stop. */
+/** Resolves when enough records have been read, or when the command is interrupted. */
 export async function readEvents(
   consumer: Consumer,
   plan: ReadEventsPlan,
@@ -51,7 +51,7 @@ export async function readEvents(
     onRevoked: (partitions) => events.print('partitions_revoked', { partitions: named(partitions) }),
   });
   stop.asked.then(() => consumer.wakeup());
-  for (let left = plan.count; left > 0 && !stop.isMade; ) {
+  for (let left = plan.count; left > 0 && !stop.isRequested; ) {
     const records = await consumer.poll(POLL_MS);
     if (records.length === 0) continue;
     const taken = records.slice(0, left);

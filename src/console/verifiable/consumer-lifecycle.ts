@@ -1,4 +1,4 @@
-/** What both verifiable consumers say from their start to their end, in the order that programs wait for. */
+/** The startup and shutdown events of both verifiable consumers, in the order that test harnesses expect. */
 import { WakeupError } from '../../client/consumer/consumer.ts';
 import type { Command } from '../command.ts';
 import { javaText } from '../errors/java-exceptions.ts';
@@ -6,15 +6,20 @@ import { missingFeature } from '../errors/missing-feature.ts';
 import type { StopRequest } from '../perf/stop-request.ts';
 import type { Events } from './events.ts';
 
-export interface MemberLife {
+export interface ConsumerLifecycle {
   readonly events: Events;
   readonly stop: StopRequest;
   readonly read: () => Promise<void>;
   readonly close: () => Promise<void>;
 }
 
-/** Returns what has ended the reading, unless that was the request to stop. */
-export async function liveAsMember({ events, stop, read, close }: MemberLife): Promise<Error | undefined> {
+/** Returns the error that ended the reading, or undefined if it ended normally or was interrupted. */
+export async function runConsumerLifecycle({
+  events,
+  stop,
+  read,
+  close,
+}: ConsumerLifecycle): Promise<Error | undefined> {
   events.print('startup_complete');
   stop.asked.then(() => events.print('shutdown_requested'));
   let failure: Error | undefined;
@@ -23,13 +28,13 @@ export async function liveAsMember({ events, stop, read, close }: MemberLife): P
   });
   await close();
   events.print('shutdown_complete');
-  // Kafka's tool asks itself to stop at any end.
-  if (!stop.isMade) events.print('shutdown_requested');
+  // Kafka's tool prints this event on every exit.
+  if (!stop.isRequested) events.print('shutdown_requested');
   return failure;
 }
 
-/** Kafka's tool logs the error, and ends as if all were well. */
-export function tellMemberFailure(
+/** Kafka's tool logs the error and exits with 0. */
+export function reportConsumerFailure(
   { strict, context }: Command,
   failure: Error,
   { feature, role }: { readonly feature: string; readonly role: string },

@@ -1,4 +1,4 @@
-/** The output of the verifiable tools: one JSON object a line, with its time and its name first. */
+/** The output of the verifiable tools: one JSON object per line, starting with its timestamp and name. */
 import type { CommandContext, StrictFailure } from '../command.ts';
 import { type CommandError, usageError, withException } from '../command-error.ts';
 import { clientProperties } from '../connection/target.ts';
@@ -15,7 +15,10 @@ export class Events {
     this.#context = context;
   }
 
-  /** `doubles` come last, in the form in which Java prints them. Lines of one turn of the event loop are written together. */
+  /**
+   * `doubles` are appended last, already formatted as Java prints them. Lines from the same event loop turn are flushed
+   * together.
+   */
   print(name: string, fields: Readonly<Record<string, unknown>> = {}, doubles: Readonly<Record<string, string>> = {}) {
     const { output, runtime } = this.#context;
     const text = JSON.stringify({ timestamp: runtime.clock.nowMs(), name, ...fields });
@@ -30,8 +33,8 @@ export class Events {
   }
 }
 
-/** How the verifiable tools of Kafka report a failure. */
-export function verifiableAnswer(tool: string, error: CommandError): StrictFailure {
+/** Reports a failure as Kafka's verifiable tools do. */
+export function verifiableFailure(tool: string, error: CommandError): StrictFailure {
   if (error.stage === 'usage' || error.cause instanceof OptionError) {
     return { err: `${tool}: error: ${error.strictText}\n`, exitCode: 1 };
   }
@@ -39,7 +42,7 @@ export function verifiableAnswer(tool: string, error: CommandError): StrictFailu
   return { err: `Exception in thread "main" ${text}\n`, exitCode: 1 };
 }
 
-/** The client's properties of a verifiable tool: those of its file, by the option of today or its old name. */
+/** Reads a verifiable tool's client properties from the file given with --command-config or its deprecated alias. */
 export function verifiableProperties(
   context: CommandContext,
   options: ParsedOptions,
@@ -47,8 +50,8 @@ export function verifiableProperties(
 ): Promise<Map<string, string>> {
   if (options.has(old) && options.has('command-config')) {
     throw usageError(
-      `--${old} is the old name of --command-config`,
-      'give --command-config only',
+      `--${old} cannot be combined with --command-config`,
+      'use only --command-config',
       `Options --${old} and --command-config are mutually exclusive.`,
     );
   }

@@ -1,4 +1,4 @@
-/** What clients have pushed to a node is there for Prometheus and for `client-metrics --clients`. */
+/** Metrics that clients push to a node are available to Prometheus and to `client-metrics --clients`. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { clientInstanceId, connect } from '../../../src/entry/client.ts';
@@ -53,8 +53,8 @@ beforeAll(async () => {
 
 afterAll(() => home.remove());
 
-describe('metrics of clients', () => {
-  it('stand beside those of the node, and cannot be taken for them', async () => {
+describe('client metrics', () => {
+  it("are exported with the node's metrics, and cannot overwrite them", async () => {
     const series = await scrape(node.lines);
     const ids = `client_id="raw",client_instance_id="${instanceId}"`;
     expect(series.get(`org_apache_kafka_producer_record_send_total{${ids}}`)).toBe(1234);
@@ -65,7 +65,7 @@ describe('metrics of clients', () => {
     expect(series.get('kafka_server_client_metrics_instance_count')).toBe(1);
   });
 
-  it('tell which client is slow, and where', async () => {
+  it('are summarized in one row per client', async () => {
     const { stdout } = await kts('client-metrics --clients');
     const [heads, ...rows] = stdout.split('\n').map((line) => line.trim().split(/ {2,}/));
     expect(rows).toHaveLength(2);
@@ -74,7 +74,7 @@ describe('metrics of clients', () => {
     expect(row).toMatchObject({ CLIENT: 'raw', KIND: 'producer', ...figures });
   });
 
-  it('are all shown of a client that is named, and some by their beginnings', async () => {
+  it('are listed in full for a named client, and can be filtered by prefix', async () => {
     const all = (await kts('client-metrics --clients raw')).stdout;
     expect(all).toMatch(/^producer\.node\.request\.latency\.avg +node_id=node-1 +7\.25$/m);
     expect(all).toContain('Töpic=a"b\\nc\\x1b');
@@ -82,7 +82,7 @@ describe('metrics of clients', () => {
     expect(some.match(/^producer\.\S+/gm)).toEqual(['producer.record.queue.time.avg', 'producer.record.send.total']);
   });
 
-  it('are data too', async () => {
+  it('are available as JSON', async () => {
     const [client] = JSON.parse((await kts('client-metrics --clients --output json')).stdout);
     expect(client).toMatchObject({ clientId: 'raw', clientInstanceId: instanceId, says: { group_id: 'g' } });
     expect(client.metrics[0]).toEqual({
@@ -93,7 +93,7 @@ describe('metrics of clients', () => {
     });
   });
 
-  it('come from our own clients too, the last ones when they are closed', async () => {
+  it('are pushed by kts clients, including a final push on close', async () => {
     const client = connect({ bootstrapServers: `127.0.0.1:${node.port}`, clientId: 'own', logger: null });
     await client.producer().send({ topic: 't', value: 'v' });
     const id = await clientInstanceId(client);
@@ -106,14 +106,14 @@ describe('metrics of clients', () => {
     expect(sent).toMatchObject({ kind: 'counter', value: 1 });
   });
 
-  it('are missing for a client that has sent none', async () => {
+  it('fail with exit code 3 for an unknown client', async () => {
     const { stderr, exitCode } = await kts('client-metrics --clients nobody');
-    expect(stderr).toContain("there are no metrics of a client 'nobody'");
+    expect(stderr).toContain("no metrics found for client 'nobody'");
     expect(exitCode).toBe(3);
   });
 });
 
-it('a node that does not receive metrics says how it would', async () => {
+it('explains how to enable client metrics on a node that does not store them', async () => {
   const other = new Home();
   try {
     const { port } = await other.start();

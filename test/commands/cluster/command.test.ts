@@ -1,4 +1,4 @@
-/** A cluster of real processes on this machine: made, looked at, killed, started again, removed. */
+/** The life cycle of a local cluster of real processes: create, inspect, kill, restart and remove. */
 
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -15,19 +15,19 @@ const KTS = resolve(import.meta.dirname, '../../../bin/kts.js');
 const run = promisify(execFile);
 let home: string;
 
-interface Ended {
+interface ProcessResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-async function cluster(...words: readonly string[]): Promise<Ended> {
+async function cluster(...args: readonly string[]): Promise<ProcessResult> {
   const env = { ...process.env, KTS_SOURCE, XDG_DATA_HOME: home, XDG_CONFIG_HOME: home };
   try {
-    const { stdout, stderr } = await run(process.execPath, [KTS, 'cluster', ...words], { env });
+    const { stdout, stderr } = await run(process.execPath, [KTS, 'cluster', ...args], { env });
     return { code: 0, stdout, stderr };
   } catch (error) {
-    const { code, stdout, stderr } = error as Ended;
+    const { code, stdout, stderr } = error as ProcessResult;
     return { code, stdout, stderr };
   }
 }
@@ -42,7 +42,7 @@ afterAll(async () => {
 });
 
 describe.skipIf(process.platform === 'win32')('kts cluster', () => {
-  it('says that there is none', async () => {
+  it('reports that no cluster exists', async () => {
     expect(await cluster('status')).toMatchObject({
       code: 3,
       stderr: expect.stringContaining('there is no cluster in'),
@@ -50,18 +50,18 @@ describe.skipIf(process.platform === 'win32')('kts cluster', () => {
   });
 
   it.each<[readonly string[], string, number?]>([
-    [['--nodes', '0'], 'at least one node'],
-    [['--roles', 'broker,broker'], 'no node is a controller'],
-    [['--roles', 'both,boss'], "'boss' is no role"],
-    [['--timeout', 'soon'], "'soon' is not a time"],
+    [['--nodes', '0'], '--nodes must be 1 or greater'],
+    [['--roles', 'broker,broker'], '--roles includes no controller'],
+    [['--roles', 'both,boss'], "invalid role 'boss'"],
+    [['--timeout', 'soon'], "invalid --timeout 'soon'"],
     [['--override', 'num.partitions=many'], 'Invalid value many for configuration num.partitions'],
     [['--node-id', '7'], 'there is no node 7', 3],
-  ])('refuses %j, and makes nothing', async (words, text, code = 2) => {
-    expect(await cluster('start', ...words)).toMatchObject({ code, stderr: expect.stringContaining(text) });
+  ])('rejects %j and creates nothing', async (args, text, code = 2) => {
+    expect(await cluster('start', ...args)).toMatchObject({ code, stderr: expect.stringContaining(text) });
     expect(readdirSync(home)).toEqual([]);
   });
 
-  it('leaves no part of a cluster when a node cannot be made', async () => {
+  it('leaves no partial cluster when a node cannot be created', async () => {
     const directory = join(home, 'part');
     mkdirSync(join(directory, 'node-2'), { recursive: true });
     writeFileSync(join(directory, 'node-2', 'data'), 'a file in the place of the directory');
@@ -71,7 +71,7 @@ describe.skipIf(process.platform === 'win32')('kts cluster', () => {
     rmSync(directory, { recursive: true });
   });
 
-  it('leaves the nodes alone that another start has made meanwhile', async () => {
+  it('keeps the nodes that a concurrent start has created', async () => {
     const directory = join(home, 'meanwhile');
     const identity = join(directory, 'node-1', 'data', 'meta.properties');
     const { sockets } = nodeRuntime;
@@ -83,15 +83,15 @@ describe.skipIf(process.platform === 'win32')('kts cluster', () => {
     };
     const runtime = { ...nodeRuntime, sockets: { ...sockets, listen } };
     const { exitCode, stderr } = await runTool(['cluster', 'start', '--nodes', '1', '--dir', directory], { runtime });
-    expect([exitCode, stderr]).toEqual([4, expect.stringContaining('there is a cluster in')]);
+    expect([exitCode, stderr]).toEqual([4, expect.stringContaining('already exists in')]);
     expect(readFileSync(identity, 'utf8')).toContain('cluster.id=other');
     rmSync(directory, { recursive: true });
   });
 
-  it('makes a cluster, and tells of each node', async () => {
-    const words = ['start', '--nodes', '1', '--override', 'num.partitions=4'];
-    // A second start at the same moment finds the nodes of the first.
-    const [started, beside] = await Promise.all([cluster(...words), cluster(...words)]);
+  it('creates a cluster and shows the status of each node', async () => {
+    const args = ['start', '--nodes', '1', '--override', 'num.partitions=4'];
+    // A concurrent second start finds the nodes of the first.
+    const [started, beside] = await Promise.all([cluster(...args), cluster(...args)]);
     expect(started).toMatchObject({ code: 0, stderr: '' });
     expect(beside).toEqual(started);
     const [head, line] = started.stdout.trimEnd().split('\n');
@@ -103,7 +103,7 @@ describe.skipIf(process.platform === 'win32')('kts cluster', () => {
     expect(again.nodes).toMatchObject([{ id: 1, state: 'ready', quorum: 'leader', roles: ['broker', 'controller'] }]);
   });
 
-  it('refuses another cluster in its place', async () => {
+  it('rejects options that differ from the existing cluster', async () => {
     expect(await cluster('start', '--nodes', '2')).toMatchObject({ code: 4 });
     expect(await cluster('start', '--override', 'num.partitions=5')).toMatchObject({ code: 4 });
     expect(await cluster('stop', '--node-id', '7')).toMatchObject({
@@ -112,16 +112,16 @@ describe.skipIf(process.platform === 'win32')('kts cluster', () => {
     });
   });
 
-  it('kills a node, and starts it again where it was', async () => {
+  it('kills a node and restarts it', async () => {
     expect((await cluster('stop', '--node-id', '1', '--kill')).stdout).toBe('node 1 was killed\n');
     const down = await cluster('status');
     expect(down.stdout).toMatch(/^1 +broker,controller +- +stopped +- +- /m);
-    // The words that have made the cluster bring it back, too.
+    // The command that created the cluster also restarts it.
     const again = await cluster('start', '--nodes', '1', '--override', 'num.partitions=4');
     expect(again.stdout).toMatch(/^1 .* ready /m);
   });
 
-  it('stops it, and removes it when told', async () => {
+  it('stops the cluster, and deletes it with --remove', async () => {
     expect((await cluster('stop')).stdout).toBe('node 1 has stopped\n');
     expect(await cluster('stop')).toMatchObject({ code: 0, stdout: '', stderr: 'kts: nothing was running\n' });
     await cluster('stop', '--remove');

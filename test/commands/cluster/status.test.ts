@@ -1,6 +1,6 @@
-/** The state of a node, from its process and from what the cluster tells of it, and the APIs of all. */
+/** Derives a node's state from its process and the cluster's responses, and lists the APIs of all brokers. */
 import { expect, it } from 'vitest';
-import { stateOf, type Told } from '../../../src/commands/cluster/status.ts';
+import { type ClusterReport, stateOf } from '../../../src/commands/cluster/status.ts';
 import { shownApis } from '../../../src/console/cluster/api-listing.ts';
 import { csvText } from '../../../src/console/show/csv.ts';
 import type { Sheet } from '../../../src/console/show/shown.ts';
@@ -10,21 +10,21 @@ const node = { id: 4, roles: 'both', file: '/4/server.properties' } as Parameter
 
 const follower = (replicaId: number, lastFetchTimestamp: number) => ({ replicaId, lastFetchTimestamp });
 
-function told(observers: readonly object[], voters: readonly object[] = []): Told {
+function report(observers: readonly object[], voters: readonly object[] = []): ClusterReport {
   return {
     cluster: { nodes: [{ id: 4, isFenced: false }] },
     quorum: { leaderId: 1, voters: [follower(1, NOW_MS), ...voters], observers },
-  } as unknown as Told;
+  } as unknown as ClusterReport;
 }
 
-it('calls a controller without a vote ready once it follows the quorum', () => {
-  expect(stateOf(node, 77, told([follower(4, NOW_MS - 500)]), NOW_MS)).toBe('ready');
-  expect(stateOf(node, 77, told([follower(4, NOW_MS - 500)], [follower(4, 0)]), NOW_MS)).toBe('ready');
-  expect(stateOf(node, 77, told([follower(4, NOW_MS - 20_000)]), NOW_MS)).toBe('starting');
-  expect(stateOf(node, 77, told([]), NOW_MS)).toBe('starting');
+it('reports a non-voting controller as ready once it follows the quorum', () => {
+  expect(stateOf(node, 77, report([follower(4, NOW_MS - 500)]), NOW_MS)).toBe('ready');
+  expect(stateOf(node, 77, report([follower(4, NOW_MS - 500)], [follower(4, 0)]), NOW_MS)).toBe('ready');
+  expect(stateOf(node, 77, report([follower(4, NOW_MS - 20_000)]), NOW_MS)).toBe('starting');
+  expect(stateOf(node, 77, report([]), NOW_MS)).toBe('starting');
 });
 
-it('has the APIs of every broker as CSV', () => {
+it('lists the APIs of every broker as CSV', () => {
   const apis = [{ key: 3, name: 'Metadata', range: { min: 0, max: 13 }, usable: 13 }];
   const nodes = [1, 2].map((id) => ({ broker: { id, host: 'h', port: id, rack: null }, apis }));
   const { csv } = shownApis(nodes, 'broker');

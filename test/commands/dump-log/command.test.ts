@@ -1,4 +1,4 @@
-/** dump-log on files of every kind, built here: the lines are those that Kafka's tool prints for the same bytes. */
+/** dump-log on generated files of every type. The expected lines are what Kafka's tool prints for the same bytes. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -32,7 +32,7 @@ function put(name: string, ...parts: readonly Uint8Array[]): string {
 
 const dump = (...argv: readonly string[]) => runTool(['dump-log', '--files', ...argv], { mode: 'strict' });
 
-/** What is printed behind the title. */
+/** Returns the lines after the title. */
 async function linesOf(...argv: readonly string[]): Promise<string[]> {
   const { stdout, stderr } = await dump(...argv);
   expect(stderr).toBe('');
@@ -42,7 +42,7 @@ async function linesOf(...argv: readonly string[]): Promise<string[]> {
 const text = (value: string) => Buffer.from(value);
 const int16 = (value: number) => Buffer.from([value >> 8, value & 255]);
 
-describe('a log', () => {
+describe('log segments', () => {
   const records = [
     {
       key: text('k'),
@@ -57,16 +57,19 @@ describe('a log', () => {
   ];
   const options = { producerId: 7, producerEpoch: 1, baseSequence: 0x7fff_ffff, partitionLeaderEpoch: 3 };
 
-  it.each(Object.entries(CODEC))('of codec %s has a line for each batch and record', async (codec, compression) => {
-    const batch = buildBatch(records, { ...options, compression, isTransactional: true });
-    expect(await linesOf(put(`${codec}/${LOG}`, batch), '--print-data-log')).toEqual([
-      `baseOffset: 0 lastOffset: 1 count: 2 baseSequence: 2147483647 lastSequence: 0 producerId: 7 producerEpoch: 1 partitionLeaderEpoch: 3 isTransactional: true isControl: false deleteHorizonMs: OptionalLong.empty position: 0 CreateTime: 1001 size: ${batch.length} magic: 2 compresscodec: ${codec} crc: ${crcAt(batch, 0)} isvalid: true`,
-      '| offset: 0 CreateTime: 1000 keySize: 1 valueSize: 3 sequence: 2147483647 headerKeys: [h,i] key: k payload: one',
-      '| offset: 1 CreateTime: 1001 keySize: -1 valueSize: -1 sequence: 0 headerKeys: []',
-    ]);
-  });
+  it.each(Object.entries(CODEC))(
+    'prints a line for each batch and record with codec %s',
+    async (codec, compression) => {
+      const batch = buildBatch(records, { ...options, compression, isTransactional: true });
+      expect(await linesOf(put(`${codec}/${LOG}`, batch), '--print-data-log')).toEqual([
+        `baseOffset: 0 lastOffset: 1 count: 2 baseSequence: 2147483647 lastSequence: 0 producerId: 7 producerEpoch: 1 partitionLeaderEpoch: 3 isTransactional: true isControl: false deleteHorizonMs: OptionalLong.empty position: 0 CreateTime: 1001 size: ${batch.length} magic: 2 compresscodec: ${codec} crc: ${crcAt(batch, 0)} isvalid: true`,
+        '| offset: 0 CreateTime: 1000 keySize: 1 valueSize: 3 sequence: 2147483647 headerKeys: [h,i] key: k payload: one',
+        '| offset: 1 CreateTime: 1001 keySize: -1 valueSize: -1 sequence: 0 headerKeys: []',
+      ]);
+    },
+  );
 
-  it('says where it is torn, where a checksum is wrong, and which offsets are missing', async () => {
+  it('reports a torn tail, an invalid checksum and missing offsets', async () => {
     const damaged = buildBatch(records, { baseOffset: 5, logAppendTimeMs: 9 });
     damaged.write('x', damaged.indexOf('one'));
     const path = put(`torn/${LOG}`, buildBatch(records), damaged, Buffer.alloc(30, 1));
@@ -77,7 +80,7 @@ describe('a log', () => {
     expect(exitCode).toBe(0);
   });
 
-  it('ends with the words of Java where no batch can be', async () => {
+  it("fails with Kafka's exception on an invalid batch size", async () => {
     const path = put(`zeros/${LOG}`, buildBatch(records), Buffer.alloc(40));
     const { stderr, exitCode } = await dump(path);
     const exception = 'org.apache.kafka.common.errors.CorruptRecordException';
@@ -88,7 +91,7 @@ describe('a log', () => {
     });
   });
 
-  it('of a format before record batches is read as well', async () => {
+  it('reads the legacy message format', async () => {
     const message = Buffer.from('0000000000000000000000187fdc1dec01000000000000000005000000016b0000000176', 'hex');
     expect(await linesOf(put(`old/${LOG}`, message), '--print-data-log')).toEqual([
       'offset: 0 position: 0 CreateTime: 5 size: 36 magic: 1 compresscodec: none crc: 2145132012 isvalid: true',
@@ -96,7 +99,7 @@ describe('a log', () => {
     ]);
   });
 
-  it('has control records with what they say', async () => {
+  it('decodes control records', async () => {
     const marker = buildControlBatch([{ key: Buffer.from([0, 0, 0, 1]), value: Buffer.from([0, 0, 0, 0, 0, 8]) }], 5);
     const voters = [{ voterId: 1 }];
     const value = encodeMessage(leaderChangeMessage, 0, { version: 0, leaderId: 1, voters, grantingVoters: voters });
@@ -109,7 +112,7 @@ describe('a log', () => {
   });
 });
 
-describe('a decoder', () => {
+describe('decoders', () => {
   const frame = (type: number, body: Buffer) => Buffer.concat([Buffer.from([1, type, 0]), body]);
   const assignment = encodeMessage(consumerProtocolAssignment, 1, {
     assignedPartitions: [{ topic: 'a', partitions: [0] }],
@@ -174,7 +177,7 @@ describe('a decoder', () => {
       frame(2, encodeMessage(remotePartitionDeleteMetadataRecord, 0, deletion)),
       `payload: RemotePartitionDeleteMetadata{topicPartition=${id}:a-1, state=DELETE_PARTITION_STARTED, eventTimestampMs=2, brokerId=1}`,
     ],
-  ])('%s prints what the record is', async (option, key, value, expected) => {
+  ])('--%s decodes its records', async (option, key, value, expected) => {
     const path = put(`decoder/${LOG}`, buildBatch([{ key, value, timestamp: 1 }]));
     const [, line] = await linesOf(path, `--${option}`, '--skip-record-metadata');
     expect(line).toBe(`| ${expected}`);
@@ -184,14 +187,14 @@ describe('a decoder', () => {
     ['LongDecoder', Buffer.from('ffffffffffffff00', 'hex'), '-256'],
     ['IntegerDecoder', Buffer.from('00000101', 'hex'), '257'],
     ['DefaultDecoder', Buffer.from('00ff', 'hex'), '[0, -1]'],
-  ])('of class %s reads values', async (name, value, expected) => {
+  ])('the class %s decodes values', async (name, value, expected) => {
     const path = put(`class/${LOG}`, buildBatch([{ value, timestamp: 1 }]));
     const words = ['--value-decoder-class', `org.apache.kafka.tools.api.${name}`, '--skip-record-metadata'];
     expect((await linesOf(path, ...words))[1]).toBe(`| payload: ${expected}`);
   });
 });
 
-describe('an index', () => {
+describe('indexes', () => {
   const batches = [0, 2, 4].map((baseOffset) =>
     buildBatch(
       [0, 1].map((i) => ({ value: text('v'), timestamp: 100 + baseOffset + i })),
@@ -217,7 +220,7 @@ describe('an index', () => {
     return (suffix) => join(home, name, `00000000000000000000.${suffix}`);
   }
 
-  it('that fits is printed up to its zeros', async () => {
+  it('prints a valid index up to its zero padding', async () => {
     const path = segment('fits', entries(8, [3, size], [0, 0]), entries(12, [103, 3], [105, 5], [0, 0]));
     expect((await dump(path('index'))).stdout).toBe(`Dumping ${path('index')}\noffset: 3 position: ${size}\n`);
     const { stdout, stderr } = await dump(path('timeindex'));
@@ -227,7 +230,7 @@ describe('an index', () => {
     expect(sane.stdout).toBe(`Dumping ${path('index')}\n${path('index')} passed sanity check.\n`);
   });
 
-  it('that does not fit its log is told behind all files', async () => {
+  it('reports mismatches with the segment after all files', async () => {
     const path = segment('wrong', entries(8, [2, size], [5, 0]), entries(12, [103, 3], [102, 5], [107, 4]));
     const { stdout, stderr, exitCode } = await dump(`${path('index')},${path('timeindex')}`, '--verify-index-only');
     expect(stdout).toBe(`Dumping ${path('index')}\nDumping ${path('timeindex')}\n`);
@@ -246,7 +249,7 @@ describe('an index', () => {
     expect(exitCode).toBe(0);
   });
 
-  it('that a starting broker would make anew fails its check', async () => {
+  it('fails the sanity check for an index that a broker would rebuild', async () => {
     const path = segment('odd', Buffer.alloc(9), entries(12, [103, 3], [0, 0]));
     const why = (suffix: string) => dump(path(suffix), '--index-sanity-check').then(({ stderr }) => stderr);
     expect(await why('index')).toContain('is corrupt, found 9 bytes which is neither positive nor a multiple of 8');
@@ -254,7 +257,7 @@ describe('an index', () => {
   });
 });
 
-describe('a snapshot of producers', () => {
+describe('producer snapshots', () => {
   const producer = { producerId: 1, epoch: 2, coordinatorEpoch: 3, timestamp: 9, currentTxnFirstOffset: -1 };
   const batch = { lastSequence: 6, lastOffset: 7, offsetDelta: 4 };
   const open = {
@@ -269,7 +272,7 @@ describe('a snapshot of producers', () => {
   const bytes = Buffer.concat([int16(1), body]);
   bytes.writeUInt32BE(crc32c(bytes, 6), 2);
 
-  it('has a line for each', async () => {
+  it('prints a line for each producer', async () => {
     const path = put('producers/00000000000000000008.snapshot', bytes);
     expect((await dump(path)).stdout.split('\n').slice(1)).toEqual([
       'producerId: 1 producerEpoch: 2 coordinatorEpoch: 3 currentTxnFirstOffset: OptionalLong.empty lastTimestamp: 9 firstSequence: 2 lastSequence: 6 lastOffset: 7 offsetDelta: 4 timestamp: 9',
@@ -278,7 +281,7 @@ describe('a snapshot of producers', () => {
     ]);
   });
 
-  it('that is damaged is called so, and the next file follows', async () => {
+  it('reports a corrupt snapshot and continues with the next file', async () => {
     const path = put('producers/00000000000000000009.snapshot', bytes.subarray(0, -1), Buffer.from([7]));
     const aborted = { producerId: 1, firstOffset: 2, lastOffset: 3, lastStableOffset: 4 };
     const next = put('producers/00000000000000000000.txnindex', int16(0), encodeMessage(abortedTxn, 0, aborted));

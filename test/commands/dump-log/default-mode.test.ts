@@ -1,4 +1,7 @@
-/** dump-log in default mode: topics, directories and files, records by offset, time and content, in every form. */
+/**
+ * dump-log in default mode: topics, directories and files; record selection by offset, time and content; output
+ * formats.
+ */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -22,7 +25,7 @@ function put(name: string, ...parts: readonly Uint8Array[]): string {
   return path;
 }
 
-/** Two records a second apart. */
+/** Builds a batch of two records that are one second apart. */
 function batch(baseOffset: number): Buffer {
   const records = [baseOffset, baseOffset + 1].map((offset) => {
     const value = Buffer.from(offset % 3 === 0 ? `error ${offset}` : `fine ${offset}`);
@@ -38,12 +41,12 @@ beforeAll(() => {
   put('other-0/00000000000000000000.log', batch(0));
 });
 
-const dump = (words: readonly string[], options?: ToolOptions) =>
-  runTool(['dump-log', ...words, '--data-dir', data], options);
+const dump = (args: readonly string[], options?: ToolOptions) =>
+  runTool(['dump-log', ...args, '--data-dir', data], options);
 
-/** `partition:offset` of the records that are shown. */
-async function found(...words: readonly string[]): Promise<string[]> {
-  const { stdout, stderr, exitCode } = await dump([...words, '--output', 'json']);
+/** Returns `partition:offset` for each record shown. */
+async function found(...args: readonly string[]): Promise<string[]> {
+  const { stdout, stderr, exitCode } = await dump([...args, '--output', 'json']);
   expect({ stderr, exitCode }).toEqual({ stderr: '', exitCode: 0 });
   const lines = stdout.split('\n').slice(0, -1);
   return lines.map((line) => JSON.parse(line)).map(({ partition, offset }) => `${partition}:${offset}`);
@@ -60,11 +63,11 @@ it.each([
   [['orders-0', '--from', '2026-01-31T12:00:04Z', '--to', '2026-01-31T12:00:08Z'], '0:4 0:5 0:7'],
   [['orders', '--grep', 'error'], '0:0 0:3 1:0'],
   [['orders-0', '--grep', '/ERROR [^0]/i'], '0:3'],
-] as const)('%j shows the records that are meant', async (words, expected) => {
-  expect((await found(...words)).join(' ')).toBe(expected);
+] as const)('%j selects the expected records', async (args, expected) => {
+  expect((await found(...args)).join(' ')).toBe(expected);
 });
 
-it('begins where the indexes say, not at the beginning', async () => {
+it('uses the indexes to skip the start of a segment', async () => {
   const [broken, next] = [Buffer.alloc(80, 1), batch(2)];
   const position = Buffer.from([0, 0, 0, broken.length]);
   const path = put('indexed-0/00000000000000000000.log', broken, next, batch(4));
@@ -78,7 +81,7 @@ it('begins where the indexes say, not at the beginning', async () => {
   expect(await found(path, '--from', '2026-01-31T12:00:05Z')).toEqual(['0:5']);
 });
 
-it('shows a table on a terminal, and lines to search in elsewhere', async () => {
+it('shows a table on a terminal, and one line per record elsewhere', async () => {
   const table = await dump(['orders-1'], { terminal: { columns: 80, rows: 24 } });
   expect(table.stdout).toBe(
     [
@@ -91,14 +94,14 @@ it('shows a table on a terminal, and lines to search in elsewhere', async () => 
   expect(lines.stdout).toBe(`orders-1 offset: 1 CreateTime: ${START + 1000} key: k payload: fine 1\n`);
 });
 
-it("prints Kafka's text into a pipe, without taking gaps for damage", async () => {
+it("prints Kafka's format into a pipe, without reporting gaps", async () => {
   const path = put('gaps-0/00000000000000000002.log', batch(2), batch(7));
   const strict = await runTool(['dump-log', '--files', path, '--print-data-log'], { mode: 'strict' });
   expect(strict.stderr).toContain('3 is followed by 7');
   expect(await dump([path, '--print-data-log'])).toMatchObject({ stdout: strict.stdout, stderr: '', exitCode: 0 });
 });
 
-it("has what is in Kafka's own topics as data", async () => {
+it('decodes internal topics to JSON', async () => {
   const record = encodeMessage(featureLevelRecord, 0, { name: 'group.version', featureLevel: 1 });
   const value = Buffer.concat([Buffer.from([1, 12, 0]), record]);
   put('__cluster_metadata-0/00000000000000000000.log', buildBatch([{ value, timestamp: START }]));
@@ -107,7 +110,7 @@ it("has what is in Kafka's own topics as data", async () => {
   expect(JSON.parse(stdout)).toMatchObject({ key: null, value: { type: 'FEATURE_LEVEL_RECORD', version: 0, data } });
 });
 
-it('names a damaged batch, shows the others, and does not end well', async () => {
+it('reports a corrupt batch, shows the others, and exits with 1', async () => {
   const damaged = batch(2);
   damaged.fill(0xff, 62, 70);
   const path = put('damaged-0/00000000000000000000.log', batch(0), damaged, batch(4));
@@ -117,17 +120,17 @@ it('names a damaged batch, shows the others, and does not end well', async () =>
   expect(exitCode).toBe(1);
 });
 
-it('shows what stands in front of zeros, and the other segments', async () => {
+it('shows the records before a zeroed tail, and the other segments', async () => {
   const path = put('zeros-0/00000000000000000000.log', batch(0), Buffer.alloc(100));
   put('zeros-0/00000000000000000002.log', batch(2));
   const { stdout, stderr, exitCode } = await dump(['zeros', '--output', 'csv']);
   expect(stdout.match(/^zeros,0,\d/gm)).toHaveLength(4);
-  expect(stderr).toBe(`kts: ${path} holds no batch where one should begin: it would have 0 bytes\n`);
+  expect(stderr).toBe(`kts: ${path} is corrupt: found a batch with the invalid size 0\n`);
   expect(exitCode).toBe(1);
   expect((await dump([path, '--from', '-1', '--output', 'csv'])).stdout).toContain('\nzeros,0,1,');
 });
 
-it('ends quietly when its reader has seen enough', async () => {
+it('exits quietly when the pipe is closed', async () => {
   const onOutput = (text: string) => {
     if (text.startsWith('baseOffset'))
       throw Object.assign(new Error('write EPIPE'), { code: 'EPIPE', syscall: 'write' });
@@ -135,7 +138,7 @@ it('ends quietly when its reader has seen enough', async () => {
   expect(await dump(['orders'], { onOutput })).toMatchObject({ stderr: '', exitCode: 0 });
 });
 
-it('has text that only begins like JSON as text', async () => {
+it('keeps text that only looks like JSON as a string', async () => {
   put('braces-0/00000000000000000000.log', buildBatch([{ value: Buffer.from('{x}'), timestamp: START }]));
   const { stdout } = await dump([
     'braces',
@@ -147,7 +150,7 @@ it('has text that only begins like JSON as text', async () => {
   expect(JSON.parse(stdout)).toMatchObject({ value: '{x}' });
 });
 
-/** A message of the format before record batches. */
+/** Builds a message in the legacy format v1. */
 function oldMessage(offset: number, codec: number, value: Buffer): Buffer {
   const bytes = Buffer.alloc(34 + value.length, 0);
   bytes.writeBigInt64BE(BigInt(offset), 0);
@@ -160,13 +163,13 @@ function oldMessage(offset: number, codec: number, value: Buffer): Buffer {
   return bytes;
 }
 
-it('finds the first of the messages that were compressed together before Kafka 0.11', async () => {
+it('selects inner messages of a compressed legacy message by offset', async () => {
   const inner = [0, 1, 2].map((offset) => oldMessage(offset, 0, Buffer.from('x')));
   put('old-0/00000000000000000000.log', oldMessage(7, 1, gzipSync(Buffer.concat(inner))));
   expect(await found('old', '--to', '7')).toEqual(['0:5', '0:6']);
 });
 
-it('has rows for batches and for the entries of indexes', async () => {
+it('shows batches and index entries as rows', async () => {
   const { stdout } = await dump(['orders-1', '--batches', '--output', 'json']);
   const time = '2026-01-31T12:00:01.000Z';
   expect(JSON.parse(stdout)).toMatchObject({ baseOffset: 0, lastOffset: 1, time, codec: 'none', isValid: true });
@@ -176,14 +179,14 @@ it('has rows for batches and for the entries of indexes', async () => {
   expect((await dump([index, '--output', 'csv'])).stdout).toBe(`offset,position\n3,${log.length}\n`);
 });
 
-it('prints the other files when one is none of a log, and does not end well', async () => {
+it('skips a file of unknown type, prints the others, and exits with 1', async () => {
   const other = put('orders-1/partition.metadata', Buffer.from('version: 0'));
   const { stdout, stderr, exitCode } = await dump([other, join(data, 'orders-1')]);
   expect(stdout).toContain('baseOffset: 0 ');
   expect({ stderr, exitCode }).toEqual({ stderr: `Ignoring unknown file ${other}\n`, exitCode: 1 });
 });
 
-it('says where it has looked for a topic that is missing', async () => {
+it('lists the directories that it searched for a missing topic', async () => {
   const { stderr, exitCode } = await dump(['order']);
   expect(stderr).toContain("there is no file, directory or topic 'order'");
   expect(stderr).toContain(data);

@@ -31,20 +31,20 @@ async function tripsOn(topic: string, timeoutMs = 10_000) {
 }
 
 describe('RoundTrips', () => {
-  it('sends records with keys and headers, and gets each back', async () => {
+  it('sends records with keys and headers, and receives each one', async () => {
     const { trips, consumer } = await tripsOn('there-and-back');
     for (let i = 0; i < 20; i++) expect(await trips.once()).toBeGreaterThan(0);
     expect(await consumer.position('there-and-back', 0)).toBe(20);
   });
 
-  it('ends when the record does not come', async () => {
+  it('fails when the record does not arrive', async () => {
     const { trips, consumer } = await tripsOn('never-back', 50);
     consumer.pause(consumer.assignment);
     const strictText = 'poll() timed out before finding a result (timeout:[50ms])';
     await expect(trips.once()).rejects.toMatchObject({ strictText });
   });
 
-  it('names a record of another producer', async () => {
+  it('reports a record from another producer', async () => {
     const { trips, producer } = await tripsOn('two-producers');
     await producer.send({ topic: 'two-producers', value: 'mine' });
     await expect(trips.once()).rejects.toThrow('The message value read [mine] did not match the message value sent [');

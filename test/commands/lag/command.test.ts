@@ -1,4 +1,4 @@
-/** `lag` against the embedded broker: records, time, growth, order, and the exit code for scripts. */
+/** `lag` against the embedded broker: lag in records and time, growth, sort order and exit codes. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { GroupDelays } from '../../../src/admin/group-delays.ts';
 import Lag from '../../../src/commands/lag/command.ts';
@@ -12,7 +12,7 @@ const HOUR_MS = 3_600_000;
 let broker: Broker;
 let client: Client;
 let env: Record<string, string>;
-/** When the first of the old records was written, as it says. */
+/** The timestamp of the oldest record. */
 let oldestMs = 0;
 
 const kts = (line: string, options: ToolOptions = {}) => runTool(line.split(' '), { env, ...options });
@@ -26,7 +26,7 @@ beforeAll(async () => {
   await client.createTopics(['orders', 'payments'].map((name) => ({ name, partitions: 1 })));
   await using producer = client.producer();
   oldestMs = Date.now() - 2 * HOUR_MS;
-  // Each record a batch, so that the next one is found behind others.
+  // Send one batch per record, so that the next unread record is not in the first batch.
   for (let i = 0; i < 10; i++)
     await producer.send({ topic: 'orders', value: `${i}`, timestamp: oldestMs + i * 60_000 });
   await producer.sendAll(
@@ -47,13 +47,13 @@ describe('lag', () => {
   it('shows the group that is furthest behind in time first', async () => {
     const { stdout, exitCode } = await kts('lag');
     const rows = stdout.split('\n').map((line) => line.split(/ {2,}/));
-    expect(rows[0]?.map((cell) => cell.trim())).toEqual(['GROUP', 'LAG', 'BEHIND', 'GROWS', 'STATE']);
+    expect(rows[0]?.map((cell) => cell.trim())).toEqual(['GROUP', 'LAG', 'BEHIND', 'GROWTH', 'STATE']);
     expect(rows.slice(1, 4).map(([group]) => group?.split(' ')[0])).toEqual(['billing', 'shipping', 'audit']);
     expect(stdout).toMatch(/billing +7 +1\.9 h|billing +7 +2 h/);
     expect(exitCode).toBe(0);
   });
 
-  it('is data, with the partitions of each group', async () => {
+  it('prints JSON and CSV with the partitions of each group', async () => {
     const [group] = JSON.parse((await kts('lag billing --output json')).stdout);
     expect(group).toMatchObject({ group: 'billing', lag: 7, growthPerSecond: null });
     expect(group.partitions).toMatchObject([{ topic: 'orders', partition: 0, committed: 3, end: 10, lag: 7 }]);
@@ -64,7 +64,7 @@ describe('lag', () => {
     );
   });
 
-  it('is the table as text, too', async () => {
+  it('prints the table for --output text', async () => {
     expect((await kts('lag audit --output text')).stdout).toMatch(/^audit\nEmpty, 0 records behind\nTOPIC /);
   });
 
@@ -73,7 +73,7 @@ describe('lag', () => {
     expect((await kts('lag *i* --partitions')).stdout).toMatch(/billing\n.*shipping\n/s);
   });
 
-  it('ends with 1 when a group is further behind than it may be', async () => {
+  it('exits with 1 when the lag exceeds --max', async () => {
     expect((await kts('lag --max 100')).exitCode).toBe(0);
     expect((await kts('lag --max 48')).exitCode).toBe(1);
     expect((await kts('lag billing --max 1h')).exitCode).toBe(1);
@@ -95,7 +95,7 @@ describe('lag', () => {
   it.each([
     [true, 1],
     [false, 0],
-  ])('does not call a group caught up when its lag is uncertain: %s', async (isUncertain, exitCode) => {
+  ])('treats an uncertain lag as over the limit (uncertain: %s)', async (isUncertain, exitCode) => {
     const output = new MemoryOutput({});
     const group = { group: 'billing', state: 'Empty', lag: 0, isUncertain, partitions: [] };
     const memory = new Map([['delays', { look: async () => [group] }]]);
@@ -106,7 +106,7 @@ describe('lag', () => {
     expect(output.errors.includes('billing may be further behind')).toBe(isUncertain);
   });
 
-  it('knows the names', async () => {
+  it('reports an unknown group and suggests a similar name', async () => {
     const run = await kts('lag biling');
     expect(run).toMatchObject({ exitCode: 3, stdout: '' });
     expect(run.stderr).toContain('did you mean billing?');
@@ -116,7 +116,7 @@ describe('lag', () => {
   });
 });
 
-it('the next record is found behind deleted ones, and where two groups read the same partition', async () => {
+it('finds the next record after deleted records, also when two groups read the same partition', async () => {
   await client.admin.deleteRecords([{ topic: 'payments', partition: 0, beforeOffset: 20 }]);
   await commit('other', 'payments', 30);
   const groups = await new GroupDelays().look(client.admin.cluster, {

@@ -1,4 +1,4 @@
-/** metadata-shell on a log and a snapshot that Apache Kafka 4.4.0 wrote, and on what its own shell printed of them. */
+/** metadata-shell on a log and a snapshot written by Apache Kafka 4.4.0, compared with the output of Kafka's shell. */
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,9 +20,9 @@ for (const name of [LOG, SNAPSHOT]) {
 }
 afterAll(() => rmSync(home, { recursive: true, force: true }));
 
-const shell = (path: string, ...words: readonly string[]) => runTool(['metadata-shell', '--snapshot', path, ...words]);
+const shell = (path: string, ...args: readonly string[]) => runTool(['metadata-shell', '--snapshot', path, ...args]);
 
-/** Kafka's shell has these names for quotas of defaults, and shows nothing below them. */
+/** Kafka's shell lists default quotas under these names, without any content. */
 const KAFKAS_DEFAULTS = /^ {4}(?:user\(bob\))?:\n/gm;
 const OUR_DEFAULTS = /^ {4}\S*<default>\S*:\n.*\n.*\n/gm;
 
@@ -38,12 +38,12 @@ describe('metadata-shell', () => {
     expect([stderr, exitCode]).toEqual(['', 0]);
   });
 
-  it('shows quotas of defaults', async () => {
+  it('shows default quotas', async () => {
     const { stdout } = await shell(join(directory, LOG), 'tree', '/image/clientQuotas/*default*');
     expect(stdout).toBe('consumer_byte_rate:\n  1.2345678E7\nconnection_creation_rate:\n  7.0\n');
   });
 
-  it('reads the latest snapshot of a directory and the log behind it', async () => {
+  it('reads the latest snapshot of a directory and the log after it', async () => {
     const whole = await shell(join(directory, LOG), 'tree', '/');
     expect((await shell(home, 'tree', '/')).stdout).toBe(whole.stdout);
     const alone = join(home, 'alone', '__cluster_metadata-0');
@@ -53,9 +53,9 @@ describe('metadata-shell', () => {
     expect(stdout).toMatch(/^offset 385, epoch 2, time 2026-12-22T18:37:/);
   });
 
-  it('answers as data', async () => {
-    const json = async (...words: readonly string[]) => {
-      const run = await runTool(['metadata-shell', '-s', home, '--output', 'json', ...words]);
+  it('prints results as JSON', async () => {
+    const json = async (...args: readonly string[]) => {
+      const run = await runTool(['metadata-shell', '-s', home, '--output', 'json', ...args]);
       return run.exitCode === 0 ? JSON.parse(run.stdout) : run;
     };
     expect(await json('ls', '/image/topics/byName')).toEqual(['b.x_1', 'late', 'orders']);
@@ -64,7 +64,7 @@ describe('metadata-shell', () => {
     expect(topics['/image/topics/byName/orders']).toMatchObject({ name: 'orders' });
     expect(await json('cat', '/nix')).toMatchObject({
       exitCode: 3,
-      stderr: expect.stringContaining('there is no /nix'),
+      stderr: expect.stringContaining('/nix does not exist'),
     });
     expect(await json()).toMatchObject({ exitCode: 2 });
   });
@@ -78,37 +78,37 @@ describe('metadata-shell', () => {
   });
 
   it.each([
-    [['--snapshot', '/nix', 'ls'], 3, 'kts: there is no file or directory /nix\n'],
+    [['--snapshot', '/nix', 'ls'], 3, 'kts: /nix does not exist\n'],
     [['--snapshot', home, 'cat', '/nix'], 1, 'cat: /nix: No such file or directory.\n'],
     [['--snapshot'], 2, 'kts: argument --snapshot/-s: expected one argument\n'],
     [['--frob'], 2, "kts: unrecognized arguments: '--frob'\n"],
-  ])('refuses %j with %i', async (words, exitCode, message) => {
-    const run = await runTool(['metadata-shell', ...words]);
+  ])('rejects %j with exit code %i', async (args, exitCode, message) => {
+    const run = await runTool(['metadata-shell', ...args]);
     expect(run.exitCode).toBe(exitCode);
     expect(run.stderr).toContain(message);
   });
 
-  it('tells damage and other logs from metadata', async () => {
+  it('reports a corrupt log, a log of another topic, and an empty log', async () => {
     const bytes = readFileSync(join(directory, LOG));
     const path = join(home, LOG);
     writeFileSync(path, bytes.with(bytes.length - 1, 7));
-    expect((await shell(path, 'ls')).stderr).toMatch(/is damaged: the checksum of the batch at offset \d+ is wrong/);
+    expect((await shell(path, 'ls')).stderr).toMatch(/is corrupt: the checksum of the batch at offset \d+ is invalid/);
     writeFileSync(path, buildBatch([{ value: Buffer.from('order 1'), timestamp: 1 }]));
-    expect((await shell(path, 'ls')).stderr).toContain('holds no metadata: unknown metadata frame version');
+    expect((await shell(path, 'ls')).stderr).toContain('is not a metadata log: unknown metadata frame version');
     writeFileSync(path, '');
-    expect((await shell(path, 'ls')).stderr).toContain('holds no metadata yet');
+    expect((await shell(path, 'ls')).stderr).toContain('contains no metadata yet');
   });
 
-  it('does not take the end of a log for the whole', async () => {
+  it('rejects a segment that does not start at offset 0', async () => {
     const path = join(home, '00000000000000000386.log');
     copyFileSync(join(directory, LOG), path);
     const { stderr, exitCode } = await shell(path, 'ls');
-    expect(stderr).toContain(`--snapshot ${home} reads the snapshot too`);
+    expect(stderr).toContain(`--snapshot ${home} to read the snapshot as well`);
     expect(exitCode).toBe(1);
   });
 
-  it('ends as Kafka does in strict mode', async () => {
-    const strict = (...words: readonly string[]) => runTool(['metadata-shell', ...words], { mode: 'strict' });
+  it('reports errors as Kafka does in strict mode', async () => {
+    const strict = (...args: readonly string[]) => runTool(['metadata-shell', ...args], { mode: 'strict' });
     expect(await strict('ls')).toMatchObject({
       stderr: 'kafka-metadata-shell: error: argument --snapshot/-s is required\n',
       exitCode: 1,
@@ -128,17 +128,17 @@ describe('metadata-shell on a running quorum', () => {
   const cluster = new Home();
   afterAll(() => cluster.remove());
 
-  it('shows what the leader has committed, asked through brokers or controllers', async () => {
-    // A snapshot after each change, so that the log alone is not the whole.
+  it('shows the committed metadata, through brokers or controllers', async () => {
+    // Take a snapshot after each change, so that the log alone is incomplete.
     const { node } = await cluster.start({ 'metadata.log.max.record.bytes.between.snapshots': '1' });
     const addressOf = (listener: string) => `127.0.0.1:${node.listeners.find(({ name }) => name === listener)?.port}`;
     const bootstrap = ['--bootstrap-server', addressOf('PLAINTEXT')];
     await runTool(['topics', '--create', 'invoices', ...bootstrap]);
-    const words = ['metadata-shell', 'tree', '/image/topics', '/image/cluster'];
-    const { stdout, stderr } = await runTool([...words, ...bootstrap]);
+    const args = ['metadata-shell', 'tree', '/image/topics', '/image/cluster'];
+    const { stdout, stderr } = await runTool([...args, ...bootstrap]);
     expect(stderr).toBe('');
     expect(stdout).toMatch(/^ {2}invoices:\n {4}0:\n {6}PartitionRegistration\(replicas=\[1\]/m);
-    expect((await runTool([...words, '--bootstrap-controller', addressOf('CONTROLLER')])).stdout).toBe(stdout);
-    expect((await runTool([...words, '--snapshot', cluster.directories[0] as string])).stdout).toBe(stdout);
+    expect((await runTool([...args, '--bootstrap-controller', addressOf('CONTROLLER')])).stdout).toBe(stdout);
+    expect((await runTool([...args, '--snapshot', cluster.directories[0] as string])).stdout).toBe(stdout);
   });
 });

@@ -17,13 +17,13 @@ function shellOf(isInteractive = true, screenWidth?: number) {
     isInteractive,
     screenWidth,
     print: (line) => lines.push(line),
-    complain: (line) => lines.push(`! ${line}`),
+    printError: (line) => lines.push(`! ${line}`),
   });
-  const answer = (line: string) => {
+  const run = (line: string) => {
     lines.length = 0;
     return shell.type(line) === 'end' ? 'end' : [...lines];
   };
-  return { shell, answer };
+  return { shell, run };
 }
 
 describe('the metadata shell', () => {
@@ -51,38 +51,38 @@ describe('the metadata shell', () => {
     ['history x', [`! argument numEntriesToShow: could not convert 'x' to Integer (For input string: "x")`]],
     ['   ', []],
     ['exit', 'end'],
-  ])('answers %s', (line, expected) => {
-    expect(shellOf().answer(line)).toEqual(expected);
+  ])('runs %s', (line, expected) => {
+    expect(shellOf().run(line)).toEqual(expected);
   });
 
-  it('changes its directory, also to one without a path', () => {
-    const { answer } = shellOf();
-    expect(answer('cd image/topics')).toEqual([]);
-    expect(answer('pwd')).toEqual(['/image/topics']);
-    expect(answer('cat a ../../local/version')).toEqual(['A', '1']);
-    expect(answer('cd a')).toEqual(['! cd: a: not a directory.']);
-    expect(answer('cd nix')).toEqual(['! cd: nix: no such directory.']);
-    expect(answer('cd')).toEqual([]);
-    expect(answer('pwd')).toEqual(['/']);
+  it('changes the working directory, and returns to the root without an argument', () => {
+    const { run } = shellOf();
+    expect(run('cd image/topics')).toEqual([]);
+    expect(run('pwd')).toEqual(['/image/topics']);
+    expect(run('cat a ../../local/version')).toEqual(['A', '1']);
+    expect(run('cd a')).toEqual(['! cd: a: not a directory.']);
+    expect(run('cd nix')).toEqual(['! cd: nix: no such directory.']);
+    expect(run('cd')).toEqual([]);
+    expect(run('pwd')).toEqual(['/']);
   });
 
-  it('keeps the lines that were typed', () => {
-    const { answer } = shellOf();
-    for (const line of ['pwd', ' ', 'frob']) answer(line);
-    expect(answer('history')).toEqual(['    0  pwd', '    1  frob', '    2  history']);
-    expect(answer('history 1')).toEqual(['    3  history 1']);
-    expect(answer('history -1')).toEqual([]);
+  it('keeps a command history', () => {
+    const { run } = shellOf();
+    for (const line of ['pwd', ' ', 'frob']) run(line);
+    expect(run('history')).toEqual(['    0  pwd', '    1  frob', '    2  history']);
+    expect(run('history 1')).toEqual(['    3  history 1']);
+    expect(run('history -1')).toEqual([]);
   });
 
-  it('has fewer commands where no lines are typed, and remembers that one failed', () => {
-    const { shell, answer } = shellOf(false);
-    expect(answer('ls')).toEqual(['image', 'local']);
+  it('offers fewer commands when it is not interactive, and records a failure', () => {
+    const { shell, run } = shellOf(false);
+    expect(run('ls')).toEqual(['image', 'local']);
     expect(shell.hasFailed).toBe(false);
-    expect(answer('pwd')).toEqual(["! invalid choice: 'pwd' (choose from 'cat', 'find', 'ls', 'tree')"]);
+    expect(run('pwd')).toEqual(["! invalid choice: 'pwd' (choose from 'cat', 'find', 'ls', 'tree')"]);
     expect(shell.hasFailed).toBe(true);
   });
 
-  it('completes commands, and paths where a command takes them', () => {
+  it('completes command names, and paths for commands that take them', () => {
     const { shell } = shellOf();
     expect(shell.complete('h')).toEqual(['help ', 'history ']);
     expect(shell.complete('man tr')).toEqual(['tree ']);
@@ -93,7 +93,7 @@ describe('the metadata shell', () => {
   });
 });
 
-describe('names in columns', () => {
+describe('inColumns', () => {
   const names = ['aaaa', 'b', 'cc', 'd', 'e'];
 
   it.each([
@@ -101,7 +101,7 @@ describe('names in columns', () => {
     [7, names],
     [9, ['aaaa  d', 'b     e', 'cc']],
     [80, ['aaaa  b  cc  d  e']],
-  ])('fill %s characters', (width, lines) => {
+  ])('fits names into a width of %s', (width, lines) => {
     expect(inColumns(names, width)).toEqual(lines);
   });
 });

@@ -7,12 +7,12 @@ const root = fixedDirectory({
   local: () => fixedDirectory({}),
 });
 
-describe('a path', () => {
+describe('paths', () => {
   it.each([
     ['/a//b/./c/', ['a', 'b', 'c']],
     ['/a/../../b', ['b']],
     ['/', []],
-  ])('%s has its components', (path, components) => {
+  ])('splits %s into components', (path, components) => {
     expect(componentsOf(path)).toEqual(components);
   });
 
@@ -26,11 +26,11 @@ describe('a path', () => {
     ['a,b}', 'a,b}', null],
     ['c\\(x\\)', 'c', null],
     ['c\\*d*', 'c*de', true],
-  ])('%s on %s: %s', (component, name, isMatch) => {
+  ])('matches the glob %s against %s: %s', (component, name, isMatch) => {
     expect(patternOf(component)?.test(name) ?? null).toBe(isMatch);
   });
 
-  it('finds what it matches, sorted, and nothing below files', () => {
+  it('finds matching nodes in sorted order, and nothing below a file', () => {
     const paths = (path: string) => findNodes(root, path).map((found) => found.path.join('/'));
     expect(paths('/*/b*')).toEqual(['image/b1', 'image/b2']);
     expect(paths('/image/c(x)')).toEqual(['image/c(x)']);
@@ -38,7 +38,7 @@ describe('a path', () => {
     expect(paths('/')).toEqual(['']);
   });
 
-  it('is completed from where the shell is', () => {
+  it('completes a path relative to the working directory', () => {
     expect(completePath(root, '', '/')).toEqual(['image/', 'local/']);
     expect(completePath(root, '/im', '/local')).toEqual(['/image/']);
     expect(completePath(root, '../image/b', '/local')).toEqual(['../image/b1 ', '../image/b2 ']);

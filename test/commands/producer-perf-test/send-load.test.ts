@@ -1,4 +1,4 @@
-/** The open loop: a record's latency counts from when it was due. */
+/** The load is an open loop: a record's latency is measured from its due time. */
 import process from 'node:process';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
@@ -10,7 +10,7 @@ import { StopRequest } from '../../../src/console/perf/stop-request.ts';
 import type { Timers } from '../../../src/runtime/runtime.ts';
 
 describe('sendLoad', () => {
-  it('keeps the time at which a record was due while the brokers take none', async () => {
+  it("keeps each record's due time while the producer is blocked", async () => {
     let nowMs = 0;
     const later = (ms: number, run: () => void) => {
       nowMs += ms;
@@ -21,7 +21,7 @@ describe('sendLoad', () => {
     const due: number[] = [];
     const bulk = {
       tick: () => undefined,
-      // The third record finds no memory for a second.
+      // The buffer is full for one second when the third record is sent.
       record: () => due.length !== 3 || nowMs >= 1000,
       room: async () => {
         nowMs += 1000;
@@ -39,7 +39,7 @@ describe('sendLoad', () => {
     expect(nowMs).toBeGreaterThan(1000);
   });
 
-  it('ends when it is stopped while the brokers make no room', async () => {
+  it("stops when it is interrupted while the producer's buffer is full", async () => {
     let ask: (why: 'SIGINT') => void = () => undefined;
     const context = {
       runtime: {},
@@ -62,7 +62,7 @@ describe('sendLoad', () => {
   });
 });
 
-it('a stop request keeps nothing of the waits that are over', async () => {
+it('StopRequest retains no memory for completed waits', async () => {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;
   const context = { runtime: {}, onStop: () => () => undefined };
@@ -73,6 +73,6 @@ it('a stop request keeps nothing of the waits that are over', async () => {
     return process.memoryUsage().heapUsed;
   };
   const before = await usedBytes(100);
-  // A rate of 1000 records a second means as many waits.
+  // At 1,000 records per second there are 1,000 waits per second.
   expect((await usedBytes(50_000)) - before).toBeLessThan(5_000_000);
 });

@@ -32,7 +32,7 @@ beforeAll(async () => {
     port,
     properties: {
       'log.dirs': `${join(scratch, 'a')},${join(scratch, 'b')}`,
-      // As a controller in ZooKeeper's place listens.
+      // The listeners of a controller that stands in for ZooKeeper.
       listeners,
       'advertised.listeners': listeners,
       'controller.listener.names': 'CONTROLLER,ZOOKEEPER',
@@ -53,15 +53,15 @@ beforeEach(async () => {
   await kts('topics --create orders --partitions 2');
 });
 
-/** The directory of the partition, and the other one. */
+/** Returns the partition's current log directory, and the other one. */
 async function directories(): Promise<[string, string]> {
   const { current } = await json('reassign-partitions --generate orders');
   const here = current.partitions[0].log_dirs[0] as string;
   return [here, join(scratch, here.endsWith('a') ? 'b' : 'a')];
 }
 
-describe('a proposal', () => {
-  it('takes topics as words, and all brokers unless some are named', async () => {
+describe('--generate', () => {
+  it('accepts topic arguments, and uses all brokers by default', async () => {
     const { current, proposed } = await json('reassign-partitions --generate orders');
     expect(current.partitions).toHaveLength(2);
     expect(proposed.partitions[0]).toEqual({ topic: 'orders', partition: 0, replicas: [1], log_dirs: ['any'] });
@@ -69,11 +69,11 @@ describe('a proposal', () => {
     expect(csv).toBe('topic,partition,replicas,target\norders,0,1,1\norders,1,1,1\n');
   });
 
-  it('tells of brokers that are not there', async () => {
+  it('warns about unknown brokers', async () => {
     const run = await kts('reassign-partitions --generate orders --broker-list 1,7');
     expect(run).toMatchObject({
       exitCode: 0,
-      stderr: 'kts: there is no broker 7, and none is proposed; there are 1\n',
+      stderr: 'kts: broker 7 is unknown and not included in the proposal; the broker ids are 1\n',
     });
     expect(await kts('reassign-partitions --generate orders --broker-list 7')).toMatchObject({
       exitCode: 4,
@@ -82,7 +82,7 @@ describe('a proposal', () => {
   });
 });
 
-describe('a plan', () => {
+describe('plans', () => {
   it.each([
     ['', 2, 'standard input is not JSON: it is empty'],
     ['{"partitions":\n[,]}', 2, 'standard input is not JSON: line 2, column 2'],
@@ -96,19 +96,23 @@ describe('a plan', () => {
     ['{"partitions":[]}', 2, 'the plan has no partitions'],
     ['{"partitions":[{"topic":"ordrs","partition":0,"replicas":[1]}]}', 3, 'did you mean orders?'],
     ['{"partitions":[{"topic":"orders","partition":5,"replicas":[1]}]}', 3, 'there is no partition orders-5'],
-    ['{"partitions":[{"topic":"orders","partition":0,"replicas":[8]}]}', 3, 'there is no broker 8\n     there are 1'],
-    ['{"partitions":[{"topic":"orders","partition":0,"replicas":[1,1]}]}', 2, 'a broker holds a partition once'],
-  ])('%s is refused', async (stdin, exitCode, words) => {
+    [
+      '{"partitions":[{"topic":"orders","partition":0,"replicas":[8]}]}',
+      3,
+      'there is no broker 8\n     the broker ids are 1',
+    ],
+    ['{"partitions":[{"topic":"orders","partition":0,"replicas":[1,1]}]}', 2, 'duplicate replicas'],
+  ])('rejects %s', async (stdin, exitCode, words) => {
     const run = await kts(EXECUTE, { stdin });
     expect(run).toMatchObject({ exitCode, stdout: '' });
     expect(run.stderr).toContain(words);
   });
 
-  it('is rehearsed, carried out, looked at and called off, directories too', async () => {
+  it('dry-runs, executes, verifies and cancels a move between log directories', async () => {
     const [here, there] = await directories();
     const moved = plan({ topic: 'orders', partition: 0, replicas: [1], log_dirs: [there] });
-    const rehearsal = await json(`${EXECUTE} --dry-run`, moved);
-    expect(rehearsal).toMatchObject({ dryRun: true, rollback: { partitions: [{ log_dirs: [here] }] } });
+    const dryRun = await json(`${EXECUTE} --dry-run`, moved);
+    expect(dryRun).toMatchObject({ dryRun: true, rollback: { partitions: [{ log_dirs: [here] }] } });
     expect((await json(VERIFY, moved)).moves).toMatchObject([{ state: 'cancelled', current: here, directory: there }]);
     const run = await kts(EXECUTE, moved);
     expect(run).toMatchObject({ exitCode: 0, stderr: '' });
@@ -123,11 +127,11 @@ describe('a plan', () => {
     expect(cancelled.stdout).toMatch(/^None of .* reassignments are active\.\nNone of .* moves are active\.\n$/);
   });
 
-  it('that was half carried out ends with 6', async () => {
+  it('exits with 6 if a plan is only partly executed', async () => {
     const nowhere = plan({ topic: 'orders', partition: 0, replicas: [1], log_dirs: ['/nowhere'] });
     expect(await kts(EXECUTE, nowhere)).toMatchObject({
       exitCode: 6,
-      stderr: expect.stringContaining('orders-0 of broker 1 cannot be moved to /nowhere'),
+      stderr: expect.stringContaining('orders-0 on broker 1 cannot be moved to /nowhere'),
     });
     const verified = await kts(`${VERIFY} --output table`, nowhere);
     expect(verified.stdout).toMatch(/^orders +0 +complete /m);
@@ -135,7 +139,7 @@ describe('a plan', () => {
     expect(verified.exitCode).toBe(6);
   });
 
-  it('that names a partition twice is looked at as it says last', async () => {
+  it('verifies the last entry of a partition that is listed twice', async () => {
     const twice = plan(
       { topic: 'orders', partition: 0, replicas: [7] },
       { topic: 'orders', partition: 0, replicas: [1] },
@@ -147,7 +151,7 @@ describe('a plan', () => {
     });
   });
 
-  it('keeps the replication factor where that is asked for', async () => {
+  it('accepts an unchanged replication factor with --disallow-replication-factor-change', async () => {
     const file = join(scratch, 'plan.json');
     writeFileSync(file, plan({ topic: 'orders', partition: 0, replicas: [1] }).stdin);
     const words = `reassign-partitions --execute --reassignment-json-file ${file} --disallow-replication-factor-change`;
@@ -166,21 +170,21 @@ describe('throttles', () => {
     expect(await configs()).toMatch(/leader\.replication\.throttled\.rate\W+5000/);
   };
 
-  it('are told of and not set when a plan is rehearsed', async () => {
+  it('are reported but not set in a dry run', async () => {
     const run = await kts(`${EXECUTE} --dry-run --throttle 5000 --replica-alter-log-dirs-throttle 6000`, plan(here));
     expect(run.stdout).toContain('Would set the inter-broker throttle limit to 5000 B/s\n');
     expect(run.stdout).toContain('Would set the replica-alter-dir throttle limit to 6000 B/s\n');
     expect(await configs()).not.toMatch(/throttled/);
   });
 
-  it('are bytes', async () => {
+  it('must not be negative', async () => {
     expect(await kts(`${EXECUTE} --throttle -5`, plan(here))).toMatchObject({
       exitCode: 2,
-      stderr: expect.stringContaining('--throttle takes bytes a second, not -5'),
+      stderr: expect.stringContaining('--throttle must be 0 or more bytes per second, not -5'),
     });
   });
 
-  it('go although a topic of the plan was deleted', async () => {
+  it('are removed even if a topic of the plan was deleted', async () => {
     await throttle();
     const gone = plan({ topic: 'gone', partition: 0, replicas: [1] }, here);
     const run = await kts(`${VERIFY} --output json`, gone);
@@ -189,13 +193,13 @@ describe('throttles', () => {
     expect(await configs()).not.toMatch(/throttled/);
   });
 
-  it('go where they can although a broker of the plan is away, and that is told', async () => {
+  it('are removed from the other brokers if one is unavailable, with an error', async () => {
     await throttle();
     const far = plan(here, { topic: 'orders', partition: 1, replicas: [7], log_dirs: ['/data'] });
     const run = await kts(`${VERIFY} --output json`, far);
     expect(JSON.parse(run.stdout)).toMatchObject({ throttles: 'cleared in part', moves: [{ state: 'away' }] });
     expect(run).toMatchObject({ exitCode: 6 });
-    expect(run.stderr).toMatch(/^kts: broker 7 is away, and a throttle there stays\n/);
+    expect(run.stderr).toMatch(/^kts: broker 7 is unavailable, so a throttle may remain there\n/);
     expect(await configs()).not.toMatch(/throttled/);
     await throttle();
     const cancelled = await kts('reassign-partitions --cancel --reassignment-json-file -', far);
@@ -203,7 +207,7 @@ describe('throttles', () => {
     expect(await configs()).not.toMatch(/throttled/);
   });
 
-  it('go at the end of a watch, which ends then', async () => {
+  it('are removed when --watch sees the plan complete, which ends the watch', async () => {
     await throttle();
     const file = join(scratch, 'watched.json');
     writeFileSync(file, plan(here).stdin);
@@ -213,29 +217,29 @@ describe('throttles', () => {
     expect(await configs()).not.toMatch(/throttled/);
   });
 
-  it('go at the end of a watch that shows its result, although a broker is away', async () => {
+  it('end a --watch with its result and exit code 6 if a broker is unavailable', async () => {
     const file = join(scratch, 'away.json');
     writeFileSync(file, plan({ topic: 'orders', partition: 0, replicas: [7], log_dirs: ['/data'] }).stdin);
     const run = await kts(`reassign-partitions --verify --watch --reassignment-json-file ${file}`);
-    expect(run.stdout).toContain('Broker 7 is away: where replica orders-0-7 is cannot be told.');
+    expect(run.stdout).toContain('Broker 7 is unavailable, so the location of replica orders-0-7 is unknown.');
     expect(run.exitCode).toBe(6);
   });
 });
 
-describe('what does not go together', () => {
+describe('invalid arguments', () => {
   it.each([
-    ['reassign-partitions', 'needs an action'],
-    ['reassign-partitions --list --verify', '--verify and --list do not go together'],
-    ['reassign-partitions --execute', 'which plan?'],
-    ['reassign-partitions --generate', 'which topics?'],
-    ['reassign-partitions --generate orders --broker-list 9999999999', "'9999999999' is not a broker id"],
-    ['reassign-partitions --list --throttle 5', '--throttle does not go with --list'],
+    ['reassign-partitions', 'missing action'],
+    ['reassign-partitions --list --verify', '--verify and --list cannot be combined'],
+    ['reassign-partitions --execute', 'missing reassignment plan'],
+    ['reassign-partitions --generate', 'missing topics'],
+    ['reassign-partitions --generate orders --broker-list 9999999999', "invalid broker id '9999999999'"],
+    ['reassign-partitions --list --throttle 5', '--throttle cannot be combined with --list'],
     ['reassign-partitions --list orders', "unexpected argument 'orders'"],
     ['reassign-partitions --verify --reassignment-json-file - --watch', 'cannot read standard input again'],
-    ['leader-election', 'which partitions?'],
-    ['leader-election --all-topic-partitions orders', 'do not go together'],
-    ['leader-election orders --election-type fastest', "there is no election 'fastest'"],
-    ['leader-election --partition 1', '--partition needs a topic'],
+    ['leader-election', 'no partitions selected'],
+    ['leader-election --all-topic-partitions orders', 'cannot be combined'],
+    ['leader-election orders --election-type fastest', "invalid election type 'fastest'"],
+    ['leader-election --partition 1', '--partition requires a topic'],
   ])('%s', async (line, words) => {
     const run = await kts(line);
     expect(run).toMatchObject({ exitCode: 2, stdout: '' });
@@ -244,7 +248,7 @@ describe('what does not go together', () => {
 });
 
 describe('elections', () => {
-  it('are held for a topic, a partition, or what a file names', async () => {
+  it('run for a topic, a partition, or the partitions in a file', async () => {
     expect((await json('leader-election orders')).notNeeded).toHaveLength(2);
     expect(await json('leader-election orders --partition 1 --election-type unclean')).toMatchObject({
       type: 'unclean',
@@ -267,10 +271,10 @@ describe('elections', () => {
   });
 });
 
-describe('words of the ZooKeeper years', () => {
+describe('--zookeeper', () => {
   const strictly = (words: readonly string[]) => runTool(words, { mode: 'strict' });
 
-  it('ask the controller in its place, and name brokers as brokers', async () => {
+  it('finds the brokers through the controller that stands in for ZooKeeper', async () => {
     const file = join(scratch, 'move.json');
     writeFileSync(file, '{"topics":[{"topic":"orders"}],"version":1}');
     const words = ['--generate', '--topics-to-move-json-file', file, '--broker-list', '1'];
@@ -281,8 +285,8 @@ describe('words of the ZooKeeper years', () => {
     expect(await strictly(['leader-election', ...elect])).toMatchObject({ exitCode: 0, stdout: '' });
   });
 
-  it('name the command of today where nobody answers', async () => {
-    const run = await strictly(['reassign-partitions', '--zookeeper', 'localhost:1', '--list']);
+  it('suggests the current command if nothing listens at the address', async () => {
+    const run = await strictly(['reassign-partitions', '--zookeeper', `localhost:${await freePort()}`, '--list']);
     expect(run).toMatchObject({ exitCode: 1, stdout: '' });
     expect(run.stderr.split('\n')).toEqual([
       'Exception in thread "main" joptsimple.UnrecognizedOptionException: zookeeper is not a recognized option',
@@ -292,7 +296,7 @@ describe('words of the ZooKeeper years', () => {
   });
 });
 
-describe('a cordoned directory', () => {
+describe('a cordoned log directory', () => {
   const directory = (name: string) => join(scratch, name);
   const cordon = (value: string) =>
     kts(`configs --alter --entity-type brokers --entity-name 1 --add-config cordoned.log.dirs=${value}`);
@@ -303,7 +307,7 @@ describe('a cordoned directory', () => {
 
   afterEach(() => kts('configs --alter --entity-type brokers --entity-name 1 --delete-config cordoned.log.dirs'));
 
-  it('gets no new replicas, and keeps those it has', async () => {
+  it('gets no new replicas, and keeps its existing ones', async () => {
     const before = await placed();
     const full = before[0] as string;
     await cordon(full);
@@ -313,7 +317,7 @@ describe('a cordoned directory', () => {
     const move = plan({ topic: 'orders', partition: 3, replicas: [1], log_dirs: [full] });
     expect(await kts(EXECUTE, move)).toMatchObject({
       exitCode: 6,
-      stderr: expect.stringContaining(`orders-3 of broker 1 cannot be moved to ${full}`),
+      stderr: expect.stringContaining(`orders-3 on broker 1 cannot be moved to ${full}`),
     });
     const { stdout } = await kts('log-dirs --describe --output json');
     const told = JSON.parse(stdout).map((one: { path: string; isCordoned: boolean }) => [one.path, one.isCordoned]);
@@ -325,7 +329,7 @@ describe('a cordoned directory', () => {
     );
   });
 
-  it('leaves a broker without a place for new topics when there is no other', async () => {
+  it('blocks topic creation if the broker has no other directory', async () => {
     const dryRun = async () => (await kts('topics --create late --dry-run')).exitCode;
     await cordon('*');
     await expect.poll(dryRun, { timeout: 30_000 }).not.toBe(0);

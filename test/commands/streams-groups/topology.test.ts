@@ -1,4 +1,7 @@
-/** Brokers keep topologies only with a plugin: here one is made up, with the text that Kafka's tool makes of it. */
+/**
+ * Apache Kafka stores topologies only with a plugin, so this test uses a made-up one. The expected text is the output
+ * of Kafka's tool.
+ */
 import { expect, it } from 'vitest';
 import { topologyText } from '../../../src/commands/streams-groups/topology.ts';
 
@@ -6,7 +9,7 @@ const node = (name: string, nodeType: number, more: object = {}) => {
   return { name, nodeType, sourceTopics: [], sinkTopic: null, stores: [], successors: [], ...more };
 };
 
-it('draws sources, processors and sinks with their neighbours', () => {
+it('prints sources, processors and sinks with their predecessors and successors', () => {
   const nodes = [
     node('src', 1, { sourceTopics: ['d2', 'b'], successors: ['p'] }),
     node('p', 2, { stores: ['s2', 's1'], successors: ['snk'] }),

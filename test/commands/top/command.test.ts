@@ -1,4 +1,4 @@
-/** `top` against the embedded broker: rates, one look as a table or data, and the keys of the live view. */
+/** `top` against the embedded broker: rates, single samples as tables or data, and the keys of the live view. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ActivityWatch } from '../../../src/admin/cluster-activity.ts';
 import { LiveTop } from '../../../src/commands/top/live.ts';
@@ -27,7 +27,7 @@ afterAll(async () => {
   await broker?.stop();
 });
 
-it('rates come from two looks', async () => {
+it('computes rates from two samples', async () => {
   const watch = new ActivityWatch(client.admin.cluster);
   const first = await watch.look();
   expect(first.topics[0]).toMatchObject({ topic: 'orders', partitions: 2, inTrouble: 0, messagesPerSecond: undefined });
@@ -45,14 +45,14 @@ it('rates come from two looks', async () => {
   expect(groups).toMatchObject([{ group: 'billing', lag: 500 }]);
 });
 
-describe('one look', () => {
-  it('is three tables without a terminal', async () => {
+describe('a single sample', () => {
+  it('prints three tables without a terminal', async () => {
     const run = await kts('top --interval 0.1');
     expect(run).toMatchObject({ exitCode: 0, stderr: '' });
     expect(run.stdout).toMatch(/^TOPIC +MSG\/S .*\norders +0 .*\nGROUP +LAG .*\nBROKER +MSG\/S/s);
   });
 
-  it('is data with --output', async () => {
+  it('prints data with --output', async () => {
     const data = JSON.parse((await kts('top -d 0.1 --output json')).stdout);
     expect(data.topics[0]).toMatchObject({ topic: 'orders', partitions: 2, messagesPerSecond: 0 });
     expect(data.groups[0]).toMatchObject({ group: 'billing' });
@@ -94,20 +94,20 @@ describe('the live view', () => {
     }).run();
     while (output.chunks.length === 0) await new Promise((resolve) => nodeRuntime.timers.after(5, () => resolve(null)));
     for (const event of events) event.startsWith('SIG') ? stop(event as StopReason) : press(event);
-    return { why: await running, log, pictures: Buffer.concat(output.chunks).toString().split('\u001b[H').slice(1) };
+    return { why: await running, log, frames: Buffer.concat(output.chunks).toString().split('\u001b[H').slice(1) };
   }
 
-  it('follows the keys at once, and gives the screen back', async () => {
-    const { why, log, pictures } = await watched(['g', 's', 'aq']);
+  it('reacts to keys immediately, and restores the screen', async () => {
+    const { why, log, frames } = await watched(['g', 's', 'aq']);
     expect(why).toBeUndefined();
     expect(log).toEqual(['taken', 'resize', 'keys', 'given back']);
-    expect(pictures).toHaveLength(4);
-    expect(pictures[0]).toContain('BROKER');
-    expect(pictures[1]).not.toContain('BROKER');
-    expect(pictures[3]).toContain('by bytes');
+    expect(frames).toHaveLength(4);
+    expect(frames[0]).toContain('BROKER');
+    expect(frames[1]).not.toContain('BROKER');
+    expect(frames[3]).toContain('by bytes');
   });
 
-  it('ends with a signal', async () => {
+  it('exits on a signal', async () => {
     expect((await watched(['SIGTERM'])).why).toBe('SIGTERM');
     expect((await watched(['\u0003'])).why).toBeUndefined();
   });

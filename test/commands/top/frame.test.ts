@@ -1,13 +1,13 @@
-/** The picture of `kts top` fits every screen, and gives each list what it needs as far as there is room. */
+/** A frame of `kts top` fits any screen size, and gives each table as many lines as it needs while there is space. */
 import { describe, expect, it } from 'vitest';
 import type { ClusterActivity } from '../../../src/admin/cluster-activity.ts';
-import { picture, shares, type View } from '../../../src/commands/top/frame.ts';
+import { distributeLines, renderFrame, type View } from '../../../src/commands/top/frame.ts';
 import { topicSheet } from '../../../src/commands/top/sheets.ts';
 import { fitTable, shortened } from '../../../src/console/show/fit-table.ts';
 import { displayWidth } from '../../../src/console/show/width.ts';
 
 const plain = (_: unknown, text: string) => text;
-const VIEW: View = { section: undefined, order: 'messages', isPaused: false, trouble: undefined, time: '12:00:00' };
+const VIEW: View = { section: undefined, order: 'messages', isPaused: false, error: undefined, time: '12:00:00' };
 
 const RATES = { messagesPerSecond: 1234.5, bytesPerSecond: 5_000_000, sizeBytes: 1 << 30 };
 const ACTIVITY: ClusterActivity = {
@@ -24,12 +24,12 @@ const ACTIVITY: ClusterActivity = {
   brokers: [{ ...RATES, id: 1, address: 'kafka-1.example.com:9092', isController: true, isSilent: false, leads: 120 }],
 };
 
-describe('the picture', () => {
-  it('has as many lines as the screen, and none that reaches its edge', () => {
+describe('renderFrame', () => {
+  it("fills the screen's height, and never uses the last column", () => {
     for (const columns of [20, 60, 80, 200]) {
       for (const rows of [1, 3, 10, 24, 90]) {
         for (const section of [undefined, 'topics', 'groups', 'brokers'] as const) {
-          const lines = picture(ACTIVITY, { ...VIEW, section }, { columns, rows }, plain);
+          const lines = renderFrame(ACTIVITY, { ...VIEW, section }, { columns, rows }, plain);
           expect(lines).toHaveLength(rows);
           for (const line of lines) expect(displayWidth(line)).toBeLessThan(columns);
         }
@@ -37,33 +37,33 @@ describe('the picture', () => {
     }
   });
 
-  it('shows all three lists on a small screen, with their sums above', () => {
-    const text = picture(ACTIVITY, VIEW, { columns: 60, rows: 20 }, plain).join('\n');
+  it('shows the totals and all three tables on a small screen', () => {
+    const text = renderFrame(ACTIVITY, VIEW, { columns: 60, rows: 20 }, plain).join('\n');
     expect(text).toMatch(/^12:00:00 {2}1 broker, 40 topics by messages, 1 group\n780 msg\/s, 191 MiB\/s, 7 records/);
     for (const head of ['TOPIC', 'GROUP', 'BROKER']) expect(text).toContain(`\n${head}`);
     expect(text).toContain('+12/s');
     expect(text).toContain('q:quit');
   });
 
-  it('tells of a look that has failed', () => {
-    const lines = picture(ACTIVITY, { ...VIEW, trouble: 'no broker answers' }, { columns: 60, rows: 20 }, plain);
+  it('shows the error of a failed sample', () => {
+    const lines = renderFrame(ACTIVITY, { ...VIEW, error: 'no broker answers' }, { columns: 60, rows: 20 }, plain);
     expect(lines[1]).toBe('no broker answers');
   });
 });
 
-it('topics are in the chosen order', () => {
+it('sorts topics in the chosen order', () => {
   const names = (order: 'messages' | 'name') => topicSheet(ACTIVITY.topics, order).rows.map(([name]) => name);
   expect(names('messages')[0]).toMatch(/39$/);
   expect(names('name')).toEqual(ACTIVITY.topics.map(({ topic }) => topic).sort());
 });
 
-it('lines are shared out', () => {
-  expect(shares([2, 50, 3], 20)).toEqual([2, 15, 3]);
-  expect(shares([2, 2], 20)).toEqual([2, 2]);
-  expect(shares([9, 9, 9], 4)).toEqual([2, 1, 1]);
+it('distributes lines evenly among the tables that need them', () => {
+  expect(distributeLines([2, 50, 3], 20)).toEqual([2, 15, 3]);
+  expect(distributeLines([2, 2], 20)).toEqual([2, 2]);
+  expect(distributeLines([9, 9, 9], 4)).toEqual([2, 1, 1]);
 });
 
-it('a column gives way, then the last ones go', () => {
+it('shortens a column first, and then drops the last columns', () => {
   const sheet = {
     columns: [
       { head: 'NAME', key: 'n' },

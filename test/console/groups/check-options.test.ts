@@ -1,4 +1,4 @@
-/** What the tools for groups refuse before they ask a broker for anything. */
+/** The option validation of `consumer-groups`. */
 import { expect, it } from 'vitest';
 import { consumerGroupsTable } from '../../../src/commands/consumer-groups/options.ts';
 import { checkGroupsOptions } from '../../../src/console/groups/check-options.ts';
@@ -14,13 +14,13 @@ it.each([
   ['--delete-offsets --group a --group b --topic t', 'b'],
   ['--delete-offsets --group a --topic t u', 'u'],
   ['--reset-offsets --group a --topic t u --to-latest --execute', 'u'],
-])('%s would leave %s out', (line, word) => {
+])('rejects %s, which would ignore %s', (line, word) => {
   expect(() => check(line)).toThrow(`unexpected argument '${word}'`);
   expect(check(line, 'strict')).toBe(line.slice(2, line.indexOf(' ')));
 });
 
 it.each(['--delete a b', '--delete --group a --group b', '--delete-offsets a --topic t', '--describe --group a b'])(
-  '%s is fine',
+  'accepts %s',
   (line) => {
     expect(check(line)).toBe(line.slice(2, line.indexOf(' ')));
   },
@@ -32,7 +32,7 @@ it.each([
   ['g[', 'invalid: missing closing ]'],
   ['a(?=b)', 'invalid: invalid or unsupported Perl syntax'],
   ['a{1001}', 'invalid: invalid repeat count'],
-])('--validate-regex says of %s what brokers would', async (pattern, said) => {
+])('--validate-regex judges %s as a broker would', async (pattern, said) => {
   const run = await runTool(['consumer-groups', '--validate-regex', pattern]);
   expect(run).toMatchObject({ exitCode: 0, stdout: `The regular expression \`${pattern}\` is ${said}.\n` });
 });

@@ -1,4 +1,4 @@
-/** Descriptions of groups: in the order in which Kafka's tool has them. */
+/** Group descriptions use the same order as Kafka's tool. */
 import { describe, expect, it } from 'vitest';
 import { consumerGroupsTable } from '../../../src/commands/consumer-groups/options.ts';
 import { describeGroups, describeGroupsText } from '../../../src/console/groups/describe.ts';
@@ -8,7 +8,7 @@ import { ParsedOptions } from '../../../src/console/parser/parsed-options.ts';
 import { AdminCluster } from '../../admin/support/admin-cluster.ts';
 import { commandContext } from '../../support/run-tool.ts';
 
-it('are sorted by name', async () => {
+it('sorts groups by name', async () => {
   const cluster = new AdminCluster();
   cluster.place('a', [{ replicas: [1] }]);
   const names = ['b', 'a10', 'a2', 'B'];
@@ -17,7 +17,7 @@ it('are sorted by name', async () => {
   expect(groups.map(({ group }) => group.id)).toEqual(['B', 'a10', 'a2', 'b']);
 });
 
-it('have the partitions of the busiest member first, and last those that none reads', () => {
+it('lists the partitions of the busiest member first, and unassigned partitions last', () => {
   const member = (memberId: string, partitions: readonly number[]) => {
     const assignment = partitions.map((partition) => ({ topic: 'a', partition }));
     return { memberId, instanceId: null, clientId: 'c', host: '/h', assignment, epoch: undefined };
@@ -34,17 +34,17 @@ it('have the partitions of the busiest member first, and last those that none re
   expect(text?.out.match(/(?<=^g +a +)\d/gm)).toEqual(['1', '3', '2', '0']);
 });
 
-/** What a worker of Connect was assigned (version 2): no error, and the leader `worker`. */
+/** A Kafka Connect assignment (version 2) with no error and the leader `worker`. */
 const assignmentOfConnect = Buffer.from('\0\x02\0\0\0\x06worker', 'latin1');
 
-describe('a group of workers of Connect', () => {
+describe('a Kafka Connect group', () => {
   const cluster = new AdminCluster();
   const worker = { memberId: 'w', clientId: 'c', clientHost: '/h', memberMetadata: Buffer.alloc(0) };
   const members = [{ ...worker, memberAssignment: assignmentOfConnect }];
   cluster.groups.set('g', { state: 'Stable', committed: [], protocolType: 'connect', members });
   cluster.groups.set('stopped', { state: 'Empty', committed: [], protocolType: 'connect' });
-  const refusal = (group: string) => ({
-    message: `'${group}' is a group of connect, not of consumers`,
+  const rejection = (group: string) => ({
+    message: `'${group}' is not a consumer group: its protocol is connect`,
     strictText: expect.stringMatching(
       `^(java.util.concurrent.ExecutionException: )?java.lang.IllegalArgumentException: GroupId ${group} is not a consumer group \\(connect\\).$`,
     ),
@@ -55,14 +55,14 @@ describe('a group of workers of Connect', () => {
     expect(described).toMatchObject({ protocolType: 'connect', members: [{ memberId: 'w', assignment: [] }] });
   });
 
-  it.each(['offsets', 'members', 'state'])('is refused where the %s of consumers are described', async (what) => {
+  it.each(['offsets', 'members', 'state'])('is rejected by --describe --%s', async (what) => {
     const options = new ParsedOptions([], new Map([[what, []]]), []);
-    await expect(cluster.until(describeGroups(cluster.admin, ['g'], options))).rejects.toMatchObject(refusal('g'));
+    await expect(cluster.until(describeGroups(cluster.admin, ['g'], options))).rejects.toMatchObject(rejection('g'));
   });
 
-  it.each(['g', 'stopped'])('has no offsets to reset: %s', async (group) => {
+  it.each(['g', 'stopped'])('is rejected by --reset-offsets: %s', async (group) => {
     const options = parseJoptsimple(consumerGroupsTable.options, ['--to-earliest', '--topic', 'a']);
     const reset = resetOffsets(cluster.admin, commandContext(), options, [group]);
-    await expect(cluster.until(reset)).rejects.toMatchObject(refusal(group));
+    await expect(cluster.until(reset)).rejects.toMatchObject(rejection(group));
   });
 });

@@ -1,4 +1,4 @@
-/** What scripts get from the tools for groups looks as Kafka's own output. */
+/** The output order and layout of the group tools match Kafka's. */
 import { expect, it } from 'vitest';
 import { listText } from '../../../src/commands/consumer-groups/list.ts';
 import { consumerGroupsTable } from '../../../src/commands/consumer-groups/options.ts';
@@ -12,7 +12,7 @@ const WORDS = ['--reset-offsets', '--group', 'g', '--group', 'gx', '--all-topics
 it.each([
   ['default', 'g,tt,0,5\ng,tt,1,6\ngx,tt,0,7\n\n'],
   ['strict', 'gx,tt,0,7\ng,tt,1,6\ng,tt,0,5\n\n'],
-] as const)('offsets are reset in the order of Java for scripts only (%s)', async (mode, text) => {
+] as const)("uses the order of Java's hash sets only in strict mode (%s)", async (mode, text) => {
   const cluster = new AdminCluster();
   cluster.place('tt', [{ replicas: [1] }, { replicas: [1] }]);
   for (const { log } of cluster.topics.get('tt')?.partitions ?? []) log.write(Array.from({ length: 9 }, () => 'x'));
@@ -25,7 +25,7 @@ it.each([
   expect(resetText(reset)).toBe(text);
 });
 
-it('the first column is ten characters wider than the longest name', () => {
+it('makes the first column ten characters wider than the longest group id', () => {
   const group = { id: 'a-group-with-a-long-name', state: 'Empty', type: 'Classic', protocolType: 'consumer' } as const;
   const text = listText({ groups: [group], showState: true, showType: false });
   expect(text).toBe(`GROUP${' '.repeat(30)}STATE               \n${group.id}${' '.repeat(11)}Empty               \n`);

@@ -1,4 +1,4 @@
-/** Where offsets are reset to, as people and scripts say it. */
+/** Parsing of reset targets in both modes. */
 import { expect, it } from 'vitest';
 import { consumerGroupsTable } from '../../../src/commands/consumer-groups/options.ts';
 import { targetOf } from '../../../src/console/groups/reset.ts';
@@ -10,11 +10,11 @@ it.each([
   ['2h', 7_200_000],
   ['1d12h', 129_600_000],
   ['PT1H30M', 5_400_000],
-])('%s is a duration', (text, durationMs) => {
+])('parses the duration %s', (text, durationMs) => {
   expect(targetOf(byDuration(text), 'default')).toEqual({ durationMs });
 });
 
-it("scripts are told of the durations that Kafka's tool refuses", () => {
+it('strict mode accepts only ISO 8601 durations', () => {
   expect(targetOf(byDuration('PT1H30M'), 'strict')).toEqual({ durationMs: 5_400_000 });
   expect(() => targetOf(byDuration('2h'), 'strict')).toThrow("'2h' is not a duration");
 });

@@ -1,6 +1,6 @@
 /**
- * The file that describes a cluster on several hosts: a line for each node, and lines for what all nodes have in common.
- * It holds no state: which nodes run is asked of their hosts.
+ * The cluster file, which describes a multi-host cluster (a fleet): shared settings, and one line per node. It holds no
+ * runtime state; the hosts are queried to find out which nodes are running.
  */
 import { dirname, posix } from 'node:path';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
@@ -8,18 +8,18 @@ import { nearestWord } from '../../../base/nearest.ts';
 import { shellWords } from '../../../console/shell-words.ts';
 import type { LocalNode, NodeRoles } from '../layout.ts';
 
-/** The host whose commands run without ssh. */
-export const HERE = 'localhost';
+/** Commands for this host run directly, without ssh. */
+export const LOCAL_HOST = 'localhost';
 
 export interface FleetNode extends LocalNode {
-  /** What ssh is given: a name, an address, or an alias of the user's ssh configuration. */
+  /** The ssh destination: a host name, an address, or an alias from the user's ssh configuration. */
   readonly host: string;
   readonly user: string | undefined;
-  /** More arguments for ssh, such as `-p 2222`. */
+  /** Extra ssh arguments, such as `-p 2222`. */
   readonly ssh: readonly string[];
-  /** `kts`, the path of kts, or the directory of an Apache Kafka with its `bin`. */
+  /** `kts`, the path of kts, or an Apache Kafka directory that contains `bin`. */
   readonly run: string;
-  /** Directories that stand before the PATH of the host. */
+  /** Directories to prepend to the host's PATH. */
   readonly path: string | undefined;
   /** The directory of server.log. */
   readonly logs: string;
@@ -27,18 +27,16 @@ export interface FleetNode extends LocalNode {
 
 export interface Fleet {
   readonly clusterId: string | undefined;
-  /** The properties file of the client that looks at the cluster. */
+  /** The path of the client properties file for connecting to the cluster. */
   readonly client: string | undefined;
   readonly nodes: readonly FleetNode[];
 }
 
-/** The settings, in the order in which they are written. */
-const OF_CLUSTER = ['cluster-id', 'client'] as const;
-const OF_NODES = ['user', 'ssh', 'run', 'path'] as const;
-const OF_ONE_NODE = [
-  ...['id', 'host', 'address', 'roles', 'port', 'controller-port', 'dir', 'config', 'logs'],
-] as const;
-const KNOWN: readonly string[] = [...OF_CLUSTER, ...OF_NODES, ...OF_ONE_NODE];
+/** The setting names, in the order in which they are written to the file. */
+const CLUSTER_KEYS = ['cluster-id', 'client'] as const;
+const SHARED_NODE_KEYS = ['user', 'ssh', 'run', 'path'] as const;
+const NODE_KEYS = [...['id', 'host', 'address', 'roles', 'port', 'controller-port', 'dir', 'config', 'logs']] as const;
+const KNOWN: readonly string[] = [...CLUSTER_KEYS, ...SHARED_NODE_KEYS, ...NODE_KEYS];
 const HOST_NAME = /^[\w.:%][\w.:%-]*$/;
 const ROLES: Readonly<Record<string, NodeRoles>> = {
   'broker,controller': 'both',
@@ -49,59 +47,59 @@ const ROLES: Readonly<Record<string, NodeRoles>> = {
 };
 
 type Settings = ReadonlyMap<string, string>;
-type Refuse = (what: string, hint?: string) => KtsError;
+type ErrorFactory = (what: string, hint?: string) => KtsError;
 
-function settingsOf(words: readonly string[], refuse: Refuse): Map<string, string> {
+function settingsOf(words: readonly string[], lineError: ErrorFactory): Map<string, string> {
   return new Map(
     words.map((word) => {
       const at = word.indexOf('=');
       const key = at < 0 ? word : word.slice(0, at).trim();
       if (KNOWN.includes(key) && at > 0) return [key, word.slice(at + 1).trim()];
       const near = nearestWord(key, KNOWN);
-      throw refuse(
-        at < 0 ? `'${word}' is no key=value` : `there is no setting '${key}'`,
-        near === undefined ? `the settings are ${KNOWN.join(', ')}` : `did you mean ${near}?`,
+      throw lineError(
+        at < 0 ? `expected key=value, found '${word}'` : `unknown setting '${key}'`,
+        near === undefined ? `valid settings are ${KNOWN.join(', ')}` : `did you mean ${near}?`,
       );
     }),
   );
 }
 
-function portOf(settings: Settings, key: string, refuse: Refuse): number | undefined {
+function portOf(settings: Settings, key: string, lineError: ErrorFactory): number | undefined {
   const text = settings.get(key);
   if (text === undefined) return undefined;
   const port = Number(text);
   if (/^\d+$/.test(text) && port > 0 && port < 65_536) return port;
-  throw refuse(`${key} '${text}' is no port`, 'one from 1 to 65535');
+  throw lineError(`invalid ${key} '${text}'`, 'use a port from 1 to 65535');
 }
 
 function hostText(host: string): string {
   return host.includes(':') ? `[${host}]` : host;
 }
 
-function nodeOf(settings: Settings, refuse: Refuse): FleetNode {
-  const needed = (key: string): string => {
+function nodeOf(settings: Settings, lineError: ErrorFactory): FleetNode {
+  const required = (key: string): string => {
     const value = settings.get(key);
     if (value) return value;
-    throw refuse(
+    throw lineError(
       `the node has no ${key}`,
       `for example ${key}=${key === 'id' ? '1' : key === 'host' ? 'h1' : '/srv/kafka'}`,
     );
   };
-  const id = needed('id');
-  if (!/^\d{1,9}$/.test(id)) throw refuse(`id '${id}' is no number`);
-  const host = needed('host');
+  const id = required('id');
+  if (!/^\d{1,9}$/.test(id)) throw lineError(`invalid node id '${id}'`);
+  const host = required('host');
   const address = settings.get('address') ?? host;
-  // A name that begins with a hyphen would be an option of ssh.
-  for (const name of [host, address]) if (!HOST_NAME.test(name)) throw refuse(`'${name}' is no host`);
+  // Reject names that start with a hyphen, which ssh would parse as options.
+  for (const name of [host, address]) if (!HOST_NAME.test(name)) throw lineError(`invalid host name '${name}'`);
   const user = settings.get('user');
-  if (user !== undefined && !/^[\w.][\w.@-]*$/.test(user)) throw refuse(`'${user}' is no user`);
+  if (user !== undefined && !/^[\w.][\w.@-]*$/.test(user)) throw lineError(`invalid user name '${user}'`);
   const role = ROLES[settings.get('roles') ?? 'both'];
   if (role === undefined)
-    throw refuse(`roles '${settings.get('roles')}' are none`, 'broker, controller or broker,controller');
-  const config = settings.get('config') ?? posix.join(needed('dir'), 'server.properties');
+    throw lineError(`invalid roles '${settings.get('roles')}'`, 'use broker, controller or broker,controller');
+  const config = settings.get('config') ?? posix.join(required('dir'), 'server.properties');
   const home = settings.get('dir') ?? dirname(config);
-  const port = portOf(settings, 'port', refuse) ?? 9092;
-  const controllerPort = portOf(settings, 'controller-port', refuse) ?? 9093;
+  const port = portOf(settings, 'port', lineError) ?? 9092;
+  const controllerPort = portOf(settings, 'controller-port', lineError) ?? 9093;
   return {
     id: Number(id),
     roles: role,
@@ -120,26 +118,26 @@ function nodeOf(settings: Settings, refuse: Refuse): FleetNode {
 }
 
 function checkNodes(nodes: readonly FleetNode[], name: string): void {
-  const wrong = (what: string, hint: string) => new KtsError(`${name}: ${what}`, { hint, exitCode: EXIT.usage });
-  if (nodes.length === 0) throw wrong('it describes no node', 'for example: node id=1 host=h1 dir=/srv/kafka');
+  const fileError = (what: string, hint: string) => new KtsError(`${name}: ${what}`, { hint, exitCode: EXIT.usage });
+  if (nodes.length === 0) throw fileError('no nodes are defined', 'for example: node id=1 host=h1 dir=/srv/kafka');
   const ids = new Set<number>();
   for (const { id } of nodes) {
-    if (ids.has(id)) throw wrong(`two nodes have the id ${id}`, 'each node has its own');
+    if (ids.has(id)) throw fileError(`two nodes have the id ${id}`, 'give each node a unique id');
     ids.add(id);
   }
   const files = new Set<string>();
   for (const { host, file } of nodes) {
-    if (files.has(`${host}:${file}`)) throw wrong(`two nodes are at ${host}:${file}`, 'give each its own dir');
+    if (files.has(`${host}:${file}`)) throw fileError(`two nodes use ${host}:${file}`, 'give each node its own dir');
     files.add(`${host}:${file}`);
   }
 }
 
-/** `name` is that of the file, for errors. */
+/** `name` is the file name to use in error messages. */
 export function parseFleet(text: string, name: string): Fleet {
   const common = new Map<string, string>();
-  const lines: { readonly own: Map<string, string>; readonly refuse: Refuse }[] = [];
+  const lines: { readonly own: Map<string, string>; readonly lineError: ErrorFactory }[] = [];
   for (const [at, line] of text.split('\n').entries()) {
-    const refuse: Refuse = (what, hint) =>
+    const lineError: ErrorFactory = (what, hint) =>
       new KtsError(`${name}, line ${at + 1}: ${what}`, {
         exitCode: EXIT.usage,
         ...(hint === undefined ? {} : { hint }),
@@ -147,19 +145,19 @@ export function parseFleet(text: string, name: string): Fleet {
     const plain = line.trim();
     if (plain === '' || plain.startsWith('#')) continue;
     const [first, ...words] = shellWords(plain);
-    if (first === 'node') lines.push({ own: settingsOf(words, refuse), refuse });
-    else for (const [key, value] of settingsOf([plain], refuse)) common.set(key, value.replace(/^"([^"]*)"$/, '$1'));
+    if (first === 'node') lines.push({ own: settingsOf(words, lineError), lineError });
+    else for (const [key, value] of settingsOf([plain], lineError)) common.set(key, value.replace(/^"([^"]*)"$/, '$1'));
   }
-  const nodes = lines.map(({ own, refuse }) => nodeOf(new Map([...common, ...own]), refuse));
+  const nodes = lines.map(({ own, lineError }) => nodeOf(new Map([...common, ...own]), lineError));
   checkNodes(nodes, name);
   return { clusterId: common.get('cluster-id'), client: common.get('client'), nodes };
 }
 
-const HEAD = `# A cluster of Kafka: a line for each node, and above them what all have in common.
-#   user, ssh   who logs in, and more options of ssh:  ssh=-p 2222 -i ~/.ssh/kafka
-#   run         kts, or the directory of an Apache Kafka: /opt/kafka;  path: directories for PATH
-#   client      a properties file with which the cluster is asked
-# A node may have all of them too; also address, config and logs, where they differ from host and dir.
+const FILE_HEADER = `# A Kafka cluster. Shared settings come first, followed by one line per node.
+#   user, ssh   the ssh user and extra ssh options, for example ssh=-p 2222 -i ~/.ssh/kafka
+#   run         kts, or an Apache Kafka directory such as /opt/kafka;  path: directories to add to PATH
+#   client      a client properties file for connecting to the cluster
+# A node line can override user, ssh, run and path, and set address, config and logs if they differ from host and dir.
 `;
 
 function quoted(value: string): string {
@@ -167,12 +165,12 @@ function quoted(value: string): string {
   return value.includes('"') ? `'${value}'` : `"${value}"`;
 }
 
-function shared(nodes: readonly FleetNode[], key: (typeof OF_NODES)[number]): string | undefined {
+function shared(nodes: readonly FleetNode[], key: (typeof SHARED_NODE_KEYS)[number]): string | undefined {
   const values = new Set(nodes.map((node) => textOf(node, key)));
   return values.size === 1 ? [...values][0] : undefined;
 }
 
-function textOf(node: FleetNode, key: (typeof OF_NODES)[number]): string | undefined {
+function textOf(node: FleetNode, key: (typeof SHARED_NODE_KEYS)[number]): string | undefined {
   return key === 'ssh' ? node.ssh.map(quoted).join(' ') || undefined : node[key];
 }
 
@@ -180,14 +178,14 @@ function portText(address: string | undefined): string | undefined {
   return address?.slice(address.lastIndexOf(':') + 1);
 }
 
-/** The text of the file, from which parseFleet reads the same fleet. */
+/** Serializes a fleet. This is the inverse of `parseFleet`. */
 export function fleetText({ clusterId, client, nodes }: Fleet): string {
   const line = (pairs: readonly (readonly [string, string | undefined])[], end: string) =>
     pairs
       .flatMap(([key, value]) => (value === undefined ? [] : [`${key}=${end === ' ' ? quoted(value) : value}`]))
       .join(end);
-  const common = OF_NODES.filter((key) => shared(nodes, key) !== undefined);
-  const own = OF_NODES.filter((key) => !common.includes(key));
+  const common = SHARED_NODE_KEYS.filter((key) => shared(nodes, key) !== undefined);
+  const own = SHARED_NODE_KEYS.filter((key) => !common.includes(key));
   const top = line(
     [['cluster-id', clusterId], ['client', client], ...common.map((key) => [key, shared(nodes, key)] as const)],
     '\n',
@@ -213,5 +211,5 @@ export function fleetText({ clusterId, client, nodes }: Fleet): string {
       ' ',
     )}\n`;
   });
-  return `${HEAD}${top}\n\n${rows.join('')}`;
+  return `${FILE_HEADER}${top}\n\n${rows.join('')}`;
 }

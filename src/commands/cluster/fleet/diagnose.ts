@@ -1,23 +1,25 @@
-/** What is wrong with a cluster, from what its hosts tell: each finding says where, what, and what to do. */
+/**
+ * Finds problems in the facts collected from a cluster's hosts. Each finding has a location, a problem and a remedy.
+ */
 import { hasBroker } from '../layout.ts';
 import type { DiskFacts, NodeFacts, TriedAddress } from './host-facts.ts';
 
 export interface Finding {
   readonly host: string;
-  /** Undefined for what concerns the whole host. */
+  /** Undefined if the finding concerns the whole host. */
   readonly nodeId: number | undefined;
   readonly problem: string;
   readonly remedy: string;
 }
 
-/** Sessions, transactions and retention compare times of different hosts. */
-const CLOCK_MS = 1_000;
-const DISK_SHARE = 0.1;
+/** The tolerated clock skew. Sessions, transactions and retention compare timestamps from different hosts. */
+const MAX_CLOCK_SKEW_MS = 1_000;
+const MIN_FREE_FRACTION = 0.1;
 const MIB = 1024;
-const LEAST_FREE_KIB = 1024 * MIB;
-/** A broker holds several files for each partition, and a socket for each client. */
-const LEAST_OPEN_FILES = 65_536;
-const OWN_ADDRESS = /^(?:localhost|127\.[\d.]+|::1|0\.0\.0\.0|::|)$/;
+const MIN_FREE_KIB = 1024 * MIB;
+/** A broker keeps several files open per partition, and one socket per client. */
+const MIN_OPEN_FILES = 65_536;
+const LOCAL_ADDRESS = /^(?:localhost|127\.[\d.]+|::1|0\.0\.0\.0|::|)$/;
 
 type Report = (problem: string, remedy: string) => Finding;
 
@@ -29,7 +31,7 @@ function nodeIdOf(properties: ReadonlyMap<string, string>): string | undefined {
   return (properties.get('node.id') ?? properties.get('broker.id'))?.trim();
 }
 
-/** The host of each address that the node tells its clients and the other nodes. */
+/** Returns the `host:port` addresses that the node advertises to clients and other nodes. */
 export function advertisedAddresses(properties: ReadonlyMap<string, string>): string[] {
   const text = properties.get('advertised.listeners') || properties.get('listeners') || '';
   return text.split(',').flatMap((listener) => listener.trim().split('://')[1] ?? []);
@@ -39,26 +41,28 @@ function hostOf(address: string): string {
   return address.slice(0, address.lastIndexOf(':')).replace(/^\[|\]$/g, '');
 }
 
-function aboutFile(facts: NodeFacts, isAlone: boolean): Finding[] {
+function checkConfig(facts: NodeFacts, isSingleHost: boolean): Finding[] {
   const { node, properties } = facts;
   const report = reportOf(facts);
   if (properties === undefined)
-    return [report(`there is no ${node.file}`, 'kts cluster init makes it; or mend config')];
+    return [
+      report(`${node.file} does not exist`, 'create it with kts cluster init, or correct config= in the cluster file'),
+    ];
   const found: Finding[] = [];
   const id = nodeIdOf(properties);
   if (id !== String(node.id)) {
     found.push(
-      report(`its server.properties has node.id ${id ?? '(none)'}`, `make it ${node.id}, as in the cluster file`),
+      report(`server.properties has node.id ${id ?? '(none)'}`, `set it to ${node.id} to match the cluster file`),
     );
   }
-  if (isAlone) return found;
+  if (isSingleHost) return found;
   const explicit = (properties.get('advertised.listeners') ?? '') !== '';
   for (const address of advertisedAddresses(properties)) {
     const host = hostOf(address);
-    // Without a host in listeners, the node takes the name of its machine.
-    if (!OWN_ADDRESS.test(host) || (host === '' && !explicit)) continue;
-    const remedy = `name an address that other hosts reach, such as ${node.host}, in advertised.listeners`;
-    found.push(report(`it tells others to connect to ${address}, which is each host itself`, remedy));
+    // If the host in `listeners` is empty, the node advertises its machine's host name.
+    if (!LOCAL_ADDRESS.test(host) || (host === '' && !explicit)) continue;
+    const remedy = `set advertised.listeners to an address that other hosts can reach, such as ${node.host}`;
+    found.push(report(`the advertised address ${address} is not reachable from other hosts`, remedy));
   }
   return found;
 }
@@ -67,55 +71,58 @@ function gib(kib: number): string {
   return `${(kib / 1024 / 1024).toFixed(1)} GiB`;
 }
 
-function aboutDisk(facts: NodeFacts, disk: DiskFacts): Finding[] {
+function checkDisk(facts: NodeFacts, disk: DiskFacts): Finding[] {
   const report = reportOf(facts);
   const found: Finding[] = [];
-  if (disk.freeKib < Math.min(LEAST_FREE_KIB, disk.totalKib) || disk.freeKib < disk.totalKib * DISK_SHARE) {
+  if (disk.freeKib < Math.min(MIN_FREE_KIB, disk.totalKib) || disk.freeKib < disk.totalKib * MIN_FREE_FRACTION) {
     const remedy = 'shorten retention (kts configs), move partitions (kts reassign-partitions), or add space';
-    found.push(report(`${disk.directory} has ${gib(disk.freeKib)} of ${gib(disk.totalKib)} left`, remedy));
+    found.push(report(`${disk.directory} has ${gib(disk.freeKib)} of ${gib(disk.totalKib)} free`, remedy));
   }
   if (disk.clusterId === undefined) {
-    found.push(report(`${disk.directory} is not formatted`, 'kts cluster init formats it'));
+    found.push(report(`${disk.directory} is not formatted`, 'format it with kts cluster init'));
   }
   if (disk.nodeId !== undefined && disk.nodeId !== String(facts.node.id)) {
     found.push(
-      report(`${disk.directory} belongs to node ${disk.nodeId}`, 'give the node its own directory, or its former id'),
+      report(
+        `${disk.directory} belongs to node ${disk.nodeId}`,
+        'give the node its own directory, or restore its previous id',
+      ),
     );
   }
   return found;
 }
 
-function aboutNode(facts: NodeFacts, isAlone: boolean): Finding[] {
+function checkNode(facts: NodeFacts, isSingleHost: boolean): Finding[] {
   const report = reportOf(facts);
-  const found = [...aboutFile(facts, isAlone), ...facts.disks.flatMap((disk) => aboutDisk(facts, disk))];
+  const found = [...checkConfig(facts, isSingleHost), ...facts.disks.flatMap((disk) => checkDisk(facts, disk))];
   if (!facts.hasProgram) {
-    const remedy = 'name it with run=, or its directory (and that of node or java) with path= in the cluster file';
-    found.push(report(`there is no ${facts.node.run}`, remedy));
+    const remedy = 'in the cluster file, set run= to its path, or set path= to its directory and that of node or java';
+    found.push(report(`${facts.node.run} was not found`, remedy));
   }
-  if (facts.pid === undefined) found.push(report('it does not run', `kts cluster start --node-id ${facts.node.id}`));
-  if (hasBroker(facts.node.roles) && facts.openFiles < LEAST_OPEN_FILES) {
-    const remedy = `raise it to ${LEAST_OPEN_FILES} or more (ulimit -n, LimitNOFILE=), and restart the node`;
-    found.push(report(`it may open ${facts.openFiles} files`, remedy));
+  if (facts.pid === undefined) found.push(report('not running', `kts cluster start --node-id ${facts.node.id}`));
+  if (hasBroker(facts.node.roles) && facts.openFiles < MIN_OPEN_FILES) {
+    const remedy = `raise the limit to ${MIN_OPEN_FILES} or more (ulimit -n, LimitNOFILE=), and restart the node`;
+    found.push(report(`the open file limit is ${facts.openFiles}`, remedy));
   }
   return found;
 }
 
-function differentClusters(all: readonly NodeFacts[], clusterId: string | undefined): Finding[] {
+function checkClusterIds(all: readonly NodeFacts[], clusterId: string | undefined): Finding[] {
   const counts = new Map<string, number>();
   for (const id of all.flatMap(({ disks }) => disks.flatMap((disk) => disk.clusterId ?? []))) {
     counts.set(id, (counts.get(id) ?? 0) + 1);
   }
-  const most = clusterId ?? [...counts].sort((a, b) => b[1] - a[1])[0]?.[0];
+  const expectedId = clusterId ?? [...counts].sort((a, b) => b[1] - a[1])[0]?.[0];
   return all.flatMap((facts) =>
     facts.disks.flatMap((disk) => {
-      if (disk.clusterId === undefined || disk.clusterId === most) return [];
-      const problem = `${disk.directory} belongs to cluster ${disk.clusterId}, not ${most}`;
-      return [reportOf(facts)(problem, 'another cluster was formatted there: name another directory, or empty it')];
+      if (disk.clusterId === undefined || disk.clusterId === expectedId) return [];
+      const problem = `${disk.directory} belongs to cluster ${disk.clusterId}, not ${expectedId}`;
+      return [reportOf(facts)(problem, 'use another directory, or empty this one if its data is no longer needed')];
     }),
   );
 }
 
-function doubleIds(all: readonly NodeFacts[]): Finding[] {
+function checkDuplicateIds(all: readonly NodeFacts[]): Finding[] {
   const first = new Map<string, NodeFacts>();
   return all.flatMap((facts) => {
     const id = facts.properties === undefined ? undefined : nodeIdOf(facts.properties);
@@ -123,35 +130,35 @@ function doubleIds(all: readonly NodeFacts[]): Finding[] {
     const other = first.get(id);
     if (other === undefined) first.set(id, facts);
     if (other === undefined) return [];
-    return [reportOf(facts)(`it has node.id ${id}, as the node on ${other.node.host} has`, 'each node needs its own')];
+    return [reportOf(facts)(`node.id ${id} is also used on ${other.node.host}`, 'give each node a unique id')];
   });
 }
 
-/** The clock that stands in the middle is taken for the right one. */
-function clocksApart(all: readonly NodeFacts[]): Finding[] {
+/** Reports hosts whose clock differs from the median of all clocks. */
+function checkClocks(all: readonly NodeFacts[]): Finding[] {
   const sorted = all.map(({ clockAheadMs }) => clockAheadMs).sort((a, b) => a - b);
-  const middle = sorted[Math.floor((sorted.length - 1) / 2)] ?? 0;
+  const median = sorted[Math.floor((sorted.length - 1) / 2)] ?? 0;
   const seen = new Set<string>();
   return all.flatMap((facts) => {
-    const apart = facts.clockAheadMs - middle;
+    const skewMs = facts.clockAheadMs - median;
     const { host } = facts.node;
-    if (seen.has(host) || Math.abs(apart) - facts.clockErrorMs * 2 < CLOCK_MS) return [];
+    if (seen.has(host) || Math.abs(skewMs) - facts.clockErrorMs * 2 < MAX_CLOCK_SKEW_MS) return [];
     seen.add(host);
-    const problem = `its clock is ${(Math.abs(apart) / 1000).toFixed(1)} s ${apart > 0 ? 'ahead' : 'behind'}`;
-    return [{ host, nodeId: undefined, problem, remedy: 'run chrony or another NTP client there' }];
+    const problem = `the clock is ${(Math.abs(skewMs) / 1000).toFixed(1)} s ${skewMs > 0 ? 'ahead' : 'behind'}`;
+    return [{ host, nodeId: undefined, problem, remedy: 'run chrony or another NTP client on the host' }];
   });
 }
 
-function closedAddresses(tried: readonly TriedAddress[]): Finding[] {
+function checkConnectivity(tried: readonly TriedAddress[]): Finding[] {
   return tried.flatMap(({ from, to, address, isReached }) => {
     if (isReached !== false) return [];
-    const problem = `it cannot connect to ${address} of node ${to.id}`;
+    const problem = `cannot connect to node ${to.id} at ${address}`;
     return [
       {
         host: from.host,
         nodeId: undefined,
         problem,
-        remedy: `open the port in the firewall of ${to.host}, or mend its address`,
+        remedy: `open the port in the firewall of ${to.host}, or correct the advertised address`,
       },
     ];
   });
@@ -163,12 +170,12 @@ export function diagnose(
   clusterId: string | undefined,
 ): Finding[] {
   const reached = all.filter(({ unreached }) => unreached === undefined);
-  const isAlone = new Set(all.map(({ node }) => node.host)).size === 1;
+  const isSingleHost = new Set(all.map(({ node }) => node.host)).size === 1;
   return [
-    ...reached.flatMap((facts) => aboutNode(facts, isAlone)),
-    ...differentClusters(reached, clusterId),
-    ...doubleIds(reached),
-    ...clocksApart(reached),
-    ...closedAddresses(tried),
+    ...reached.flatMap((facts) => checkNode(facts, isSingleHost)),
+    ...checkClusterIds(reached, clusterId),
+    ...checkDuplicateIds(reached),
+    ...checkClocks(reached),
+    ...checkConnectivity(tried),
   ];
 }

@@ -1,4 +1,4 @@
-/** The subcommands of `kts cluster` for nodes on several hosts. */
+/** The subcommands of `kts cluster` for a multi-host cluster. */
 
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import type { ClientSettings } from '../../../client/settings.ts';
@@ -17,7 +17,7 @@ import { advertisedAddresses, diagnose, type Finding } from './diagnose.ts';
 import {
   type FleetWork,
   fleetPids,
-  isDown,
+  isFailure,
   type NodeOutcome,
   outcomeLine,
   startFleetNodes,
@@ -32,14 +32,14 @@ import { rollingRestart } from './rolling-restart.ts';
 
 const POLL_MS = 250;
 
-export interface FleetAnswer {
+export interface FleetResult {
   readonly exitCode: number;
-  /** What is printed at the end; lines of single hosts were printed as they came. */
+  /** The text to print at the end. Per-host lines have already been printed as they arrived. */
   readonly text: string;
   readonly shown: Shown;
 }
 
-/** One run of a subcommand. */
+/** A single run of a subcommand. */
 export class FleetCommand {
   readonly #context: CommandContext;
   readonly #options: ParsedOptions;
@@ -53,10 +53,10 @@ export class FleetCommand {
     this.#options = options;
     this.#fleet = fleet;
     this.#nodes = selectedNodes(options, fleet.nodes);
-    this.#work = { context, limit: parallelOf(options), onOutcome: (outcome) => this.#tell(outcome) };
+    this.#work = { context, limit: parallelOf(options), onOutcome: (outcome) => this.#report(outcome) };
   }
 
-  run(): Promise<FleetAnswer> {
+  run(): Promise<FleetResult> {
     switch (this.#options.subcommand) {
       case 'start':
         return this.#start();
@@ -77,17 +77,17 @@ export class FleetCommand {
     }
   }
 
-  /** Data for programs is printed alone, at the end. */
-  #say(line: string): void {
+  /** Prints a progress line, except in machine-readable formats, which print only the final result. */
+  #printProgress(line: string): void {
     const format = this.#options.value('output') ?? 'text';
     if (format !== 'text' && format !== 'table') return;
     this.#context.output.out(`${line}\n`);
     this.#context.output.flush();
   }
 
-  #tell(outcome: NodeOutcome): void {
-    if (isDown(outcome)) this.#context.output.err(`kts: ${outcomeLine(outcome)}\n`);
-    else this.#say(outcomeLine(outcome));
+  #report(outcome: NodeOutcome): void {
+    if (isFailure(outcome)) this.#context.output.err(`kts: ${outcomeLine(outcome)}\n`);
+    else this.#printProgress(outcomeLine(outcome));
   }
 
   async #clientSettings(): Promise<Partial<ClientSettings>> {
@@ -99,36 +99,37 @@ export class FleetCommand {
     return this.#settings;
   }
 
-  async #look(work: FleetWork = this.#work): Promise<ClusterStatus> {
+  async #fetchStatus(work: FleetWork = this.#work): Promise<ClusterStatus> {
     const { nodes } = this.#fleet;
     const running = await fleetPids(nodes, work);
     return clusterStatus(this.#context.runtime, nodes, { running, settings: await this.#clientSettings() });
   }
 
-  async #status(): Promise<FleetAnswer> {
-    const status = await this.#look();
+  async #status(): Promise<FleetResult> {
+    const status = await this.#fetchStatus();
     const isUnreached = status.nodes.some(({ state }) => state === 'unreached');
-    return answerOf(status, isUnreached ? EXIT.unreachable : EXIT.ok);
+    return statusResult(status, isUnreached ? EXIT.unreachable : EXIT.ok);
   }
 
-  async #start(): Promise<FleetAnswer> {
+  async #start(): Promise<FleetResult> {
     const outcomes = await startFleetNodes(this.#nodes, this.#work);
-    if (worstExit(outcomes) !== EXIT.ok) return answerOf(await this.#look(quiet(this.#work)), worstExit(outcomes));
+    if (worstExit(outcomes) !== EXIT.ok)
+      return statusResult(await this.#fetchStatus(quiet(this.#work)), worstExit(outcomes));
     return this.#untilReady();
   }
 
-  async #untilReady(): Promise<FleetAnswer> {
+  async #untilReady(): Promise<FleetResult> {
     const { runtime } = this.#context;
     const ids = new Set(this.#nodes.map(({ id }) => id));
     const deadline = runtime.clock.monotonicMs() + timeoutMsOf(this.#options);
     for (;;) {
-      const status = await this.#look(quiet(this.#work));
-      if (isReady(status, ids)) return answerOf(status, EXIT.ok);
+      const status = await this.#fetchStatus(quiet(this.#work));
+      if (isReady(status, ids)) return statusResult(status, EXIT.ok);
       if (runtime.clock.monotonicMs() > deadline) {
         const late = status.nodes.find(({ node, state }) => ids.has(node.id) && state !== 'ready');
         const { host, logs, id } = this.#nodes.find(({ id }) => id === late?.node.id) as FleetNode;
-        this.#context.output.err(`kts: ${host}: node ${id} is ${late?.state} still; its log is ${logs}/server.log\n`);
-        return answerOf(status, EXIT.partial);
+        this.#context.output.err(`kts: ${host}: node ${id} is still ${late?.state}; see ${logs}/server.log\n`);
+        return statusResult(status, EXIT.partial);
       }
       await pause(runtime, POLL_MS);
     }
@@ -139,47 +140,47 @@ export class FleetCommand {
     return stopFleetNodes(nodes, this.#work, { seconds, isKill: this.#options.has('kill') });
   }
 
-  async #stop(): Promise<FleetAnswer> {
+  async #stop(): Promise<FleetResult> {
     if (this.#options.has('remove')) {
       throw usageError(
-        '--remove is for clusters on this machine alone',
-        'kts cluster exec removes directories elsewhere',
+        '--remove works only for a local cluster',
+        'use kts cluster exec to remove directories on the hosts',
       );
     }
     const outcomes = await this.#stopNodes(this.#nodes);
     return { exitCode: worstExit(outcomes), text: '', shown: { data: outcomes.map(plainOutcome), sheets: [] } };
   }
 
-  async #restart(): Promise<FleetAnswer> {
+  async #restart(): Promise<FleetResult> {
     const stopped = await this.#stopNodes(this.#nodes);
     if (worstExit(stopped) === EXIT.ok) return this.#start();
-    throw new KtsError('not all nodes have stopped, so none was started', {
-      hint: 'kts cluster status shows them; --kill ends what does not stop',
+    throw new KtsError('some nodes did not stop, so none were started', {
+      hint: 'check kts cluster status; kts cluster stop --kill forces nodes to stop',
       exitCode: worstExit(stopped),
     });
   }
 
-  async #rolling(): Promise<FleetAnswer> {
+  async #rolling(): Promise<FleetResult> {
     const { runtime } = this.#context;
-    let isAskedToStop = false;
-    const forget = this.#context.onStop(() => {
-      isAskedToStop = true;
-      this.#context.output.err('kts: no other node is restarted after this one; once more ends at once\n');
+    let isInterrupted = false;
+    const removeListener = this.#context.onStop(() => {
+      isInterrupted = true;
+      this.#context.output.err('kts: stopping after this node; press Ctrl-C again to exit now\n');
     });
     await rollingRestart(this.#nodes, {
-      isAskedToStop: () => isAskedToStop,
-      look: () => this.#look(quiet(this.#work)),
+      isInterrupted: () => isInterrupted,
+      fetchStatus: () => this.#fetchStatus(quiet(this.#work)),
       stop: async (node) => (await this.#stopNodes([node]))[0] as NodeOutcome,
       start: async (node) => (await startFleetNodes([node], this.#work))[0] as NodeOutcome,
-      say: (line) => this.#say(line),
+      print: (line) => this.#printProgress(line),
       nowMs: () => runtime.clock.monotonicMs(),
       wait: (ms) => pause(runtime, ms),
       timeoutMs: timeoutMsOf(this.#options),
-    }).finally(forget);
+    }).finally(removeListener);
     return { exitCode: EXIT.ok, text: '', shown: { data: null, sheets: [] } };
   }
 
-  /** A name for each node in front of its lines. */
+  /** Returns the prefix for each node's output lines. */
   #labels(): Map<FleetNode, string> {
     const isShared = new Set(this.#nodes.map(({ host }) => host)).size < this.#nodes.length;
     const names = this.#nodes.map((node) => (isShared ? `${node.host}/${node.id}` : node.host));
@@ -196,7 +197,7 @@ export class FleetCommand {
     const labels = this.#labels();
     const limit = keepsInput ? nodes.length : this.#work.limit;
     const codes = await mapConcurrently(nodes, limit, async (node) => {
-      const answer = await runOnHost(this.#context, node, script(node), {
+      const result = await runOnHost(this.#context, node, script(node), {
         keepsInput,
         onLine: (line, stream) => {
           if (stream === 'err') output.err(`${labels.get(node)}${line}\n`);
@@ -206,33 +207,34 @@ export class FleetCommand {
           }
         },
       });
-      if (answer.failure !== undefined) this.#tell(unreachedOutcome(node, answer.failure));
-      return answer.exitCode;
+      if (result.failure !== undefined) this.#report(unreachedOutcome(node, result.failure));
+      return result.exitCode;
     });
     return Math.max(...codes);
   }
 
-  async #logs(): Promise<FleetAnswer> {
+  async #logs(): Promise<FleetResult> {
     const lines = this.#options.integerOrDefault('lines');
     const follows = this.#options.has('follow');
     const exitCode = await this.#stream(this.#nodes, (node) => logScript(node, lines, follows), follows);
     return { exitCode, text: '', shown: { data: null, sheets: [] } };
   }
 
-  async #exec(): Promise<FleetAnswer> {
+  async #exec(): Promise<FleetResult> {
     const { words } = this.#options;
-    if (words.length === 0) throw usageError('which command?', "for example kts cluster exec 'df -h'");
-    // One word is a line for the shell; several are a command and its words, as they were typed.
+    if (words.length === 0) throw usageError('missing command', "for example kts cluster exec 'df -h'");
+    // A single argument is a shell command line. Several arguments are quoted so that they reach the command unchanged.
     const line = words.length === 1 ? (words[0] as string) : words.map(shellQuoted).join(' ');
     const hosts = this.#nodes.filter(({ host }, at) => this.#nodes.findIndex((node) => node.host === host) === at);
     const exitCode = await this.#stream(hosts, () => line, false);
     return { exitCode, text: '', shown: { data: null, sheets: [] } };
   }
 
-  async #doctor(): Promise<FleetAnswer> {
+  async #doctor(): Promise<FleetResult> {
     const { limit } = this.#work;
     const facts = await mapConcurrently(this.#nodes, limit, (node) => factsOf(this.#context, node));
-    for (const { node, unreached } of facts) if (unreached !== undefined) this.#tell(unreachedOutcome(node, unreached));
+    for (const { node, unreached } of facts)
+      if (unreached !== undefined) this.#report(unreachedOutcome(node, unreached));
     const reached = facts.filter(({ unreached }) => unreached === undefined);
     const targets = reached.flatMap(({ node, pid, properties }) =>
       pid === undefined || properties === undefined
@@ -242,14 +244,14 @@ export class FleetCommand {
     const probes = await mapConcurrently(reached, limit, async ({ node }) => {
       const others = targets.filter(({ to }) => to.host !== node.host);
       const probe = await tryAddresses(this.#context, node, others);
-      if (probe.failure !== undefined) this.#tell(unreachedOutcome(node, probe.failure));
+      if (probe.failure !== undefined) this.#report(unreachedOutcome(node, probe.failure));
       return probe;
     });
     const tried = probes.flatMap((probe) => probe.tried);
     const findings = diagnose(facts, tried, this.#fleet.clusterId);
     const isAllReached = reached.length === facts.length && probes.every(({ failure }) => failure === undefined);
     const hosts = new Set(reached.map(({ node }) => node.host)).size;
-    const none = `nothing is wrong with ${reached.length} nodes on ${hosts} host${hosts === 1 ? '' : 's'}\n`;
+    const none = `no problems found in ${reached.length} nodes on ${hosts} host${hosts === 1 ? '' : 's'}\n`;
     const exitCode = isAllReached ? (findings.length === 0 ? EXIT.ok : EXIT.failed) : EXIT.unreachable;
     const text = findingsText(findings) || (isAllReached ? none : '');
     return { exitCode, text, shown: { data: findings, sheets: [] } };
@@ -260,7 +262,7 @@ function withHost(address: string, { host }: FleetNode): string {
   return address.startsWith(':') ? `${host}${address}` : address;
 }
 
-/** What several nodes have in common is said once. */
+/** Formats the findings, merging identical findings of several nodes. */
 function findingsText(findings: readonly Finding[]): string {
   const same = Map.groupBy(findings, ({ problem, remedy }) => `${problem}\n    ${remedy}\n`);
   return [...same]
@@ -273,15 +275,15 @@ function findingsText(findings: readonly Finding[]): string {
     .join('');
 }
 
-function plainOutcome({ node, word, pid, why }: NodeOutcome) {
-  return { host: node.host, id: node.id, outcome: word, pid: pid ?? null, ...(why === undefined ? {} : { why }) };
+function plainOutcome({ node, kind, pid, why }: NodeOutcome) {
+  return { host: node.host, id: node.id, outcome: kind, pid: pid ?? null, ...(why === undefined ? {} : { why }) };
 }
 
-function answerOf(status: ClusterStatus, exitCode: number): FleetAnswer {
+function statusResult(status: ClusterStatus, exitCode: number): FleetResult {
   return { exitCode, text: statusText(status), shown: showStatus(status) };
 }
 
-/** What was told already is not told again. */
+/** Suppresses the per-node reports, for repeated polling. */
 function quiet(work: FleetWork): FleetWork {
   return { ...work, onOutcome: () => undefined };
 }

@@ -1,4 +1,4 @@
-/** Starts and stops the nodes of a cluster on their hosts, several at once, in the order that a quorum needs. */
+/** Starts and stops the nodes of a multi-host cluster concurrently, in the order that the quorum requires. */
 import { EXIT } from '../../../base/kts-error.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { hasBroker, hasController } from '../layout.ts';
@@ -7,43 +7,43 @@ import type { FleetNode } from './cluster-file.ts';
 import { failureHint, mapConcurrently, runOnHost } from './host-shell.ts';
 import { pidScript, type StopSettings, startScript, stopScript } from './node-scripts.ts';
 
-const PATIENCE_MS = 30_000;
+const SCRIPT_TIMEOUT_MS = 30_000;
 
-export type NodeWord = 'running' | 'started' | 'stopped' | 'killed' | 'still' | 'absent' | 'failed' | 'unreached';
+export type OutcomeKind = 'running' | 'started' | 'stopped' | 'killed' | 'still' | 'absent' | 'failed' | 'unreached';
 
 export interface NodeOutcome {
   readonly node: FleetNode;
-  readonly word: NodeWord;
+  readonly kind: OutcomeKind;
   readonly pid: number | undefined;
-  /** Why it has failed, or could not be reached. */
+  /** Why the operation failed or the host was unreachable. */
   readonly why: string | undefined;
   readonly hint?: string | undefined;
 }
 
 export interface FleetWork {
   readonly context: CommandContext;
-  /** How many hosts are worked on at once. */
+  /** The maximum number of nodes to work on concurrently. */
   readonly limit: number;
-  /** Called with each outcome as it comes. */
+  /** Called with each outcome as soon as it is known. */
   readonly onOutcome: (outcome: NodeOutcome) => void;
 }
 
-const EXIT_OF: Readonly<Partial<Record<NodeWord, number>>> = {
+const EXIT_CODES: Readonly<Partial<Record<OutcomeKind, number>>> = {
   unreached: EXIT.unreachable,
   failed: EXIT.failed,
   still: EXIT.partial,
 };
 
 export function worstExit(outcomes: readonly NodeOutcome[]): number {
-  return Math.max(EXIT.ok, ...outcomes.map(({ word }) => EXIT_OF[word] ?? EXIT.ok));
+  return Math.max(EXIT.ok, ...outcomes.map(({ kind }) => EXIT_CODES[kind] ?? EXIT.ok));
 }
 
-export function isDown({ word }: NodeOutcome): boolean {
-  return word === 'unreached' || word === 'failed' || word === 'still';
+export function isFailure({ kind }: NodeOutcome): boolean {
+  return kind === 'unreached' || kind === 'failed' || kind === 'still';
 }
 
 export function unreachedOutcome(node: FleetNode, failure: string): NodeOutcome {
-  return { node, word: 'unreached', pid: undefined, why: failure, hint: failureHint(failure, node) };
+  return { node, kind: 'unreached', pid: undefined, why: failure, hint: failureHint(failure, node) };
 }
 
 /** The result lines of the scripts in node-scripts.ts. Any other output is a failure. */
@@ -61,11 +61,11 @@ async function runScript(
   const match = RESULT_LINE.exec(line);
   if (match === null) {
     const why = /^failed (.*)/.exec(line)?.[1]?.trim() ?? `the host reported no result (exit code ${exitCode})`;
-    return { node, word: 'failed', pid: undefined, why };
+    return { node, kind: 'failed', pid: undefined, why };
   }
   const [, keyword = 'absent', pid] = match;
-  const word = keyword === 'pid' ? 'running' : (keyword as NodeWord);
-  return { node, word, pid: pid === undefined ? undefined : Number(pid), why: undefined };
+  const kind = keyword === 'pid' ? 'running' : (keyword as OutcomeKind);
+  return { node, kind, pid: pid === undefined ? undefined : Number(pid), why: undefined };
 }
 
 /** Returns the pids by node id. The pid is undefined if the host could not be queried. Stopped nodes are omitted. */
@@ -75,9 +75,9 @@ export async function fleetPids(
 ): Promise<Map<number, number | undefined>> {
   const pids = new Map<number, number | undefined>();
   await mapConcurrently(nodes, limit, async (node) => {
-    const outcome = await runScript(context, node, pidScript(node), PATIENCE_MS);
-    if (isDown(outcome)) onOutcome(outcome);
-    if (outcome.word !== 'absent') pids.set(node.id, outcome.pid);
+    const outcome = await runScript(context, node, pidScript(node), SCRIPT_TIMEOUT_MS);
+    if (isFailure(outcome)) onOutcome(outcome);
+    if (outcome.kind !== 'absent') pids.set(node.id, outcome.pid);
   });
   return pids;
 }
@@ -99,40 +99,42 @@ async function inStages(
   return outcomes;
 }
 
-/** Controllers first: brokers register with them. */
+/** Controllers start first, because brokers register with them. */
 export function startOrder(nodes: readonly FleetNode[]): FleetNode[][] {
-  const isPure = ({ roles }: FleetNode) => hasBroker(roles) && !hasController(roles);
-  return [nodes.filter((node) => !isPure(node)), nodes.filter(isPure)].filter((stage) => stage.length > 0);
+  const isBrokerOnly = ({ roles }: FleetNode) => hasBroker(roles) && !hasController(roles);
+  return [nodes.filter((node) => !isBrokerOnly(node)), nodes.filter(isBrokerOnly)].filter((stage) => stage.length > 0);
 }
 
 export function startFleetNodes(nodes: readonly FleetNode[], work: FleetWork): Promise<NodeOutcome[]> {
-  return inStages(startOrder(nodes), work, (node) => runScript(work.context, node, startScript(node), PATIENCE_MS));
+  return inStages(startOrder(nodes), work, (node) =>
+    runScript(work.context, node, startScript(node), SCRIPT_TIMEOUT_MS),
+  );
 }
 
 export function stopFleetNodes(
   nodes: readonly FleetNode[],
   work: FleetWork,
-  words: StopSettings,
+  settings: StopSettings,
 ): Promise<NodeOutcome[]> {
-  const stages = words.isKill ? [nodes] : (stopOrder(nodes) as FleetNode[][]);
-  const patience = words.seconds * 1000 + PATIENCE_MS;
-  return inStages(stages, work, (node) => runScript(work.context, node, stopScript(node, words), patience));
+  const stages = settings.isKill ? [nodes] : (stopOrder(nodes) as FleetNode[][]);
+  const timeoutMs = settings.seconds * 1000 + SCRIPT_TIMEOUT_MS;
+  return inStages(stages, work, (node) => runScript(work.context, node, stopScript(node, settings), timeoutMs));
 }
 
-const WORDS: Readonly<Record<NodeWord, string>> = {
-  running: 'runs already',
+const OUTCOME_TEXTS: Readonly<Record<OutcomeKind, string>> = {
+  running: 'is already running',
   started: 'has started',
   stopped: 'has stopped',
   killed: 'was killed',
-  still: 'is still stopping; --kill ends it at once',
+  still: 'is still stopping; use --kill to force it',
   absent: 'was not running',
   failed: 'failed',
   unreached: 'cannot be reached',
 };
 
-export function outcomeLine({ node, word, pid, why, hint }: NodeOutcome): string {
+export function outcomeLine({ node, kind, pid, why, hint }: NodeOutcome): string {
   const about = [why, hint].filter((text) => text !== undefined).join('; ');
   const process = pid === undefined ? '' : ` (pid ${pid})`;
-  if (word === 'unreached') return `${node.host}: cannot be reached: ${about}`;
-  return `${node.host}: node ${node.id} ${WORDS[word]}${about === '' ? '' : `: ${about}`}${process}`;
+  if (kind === 'unreached') return `${node.host}: cannot be reached: ${about}`;
+  return `${node.host}: node ${node.id} ${OUTCOME_TEXTS[kind]}${about === '' ? '' : `: ${about}`}${process}`;
 }

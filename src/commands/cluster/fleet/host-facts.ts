@@ -1,4 +1,6 @@
-/** What the host of a node tells of it, for `kts cluster doctor`: one script a node, and one that tries addresses. */
+/**
+ * Collects the facts for `kts cluster doctor`, with one script that inspects a node and one that tests connectivity.
+ */
 import { parseProperties } from '../../../config/sources/properties.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { shellQuoted } from '../../../console/shell-words.ts';
@@ -6,38 +8,38 @@ import type { FleetNode } from './cluster-file.ts';
 import { runOnHost } from './host-shell.ts';
 import { pidScript } from './node-scripts.ts';
 
-const PATIENCE_MS = 30_000;
+const SCRIPT_TIMEOUT_MS = 30_000;
 const CONNECT_SECONDS = 3;
 
 export interface DiskFacts {
   readonly directory: string;
   readonly totalKib: number;
   readonly freeKib: number;
-  /** From its meta.properties; undefined where it is not formatted. */
+  /** From the directory's meta.properties. Undefined if the directory is not formatted. */
   readonly clusterId: string | undefined;
   readonly nodeId: string | undefined;
 }
 
 export interface NodeFacts {
   readonly node: FleetNode;
-  /** Why its host cannot be reached; then nothing else is known. */
+  /** Why the host could not be queried. If this is set, the other fields are meaningless. */
   readonly unreached: string | undefined;
   readonly pid: number | undefined;
-  /** Those keys of its server.properties that say who and where it is; undefined without the file. */
+  /** The identity, listener and directory keys of the node's server.properties. Undefined if the file is missing. */
   readonly properties: ReadonlyMap<string, string> | undefined;
   readonly disks: readonly DiskFacts[];
-  /** How many files the node may open. */
+  /** The node's open file limit. */
   readonly openFiles: number;
-  /** How far its clock is ahead of this machine's, and how exact that is. */
+  /** How far the host's clock is ahead of this machine's. `clockErrorMs` is the margin of error. */
   readonly clockAheadMs: number;
   readonly clockErrorMs: number;
-  /** Whether kts or Apache Kafka is where the cluster file says. */
+  /** Whether kts or Apache Kafka exists at the location given in the cluster file. */
   readonly hasProgram: boolean;
 }
 
 const KEYS = 'node\\.id|broker\\.id|process\\.roles|listeners|advertised\\.listeners|log\\.dirs?|controller\\.[a-z.]*';
 
-/** Answers in lines of a word and its value. */
+/** Prints one `keyword value` line per fact. */
 function factsScript(node: FleetNode): string {
   return `echo "time $(date +%s.%N)"
 ${pidScript(node)}
@@ -68,7 +70,7 @@ interface Collected {
   readonly disks: { directory: string; totalKib: number; freeKib: number; clusterId?: string; nodeId?: string }[];
 }
 
-const TAKE: Readonly<Record<string, (facts: Collected, value: string) => void>> = {
+const FACT_PARSERS: Readonly<Record<string, (facts: Collected, value: string) => void>> = {
   time: (facts, value) => {
     // The date command of BusyBox and macOS does not know %N, and prints it literally or omits it.
     const hasFraction = /^\d+\.\d{9}$/.test(value);
@@ -120,26 +122,26 @@ function collect(lines: readonly string[]): Collected {
   for (const line of lines) {
     const at = line.indexOf(' ');
     const word = line.slice(0, at);
-    if (Object.hasOwn(TAKE, word)) TAKE[word]?.(facts, line.slice(at + 1));
+    if (Object.hasOwn(FACT_PARSERS, word)) FACT_PARSERS[word]?.(facts, line.slice(at + 1));
   }
   return facts;
 }
 
 export async function factsOf(context: Pick<CommandContext, 'env' | 'runtime'>, node: FleetNode): Promise<NodeFacts> {
   const { clock } = context.runtime;
-  // The script tells its time first, before most of the answer; the connection is opened before that.
+  // The script prints the host's time first, so that time lies between now and the arrival of the first line.
   const beforeMs = clock.nowMs();
-  let heardMs = 0;
+  let firstLineMs = 0;
   const lines: string[] = [];
   const result = await runOnHost(context, node, factsScript(node), {
-    timeoutMs: PATIENCE_MS,
+    timeoutMs: SCRIPT_TIMEOUT_MS,
     onLine: (line, stream) => {
-      heardMs ||= clock.nowMs();
+      firstLineMs ||= clock.nowMs();
       if (stream === 'out') lines.push(line);
     },
   });
   const { timeMs, roundingMs, failure, hasFile, properties, disks, ...facts } = collect(lines);
-  const errorMs = (heardMs - beforeMs) / 2;
+  const errorMs = (firstLineMs - beforeMs) / 2;
   return {
     node,
     unreached: result.failure ?? failure,
@@ -155,7 +157,7 @@ export interface TriedAddress {
   readonly from: FleetNode;
   readonly to: FleetNode;
   readonly address: string;
-  /** Undefined where the host has nothing to try it with. */
+  /** Undefined if the host has neither bash nor nc. */
   readonly isReached: boolean | undefined;
 }
 
@@ -177,7 +179,7 @@ try() {
 ${pairs.join('\n')}`;
 }
 
-/** From the host of a node to the addresses of the others. */
+/** Tests whether the host of one node can connect to the addresses of other nodes. */
 export async function tryAddresses(
   context: Pick<CommandContext, 'env' | 'runtime'>,
   from: FleetNode,
@@ -185,7 +187,7 @@ export async function tryAddresses(
 ): Promise<{ readonly tried: TriedAddress[]; readonly failure: string | undefined }> {
   if (targets.length === 0) return { tried: [], failure: undefined };
   const script = tryScript(targets.map(({ address }) => address));
-  const timeoutMs = PATIENCE_MS + targets.length * CONNECT_SECONDS * 1000;
+  const timeoutMs = SCRIPT_TIMEOUT_MS + targets.length * CONNECT_SECONDS * 1000;
   const { lines, failure } = await runOnHost(context, from, script, { timeoutMs });
   const tried = targets.map(({ to, address }, at) => {
     const word = lines[at];

@@ -11,7 +11,7 @@ import type { CommandContext } from '../../../console/command.ts';
 import { shellQuoted } from '../../../console/shell-words.ts';
 import { runLineProgram } from '../../../runtime/line-program.ts';
 import { programPaths } from '../../../runtime/node/node-children.ts';
-import { type FleetNode, HERE } from './cluster-file.ts';
+import { type FleetNode, LOCAL_HOST } from './cluster-file.ts';
 
 const CONNECT_SECONDS = 10;
 /** These follow the user's options, which therefore win: ssh uses the first value given for each option. */
@@ -46,7 +46,7 @@ type Stage = 'connecting' | 'profile' | 'script' | 'done';
 const PROFILE_FAILURE = 'the login profile ended the shell before the command could run';
 
 function isLocal(node: Pick<FleetNode, 'host'>): boolean {
-  return node.host === HERE;
+  return node.host === LOCAL_HOST;
 }
 
 /** `command` keeps an error in a profile, such as a missing file or bash syntax, from ending a POSIX shell. */

@@ -1,4 +1,4 @@
-/** Which cluster a command means: one on several hosts, which a file describes, or the one on this machine. */
+/** Decides which cluster a command applies to: a multi-host cluster described by a file, or the local cluster. */
 import { dirname, join, resolve } from 'node:path';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { decodeText } from '../../../base/text-encoding.ts';
@@ -7,12 +7,12 @@ import { profilesPath } from '../../../console/connection/profiles.ts';
 import type { ParsedOptions } from '../../../console/parser/parsed-options.ts';
 import { nodeProcesses } from '../../../runtime/processes.ts';
 import type { LocalNode } from '../layout.ts';
-import { type Fleet, HERE, parseFleet } from './cluster-file.ts';
+import { type Fleet, LOCAL_HOST, parseFleet } from './cluster-file.ts';
 
-/** Options that only a cluster on this machine has. */
-const OF_LOCAL = ['dir', 'nodes', 'controllers', 'roles', 'port', 'override'] as const;
+/** Options that apply only to the local cluster. */
+const LOCAL_OPTIONS = ['dir', 'nodes', 'controllers', 'roles', 'port', 'override'] as const;
 
-/** Among the user's settings, so that the command means the same in every directory. */
+/** The default is in the user's config directory, so that the command does not depend on the working directory. */
 export function fleetPath({ env }: CommandContext, options: ParsedOptions): string | undefined {
   const named = options.value('file') ?? env['KTS_CLUSTER_FILE'];
   if (named) return resolve(nodeProcesses.workingDirectory, named);
@@ -25,33 +25,33 @@ export function readFleet({ runtime: { files } }: CommandContext, path: string):
   return parseFleet(decodeText(files.readFileSync(path), 'utf8'), path);
 }
 
-/** Undefined where the cluster on this machine is meant. `local` has its nodes; there may be none. */
-export function meantFleet(
+/** Returns undefined if the command applies to the local cluster. `local.nodes` may be empty. */
+export function selectFleet(
   context: CommandContext,
   options: ParsedOptions,
   local: { readonly directory: string; readonly nodes: readonly LocalNode[] },
 ): Fleet | undefined {
   const isNamed = options.has('file') || Boolean(context.env['KTS_CLUSTER_FILE']);
-  if (!options.has('file') && OF_LOCAL.some((name) => options.has(name))) return undefined;
+  if (!options.has('file') && LOCAL_OPTIONS.some((name) => options.has(name))) return undefined;
   const path = fleetPath(context, options);
   const fleet = path === undefined ? undefined : readFleet(context, path);
   if (fleet === undefined && isNamed) {
-    throw new KtsError(`there is no file ${path}`, {
-      hint: 'kts cluster init h1 h2 h3 makes one; --file names another',
+    throw new KtsError(`the cluster file ${path} does not exist`, {
+      hint: 'create it with kts cluster init h1 h2 h3, or choose another --file',
       exitCode: EXIT.notFound,
     });
   }
   if (fleet === undefined || isNamed || local.nodes.length === 0) return fleet;
   const hosts = [...new Set(fleet.nodes.map(({ host }) => host))].join(', ');
-  throw new KtsError(`which cluster? there is one on ${hosts}, and one on this machine`, {
-    hint: `--file ${path} or --dir ${local.directory}`,
+  throw new KtsError(`found two clusters: one on ${hosts}, and one on this machine`, {
+    hint: `choose one with --file ${path} or --dir ${local.directory}`,
     exitCode: EXIT.usage,
   });
 }
 
-/** The cluster on this machine, for what works on hosts. */
+/** Presents the local cluster as a fleet, for the subcommands that run scripts on hosts. */
 export function localFleet(nodes: readonly LocalNode[]): Fleet {
-  const common = { host: HERE, user: undefined, ssh: [], run: 'kts', path: undefined };
+  const common = { host: LOCAL_HOST, user: undefined, ssh: [], run: 'kts', path: undefined };
   return {
     clusterId: undefined,
     client: undefined,

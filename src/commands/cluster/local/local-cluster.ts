@@ -7,7 +7,7 @@ import type { ParsedOptions } from '../../../console/parser/parsed-options.ts';
 import { startProgress } from '../../../console/progress.ts';
 import { pause } from '../../../runtime/deadline.ts';
 import { directoryOf, rolesOf, selectedNodes, timeoutMsOf } from '../arguments.ts';
-import { type LocalNode, type NodeRoles, planNodes, readNodes, wouldBeSame } from '../layout.ts';
+import { type LocalNode, matchesExisting, type NodeRoles, planNodes, readNodes } from '../layout.ts';
 import { type ClusterStatus, clusterStatus, isReady } from '../status.ts';
 import { logOf, runningNodes, type StoppedNode, startNode, stopNodes } from './node-processes.ts';
 import { removeLock, whileLocked } from './start-lock.ts';
@@ -134,7 +134,7 @@ export class LocalCluster {
     const { nodes } = this;
     const existingRoles = nodes.map((node) => node.roles).join();
     const hasRoleOptions = ['nodes', 'controllers', 'roles'].some((name) => options.has(name));
-    if ((!hasRoleOptions || existingRoles === roles.join()) && wouldBeSame(runtime.files, nodes, requested))
+    if ((!hasRoleOptions || existingRoles === roles.join()) && matchesExisting(runtime.files, nodes, requested))
       return nodes;
     throw new KtsError(`a cluster with different options (${existingRoles}) already exists in ${this.directory}`, {
       hint: 'omit the options to start it, use another --dir, or delete it with kts cluster stop --remove',

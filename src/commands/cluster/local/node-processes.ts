@@ -1,5 +1,5 @@
 /**
- * The processes of the nodes of a local cluster: they are started detached, found by their command line, and stopped in
+ * Manages the processes of a local cluster. They are started detached, identified by their command line, and stopped in
  * order.
  */
 import { dirname, join, resolve } from 'node:path';
@@ -18,7 +18,7 @@ import { hasBroker, hasController, type LocalNode } from '../layout.ts';
 
 const POLL_MS = 25;
 
-/** The pid of each node that runs, by its id. */
+/** Returns the pid of each running node, by node id. */
 export function runningNodes(nodes: readonly LocalNode[]): Map<number, number> {
   const byFile = new Map(nodes.map((node) => [node.file, node.id]));
   const running = new Map<number, number>();
@@ -30,7 +30,7 @@ export function runningNodes(nodes: readonly LocalNode[]): Map<number, number> {
   return running;
 }
 
-/** The log file of a node. What the node prints before it opens its log is in kafkaServer.out beside it. */
+/** The node's log file. Output from before the log is opened goes to kafkaServer.out in the same directory. */
 export function logOf(node: LocalNode): string {
   return join(node.home, 'logs', 'server.log');
 }
@@ -46,8 +46,8 @@ export function startNode(node: LocalNode, env: NodeJS.ProcessEnv): number {
 }
 
 /**
- * The groups of nodes that are stopped together, in order. A broker needs the controllers for its shutdown, so that
- * pure controllers are stopped last. A node with both roles keeps its controller until its broker has stopped.
+ * Groups the nodes into stages that are stopped in order. A broker needs the controllers for its shutdown, so dedicated
+ * controllers are stopped last. A combined node keeps its controller running until its broker has stopped.
  */
 export function stopOrder(nodes: readonly LocalNode[]): LocalNode[][] {
   const stages = [
@@ -61,14 +61,14 @@ export function stopOrder(nodes: readonly LocalNode[]): LocalNode[][] {
 export interface StopOptions {
   readonly runtime: Runtime;
   readonly timeoutMs: number;
-  /** Sends SIGKILL at once. */
+  /** Sends SIGKILL instead of SIGTERM. */
   readonly isKill: boolean;
 }
 
 export interface StoppedNode {
   readonly id: number;
   readonly pid: number;
-  /** The process did not end by itself and was killed. */
+  /** The process was stopped with SIGKILL. */
   readonly wasKilled: boolean;
 }
 

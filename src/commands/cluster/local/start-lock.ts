@@ -1,4 +1,6 @@
-/** One `cluster start` at a time works on a directory, so that the next one finds the nodes that the first has made. */
+/**
+ * Serializes `cluster start` runs on a directory, so that the second run finds the nodes that the first one created.
+ */
 import { dirname, join } from 'node:path';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { Deadline, pause } from '../../../runtime/deadline.ts';
@@ -22,40 +24,41 @@ export async function whileLocked<T>(
       try {
         return await work();
       } catch (error) {
-        if (lock !== undefined) forget(files, directory, missing);
+        if (lock !== undefined) removeCreated(files, directory, missing);
         throw error;
       } finally {
         lock?.release();
       }
     }
     if (deadline.passed) {
-      const hint = 'try again when it has ended';
-      throw new KtsError(`another kts cluster start works on ${directory}`, { hint, exitCode: EXIT.refused });
+      const hint = 'try again when it has finished';
+      throw new KtsError(`another kts cluster start is running in ${directory}`, { hint, exitCode: EXIT.refused });
     }
     await pause(runtime, POLL_MS);
   }
 }
 
-/** This one and those around it, the innermost first. */
+/** Returns the directory and its ancestors that do not exist, innermost first. */
 function missingDirectories(files: Files, directory: string): string[] {
   const missing: string[] = [];
   for (let path = directory; files.statSync(path) === null; path = dirname(path)) missing.push(path);
   return missing;
 }
 
-/** What was made for a start that is refused is in nobody's way, and was not asked for. */
-function forget(files: Files, directory: string, made: readonly string[]): void {
-  if (made.length === 0) return;
+/** Removes the directories that were created only to hold the lock of a start that then failed. */
+function removeCreated(files: Files, directory: string, created: readonly string[]): void {
+  if (created.length === 0) return;
   files.removeSync(join(directory, LOCK_FILE));
-  for (const path of made) {
+  for (const path of created) {
     if (files.listSync(path).length > 0) return;
     files.removeTreeSync(path);
   }
 }
 
 /**
- * Null while another start has the lock, or has just taken the directory away. Undefined where nobody can have it, as in a directory that may not be written:
- * the nodes that are in it can be started, and an attempt to make some says what is wrong.
+ * Returns null if another start holds the lock or has just removed the directory. Returns undefined if locking is
+ * impossible, as in a read-only directory: existing nodes can still be started, and an attempt to create nodes reports
+ * the real error.
  */
 function lockOf(files: Files, directory: string): FileLock | null | undefined {
   try {
@@ -65,7 +68,7 @@ function lockOf(files: Files, directory: string): FileLock | null | undefined {
   }
 }
 
-/** For a directory whose cluster is removed. */
+/** Removes the lock file when the cluster is deleted. */
 export function removeLock(runtime: Runtime, directory: string): void {
   runtime.files.removeSync(join(directory, LOCK_FILE));
 }

@@ -1,11 +1,11 @@
-/** The file that describes a cluster: what it takes, what it refuses, and that it reads what it writes. */
+/** Parsing, validating and writing the cluster file. */
 import { describe, expect, it } from 'vitest';
 import { fleetText, parseFleet } from '../../../../src/commands/cluster/fleet/cluster-file.ts';
 import { fleetProperties, plannedText, quorumOf } from '../../../../src/commands/cluster/fleet/plan-fleet.ts';
 import { shellQuoted, shellWords } from '../../../../src/console/shell-words.ts';
 
 const ID = 'Zx1fGfVTQbWnX9r8aUuKgA';
-const WISHES = {
+const REQUEST = {
   roles: undefined,
   port: 9092,
   directory: '/srv/kafka',
@@ -15,11 +15,11 @@ const WISHES = {
 };
 
 function planned(...hosts: readonly string[]) {
-  return parseFleet(plannedText({ ...WISHES, hosts }, ID), 'planned');
+  return parseFleet(plannedText({ ...REQUEST, hosts }, ID), 'planned');
 }
 
 describe('the cluster file', () => {
-  it('gives every node what stands above them, unless it has its own', () => {
+  it('applies shared settings to every node that does not override them', () => {
     const { nodes, clusterId } = parseFleet(
       `# two nodes
 cluster-id=${ID}
@@ -54,7 +54,7 @@ node id=7 host=h2 user=me roles=broker port=9192 config=/etc/kafka/server.proper
     ]);
   });
 
-  it('reads what it writes', () => {
+  it('parses its own output', () => {
     const text = `cluster-id=${ID}
 client=/etc/kafka/client.properties
 run=/opt/kafka
@@ -67,23 +67,19 @@ node id=3 host=h3 dir=/c roles=broker config=/etc/k.properties address=h3.exampl
   });
 
   it.each([
-    ['node id=1 host=h1 dir=/a prot=1', "line 1: there is no setting 'prot'", 'did you mean port?'],
+    ['node id=1 host=h1 dir=/a prot=1', "line 1: unknown setting 'prot'", 'did you mean port?'],
     ['\nnode id=1 host=h1', 'line 2: the node has no dir', 'for example dir=/srv/kafka'],
     ['node host=h1 dir=/a', 'the node has no id', 'for example id=1'],
-    ['node id=one host=h1 dir=/a', "id 'one' is no number", undefined],
-    ['node id=1 host=-oProxyCommand=x dir=/a', "'-oProxyCommand=x' is no host", undefined],
-    ['node id=1 host=h1 user=-x dir=/a', "'-x' is no user", undefined],
-    ['node id=1 host=h1 dir=/a port=70000', "port '70000' is no port", 'one from 1 to 65535'],
-    ['node id=1 host=h1 dir=/a roles=boss', "roles 'boss' are none", 'broker, controller or broker,controller'],
-    ['h1 h2 h3', "'h1 h2 h3' is no key=value", expect.any(String)],
-    ['node id=1 host=h1 dir=/a\nnode id=1 host=h2 dir=/a', 'two nodes have the id 1', 'each node has its own'],
-    [
-      'node id=1 host=h1 dir=/a\nnode id=2 host=h1 dir=/a',
-      'two nodes are at h1:/a/server.properties',
-      expect.any(String),
-    ],
-    ['', 'it describes no node', expect.any(String)],
-  ])('refuses %j', (text, message, hint) => {
+    ['node id=one host=h1 dir=/a', "invalid node id 'one'", undefined],
+    ['node id=1 host=-oProxyCommand=x dir=/a', "invalid host name '-oProxyCommand=x'", undefined],
+    ['node id=1 host=h1 user=-x dir=/a', "invalid user name '-x'", undefined],
+    ['node id=1 host=h1 dir=/a port=70000', "invalid port '70000'", 'use a port from 1 to 65535'],
+    ['node id=1 host=h1 dir=/a roles=boss', "invalid roles 'boss'", 'use broker, controller or broker,controller'],
+    ['h1 h2 h3', "expected key=value, found 'h1 h2 h3'", expect.any(String)],
+    ['node id=1 host=h1 dir=/a\nnode id=1 host=h2 dir=/a', 'two nodes have the id 1', 'give each node a unique id'],
+    ['node id=1 host=h1 dir=/a\nnode id=2 host=h1 dir=/a', 'two nodes use h1:/a/server.properties', expect.any(String)],
+    ['', 'no nodes are defined', expect.any(String)],
+  ])('rejects %j', (text, message, hint) => {
     let thrown: unknown;
     try {
       parseFleet(text, 'a.conf');
@@ -105,7 +101,7 @@ describe('a planned cluster', () => {
     expect(planned(...hosts).nodes.map((node) => node.roles)).toEqual(roles);
   });
 
-  it('keeps the ports of nodes on one host apart, and takes users', () => {
+  it('gives nodes on the same host different ports, and accepts user names', () => {
     expect(planned('me@corp.example@h1').nodes[0]).toMatchObject({ host: 'h1', user: 'me@corp.example' });
     expect(planned('kafka@h1', 'h1', 'h2').nodes).toMatchObject([
       { host: 'h1', user: 'kafka', brokerAddress: 'h1:9092', controllerAddress: 'h1:9093' },
@@ -114,11 +110,11 @@ describe('a planned cluster', () => {
     ]);
   });
 
-  it('refuses roles for other hosts than there are', () => {
-    expect(() => plannedText({ ...WISHES, hosts: ['h1', 'h2'], roles: ['both'] }, ID)).toThrow('2 hosts and 1 roles');
+  it('rejects a role list whose length differs from the host list', () => {
+    expect(() => plannedText({ ...REQUEST, hosts: ['h1', 'h2'], roles: ['both'] }, ID)).toThrow('2 hosts and 1 roles');
   });
 
-  it('listens everywhere, and tells others its host', () => {
+  it('listens on all interfaces and advertises its host', () => {
     const { nodes } = planned('h1', 'h2', 'h3', 'h4');
     const properties = fleetProperties(nodes[0] as (typeof nodes)[0], nodes, new Map([['num.partitions', '6']]));
     expect(Object.fromEntries(properties)).toMatchObject({
@@ -131,19 +127,19 @@ describe('a planned cluster', () => {
     });
   });
 
-  it('has the same initial controllers each time it is asked', () => {
+  it('always has the same initial controllers', () => {
     const quorum = quorumOf(planned('h1', 'h2', 'h3', 'h4'));
     expect(quorum).toMatch(/^1@h1:9093:[\w][\w-]{21},2@h2:9093:[\w][\w-]{21},3@h3:9093:[\w][\w-]{21}$/);
     expect(quorumOf(planned('h1', 'h2', 'h3', 'h4'))).toBe(quorum);
   });
 });
 
-describe('words for a shell', () => {
-  it('are read with quotation marks', () => {
+describe('shell arguments', () => {
+  it('are split with respect to quotes', () => {
     expect(shellWords(`a "b c" d'e f'g  ""`)).toEqual(['a', 'b c', 'de fg', '']);
   });
 
-  it('are quoted where a shell would read more than a word', () => {
+  it('are quoted if they contain special characters', () => {
     expect(['a', 'a b', "it's", '$HOME', '/a/b=c:1'].map(shellQuoted)).toEqual([
       'a',
       "'a b'",

@@ -1,4 +1,4 @@
-/** What `kts cluster doctor` finds in the facts of hosts: one fault at a time in a healthy cluster. */
+/** The findings of `kts cluster doctor`, with one fault at a time in an otherwise healthy cluster. */
 import { describe, expect, it } from 'vitest';
 import { parseFleet } from '../../../../src/commands/cluster/fleet/cluster-file.ts';
 import { diagnose } from '../../../../src/commands/cluster/fleet/diagnose.ts';
@@ -33,53 +33,49 @@ function withProperties(...pairs: [string, string][]): Partial<NodeFacts> {
   return { properties: new Map([...(healthy()[1]?.properties ?? []), ...pairs]) };
 }
 
-/** The findings when the second node differs. */
+/** Returns the findings after changing the facts of the second node. */
 function findings(change: Partial<NodeFacts>): string[] {
   const all = healthy().map((facts, at) => (at === 1 ? { ...facts, ...change } : facts));
   return diagnose(all, [], 'c').map(({ host, problem }) => `${host}: ${problem}`);
 }
 
-describe('the doctor', () => {
+describe('diagnose', () => {
   it('finds nothing in a healthy cluster', () => {
     expect(findings({})).toEqual([]);
-    // Blanks at the end of a line belong to a value, and a node passes over them.
+    // Trailing spaces are part of a property value, but a node ignores them.
     expect(findings(withProperties(['node.id', '2 ']))).toEqual([]);
   });
 
   it.each<[string, Partial<NodeFacts>, string[]]>([
     [
-      'an address that is each host itself',
+      'an advertised loopback address',
       withProperties(['advertised.listeners', 'PLAINTEXT://localhost:9092']),
-      ['it tells others to connect to localhost:9092, which is each host itself'],
+      ['the advertised address localhost:9092 is not reachable from other hosts'],
     ],
     [
-      'an id that another node has',
+      'a duplicate node id',
       withProperties(['node.id', '1']),
-      ['its server.properties has node.id 1', 'it has node.id 1, as the node on h1 has'],
+      ['server.properties has node.id 1', 'node.id 1 is also used on h1'],
     ],
     ['a directory of another cluster', withDisk({ clusterId: 'other' }), ['/a/data belongs to cluster other, not c']],
     ['a directory of another node', withDisk({ nodeId: '9' }), ['/a/data belongs to node 9']],
-    [
-      'a directory without a format',
-      withDisk({ clusterId: undefined, nodeId: undefined }),
-      ['/a/data is not formatted'],
-    ],
-    ['a full disk', withDisk({ freeKib: GIB / 2 }), ['/a/data has 0.5 GiB of 100.0 GiB left']],
-    ['a clock that is ahead', { clockAheadMs: 5_005 }, ['its clock is 5.0 s ahead']],
-    ['a clock that is behind', { clockAheadMs: -3_000 }, ['its clock is 3.0 s behind']],
-    ['too few files', { openFiles: 1024 }, ['it may open 1024 files']],
-    ['a node that does not run', { pid: undefined }, ['it does not run']],
-    ['a host without the program', { hasProgram: false }, ['there is no kts']],
-    ['a node without its file', { properties: undefined }, ['there is no /a/server.properties']],
+    ['an unformatted directory', withDisk({ clusterId: undefined, nodeId: undefined }), ['/a/data is not formatted']],
+    ['a full disk', withDisk({ freeKib: GIB / 2 }), ['/a/data has 0.5 GiB of 100.0 GiB free']],
+    ['a clock that is ahead', { clockAheadMs: 5_005 }, ['the clock is 5.0 s ahead']],
+    ['a clock that is behind', { clockAheadMs: -3_000 }, ['the clock is 3.0 s behind']],
+    ['a low open file limit', { openFiles: 1024 }, ['the open file limit is 1024']],
+    ['a stopped node', { pid: undefined }, ['not running']],
+    ['a host without the program', { hasProgram: false }, ['kts was not found']],
+    ['a missing properties file', { properties: undefined }, ['/a/server.properties does not exist']],
   ])('finds %s', (_, change, problems) => {
     expect(findings(change)).toEqual(problems.map((problem) => `h2: ${problem}`));
   });
 
-  it('does not blame a clock for a slow connection', () => {
+  it('does not mistake a slow connection for clock skew', () => {
     expect(findings({ clockAheadMs: 1_500, clockErrorMs: 800 })).toEqual([]);
   });
 
-  it('finds a port that one host cannot reach, and says whose firewall it is', () => {
+  it('finds an unreachable port, and names the host whose firewall to check', () => {
     const [first, second] = nodes as [(typeof nodes)[0], (typeof nodes)[0]];
     const tried = [
       { from: first, to: second, address: 'h2:9092', isReached: false },
@@ -90,13 +86,13 @@ describe('the doctor', () => {
       {
         host: 'h1',
         nodeId: undefined,
-        problem: 'it cannot connect to h2:9092 of node 2',
-        remedy: 'open the port in the firewall of h2, or mend its address',
+        problem: 'cannot connect to node 2 at h2:9092',
+        remedy: 'open the port in the firewall of h2, or correct the advertised address',
       },
     ]);
   });
 
-  it('leaves out hosts that did not answer', () => {
+  it('skips hosts that could not be queried', () => {
     const all = healthy().map((facts) => ({ ...facts, unreached: 'timed out', pid: undefined }));
     expect(diagnose(all, [], 'c')).toEqual([]);
   });

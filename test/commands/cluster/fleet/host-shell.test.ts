@@ -10,10 +10,12 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type FleetNode, parseFleet } from '../../../../src/commands/cluster/fleet/cluster-file.ts';
 import { factsOf, tryAddresses } from '../../../../src/commands/cluster/fleet/host-facts.ts';
 import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
+import { freePort } from '../../../support/free-port.ts';
 import { runTool } from '../../../support/run-tool.ts';
 
 const which = (name: string) => spawnSync('sh', ['-c', `command -v ${name}`], { encoding: 'utf8' }).stdout.trim();
 
+const port = await freePort();
 let home: string;
 let env: Record<string, string>;
 let child: ChildProcess | undefined;
@@ -28,7 +30,7 @@ function useSsh(login: string): void {
   write('bin/ssh', `#!/bin/sh\nwhile [ "$1" != -- ]; do shift; done; shift 2\n${login}\n`);
 }
 
-const clusterFile = () => `node id=1 host=h1 "dir=${home}/node 1"\n`;
+const clusterFile = () => `node id=1 host=h1 address=127.0.0.1 port=${port} "dir=${home}/node 1"\n`;
 const cluster = (...args: string[]) =>
   runTool(['cluster', args[0] as string, '--file', path.join(home, 'cluster.conf'), ...args.slice(1)], { env });
 

@@ -1,11 +1,11 @@
-/** The scripts that find a node on its host, on this machine: the processes here only have the words of one. */
+/** Runs the scripts that find a node on this machine, against processes that only have a node's command line. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { type FleetNode, HERE } from '../../../../src/commands/cluster/fleet/cluster-file.ts';
+import { type FleetNode, LOCAL_HOST } from '../../../../src/commands/cluster/fleet/cluster-file.ts';
 import { factsOf } from '../../../../src/commands/cluster/fleet/host-facts.ts';
 import { pidScript } from '../../../../src/commands/cluster/fleet/node-scripts.ts';
 import { ownProcesses } from '../../../../src/runtime/node/node-children.ts';
@@ -34,27 +34,30 @@ function start(program: string): string {
 const HIDDEN = `process.title = ['java', ...process.argv.slice(1, -1), 'ssl.key.password=[hidden]'].join(' ')`;
 
 it.skipIf(process.platform === 'win32').each([
-  ['its words', '', 'sesame-7'],
-  ['its words without their secret', HIDDEN, '[hidden]'],
-])('a node is found by %s', async (_, program, shown) => {
+  ['its command line', '', 'sesame-7'],
+  ['its redacted command line', HIDDEN, '[hidden]'],
+])('finds a node by %s', async (_, program, shown) => {
   const script = pidScript({ file: start(program) } as FleetNode);
   const words = () =>
     ownProcesses()
       .find(({ pid }) => pid === child?.pid)
       ?.words.at(-1);
   await vi.waitFor(() => expect(words()).toBe(`ssl.key.password=${shown}`), { timeout: 30_000, interval: 20 });
-  const answer = () => spawnSync('sh', ['-s'], { input: script, encoding: 'utf8' }).stdout;
-  await vi.waitFor(() => expect(answer()).toBe(`pid ${child?.pid}\n`), { timeout: 30_000, interval: 50 });
+  const runScript = () => spawnSync('sh', ['-s'], { input: script, encoding: 'utf8' }).stdout;
+  await vi.waitFor(() => expect(runScript()).toBe(`pid ${child?.pid}\n`), { timeout: 30_000, interval: 50 });
 });
 
-it.skipIf(process.platform === 'win32')('a file with the line ends of Windows tells where the data is', async () => {
-  const file = path.join(folder, 'server.properties');
-  const data = path.join(folder, 'data');
-  fs.writeFileSync(file, `node.id=1\r\nlog.dirs=${data}\r\n`);
-  fs.mkdirSync(data);
-  fs.writeFileSync(path.join(data, 'meta.properties'), 'cluster.id=abc\nnode.id=1\n');
-  const context = { env: process.env, runtime: nodeRuntime };
-  const node = { host: HERE, run: 'kts', file } as FleetNode;
-  const { disks } = await factsOf(context, node);
-  expect(disks).toMatchObject([{ directory: data, clusterId: 'abc', nodeId: '1' }]);
-});
+it.skipIf(process.platform === 'win32')(
+  'finds the log directory in a properties file with CRLF line endings',
+  async () => {
+    const file = path.join(folder, 'server.properties');
+    const data = path.join(folder, 'data');
+    fs.writeFileSync(file, `node.id=1\r\nlog.dirs=${data}\r\n`);
+    fs.mkdirSync(data);
+    fs.writeFileSync(path.join(data, 'meta.properties'), 'cluster.id=abc\nnode.id=1\n');
+    const context = { env: process.env, runtime: nodeRuntime };
+    const node = { host: LOCAL_HOST, run: 'kts', file } as FleetNode;
+    const { disks } = await factsOf(context, node);
+    expect(disks).toMatchObject([{ directory: data, clusterId: 'abc', nodeId: '1' }]);
+  },
+);

@@ -1,12 +1,12 @@
-/** A rolling restart over nodes that exist only here: the order, the waits, and the ends that stop it. */
+/** Rolling restarts of a fake cluster: the order, the waits and the failure cases. */
 import { describe, expect, it } from 'vitest';
 import { type FleetNode, parseFleet } from '../../../../src/commands/cluster/fleet/cluster-file.ts';
 import type { NodeOutcome } from '../../../../src/commands/cluster/fleet/fleet-nodes.ts';
 import {
+  healthProblems,
   nextNode,
   type RollingWork,
   rollingRestart,
-  unrest,
 } from '../../../../src/commands/cluster/fleet/rolling-restart.ts';
 import type { ClusterStatus, NodeStatus } from '../../../../src/commands/cluster/status.ts';
 
@@ -18,17 +18,17 @@ node id=4 host=h4 dir=/a roles=broker`,
   'a.conf',
 );
 
-/** A cluster whose brokers need some looks until their replicas are back, under a clock that only waits move. */
-class World {
+/** A fake cluster whose replicas get back in sync after a few status checks. Its clock advances only during waits. */
+class FakeCluster {
   readonly events: string[] = [];
   readonly down = new Set<number>();
   active = 1;
   nowMs = 0;
-  looksUntilInSync = 3;
+  checksUntilInSync = 3;
   behind = 0;
-  isAskedToStop = false;
+  isInterrupted = false;
 
-  look(): ClusterStatus {
+  fetchStatus(): ClusterStatus {
     const lacking = this.behind > 0 ? this.behind-- : 0;
     return {
       clusterId: 'c',
@@ -43,12 +43,12 @@ class World {
   }
 
   work(changes: Partial<RollingWork> = {}): RollingWork {
-    const outcome = (node: FleetNode, word: NodeOutcome['word']): NodeOutcome => {
-      this.events.push(`${word} ${node.id}`);
-      return { node, word, pid: 1, why: undefined };
+    const outcome = (node: FleetNode, kind: NodeOutcome['kind']): NodeOutcome => {
+      this.events.push(`${kind} ${node.id}`);
+      return { node, kind, pid: 1, why: undefined };
     };
     return {
-      look: async () => this.look(),
+      fetchStatus: async () => this.fetchStatus(),
       stop: async (node) => {
         if (this.behind > 0) this.events.push('too early');
         this.down.add(node.id);
@@ -57,15 +57,15 @@ class World {
       },
       start: async (node) => {
         this.down.delete(node.id);
-        this.behind = this.looksUntilInSync;
+        this.behind = this.checksUntilInSync;
         return outcome(node, 'started');
       },
-      say: () => undefined,
+      print: () => undefined,
       nowMs: () => this.nowMs,
       wait: async (ms) => {
         this.nowMs += ms;
       },
-      isAskedToStop: () => this.isAskedToStop,
+      isInterrupted: () => this.isInterrupted,
       timeoutMs: 60_000,
       ...changes,
     };
@@ -75,28 +75,28 @@ class World {
 const steps = (...ids: readonly number[]) => ids.flatMap((id) => [`stopped ${id}`, `started ${id}`]);
 
 describe('a rolling restart', () => {
-  it('takes brokers first and the active controller last, each when all replicas are back', async () => {
-    const world = new World();
-    await rollingRestart(NODES, world.work());
-    expect(world.events).toEqual(steps(4, 2, 3, 1));
+  it('restarts brokers first and the active controller last, waiting for all replicas each time', async () => {
+    const cluster = new FakeCluster();
+    await rollingRestart(NODES, cluster.work());
+    expect(cluster.events).toEqual(steps(4, 2, 3, 1));
   });
 
-  it('touches nothing while a node is missing', async () => {
-    const world = new World();
-    world.down.add(3);
-    await expect(rollingRestart(NODES, world.work())).rejects.toMatchObject({
+  it('restarts nothing while a node is down', async () => {
+    const cluster = new FakeCluster();
+    cluster.down.add(3);
+    await expect(rollingRestart(NODES, cluster.work())).rejects.toMatchObject({
       message: 'no node was restarted: node 3 is stopped',
       exitCode: 4,
     });
-    expect(world.events).toEqual([]);
+    expect(cluster.events).toEqual([]);
   });
 
-  it('stops at a node that does not come back, and names the others', async () => {
-    const world = new World();
-    const work = world.work();
+  it('stops at a node that does not come back, and lists the remaining nodes', async () => {
+    const cluster = new FakeCluster();
+    const work = cluster.work();
     const start: RollingWork['start'] = async (node) => {
       const outcome = await work.start(node);
-      if (node.id === 2) world.down.add(2);
+      if (node.id === 2) cluster.down.add(2);
       return outcome;
     };
     await expect(rollingRestart(NODES, { ...work, start })).rejects.toMatchObject({
@@ -104,44 +104,46 @@ describe('a rolling restart', () => {
       hint: expect.stringContaining('h2:/a/logs/server.log'),
       exitCode: 6,
     });
-    expect(world.events).toEqual(steps(4, 2));
+    expect(cluster.events).toEqual(steps(4, 2));
   });
 
-  it('stops at a host that is lost in the middle', async () => {
-    const world = new World();
-    const lost: RollingWork['start'] = async (node) => ({ node, word: 'unreached', pid: undefined, why: 'timed out' });
-    await expect(rollingRestart(NODES, world.work({ start: lost }))).rejects.toThrow(
+  it('stops when a host becomes unreachable', async () => {
+    const cluster = new FakeCluster();
+    const lost: RollingWork['start'] = async (node) => ({ node, kind: 'unreached', pid: undefined, why: 'timed out' });
+    await expect(rollingRestart(NODES, cluster.work({ start: lost }))).rejects.toThrow(
       'node 4 on h4 did not come back: h4: cannot be reached: timed out; not restarted: 1, 2, 3',
     );
   });
 
-  it('ends after a whole node when it is asked to stop', async () => {
-    const world = new World();
-    const isAskedToStop = () => world.events.length > 0;
-    await expect(rollingRestart(NODES, world.work({ isAskedToStop }))).rejects.toThrow('not restarted: 1, 2, 3');
-    expect(world.events).toEqual(steps(4));
-    expect(world.down.size).toBe(0);
+  it('finishes the current node when it is interrupted', async () => {
+    const cluster = new FakeCluster();
+    const isInterrupted = () => cluster.events.length > 0;
+    await expect(rollingRestart(NODES, cluster.work({ isInterrupted }))).rejects.toThrow('not restarted: 1, 2, 3');
+    expect(cluster.events).toEqual(steps(4));
+    expect(cluster.down.size).toBe(0);
   });
 
-  it('restarts none when it is asked to stop before the first', async () => {
-    const world = new World();
-    world.isAskedToStop = true;
-    await expect(rollingRestart(NODES, world.work())).rejects.toThrow('not restarted: 1, 2, 3, 4');
-    expect(world.events).toEqual([]);
+  it('restarts nothing when it is interrupted before the first node', async () => {
+    const cluster = new FakeCluster();
+    cluster.isInterrupted = true;
+    await expect(rollingRestart(NODES, cluster.work())).rejects.toThrow('not restarted: 1, 2, 3, 4');
+    expect(cluster.events).toEqual([]);
   });
 
-  it('waits for controllers that lag, and for leaders', () => {
-    const status = new World().look();
-    expect(unrest(status)).toEqual([]);
-    expect(unrest({ ...status, caughtUpVoters: new Set([1, 2]), leaderless: 1, underReplicated: 2 })).toEqual([
-      '2 partitions lack replicas in sync',
+  it('treats lagging controllers and leaderless partitions as unhealthy', () => {
+    const status = new FakeCluster().fetchStatus();
+    expect(healthProblems(status)).toEqual([]);
+    expect(healthProblems({ ...status, caughtUpVoters: new Set([1, 2]), leaderless: 1, underReplicated: 2 })).toEqual([
+      '2 partitions are under-replicated',
       '1 partition has no leader',
       'controller 3 has not caught up',
     ]);
-    expect(unrest({ ...status, underReplicated: undefined })).toEqual(['no broker answers from here']);
+    expect(healthProblems({ ...status, underReplicated: undefined })).toEqual([
+      'no broker is reachable from this machine',
+    ]);
   });
 
-  it('chooses again when the active controller has changed', () => {
+  it('changes the order when the active controller changes', () => {
     const left = NODES.filter(({ id }) => id === 1 || id === 3);
     expect(nextNode(left, 3)?.id).toBe(1);
     expect(nextNode(left, 1)?.id).toBe(3);

@@ -1,4 +1,4 @@
-/** The lock of a start, on a real directory. */
+/** The lock of `cluster start`, on a real directory. */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,7 +16,7 @@ afterEach(() => rmSync(directory, { recursive: true }));
 
 const locked = <T>(work: () => Promise<T>) => whileLocked(nodeRuntime, { directory, timeoutMs: 0 }, work);
 
-it('leaves nothing of a directory that was made for a start that is refused', async () => {
+it('removes the directories that it created for a start that fails', async () => {
   const scope = { directory: join(directory, 'for', 'nodes'), timeoutMs: 0 };
   const refused = () => Promise.reject(new Error('refused'));
   await expect(whileLocked(nodeRuntime, scope, refused)).rejects.toThrow('refused');
@@ -24,7 +24,7 @@ it('leaves nothing of a directory that was made for a start that is refused', as
   mkdirSync(join(directory, 'for'));
   await expect(whileLocked(nodeRuntime, scope, refused)).rejects.toThrow('refused');
   expect(readdirSync(join(directory, 'for'))).toEqual([]);
-  // A part of the work may be worth something.
+  // Files that the failed start has written may be useful, so they stay.
   const begun = async () => {
     writeFileSync(join(scope.directory, 'server.log'), 'why');
     return refused();
@@ -33,7 +33,7 @@ it('leaves nothing of a directory that was made for a start that is refused', as
   expect(readdirSync(scope.directory)).toEqual(['server.log']);
 });
 
-it('is waited for also while the start that has it takes the directory away', async () => {
+it('keeps waiting while the lock holder removes the directory', async () => {
   const scope = { directory: join(directory, 'new'), timeoutMs: 10_000 };
   const { promise, reject } = Promise.withResolvers<void>();
   const first = whileLocked(nodeRuntime, scope, () => promise);
@@ -43,13 +43,13 @@ it('is waited for also while the start that has it takes the directory away', as
   expect(await second).toEqual(['.lock']);
 });
 
-it('is free again after a start that failed', async () => {
+it('is released after a failed start', async () => {
   await expect(locked(() => Promise.reject(new Error('no port')))).rejects.toThrow('no port');
   expect(await locked(async () => existsSync(join(directory, '.lock')))).toBe(true);
 });
 
-it('is done without where it cannot be made: an existing cluster starts in a directory that may not be written', async () => {
-  // Unlike the mode of the directory, this also stops root.
+it('continues without a lock if none can be created, as in a read-only directory', async () => {
+  // Unlike a read-only mode, this also blocks root.
   mkdirSync(join(directory, '.lock'));
   expect(await locked(async () => 'started')).toBe('started');
 });
