@@ -52,7 +52,7 @@ export interface KnownAcls {
 }
 
 export function describeAclsRow({ authorization, acls }: KnownAcls): ApiRow {
-  const answer = (errorCode: number, errorMessage: string | null) => ({
+  const response = (errorCode: number, errorMessage: string | null) => ({
     throttleTimeMs: 0,
     errorCode,
     errorMessage,
@@ -64,10 +64,10 @@ export function describeAclsRow({ authorization, acls }: KnownAcls): ApiRow {
     handle: (request, context) => {
       if (isUnknownFilter(request)) return CLOSE_CONNECTION;
       authorization.authorizeCluster(context, Operation.DESCRIBE);
-      if (!authorization.isEnforced) return answer(ErrorCode.SECURITY_DISABLED, NO_AUTHORIZER);
-      return { ...answer(ErrorCode.NONE, ''), resources: byResource(matching(request, acls())) };
+      if (!authorization.isEnforced) return response(ErrorCode.SECURITY_DISABLED, NO_AUTHORIZER);
+      return { ...response(ErrorCode.NONE, ''), resources: byResource(matching(request, acls())) };
     },
-    errorResponse: (_request, code, message) => answer(code, message),
+    errorResponse: (_request, code, message) => response(code, message),
   });
 }
 

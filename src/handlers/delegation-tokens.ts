@@ -24,7 +24,7 @@ import type { Encodable } from '../protocol/schema.ts';
 import { Operation, ResourceType } from '../security/authorizer/acl.ts';
 import type { Authorization } from '../security/authorizer/authorization.ts';
 import { isSamePrincipal, type Principal, principalText } from '../security/principal.ts';
-import { mayAskForTokens, refuseTokenRequest } from '../security/tokens/delegation-token.ts';
+import { mayRequestTokens, rejectTokenRequest } from '../security/tokens/delegation-token.ts';
 
 const NO_BYTES = Buffer.alloc(0);
 const NEVER = -1;
@@ -32,7 +32,7 @@ const NEVER = -1;
  * Errors that reject a request before the controller looks up any token. Kafka returns -1 for all timestamps with these
  * errors, and 0 with others.
  */
-const REFUSED_AT_ONCE: readonly number[] = [
+const EARLY_ERRORS: readonly number[] = [
   ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
   ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED,
   ErrorCode.INVALID_PRINCIPAL_TYPE,
@@ -43,7 +43,7 @@ export function requesterFields({ type, name }: Principal, apiVersion: number) {
   return apiVersion < 3 ? {} : { tokenRequesterPrincipalType: type, tokenRequesterPrincipalName: name };
 }
 
-const timeOfRefusal = (errorCode: number) => (REFUSED_AT_ONCE.includes(errorCode) ? NEVER : 0);
+const errorTimestamp = (errorCode: number) => (EARLY_ERRORS.includes(errorCode) ? NEVER : 0);
 
 /** The owner of the new token: the requester, unless the request names another owner. */
 export function tokenOwner(request: CreateDelegationTokenRequest, requester: Principal): Principal {
@@ -52,7 +52,7 @@ export function tokenOwner(request: CreateDelegationTokenRequest, requester: Pri
 }
 
 export function requireOwnCredentials({ principal }: RequestContext): void {
-  if (!mayAskForTokens(principal)) refuseTokenRequest(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
+  if (!mayRequestTokens(principal)) rejectTokenRequest(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
 }
 
 /** Any user may create tokens for themselves. Creating one for another user needs CreateTokens. */
@@ -64,13 +64,13 @@ export function authorizeOwner(
   const owner = tokenOwner(request, context.principal);
   if (isSamePrincipal(owner, context.principal)) return;
   if (authorization.authorize(context, Operation.CREATE_TOKENS, ResourceType.USER, principalText(owner))) return;
-  refuseTokenRequest(ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED);
+  rejectTokenRequest(ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED);
 }
 
 function refusedCreation(request: CreateDelegationTokenRequest, errorCode: number, context: RequestContext) {
   const { principal, apiVersion } = context;
   const owner = tokenOwner(request, principal);
-  const time = timeOfRefusal(errorCode);
+  const time = errorTimestamp(errorCode);
   return {
     errorCode,
     principalType: owner.type,
@@ -94,7 +94,7 @@ export interface TokenHandlers {
 export function tokenRows({ create, renew, expire }: TokenHandlers): ApiRow[] {
   const refused = (_request: unknown, errorCode: number) => ({
     errorCode,
-    expiryTimestampMs: timeOfRefusal(errorCode),
+    expiryTimestampMs: errorTimestamp(errorCode),
     throttleTimeMs: 0,
   });
   return [

@@ -11,8 +11,8 @@ import {
 } from '../protocol/messages/describe-configs.ts';
 import type { Encodable } from '../protocol/schema.ts';
 import type { Authorization } from '../security/authorizer/authorization.ts';
-import { resourceRefusal } from '../security/authorizer/config-rights.ts';
-import { refusalMessage } from '../security/authorizer/refusals.ts';
+import { configAuthorizationError } from '../security/authorizer/config-permissions.ts';
+import { denialMessage } from '../security/authorizer/denial-messages.ts';
 
 type Results = NonNullable<Encodable<typeof describeConfigsResponse>['results']>;
 
@@ -27,8 +27,8 @@ export function describeConfigsRow(
     handle: (request, context) => {
       const refused: Results[number][] = [];
       const resources = request.resources.filter((resource) => {
-        const code = resourceRefusal(authorization, context, 'DESCRIBE_CONFIGS', resource);
-        if (code !== ErrorCode.NONE) refused.push(notDescribed(resource, code, refusalMessage(code)));
+        const code = configAuthorizationError(authorization, context, 'DESCRIBE_CONFIGS', resource);
+        if (code !== ErrorCode.NONE) refused.push(notDescribed(resource, code, denialMessage(code)));
         return code === ErrorCode.NONE;
       });
       // Unauthorized resources come last, as in Kafka.

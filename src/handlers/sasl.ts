@@ -9,7 +9,7 @@ import { ErrorCode } from '../protocol/error-codes.ts';
 import { saslAuthenticateRequest, saslAuthenticateResponse } from '../protocol/messages/sasl-authenticate.ts';
 import { saslHandshakeRequest, saslHandshakeResponse } from '../protocol/messages/sasl-handshake.ts';
 
-const NOT_NOW = 'SaslAuthenticate request received after successful authentication';
+const ALREADY_AUTHENTICATED = 'SaslAuthenticate request received after successful authentication';
 
 export function saslRows(): ApiRow[] {
   const refused = (errorCode: number, errorMessage: string | null) => ({
@@ -27,7 +27,7 @@ export function saslRows(): ApiRow[] {
     apiRow({
       request: saslAuthenticateRequest,
       response: saslAuthenticateResponse,
-      handle: () => refused(ErrorCode.ILLEGAL_SASL_STATE, NOT_NOW),
+      handle: () => refused(ErrorCode.ILLEGAL_SASL_STATE, ALREADY_AUTHENTICATED),
       errorResponse: (_request, errorCode, errorMessage) => refused(errorCode, errorMessage),
     }),
   ];

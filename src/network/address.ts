@@ -22,7 +22,7 @@ export function parseAddresses(text: string): Address[] {
     }
     const port = Number(match[3]);
     if (port > 65535) {
-      throw new AddressError(`${word} has no valid port`, `Invalid port in bootstrap.servers: ${word}`);
+      throw new AddressError(`invalid port in '${word}'`, `Invalid port in bootstrap.servers: ${word}`);
     }
     addresses.push({ host: (match[1] ?? match[2]) as string, port });
   }

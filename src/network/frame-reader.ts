@@ -127,11 +127,11 @@ export class FrameReader {
       this.#sizeBytes++;
       this.#advance(chunk, 1);
     }
-    if (this.#size < 0) throw new ProtocolError(`a frame of ${this.#size} bytes`);
+    if (this.#size < 0) throw new ProtocolError(`invalid frame size ${this.#size}`);
     if (this.#size > this.#maxBytes) {
       const isTls = this.#size >>> 16 === TLS_HANDSHAKE;
-      if (isTls) throw new ProtocolError('the client speaks TLS, and this listener does not');
-      throw new ProtocolError(`a frame of ${this.#size} bytes is larger than ${this.#maxBytes}`);
+      if (isTls) throw new ProtocolError('the client uses TLS, but this listener does not');
+      throw new ProtocolError(`frame size ${this.#size} is larger than the maximum of ${this.#maxBytes} bytes`);
     }
     return true;
   }

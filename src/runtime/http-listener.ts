@@ -16,7 +16,7 @@ const REQUEST_TIMEOUT_MS = 10_000;
 /** The idle timeout, which is longer than the interval between two scrapes. */
 const SILENCE_MS = 120_000;
 
-export interface HttpAnswer {
+export interface HttpReply {
   readonly status: number;
   readonly contentType: string;
   readonly body: string | AsyncIterable<string>;
@@ -27,14 +27,14 @@ export interface HttpAnswer {
  */
 export async function listenHttp(
   { host, port }: { readonly host: string; readonly port: number },
-  answer: (path: string) => HttpAnswer,
+  handle: (path: string) => HttpReply,
 ): Promise<ListenerHandle> {
   const server = createServer({ requestTimeout: REQUEST_TIMEOUT_MS, keepAliveTimeout: SILENCE_MS });
   server.maxConnections = MAX_CONNECTIONS;
   server.setTimeout(SILENCE_MS);
   server.on('request', (request, response) => {
     // The peer has closed the connection, so no error response is needed.
-    respond(request, response, answer).catch(() => response.destroy());
+    respond(request, response, handle).catch(() => response.destroy());
   });
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);
@@ -60,13 +60,13 @@ export async function listenHttp(
 async function respond(
   { method, url = '/', headers }: IncomingMessage,
   response: ServerResponse,
-  answer: (path: string) => HttpAnswer,
+  handle: (path: string) => HttpReply,
 ): Promise<void> {
   if (method !== 'GET' && method !== 'HEAD') {
     response.writeHead(405, { allow: 'GET, HEAD' }).end();
     return;
   }
-  const { status, contentType, body } = answer(url.split('?', 1)[0] as string);
+  const { status, contentType, body } = handle(url.split('?', 1)[0] as string);
   const isZipped = typeof body !== 'string' && /\bgzip\b/.test(String(headers['accept-encoding']));
   response.writeHead(status, { 'content-type': contentType, ...(isZipped ? { 'content-encoding': 'gzip' } : {}) });
   if (method === 'HEAD') response.end();

@@ -22,7 +22,7 @@ export interface ClientSecurityOptions {
   /** The system properties in KAFKA_OPTS, which may name a proxy and a default trust store. */
   readonly systemProperties?: ReadonlyMap<string, string> | undefined;
   /** Called when replaced certificates cannot be read and the previous ones stay in use. */
-  readonly certificatesKept?: ((failure: unknown) => void) | undefined;
+  readonly onReloadFailure?: ((failure: unknown) => void) | undefined;
 }
 
 export interface ClientSecurity {
@@ -35,10 +35,10 @@ export async function clientSecurity(options: ClientSecurityOptions): Promise<Cl
   const { protocol, value, runtime } = options;
   const login = protocol.startsWith('SASL_') ? await loginOf(options) : undefined;
   if (!protocol.endsWith('SSL')) return { login };
-  const { followedTls } = await import('./tls/followed-tls.ts');
+  const { reloadingTls } = await import('./tls/reloading-tls.ts');
   const { files, clock } = runtime;
   const trusting = withDefaultStore('trustStore', value, options.systemProperties);
-  return { login, tls: followedTls(trusting, { files, clock, kept: options.certificatesKept }) };
+  return { login, tls: reloadingTls(trusting, { files, clock, onReloadFailure: options.onReloadFailure }) };
 }
 
 const KNOWN = 'PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER';
@@ -51,7 +51,7 @@ async function loginOf({
   systemProperties,
 }: ClientSecurityOptions): Promise<SaslLogin> {
   if (mechanism === 'GSSAPI') {
-    throw new ConfigError('sasl.mechanism GSSAPI needs the Kerberos libraries of the system, and kts uses none', {
+    throw new ConfigError('sasl.mechanism GSSAPI is not supported: kts does not use the system Kerberos libraries', {
       hint: `set sasl.mechanism to ${KNOWN}`,
     });
   }
@@ -63,7 +63,7 @@ async function loginOf({
       hint: `set sasl.mechanism to ${KNOWN}`,
     });
   }
-  const { tokenLogin } = await import('./sasl/token-login.ts');
+  const { tokenLogin } = await import('./oauth/token-login.ts');
   return tokenLogin({ value, module: jaas(), runtime, systemProperties });
 }
 
@@ -73,7 +73,7 @@ function credentials({ options }: JaasModule, mechanism: string) {
   if (username === undefined || password === undefined) {
     const missing = username === undefined ? 'username' : 'password';
     throw new ConfigError(`the JAAS configuration for ${mechanism} has no ${missing}`, {
-      hint: `write ${missing}="…" in sasl.jaas.config`,
+      hint: `add ${missing}="…" to sasl.jaas.config`,
     });
   }
   return { username, password, isToken: options.get('tokenauth')?.toLowerCase() === 'true' };

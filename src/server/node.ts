@@ -313,7 +313,7 @@ class Node implements RunningNode {
         authorization: roles.ensembleAuthorizer?.ensembleAuthorization(quorum, logger) ?? authorization,
       });
       const { rows, listenerDeps } = this.#controller;
-      this.#listeners.answerController(rows, listenerDeps);
+      this.#listeners.addControllerRows(rows, listenerDeps);
       for (const table of this.#listeners.controllerTables) table.announce(roles.controller.CONTROLLER_APIS);
     }
     const channels = this.#openChannels(quorum, roles);
@@ -328,7 +328,7 @@ class Node implements RunningNode {
       security: this.#links.brokers,
       logs: this.#logs,
       channels,
-      answerBytes: () => this.#listeners.answerBytes,
+      responseBytes: () => this.#listeners.responseBytes,
       quorum,
       configRules,
       configChanged: (current) => {
@@ -365,7 +365,7 @@ class Node implements RunningNode {
   #loadController(): Promise<void> {
     this.#controllerLoaded ??= (async () => {
       if (this.#controller === null) return;
-      this.#listeners.answerController(await this.#controller.loadRemainingRows(), this.#controller.listenerDeps);
+      this.#listeners.addControllerRows(await this.#controller.loadRemainingRows(), this.#controller.listenerDeps);
       for (const table of this.#listeners.controllerTables) table.complete();
     })();
     return this.#controllerLoaded;

@@ -3,7 +3,7 @@
  * the brokers as well as the controllers. Starting brokers and tools with `--zookeeper` begin with this request.
  */
 import type { Address } from '../network/address.ts';
-import { askController, EndpointType } from '../network/client/ask-controller.ts';
+import { describeController, EndpointType } from '../network/client/describe-controller.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 import { Operation } from '../security/authorizer/acl.ts';
 
@@ -36,7 +36,7 @@ export async function ensembleView(servers: readonly Address[], runtime: Runtime
 
 async function viewOf(address: Address, runtime: Runtime): Promise<EnsembleView | null> {
   const [controllers, brokers] =
-    (await askController(address, [EndpointType.controllers, EndpointType.brokers], runtime)) ?? [];
+    (await describeController(address, [EndpointType.controllers, EndpointType.brokers], runtime)) ?? [];
   if (controllers?.errorCode !== 0) return null;
   // Apache Kafka's controllers do not list brokers.
   const known = brokers?.errorCode === 0 ? brokers.brokers : [];
@@ -54,7 +54,7 @@ async function viewOf(address: Address, runtime: Runtime): Promise<EnsembleView 
 export async function allowsAnonymousAdmin(brokers: readonly Address[], runtime: Runtime): Promise<boolean> {
   const needed = (1 << Operation.ALTER) | (1 << Operation.CREATE);
   for (const broker of brokers) {
-    const responses = await askController(broker, [EndpointType.brokers], runtime).catch(() => null);
+    const responses = await describeController(broker, [EndpointType.brokers], runtime).catch(() => null);
     if (responses?.[0] !== undefined) return (responses[0].clusterAuthorizedOperations & needed) === needed;
   }
   return false;

@@ -33,8 +33,8 @@ import { ClientQuotas } from '../../src/network/quotas/client-quotas.ts';
 import {
   type ApiRow,
   CLOSE_CONNECTION,
+  DeferredResponse,
   handlerTable,
-  LaterAnswer,
   NO_RESPONSE,
   type RequestContext,
 } from '../../src/network/server/handler.ts';
@@ -357,7 +357,7 @@ export class BrokerHarness {
     let answer: unknown;
     try {
       const result = row.handle(request, context);
-      answer = await (result instanceof LaterAnswer ? result.promise() : result);
+      answer = await (result instanceof DeferredResponse ? result.promise() : result);
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;
       answer = row.errorResponse(request, error.code, error.message, context);

@@ -27,8 +27,8 @@ const passOn = () => expect.unreachable('it was passed on');
 
 const ask = (row: ApiRow, request: object): unknown => row.handle(request as never, {} as RequestContext);
 
-describe('requests about ACLs', () => {
-  it('tell of no ACLs without an authorizer, in the words of Kafka', () => {
+describe('ACL requests', () => {
+  it("return no ACLs without an authorizer, with Kafka's message", () => {
     expect(ask(describeAclsRow(noAcls), FILTER)).toEqual({
       throttleTimeMs: 0,
       errorCode: 54,
@@ -37,7 +37,7 @@ describe('requests about ACLs', () => {
     });
   });
 
-  it('a broker passes changes on', () => {
+  it('a broker forwards changes', () => {
     const passed = { throttleTimeMs: 0, results: [] };
     expect(
       ask(
@@ -48,7 +48,7 @@ describe('requests about ACLs', () => {
   });
 
   it.each(['resourceTypeFilter', 'patternTypeFilter', 'operation', 'permissionType'])(
-    'a filter with an unknown %s ends the connection',
+    'a filter with an unknown %s closes the connection',
     (field) => {
       const filter = { ...FILTER, [field]: 0 };
       expect(ask(describeAclsRow(noAcls), filter)).toBe(CLOSE_CONNECTION);
@@ -57,7 +57,7 @@ describe('requests about ACLs', () => {
   );
 
   it.each(['resourceType', 'resourcePatternType', 'operation', 'permissionType'])(
-    'an ACL with an unknown %s ends the connection',
+    'an ACL with an unknown %s closes the connection',
     (field) => {
       expect(ask(createAclsRow(passOn), { creations: [{ ...ACL, [field]: 0 }] })).toBe(CLOSE_CONNECTION);
     },

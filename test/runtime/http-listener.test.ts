@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { type HttpAnswer, listenHttp } from '../../src/runtime/http-listener.ts';
+import { type HttpReply, listenHttp } from '../../src/runtime/http-listener.ts';
 import type { ListenerHandle } from '../../src/runtime/runtime.ts';
 
 let listener: ListenerHandle | null = null;
@@ -8,13 +8,13 @@ afterEach(async () => {
   await listener?.close();
 });
 
-async function serve(body: HttpAnswer['body']): Promise<string> {
+async function serve(body: HttpReply['body']): Promise<string> {
   listener = await listenHttp({ host: '127.0.0.1', port: 0 }, () => ({ status: 200, contentType: 'text/plain', body }));
   return `http://127.0.0.1:${listener.port}/`;
 }
 
 describe('the HTTP listener', () => {
-  it('sends a text in the pieces in which it is made', async () => {
+  it('streams a body in chunks', async () => {
     async function* text() {
       yield 'one ';
       yield 'two';
@@ -23,7 +23,7 @@ describe('the HTTP listener', () => {
     expect([answer.headers.get('content-type'), await answer.text()]).toEqual(['text/plain', 'one two']);
   });
 
-  it('compresses it for those who ask for that', async () => {
+  it('compresses the body on request', async () => {
     async function* text() {
       for (let i = 0; i < 100; i++) yield 'x'.repeat(1000);
     }
@@ -37,7 +37,7 @@ describe('the HTTP listener', () => {
     expect(used).toEqual(['gzip', null]);
   });
 
-  it('never lets half a text pass for the whole', async () => {
+  it('never presents a partial body as complete', async () => {
     async function* text() {
       yield 'one ';
       throw new Error('there is no more');
@@ -46,7 +46,7 @@ describe('the HTTP listener', () => {
     await expect(fetch(address).then((answer) => answer.text())).rejects.toThrow();
   });
 
-  it('answers HEAD without a body, and nothing but questions', async () => {
+  it('serves HEAD without a body, and rejects methods other than GET and HEAD', async () => {
     const address = await serve('text');
     const head = await fetch(address, { method: 'HEAD' });
     expect([head.status, await head.text()]).toEqual([200, '']);
@@ -54,7 +54,7 @@ describe('the HTTP listener', () => {
     expect([put.status, put.headers.get('allow')]).toEqual([405, 'GET, HEAD']);
   });
 
-  it('closes while somebody still reads', async () => {
+  it('closes while a client is still reading', async () => {
     const { promise: released, resolve: release } = Promise.withResolvers<void>();
     async function* text() {
       yield 'one ';

@@ -1,4 +1,4 @@
-/** ACLs in a running node: kept over restarts, enforced on each of its listeners, and said in the log. */
+/** ACLs on a running node: persisted across restarts, enforced on every listener, and logged. */
 import { afterEach, describe, expect, it } from 'vitest';
 import {
   allocateProducerIdsRequest,
@@ -28,7 +28,7 @@ let home: Home;
 afterEach(() => home.remove());
 
 describe('a node with an authorizer', () => {
-  it('lets clients do what ACLs allow, and no more, also after a restart', async () => {
+  it('allows exactly what the ACLs allow, also after a restart', async () => {
     home = new Home({ properties: AUTHORIZER });
     const open = await home.start({ 'super.users': 'User:ANONYMOUS' });
     for (const topic of ['mine', 'mine-too', 'other']) await open.createTopic(topic);
@@ -49,7 +49,7 @@ describe('a node with an authorizer', () => {
       /INFO Principal = User:ANONYMOUS is Denied operation = WRITE from host = 127\.0\.0\.1 on resource = /;
     expect(node.lines.some((line) => denial.test(line) && line.includes('Topic:LITERAL:other'))).toBe(true);
 
-    // Clients who reach the controller's listener cannot pass for a node there, nor for another client.
+    // A client on the controller listener cannot impersonate a node or another client.
     const controller = await node.connect(node.controllerPort);
     const asBroker = { brokerId: 1, brokerEpoch: 0 };
     const block = await controller.send(allocateProducerIdsRequest, allocateProducerIdsResponse, 0, asBroker);
@@ -60,9 +60,9 @@ describe('a node with an authorizer', () => {
     controller.close();
   });
 
-  it('has super users by their whole names', () => {
+  it('matches super users by their full names', () => {
     home = new Home({ formatted: false });
     expect([...superUsersOf(' User:alice; User:CN=bob,O=kts;; ')]).toEqual(['User:alice', 'User:CN=bob,O=kts']);
-    expect(() => superUsersOf('alice')).toThrow('super.users has alice, which lacks its type');
+    expect(() => superUsersOf('alice')).toThrow('super.users entry alice has no principal type');
   });
 });

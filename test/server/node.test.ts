@@ -223,7 +223,7 @@ describe('a start that cannot be', () => {
   it('with a listener of TLS that has no certificate says so', async () => {
     const protocols = 'PLAINTEXT:SSL,CONTROLLER:PLAINTEXT';
     expect(await refusal(makeHome(), { 'listener.security.protocol.map': protocols })).toMatch(
-      /^listener PLAINTEXT speaks SSL, and has no certificate/,
+      /^listener PLAINTEXT uses SSL but has no certificate/,
     );
   });
 });

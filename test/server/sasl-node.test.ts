@@ -1,4 +1,4 @@
-/** A node with users: their passwords are checked from the properties file, the JAAS file and the metadata. */
+/** A node that checks passwords from the properties file, the JAAS file and the metadata. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
@@ -19,7 +19,7 @@ import { SHA_256 } from '../security/sasl/support.ts';
 import type { RawConnection } from '../support/raw-connection.ts';
 import { Home, type TestNode } from './node-harness.ts';
 
-// The first start loads all code of a node, which takes long on a busy machine.
+// The first start loads all of a node's code, which is slow on a busy machine.
 vi.setConfig({ testTimeout: 60_000 });
 
 let home: Home;
@@ -48,7 +48,7 @@ async function handshake(connection: RawConnection, mechanism: string): Promise<
 const topics = async (connection: RawConnection) =>
   (await connection.send(metadataRequest, metadataResponse, 12, { topics: [], allowAutoTopicCreation: false })).brokers;
 
-it('serves only clients that have logged in', async () => {
+it('serves only authenticated clients', async () => {
   home = new Home({ properties });
   const file = path.join(home.root, 'jaas.conf');
   fs.writeFileSync(file, `KafkaServer { ${PLAIN} user_alice="secret"; };`);
@@ -68,7 +68,7 @@ it('serves only clients that have logged in', async () => {
   expect(node.lines.join('\n')).not.toMatch(/secret|wrong/);
 });
 
-it('lets programs log in with a delegation token, which cannot make others, until it has expired', async () => {
+it('accepts a delegation token until it expires, but not for creating other tokens', async () => {
   home = new Home({ properties });
   const alice = `${PLAIN} user_alice="secret";`;
   const node = await home.start({

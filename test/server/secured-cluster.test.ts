@@ -1,4 +1,4 @@
-/** A cluster in which brokers, controllers and clients get to each other only with certificates and passwords. */
+/** A cluster in which brokers, controllers and clients need certificates and passwords to connect. */
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -30,7 +30,7 @@ const properties = {
   'ssl.truststore.password': PASSWORD,
 };
 
-it('replicates over SASL_SSL, and lets in nobody else', async () => {
+it('replicates over SASL_SSL, and rejects other clients', async () => {
   cluster = await TestCluster.of({ 1: ['broker', 'controller'], 2: ['broker'] }, properties);
   await cluster.start();
   const options = { bootstrapServers: cluster.member(1).address, tls: { ca: certificate('authority').cert } };
@@ -51,7 +51,7 @@ it('replicates over SASL_SSL, and lets in nobody else', async () => {
   await expect(stranger.listTopics()).rejects.toBeInstanceOf(AuthenticationError);
 });
 
-it('replicates between nodes that log in with tokens', async () => {
+it('replicates between nodes that authenticate with OAuth tokens', async () => {
   const module = 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required';
   const login = `${module} unsecuredLoginStringClaim_sub="node";`;
   cluster = await TestCluster.of(
@@ -72,13 +72,13 @@ it('replicates between nodes that log in with tokens', async () => {
   expect(await client.producer().send({ topic: 'orders', value: 'v' })).toMatchObject({ offset: 0 });
 });
 
-/** A token as Kafka's development takes it, which ends in an hour. */
+/** An unsigned development token that expires in an hour. */
 function unsecured(claims: object): string {
   const exp = Math.floor(Date.now() / 1000) + 3600;
   return `${[{ alg: 'none' }, { ...claims, exp }].map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.')}.`;
 }
 
-it('starts with the certificate of its dynamic configs where that of its file has expired, and not without them', async () => {
+it('starts with an expired certificate in its file only if a dynamic config replaces it', async () => {
   const { cert, key } = certificate('expired');
   cluster = await TestCluster.of(
     { 1: ['broker', 'controller'] },
@@ -96,7 +96,7 @@ it('starts with the certificate of its dynamic configs where that of its file ha
   };
   const old = { 'ssl.keystore.type': 'PEM', 'ssl.keystore.location': join(cluster.root, 'old.pem') };
   writeFileSync(old['ssl.keystore.location'], `${cert}${key}`);
-  await expect(node.start(old)).rejects.toThrow(/^Other brokers would refuse .* CN=expired has expired on 2021-01-01$/);
+  await expect(node.start(old)).rejects.toThrow(/^Other brokers would reject .* CN=expired expired on 2021-01-01$/);
   await node.end();
   await node.start(renewed);
   await using client = connect({ bootstrapServers: node.address, tls: { ca: certificate('authority').cert } });
@@ -111,7 +111,7 @@ it('starts with the certificate of its dynamic configs where that of its file ha
   expect(await client.listTopics()).toEqual([]);
 });
 
-describe('a certificate that comes as a dynamic config', () => {
+describe('a certificate set as a dynamic config', () => {
   const TRUST = { 'ssl.truststore.location': certificatePath('trust.jks'), 'ssl.truststore.password': PASSWORD };
 
   function storeOf(name: string) {
@@ -126,7 +126,7 @@ describe('a certificate that comes as a dynamic config', () => {
       return { resource, operation: 0 as const, name: `listener.name.${listener}.${key}`, value };
     });
 
-  it('is shown to other brokers in place of that of the file, which has expired', async () => {
+  it('is presented to other brokers instead of the expired one in the file', async () => {
     cluster = await TestCluster.of(
       { 1: ['broker', 'controller'], 2: ['broker'] },
       {
@@ -174,7 +174,7 @@ describe('a certificate that comes as a dynamic config', () => {
       ...['configs', '--bootstrap-controller', controller.controllerAddress, '--command-config', file],
       ...['--alter', '--entity-type', 'brokers', '--entity-name', String(nodeId), ...words],
     ];
-    // It is refused until the controllers have elected one of them, and know each other.
+    // The command fails until the controllers have elected a leader and know each other.
     await expect.poll(() => runTool(command), { timeout: 30_000 }).toMatchObject({ exitCode: 0, stderr });
   }
 
@@ -188,7 +188,7 @@ describe('a certificate that comes as a dynamic config', () => {
     return subject.CN;
   }
 
-  it('is taken by a node that is a controller alone, which passes over former ones when it starts', async () => {
+  it('is applied by a controller-only node, which skips superseded ones at start-up', async () => {
     cluster = await TestCluster.of({ 1: ['controller'] }, OF_CONTROLLERS);
     const node = cluster.member(1);
     const file = { ...storeOf('node'), ...ANY_NAME };
@@ -205,7 +205,7 @@ describe('a certificate that comes as a dynamic config', () => {
     expect(linesWith(node, 'has new certificates')).toHaveLength(1);
   });
 
-  it('is ignored without the prefix of a listener, and the log tells so', async () => {
+  it('is ignored and logged without a listener prefix', async () => {
     cluster = await TestCluster.of({ 1: ['controller'] }, { ...OF_CONTROLLERS, ...ANY_NAME });
     const node = cluster.member(1);
     await node.start(storeOf('node'));
@@ -215,7 +215,7 @@ describe('a certificate that comes as a dynamic config', () => {
     expect(await shownBy(node)).toBe('node');
   });
 
-  it('is passed over by a controller that was away while it came and went', async () => {
+  it('is skipped by a controller that was down while it was set and removed', async () => {
     cluster = await TestCluster.of({ 1: ['controller'], 2: ['controller'], 3: ['controller'] }, OF_CONTROLLERS);
     await Promise.all(cluster.members.map((member) => member.start(storeOf('node'))));
     const leader = await vi.waitUntil(() => cluster.activeController(), 30_000);
@@ -223,7 +223,7 @@ describe('a certificate that comes as a dynamic config', () => {
     await alterAtController(leader, away.id, ['--delete-config', STORE_KEY]);
     await away.stop();
     await alterAtController(leader, away.id, naming('expired'));
-    // More than one fetch brings.
+    // More than one fetch returns.
     const filler = join(cluster.root, 'filler.properties');
     for (const digit of '12345') {
       const entries = Array.from({ length: 20 }, (_, at) => [`filler${at}`, digit.repeat(30_000)] as const);
@@ -237,7 +237,7 @@ describe('a certificate that comes as a dynamic config', () => {
     expect(linesWith(away, 'keeps its certificates')).toEqual([]);
   });
 
-  it('is not shown to other controllers where the listener has refused it', async () => {
+  it('is not presented to other controllers if the listener rejected it', async () => {
     cluster = await TestCluster.of({ 1: ['controller'], 2: ['controller'] }, OF_CONTROLLERS);
     await Promise.all(cluster.members.map((member) => member.start({ ...storeOf('node'), ...ANY_NAME })));
     const leader = await vi.waitUntil(() => cluster.activeController(), 30_000);
@@ -246,12 +246,12 @@ describe('a certificate that comes as a dynamic config', () => {
     await vi.waitUntil(() => linesWith(follower, 'keeps its certificates').length > 0, 30_000);
     await leader.kill();
     await leader.start(storeOf('node'));
-    // It takes both to commit this.
+    // Committing this needs both controllers.
     await alterAtController(leader, follower.id, ['--delete-config', STORE_KEY]);
     expect(linesWith(leader, 'CERT_HAS_EXPIRED')).toEqual([]);
   });
 
-  it('makes the links of a controller trust another authority', async () => {
+  it("makes a controller's outgoing connections trust another CA", async () => {
     cluster = await TestCluster.of({ 1: ['controller'], 2: ['controller'] }, { ...OF_CONTROLLERS, ...ANY_HOST });
     const former = { 'ssl.truststore.location': certificatePath('keytool.p12') };
     await Promise.all(
@@ -269,7 +269,7 @@ describe('a certificate that comes as a dynamic config', () => {
     expect(linesWith(follower, 'cannot get to the controller')).toEqual([]);
   });
 
-  it('does not cut a broker off from its controller, where no listener of its own could check it', async () => {
+  it('does not cut a broker off from its controller if no listener of its own can validate it', async () => {
     cluster = await TestCluster.of({ 1: ['controller'], 2: ['broker'] }, OF_CONTROLLERS);
     await Promise.all(cluster.members.map((member) => member.start(storeOf('node'))));
     const [controller, client] = [cluster.member(1), cluster.client()];
@@ -281,7 +281,7 @@ describe('a certificate that comes as a dynamic config', () => {
     expect(linesWith(cluster.member(2), 'without effect')).toEqual([expect.stringContaining(STORE_KEY)]);
   });
 
-  it('is not taken from a controller with another host name, and the log tells so once', async () => {
+  it('is rejected from a controller with another host name, with one log line', async () => {
     cluster = await TestCluster.of({ 1: ['controller'], 2: ['controller'] }, OF_CONTROLLERS);
     const [first, second] = [cluster.member(1), cluster.member(2)];
     await Promise.all([first.start(storeOf('node')), second.start(storeOf('elsewhere'))]);

@@ -1,6 +1,6 @@
 /**
- * A cluster that was open gets TLS and users without a pause, in the steps of Kafka's documentation: a second listener on
- * every node, then the brokers' own traffic over it, then the clients, and last the open listener goes.
+ * Adds TLS and users to an open cluster without downtime, in the steps of Kafka's documentation: add a second listener
+ * to every node, move inter-broker traffic to it, move the clients, and finally remove the open listener.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, it } from 'vitest';
@@ -27,7 +27,7 @@ const SECURED = {
 let cluster: TestCluster;
 afterEach(() => cluster.remove());
 
-/** Writes one record after the other, each acknowledged by two replicas at least. */
+/** Writes records one at a time, each acknowledged by at least two replicas. */
 class Load {
   readonly acknowledged: string[] = [];
   readonly #client: Client;
@@ -68,7 +68,7 @@ async function restartAll(more: (id: number) => Readonly<Record<string, string>>
   }
 }
 
-it('loses no record and no client on its way to SASL_SSL', { timeout: 300_000 }, async () => {
+it('loses no record and no client while migrating to SASL_SSL', { timeout: 300_000 }, async () => {
   cluster = await TestCluster.of({ 1: BOTH, 2: BOTH, 3: BOTH }, { 'min.insync.replicas': '2' });
   await cluster.start();
   const ports = new Map(await Promise.all(cluster.members.map(async ({ id }) => [id, await freePort()] as const)));

@@ -16,7 +16,7 @@ import {
   incrementalAlterConfigsResponse,
 } from '../../protocol/messages/incremental-alter-configs.ts';
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts';
-import { resourceRefusal } from '../../security/authorizer/config-rights.ts';
+import { configAuthorizationError } from '../../security/authorizer/config-permissions.ts';
 import { forwardedRequest } from '../forwarded-request.ts';
 import type { BrokerServices } from '../services.ts';
 
@@ -123,7 +123,7 @@ async function alter<Req extends Message, Res extends Message>(
 function isAuthorized({ authorization }: BrokerServices, resource: Resource, context: RequestContext): boolean {
   const { resourceType } = resource;
   if (resourceType !== ConfigResourceType.BROKER && resourceType !== ConfigResourceType.BROKER_LOGGER) return true;
-  return resourceRefusal(authorization, context, 'ALTER_CONFIGS', resource) === ErrorCode.NONE;
+  return configAuthorizationError(authorization, context, 'ALTER_CONFIGS', resource) === ErrorCode.NONE;
 }
 
 function validateBrokerConfigs(

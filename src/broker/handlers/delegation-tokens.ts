@@ -14,7 +14,7 @@ import { renewDelegationTokenResponse } from '../../protocol/messages/renew-dele
 import type { DelegationTokenRecord } from '../../protocol/records/metadata.ts';
 import { Operation, ResourceType } from '../../security/authorizer/acl.ts';
 import { principalOf } from '../../security/principal.ts';
-import { hmacOf, isParty, refuseTokenRequest } from '../../security/tokens/delegation-token.ts';
+import { hmacOf, isParty, rejectTokenRequest } from '../../security/tokens/delegation-token.ts';
 import type { BrokerServices } from '../services.ts';
 
 function changeRows({ controller, authorization }: BrokerServices): ApiRow[] {
@@ -23,7 +23,7 @@ function changeRows({ controller, authorization }: BrokerServices): ApiRow[] {
       requireOwnCredentials(context);
       authorizeOwner(authorization, request, context);
       if (request.renewers.some(({ principalType }) => principalType !== 'User')) {
-        refuseTokenRequest(ErrorCode.INVALID_PRINCIPAL_TYPE);
+        rejectTokenRequest(ErrorCode.INVALID_PRINCIPAL_TYPE);
       }
       return controller.forward(context, createDelegationTokenResponse);
     },
@@ -77,7 +77,7 @@ function describeRow(services: BrokerServices): ApiRow {
     handle: (request, context) => {
       requireOwnCredentials(context);
       const secretKey = services.config['delegation.token.secret.key'];
-      if (!secretKey) refuseTokenRequest(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED);
+      if (!secretKey) rejectTokenRequest(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED);
       const all = [...services.image().delegationTokens.values()];
       const tokens = all.flatMap((record) => (record.type === 'delegationToken' ? [record.value] : []));
       const visible = tokens.filter((token) => isWanted(request, token) && maySee(services, context, token));

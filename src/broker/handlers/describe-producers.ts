@@ -3,7 +3,7 @@ import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { describeProducersRequest, describeProducersResponse } from '../../protocol/messages/describe-producers.ts';
 import { allowedTopics } from '../../security/authorizer/allowed-topics.ts';
-import { refusalMessage } from '../../security/authorizer/refusals.ts';
+import { denialMessage } from '../../security/authorizer/denial-messages.ts';
 import type { ProducerEntry } from '../../storage/producers/producer-state.ts';
 import type { BrokerServices } from '../services.ts';
 
@@ -22,7 +22,7 @@ export function describeProducersRow(services: BrokerServices): ApiRow {
           partitions: partitionIndexes.map((index) =>
             readable.has(name)
               ? describe(services, name, index)
-              : rejection(index, TOPIC_AUTHORIZATION_FAILED, refusalMessage(TOPIC_AUTHORIZATION_FAILED)),
+              : rejection(index, TOPIC_AUTHORIZATION_FAILED, denialMessage(TOPIC_AUTHORIZATION_FAILED)),
           ),
         })),
       };

@@ -7,8 +7,8 @@ import {
   type ApiRow,
   apiRow,
   CLOSE_CONNECTION,
+  type DeferredResponse,
   type HandlerResult,
-  type LaterAnswer,
   NO_RESPONSE,
   type RequestContext,
 } from '../../network/server/handler.ts';
@@ -58,7 +58,7 @@ function handleProduce(
   services: BrokerServices,
   request: ProduceRequest,
   context: RequestContext,
-): HandlerResult<Response> | Promise<HandlerResult<Response>> | LaterAnswer<Response> {
+): HandlerResult<Response> | Promise<HandlerResult<Response>> | DeferredResponse<Response> {
   const { acks } = request;
   if (acks < -1 || acks > 1) return rejectAll(request, ErrorCode.INVALID_REQUIRED_ACKS, null);
   const { authorization } = services;

@@ -2,7 +2,7 @@
  * Combines the appends of one event-loop turn into one write batch per partition. When requests arrive one at a time,
  * each is written immediately, because delaying it would gain nothing.
  */
-import { type HandlerResult, LaterAnswer } from '../../network/server/handler.ts';
+import { DeferredResponse, type HandlerResult } from '../../network/server/handler.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { wakeAll } from '../fetch/delayed-fetch.ts';
 import type { Partition } from '../partition/partition.ts';
@@ -31,9 +31,9 @@ export class WriteBatcher {
   whenWritten<Res>(
     held: readonly { readonly partition: Partition }[],
     compute: () => HandlerResult<Res> | Promise<HandlerResult<Res>>,
-  ): LaterAnswer<Res> {
+  ): DeferredResponse<Res> {
     for (const { partition } of held) this.#partitions.add(partition);
-    const response = new LaterAnswer(compute);
+    const response = new DeferredResponse(compute);
     this.#responses.push(response);
     return response;
   }

@@ -16,7 +16,7 @@ export function authenticationFailure(error: unknown): AuthenticationError | und
   return new AuthenticationError(error.message, {
     hint: error.hint,
     exception: isOfTls ? 'SslAuthenticationException' : 'SaslAuthenticationException',
-    kafkaMessage: isOfTls ? TLS_FAILED : (error.theirWords ?? error.reason),
+    kafkaMessage: isOfTls ? TLS_FAILED : (error.brokerMessage ?? error.reason),
     cause: error,
   });
 }

@@ -148,7 +148,7 @@ async function tokenInTime({ token }: TokenLogin, timers: Timers): Promise<Token
 
 async function loginOf(sasl: SaslSettings, { random, timers }: Runtime) {
   if ('token' in sasl) {
-    const { bearerLogin } = await import('../../security/sasl/token-login.ts');
+    const { bearerLogin } = await import('../../security/oauth/token-login.ts');
     return bearerLogin(async () => {
       const token = await tokenInTime(sasl, timers);
       return typeof token === 'string' ? { value: token } : token;

@@ -2,7 +2,7 @@
 import { type AddedAcls, filtersOf, findAcls, type ResourceAcls, removeAcls } from '../../admin/acls.ts';
 import type { AdminClient } from '../../admin/admin-client.ts';
 import type { Acl } from '../../client/admin/acls.ts';
-import { entriesText, entryText, resourceText } from '../../console/acls/acl-words.ts';
+import { entriesText, entryText, resourceText } from '../../console/acls/acl-arguments.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { readLine } from '../../console/prompt.ts';
@@ -56,7 +56,7 @@ async function isConfirmedStrictly(context: CommandContext, rules: ResourceAcls)
 async function isConfirmed(context: CommandContext, acls: readonly Acl[]): Promise<boolean> {
   const { output } = context;
   if (!context.input().isTerminal || !output.errIsTerminal) {
-    throw usageError('there is no terminal on which to confirm the removal', '--force removes without asking');
+    throw usageError('cannot confirm the removal without a terminal', 'use --force to remove without confirmation');
   }
   for (const { resource, entry } of acls) output.err(`${resourceText(resource)}: ${entryText(entry)}\n`);
   output.err(`remove ${acls.length === 1 ? 'this rule' : `these ${acls.length} rules`}? (y/n) `);

@@ -12,7 +12,7 @@ function exclusive(options: ParsedOptions, used: string, others: readonly string
   for (const other of others) {
     if (!options.has(other)) continue;
     const text = `Option "[${used}]" can't be used with option "[${other}]"`;
-    throw usageError(`--${used} does not go with --${other}`, undefined, text);
+    throw usageError(`--${used} cannot be combined with --${other}`, undefined, text);
   }
 }
 
@@ -20,7 +20,7 @@ function checkBootstrap(context: CommandContext, options: ParsedOptions): void {
   const [servers, controllers] = [options.has('bootstrap-server'), options.has('bootstrap-controller')];
   if (servers && controllers) {
     const text = 'Only one of --bootstrap-server or --bootstrap-controller must be specified';
-    throw usageError('brokers or controllers, not both', 'leave one of them out', text);
+    throw usageError('--bootstrap-server cannot be combined with --bootstrap-controller', 'remove one of them', text);
   }
   if (context.mode === 'strict' && !servers && !controllers) {
     throw usageError('One of --bootstrap-server or --bootstrap-controller must be specified');
@@ -32,7 +32,7 @@ function actionOf(options: ParsedOptions): AclsAction {
   const [action] = actions;
   if (action !== undefined && actions.length === 1) return action;
   throw usageError(
-    action === undefined ? 'acls needs an action' : `--${actions.join(' and --')} do not go together`,
+    action === undefined ? 'acls needs an action' : `--${actions.join(' and --')} cannot be combined`,
     'one of --list, --add, --remove',
     'Command must include exactly one action: --list, --add, --remove. ',
   );
@@ -40,31 +40,35 @@ function actionOf(options: ParsedOptions): AclsAction {
 
 function checkRoles(options: ParsedOptions, hasTopic: boolean): void {
   if (options.has('producer') && !hasTopic) {
-    throw usageError('a producer of which topic?', '--topic NAME', 'With --producer you must specify a --topic');
+    throw usageError('--producer requires a topic', '--topic NAME', 'With --producer you must specify a --topic');
   }
   if (options.has('idempotent') && !options.has('producer')) {
     const text = 'The --idempotent option is only available if --producer is set';
-    throw usageError('--idempotent goes with --producer', undefined, text);
+    throw usageError('--idempotent requires --producer', undefined, text);
   }
   if (!options.has('consumer')) return;
   const others = !options.has('producer') && (options.has('cluster') || options.has('transactional-id'));
   if (hasTopic && options.has('group') && !others) return;
   const text =
     'With --consumer you must specify a --topic and a --group and no --cluster or --transactional-id option should be specified.';
-  throw usageError('a consumer reads a topic in a group, and needs nothing else', '--topic NAME --group GROUP', text);
+  throw usageError(
+    '--consumer requires a topic and a group, and no other resource',
+    '--topic NAME --group GROUP',
+    text,
+  );
 }
 
 /** Kafka's tool ignores a host without its principal, and would then remove every rule. */
-function checkWhose(options: ParsedOptions, action: AclsAction): void {
+function checkPrincipals(options: ParsedOptions, action: AclsAction): void {
   for (const kind of ['allow', 'deny']) {
     if (!options.has(`${kind}-host`) || options.has(`${kind}-principal`)) continue;
-    throw usageError(`--${kind}-host goes with --${kind}-principal`, `User:* is every user`);
+    throw usageError(`--${kind}-host requires --${kind}-principal`, 'User:* matches all users');
   }
   if (action !== 'remove' || options.has('allow-principal') || options.has('deny-principal')) return;
   const narrowed = ['operation', 'producer', 'consumer'].find((name) => options.has(name));
   if (narrowed === undefined) return;
-  const hint = `--allow-principal User:NAME; without --${narrowed} all rules of the resource are meant`;
-  throw usageError(`whose? --${narrowed} goes with a principal`, hint);
+  const hint = `--allow-principal User:NAME; without --${narrowed} all rules of the resource are removed`;
+  throw usageError(`--${narrowed} requires a principal`, hint);
 }
 
 const NAMED = ['topic', 'group', 'transactional-id', 'delegation-token', 'user-principal'];
@@ -78,9 +82,9 @@ function checkResources(options: ParsedOptions, word: string | undefined): void 
     return;
   const option = '--resource-pattern-type';
   if (options.has('cluster'))
-    throw usageError(`--cluster does not go with ${option}`, 'there is but one: ask for it apart');
+    throw usageError(`--cluster cannot be combined with ${option}`, 'run a separate command for the cluster');
   if (word !== undefined || NAMED.some((name) => options.has(name))) return;
-  throw usageError(`${option} goes with a resource`, '--topic NAME, --group GROUP, --transactional-id ID …');
+  throw usageError(`${option} requires a resource`, '--topic NAME, --group GROUP, --transactional-id ID …');
 }
 
 interface AclsTask {
@@ -97,13 +101,13 @@ export function checkAclsOptions(context: CommandContext, options: ParsedOptions
   for (const role of ['producer', 'consumer']) exclusive(options, role, ['operation', 'deny-principal', 'deny-host']);
   if (options.has('principal') && action !== 'list') {
     const text = 'The --principal option is only available if --list is set';
-    throw usageError('--principal goes with --list', 'who may is --allow-principal', text);
+    throw usageError('--principal requires --list', 'use --allow-principal to grant access', text);
   }
   const word = context.mode === 'default' ? singleArgument(options, options.has('topic')) : undefined;
   checkRoles(options, options.has('topic') || word !== undefined);
   if (context.mode === 'default') {
     checkResources(options, word);
-    checkWhose(options, action);
+    checkPrincipals(options, action);
   }
   return { action, word };
 }

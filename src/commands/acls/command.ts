@@ -10,7 +10,7 @@ import { AddressError } from '../../base/address-error.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { ConfigError } from '../../config/config-error.ts';
-import { entryText, resourceText, rulesOf, rulesToAdd } from '../../console/acls/acl-words.ts';
+import { entryText, resourceText, rulesOf, rulesToAdd } from '../../console/acls/acl-arguments.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { openAdmin } from '../../console/connection/connect-either.ts';
@@ -20,7 +20,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { addedText, type RemoveResult, removedText, removeRules } from './change.ts';
 import { checkAclsOptions } from './check-options.ts';
-import { idleRules } from './idle-rules.ts';
+import { ineffectiveRules } from './ineffective-rules.ts';
 import { type ListedRules, listRules, listText } from './list.ts';
 import { aclsTable } from './options.ts';
 
@@ -56,13 +56,14 @@ export default class Acls extends Command<AclsResult> {
       if (action === 'list') return { listed: await listRules(client, options, word) };
       if (action === 'add') {
         const rules = rulesToAdd(options, word);
-        if (!this.strict) for (const line of idleRules(rules)) context.output.err(`kts: ${line}\n`);
+        if (!this.strict) for (const line of ineffectiveRules(rules)) context.output.err(`kts: ${line}\n`);
         return { added: this.#checked(await addAcls(client, rules, { validateOnly: this.#dryRun })) };
       }
       const rules = rulesOf(options, word);
       const how = { dryRun: this.#dryRun, force: options.has('force') };
       const removed = await removeRules(context, client, rules, how);
-      if (!this.strict && removed.removed.length === 0 && removed.failure === undefined) this.#tellOfNothing(rules);
+      if (!this.strict && removed.removed.length === 0 && removed.failure === undefined)
+        this.#warnNothingRemoved(rules);
       return { removed: this.#checked(removed) };
     } catch (error) {
       throw this.strict || !(error instanceof KafkaError) ? error : this.#explained(error);
@@ -81,11 +82,11 @@ export default class Acls extends Command<AclsResult> {
   }
 
   /** Warns that no rule matched. A rule must be named in full, including its operation, which is easy to overlook. */
-  #tellOfNothing(rules: readonly ResourceAcls[]): void {
+  #warnNothingRemoved(rules: readonly ResourceAcls[]): void {
     const { options } = this;
     const byDefault = rules.some(({ entries }) => entries.length > 0) && !options.has('operation');
     const isRole = options.has('producer') || options.has('consumer');
-    const why = byDefault && !isRole ? '; without --operation only rules of the operation All are meant' : '';
+    const why = byDefault && !isRole ? '; without --operation only rules for the operation All match' : '';
     this.context.output.err(`kts: nothing was removed${why}\n`);
   }
 
@@ -95,7 +96,11 @@ export default class Acls extends Command<AclsResult> {
       stage: 'run',
       exitCode: EXIT.refused,
       cause: error,
-      ...(disabled ? { hint: 'without one every client may do everything, and there are no ACLs' } : {}),
+      ...(disabled
+        ? {
+            hint: 'without an authorizer there are no ACLs and all clients have full access; set authorizer.class.name',
+          }
+        : {}),
     });
   }
 

@@ -2,7 +2,7 @@
 
 import { aclsByResource, findAcls, type ResourceAcls } from '../../admin/acls.ts';
 import type { AdminClient } from '../../admin/admin-client.ts';
-import { entriesText, principalsOf, resourcesOf, resourceText } from '../../console/acls/acl-words.ts';
+import { entriesText, principalsOf, resourcesOf, resourceText } from '../../console/acls/acl-arguments.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 
 export interface ListedRules {

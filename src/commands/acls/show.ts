@@ -43,7 +43,12 @@ function failed(failure: unknown): Pick<Shown, 'failure'> {
 
 export function showList(listed: readonly ListedRules[]): Shown {
   const rules = listed.flatMap((one) => one.rules);
-  return { data: rules, sheets: rules.length === 0 ? [] : [sheet(rules)], csv: sheet(rules), empty: 'no such rules' };
+  return {
+    data: rules,
+    sheets: rules.length === 0 ? [] : [sheet(rules)],
+    csv: sheet(rules),
+    empty: 'no matching rules',
+  };
 }
 
 function partlyAdded({ resource, created, existing }: PartiallyAddedAcls): AddedAcls {

@@ -5,44 +5,44 @@ import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
-import type { Made } from './folder.ts';
-import type { Looked } from './look.ts';
+import type { IssuedCertificate } from './folder.ts';
+import type { CertificateInfo } from './inspect.ts';
 import { certificatesTable } from './options.ts';
 
 const DEFAULT_USER = 'client';
 
-interface Answer {
+interface Result {
   readonly text: string;
   readonly shown: Shown;
 }
 
 const dayText = (ms: number) => new Date(ms).toISOString().slice(0, 10);
 
-export default class Certificates extends Command<Answer> {
+export default class Certificates extends Command<Result> {
   static readonly table = certificatesTable;
 
-  async run(): Promise<Answer> {
+  async run(): Promise<Result> {
     const isCreating = this.options.subcommand === 'create';
     const [word, extra] = this.options.words;
     if (word === undefined) {
       const example = isCreating ? 'create tls' : 'show tls/localhost/server.properties';
-      throw usageError(`which ${isCreating ? 'directory' : 'file'}?`, `for example: kts certificates ${example}`);
+      throw usageError(`missing ${isCreating ? 'directory' : 'file'}`, `for example: kts certificates ${example}`);
     }
-    if (extra !== undefined) throw usageError(`unexpected argument '${extra}'`, 'name one alone');
+    if (extra !== undefined) throw usageError(`unexpected argument '${extra}'`, 'give only one path');
     const path = resolve(nodeProcesses.workingDirectory, word);
-    return isCreating ? ofMade(await this.#create(path)) : this.#look(path);
+    return isCreating ? issuedResult(await this.#create(path)) : this.#inspect(path);
   }
 
-  async #create(directory: string): Promise<readonly Made[]> {
+  async #create(directory: string): Promise<readonly IssuedCertificate[]> {
     const { options, context } = this;
-    const { checkDays, checkHosts, checkUsers } = await import('./names.ts');
+    const { checkDays, checkHosts, checkUsers } = await import('./check-options.ts');
     const hosts = checkHosts(options.values('host'));
     const users = checkUsers(options.values('user'));
     const days = checkDays(options.integerOrDefault('days'));
     const { CertificateFolder } = await import('./folder.ts');
     const folder = new CertificateFolder(context.runtime, directory, days);
     if (folder.hasAuthority && hosts.length === 0 && users.length === 0) {
-      throw usageError(`${directory} has its authority already`, 'name what to add: --host NAME… or --user NAME');
+      throw usageError(`${directory} already has a CA`, 'add a node or user with --host NAME… or --user NAME');
     }
     const authority = folder.authority();
     const wanted = users.length === 0 && authority.made.isNew ? [DEFAULT_USER] : users;
@@ -50,30 +50,30 @@ export default class Certificates extends Command<Answer> {
     return [authority.made, ...nodes, ...wanted.map((user) => folder.user(user, authority))];
   }
 
-  async #look(path: string): Promise<Answer> {
+  async #inspect(path: string): Promise<Result> {
     const { files, clock } = this.context.runtime;
     if (files.statSync(path) === null) {
-      throw new CommandError(`there is no file ${path}`, { stage: 'run', exitCode: EXIT.notFound });
+      throw new CommandError(`file not found: ${path}`, { stage: 'run', exitCode: EXIT.notFound });
     }
-    const { CertificateFinder } = await import('./found.ts');
-    const { look, lookedText } = await import('./look.ts');
-    const found = new CertificateFinder(files, this.options.value('config')).find(path);
-    const looked = look(found, { nowMs: clock.nowMs(), host: this.options.value('host') });
-    if (looked.some(({ problems }) => problems.length > 0)) this.exitCode = EXIT.failed;
-    return { text: lookedText(looked), shown: shownLook(looked) };
+    const { CertificateReader } = await import('./certificate-reader.ts');
+    const { inspect, inspectionText } = await import('./inspect.ts');
+    const found = new CertificateReader(files, this.options.value('config')).find(path);
+    const described = inspect(found, { nowMs: clock.nowMs(), host: this.options.value('host') });
+    if (described.some(({ problems }) => problems.length > 0)) this.exitCode = EXIT.failed;
+    return { text: inspectionText(described), shown: showInspection(described) };
   }
 
-  render({ text }: Answer): void {
+  render({ text }: Result): void {
     this.print(text);
   }
 
-  override async show({ shown }: Answer): Promise<Shown | undefined> {
+  override async show({ shown }: Result): Promise<Shown | undefined> {
     return shown;
   }
 }
 
 /** The text output has only the paths, for scripts. */
-function ofMade(made: readonly Made[]): Answer {
+function issuedResult(made: readonly IssuedCertificate[]): Result {
   const shown: Shown = {
     data: made.map(({ expiresMs, isNew, ...rest }) => ({ ...rest, expires: dayText(expiresMs), isNew })),
     sheets: [
@@ -92,8 +92,8 @@ function ofMade(made: readonly Made[]): Answer {
 }
 
 /** There is no table, because the text output is also the clearest on a terminal. */
-function shownLook(looked: readonly Looked[]): Shown {
-  const data = looked.map(({ validFromMs, validUntilMs, ...rest }) => ({
+function showInspection(described: readonly CertificateInfo[]): Shown {
+  const data = described.map(({ validFromMs, validUntilMs, ...rest }) => ({
     ...rest,
     validFrom: dayText(validFromMs),
     validUntil: dayText(validUntilMs),

@@ -6,10 +6,9 @@
 import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { parseProperties } from '../../config/sources/properties.ts';
+import { formatProperties, parseProperties } from '../../config/sources/properties.ts';
 import { makePrivateDirectory, writePrivateFile } from '../../runtime/private-files.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
-import { librdkafkaConfig, nodeProperties, userProperties } from './client-files.ts';
 import { type Authority, certificatePem, issue, keyFromPem, keyPem, type Subject } from './issue.ts';
 import { keyStore, trustStore } from './stores.ts';
 
@@ -21,7 +20,7 @@ const PASSWORD_BYTES = 18;
 export const AUTHORITY = 'authority';
 const AUTHORITY_SUBJECT: Subject = { name: 'kts authority' };
 
-export interface Made {
+export interface IssuedCertificate {
   readonly kind: 'authority' | 'node' | 'user';
   readonly name: string;
   /** The properties file to use, or the CA's certificate. */
@@ -56,7 +55,7 @@ export class CertificateFolder {
   }
 
   /** Loads the existing CA or creates one. */
-  authority(): Authority & { readonly made: Made } {
+  authority(): Authority & { readonly made: IssuedCertificate } {
     const { files, random } = this.#runtime;
     const folder = join(this.#path, AUTHORITY);
     const file = join(folder, 'certificate.pem');
@@ -79,22 +78,22 @@ export class CertificateFolder {
     };
   }
 
-  node(hosts: readonly string[], authority: Authority): Made {
+  node(hosts: readonly string[], authority: Authority): IssuedCertificate {
     const [name = ''] = hosts;
     return this.#make({ kind: 'node', name, subject: { name, unit: 'nodes' }, hosts }, authority);
   }
 
-  user(name: string, authority: Authority): Made {
+  user(name: string, authority: Authority): IssuedCertificate {
     return this.#make({ kind: 'user', name, subject: { name }, hosts: [] }, authority);
   }
 
-  #make(owner: Owner, authority: Authority): Made {
+  #make(owner: Owner, authority: Authority): IssuedCertificate {
     const { files, random } = this.#runtime;
     const { kind, name } = owner;
     const folder = join(this.#path, name.replace(/[*:]/g, '_'));
     const file = join(folder, PROPERTIES[kind]);
     if (files.statSync(join(folder, PROPERTIES[kind === 'node' ? 'user' : 'node'])) !== null) {
-      throw new KtsError(`${folder} is the folder of a ${kind === 'node' ? 'user' : 'node'}`, {
+      throw new KtsError(`${folder} already belongs to a ${kind === 'node' ? 'user' : 'node'}`, {
         hint: 'choose another name, or another directory',
         exitCode: EXIT.refused,
       });
@@ -128,8 +127,8 @@ export class CertificateFolder {
   #passwordIn(file: string): string {
     const password = parseProperties(this.#runtime.files.readFileSync(file)).get('ssl.keystore.password');
     if (password !== undefined) return password;
-    throw new KtsError(`${file} has no ssl.keystore.password, which the new key store must have too`, {
-      hint: 'put it back, or remove the folder to have everything made anew',
+    throw new KtsError(`${file} has no ssl.keystore.password, which is needed for the new key store`, {
+      hint: 'restore it, or remove the folder to recreate all its files',
       exitCode: EXIT.refused,
     });
   }
@@ -139,14 +138,62 @@ export class CertificateFolder {
     try {
       const read = new X509Certificate(files.readFileSync(certificate));
       const identity = { certificate: read.raw, key: keyFromPem(files.readFileSync(key).toString()) };
-      if (!read.checkPrivateKey(identity.key)) throw new Error('the key is that of another certificate');
+      if (!read.checkPrivateKey(identity.key)) throw new Error('the key does not match the certificate');
       return identity;
     } catch (cause) {
-      throw new KtsError(`the authority in ${this.#path} cannot be used: ${(cause as Error).message}`, {
-        hint: 'put its two files back, or choose another directory for a new authority',
+      throw new KtsError(`the CA in ${this.#path} cannot be used: ${(cause as Error).message}`, {
+        hint: 'restore its certificate.pem and key.pem, or choose another directory for a new CA',
         exitCode: EXIT.refused,
         cause,
       });
     }
   }
+}
+
+/* The properties files that use a node's or user's certificates. Users may edit them, so each is written only once. */
+
+/** Maps alice's certificate to `User:alice`, and every node's certificate to `User:nodes`. */
+const PRINCIPAL_RULES = 'RULE:^CN=.*,OU=nodes$/nodes/,RULE:^CN=(.*)$/$1/,DEFAULT';
+
+function stores(folder: string, password: string): [string, string][] {
+  return [
+    ['ssl.keystore.type', 'PKCS12'],
+    ['ssl.keystore.location', join(folder, 'keystore.p12')],
+    ['ssl.keystore.password', password],
+    ['ssl.key.password', password],
+    ['ssl.truststore.type', 'PKCS12'],
+    ['ssl.truststore.location', join(folder, 'truststore.p12')],
+    ['ssl.truststore.password', password],
+  ];
+}
+
+const NODE_NOTE = ` TLS for a node. Add these lines to its server.properties; if you move this folder, update the two locations.
+ Listeners use it if their security protocol is SSL, for example:
+   listeners=SSL://:9092,CONTROLLER://:9093
+   listener.security.protocol.map=SSL:SSL,CONTROLLER:SSL
+   inter.broker.listener.name=SSL`;
+
+function nodeProperties(folder: string, password: string): string {
+  const clients = [
+    ['ssl.client.auth', 'required'],
+    ['ssl.principal.mapping.rules', PRINCIPAL_RULES],
+  ] as const;
+  return formatProperties([...stores(folder, password), ...clients], NODE_NOTE);
+}
+
+const USER_NOTE = ` Use this file with --command-config, or with Java clients.`;
+
+function userProperties(folder: string, password: string): string {
+  return formatProperties([['security.protocol', 'SSL'], ...stores(folder, password)], USER_NOTE);
+}
+
+/** For `kcat -F` and other librdkafka clients. */
+function librdkafkaConfig(folder: string): string {
+  return [
+    'security.protocol=ssl',
+    `ssl.ca.location=${join(folder, 'authority.pem')}`,
+    `ssl.certificate.location=${join(folder, 'certificate.pem')}`,
+    `ssl.key.location=${join(folder, 'key.pem')}`,
+    '',
+  ].join('\n');
 }

@@ -22,7 +22,7 @@ export interface Subject {
   readonly unit?: string;
 }
 
-export interface Wanted {
+export interface CertificateRequest {
   readonly kind: 'authority' | 'node' | 'user';
   readonly subject: Subject;
   /** The host names and addresses of a node. */
@@ -54,7 +54,7 @@ function nameOf({ name, unit }: Subject): x509.Name {
   return new x509.Name([...units, part(OID.commonName, name)]);
 }
 
-function usageOf({ kind }: Wanted): x509.Extension[] {
+function usageOf({ kind }: CertificateRequest): x509.Extension[] {
   const { digitalSignature, keyCertSign, cRLSign } = x509.KeyUsageFlags;
   const cA = kind === 'authority';
   const usage = [
@@ -67,7 +67,7 @@ function usageOf({ kind }: Wanted): x509.Extension[] {
   return [...usage, extension(x509.id_ce_extKeyUsage, new x509.ExtendedKeyUsage(purposes))];
 }
 
-function hostNames({ hosts }: Wanted): x509.Extension[] {
+function hostNames({ hosts }: CertificateRequest): x509.Extension[] {
   // The library misparses an IPv6 address with an IPv4 suffix, so the address is normalised first.
   const names = hosts.map(
     (host) => new x509.GeneralName(isAddress(host) ? { iPAddress: hostAddress(host) } : { dNSName: host }),
@@ -95,7 +95,7 @@ export interface Authority extends Identity {
 }
 
 /** Generates a key and its certificate. The certificate is signed by `authority`, or self-signed if that is absent. */
-export function issue(wanted: Wanted, random: Random, authority?: Authority): Identity {
+export function issue(wanted: CertificateRequest, random: Random, authority?: Authority): Identity {
   const { privateKey: key } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const signer = authority ?? { key, subject: wanted.subject };
   const signatureAlgorithm = new x509.AlgorithmIdentifier({ algorithm: OID.ecdsaWithSha256 });

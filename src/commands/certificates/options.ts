@@ -7,40 +7,40 @@ const KTS_ONLY = { ktsOnly: true } as const;
 export const certificatesTable = tool({
   name: 'certificates',
   parser: 'argparse4j',
-  summary: 'make the certificates of nodes and users, and tell what is in one',
+  summary: 'create and inspect TLS certificates for nodes and users',
   options: [HELP],
   subcommands: [
     {
       name: 'create',
-      summary: 'make an authority, or go on with it; and certificates for a node and for users',
+      summary: 'create or reuse a CA, and issue certificates for a node and for users',
       ktsOnly: true,
-      word: { name: 'DIRECTORY', help: 'where they go: a folder for the authority, for each node and for each user' },
+      word: { name: 'DIRECTORY', help: 'the output directory, with one folder for the CA and one per node and user' },
       options: [
         HELP,
-        value('--host', 'NAME…', 'all names and addresses under which clients and nodes reach the node', {
+        value('--host', 'NAME…', 'all host names and IP addresses of the node', {
           ...KTS_ONLY,
           many: true,
           takesAll: true,
         }),
-        value('--user', 'NAME…', 'users to make certificates for (default, with a new authority: client)', {
+        value('--user', 'NAME…', 'users to issue certificates for (default with a new CA: client)', {
           ...KTS_ONLY,
           many: true,
           takesAll: true,
         }),
-        value('--days', 'DAYS', 'how long they are valid', { ...KTS_ONLY, type: 'int32', default: '825' }),
+        value('--days', 'DAYS', 'validity period of the certificates', { ...KTS_ONLY, type: 'int32', default: '825' }),
         OUTPUT,
       ],
       exclusive: [],
     },
     {
       name: 'show',
-      summary: 'tell in plain words what a certificate, key store or properties file has, and what is wrong with it',
+      summary: 'describe the certificates in a PEM file, key store or properties file, and report problems',
       ktsOnly: true,
-      word: { name: 'FILE', help: 'PEM, PKCS12 or JKS; or the properties of a node or client, with their passwords' },
+      word: { name: 'FILE', help: 'a PEM, PKCS12 or JKS file, or the properties file of a node or client' },
       options: [
         HELP,
-        value('--host', 'NAME', 'say whether it is valid for this name or address', KTS_ONLY),
-        value('--config', 'FILE', 'properties with the password of the store (default: those beside it)', {
+        value('--host', 'NAME', 'check that the certificate is valid for this host name or address', KTS_ONLY),
+        value('--config', 'FILE', 'properties file with the store password (default: those next to the store)', {
           ...KTS_ONLY,
           type: 'file',
         }),
@@ -50,14 +50,14 @@ export const certificatesTable = tool({
     },
   ],
   examples: [
-    { what: 'for a node on this machine, and a client', line: 'kts certificates create tls --host localhost' },
+    { what: 'create certificates for a local node and a client', line: 'kts certificates create tls --host localhost' },
     {
-      what: 'for another node, with all its names',
+      what: 'add a node with all its names',
       line: 'kts certificates create tls --host kafka2 kafka2.example.com 10.0.0.2',
     },
-    { what: 'for a user', line: 'kts certificates create tls --user alice' },
+    { what: 'add a user', line: 'kts certificates create tls --user alice' },
     {
-      what: 'what a node uses, and what is wrong with it',
+      what: 'check the certificates of a node',
       line: 'kts certificates show tls/localhost/server.properties',
     },
   ],

@@ -38,12 +38,12 @@ export function checkTokenOptions({ mode }: CommandContext, options: ParsedOptio
   if (missing !== undefined) {
     throw usageError(
       `--${action} needs --${missing}`,
-      'kts delegation-tokens --describe shows it',
+      'kts delegation-tokens --describe shows the HMAC of each token',
       `Missing required argument "[${missing}]"`,
     );
   }
   const other = NOT_WITH[action].find((name) => options.has(name));
   if (other === undefined) return action;
   const strictText = `Option "[${action}]" can't be used with option "[${other}]"`;
-  throw usageError(`--${action} and --${other} do not go together`, 'leave one of them out', strictText);
+  throw usageError(`--${action} cannot be combined with --${other}`, 'remove one of them', strictText);
 }

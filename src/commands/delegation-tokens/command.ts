@@ -4,25 +4,25 @@ import type { CommandError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { failureText } from '../../console/errors/java-exceptions.ts';
 import type { Shown } from '../../console/show/shown.ts';
+import { type TokenResult, tokenOperation } from './actions.ts';
 import { checkTokenOptions } from './check-options.ts';
 import { delegationTokensTable } from './options.ts';
 import { showTokens } from './show.ts';
-import { type TokenAnswer, tokenWork } from './work.ts';
 
-interface Answer extends TokenAnswer {
+interface Result extends TokenResult {
   readonly failure?: unknown;
 }
 
-export default class DelegationTokens extends Command<Answer> {
+export default class DelegationTokens extends Command<Result> {
   static readonly table = delegationTokensTable;
 
   static strictFailure(error: CommandError): StrictFailure {
     return { err: `${failureText(error)}\n`, exitCode: 1 };
   }
 
-  async run(): Promise<Answer> {
+  async run(): Promise<Result> {
     const { context, options } = this;
-    const { calling, run } = tokenWork(checkTokenOptions(context, options), options, this.strict);
+    const { calling, run } = tokenOperation(checkTokenOptions(context, options), options, this.strict);
     const cluster = await connectAdmin(context, options, '');
     try {
       const { text, tokens } = await run(cluster);
@@ -36,13 +36,13 @@ export default class DelegationTokens extends Command<Answer> {
     }
   }
 
-  render({ text, failure }: Answer): void {
+  render({ text, failure }: Result): void {
     // Kafka's tool prints no newline after a new expiry date.
     this.context.output.out(this.strict || text.endsWith('\n') ? text : `${text}\n`);
     if (failure !== undefined) throw failure;
   }
 
-  override async show({ tokens }: Answer): Promise<Shown | undefined> {
+  override async show({ tokens }: Result): Promise<Shown | undefined> {
     return tokens === undefined ? undefined : showTokens(tokens);
   }
 }

@@ -4,20 +4,24 @@ import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, maybe, OUTPUT, tool, VERSION } f
 export const delegationTokensTable = tool({
   name: 'delegation-tokens',
   parser: 'joptsimple',
-  summary: 'give tokens to programs that have no credentials of their own, and take them back',
+  summary: 'create, renew, expire and list delegation tokens',
   options: [
-    flag('--create', 'make a token'),
-    flag('--renew', 'let a token live longer'),
-    flag('--expire', 'end a token, at once or after a while'),
+    flag('--create', 'create a token'),
+    flag('--renew', 'extend the expiry time of a token'),
+    flag('--expire', 'expire a token, now or after a period'),
     flag('--describe', 'list tokens'),
-    maybe('--owner-principal', 'User:NAME', 'whose tokens (default: your own); may be repeated', { many: true }),
-    maybe('--renewer-principal', 'User:NAME', 'who else may renew the new token; may be repeated', { many: true }),
-    maybe('--max-life-time-period', 'MS', 'how long the new token may live in all; -1 means as long as brokers allow', {
+    maybe('--owner-principal', 'User:NAME', 'the token owner (default: the current user); may be repeated', {
+      many: true,
+    }),
+    maybe('--renewer-principal', 'User:NAME', 'a user who may also renew the new token; may be repeated', {
+      many: true,
+    }),
+    maybe('--max-life-time-period', 'MS', 'maximum lifetime of the new token; -1 uses the broker maximum', {
       type: 'int64',
     }),
-    maybe('--renew-time-period', 'MS', 'for how long; -1 means as brokers do by default', { type: 'int64' }),
-    maybe('--expiry-time-period', 'MS', 'after how long it ends; -1 means at once', { type: 'int64' }),
-    maybe('--hmac', 'HMAC', 'the secret of the token, as --create and --describe print it'),
+    maybe('--renew-time-period', 'MS', 'renewal period; -1 uses the broker default', { type: 'int64' }),
+    maybe('--expiry-time-period', 'MS', 'time until the token expires; -1 expires it now', { type: 'int64' }),
+    maybe('--hmac', 'HMAC', 'the secret of the token, as printed by --create and --describe'),
     OUTPUT,
     BOOTSTRAP,
     { ...COMMAND_CONFIG, required: true },
@@ -25,7 +29,10 @@ export const delegationTokensTable = tool({
     VERSION,
   ],
   examples: [
-    { what: 'a token for a job', line: 'kts delegation-tokens --create --renewer-principal User:jobs' },
-    { what: 'which there are', line: 'kts delegation-tokens --describe' },
+    {
+      what: 'create a token that User:jobs may renew',
+      line: 'kts delegation-tokens --create --renewer-principal User:jobs',
+    },
+    { what: 'list your tokens', line: 'kts delegation-tokens --describe' },
   ],
 });

@@ -9,8 +9,8 @@ import { bootstrapOf, clientProperties } from '../../console/connection/target.t
 import { readyTable } from '../../console/options/server.ts';
 import { startProgress } from '../../console/progress.ts';
 import { parseAddresses } from '../../network/address.ts';
-import { askController, EndpointType } from '../../network/client/ask-controller.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
+import { describeController, EndpointType } from '../../network/client/describe-controller.ts';
 import { Deadline, pause } from '../../runtime/deadline.ts';
 
 const POLL_MS = 100;
@@ -93,7 +93,7 @@ export default class Ready extends Command<void> {
     const deadline = new Deadline(runtime, timeoutMs);
     for (;;) {
       for (const one of parseAddresses(address)) {
-        const asked = askController(one, [EndpointType.controllers], runtime, security);
+        const asked = describeController(one, [EndpointType.controllers], runtime, security);
         const [cluster] = (await asked.catch(() => null)) ?? [];
         if (cluster?.errorCode === 0 && cluster.controllerId >= 0) return;
       }

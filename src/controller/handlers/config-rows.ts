@@ -19,8 +19,8 @@ import {
 } from '../../protocol/messages/update-features.ts';
 import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer/acl.ts';
 import type { Authorization } from '../../security/authorizer/authorization.ts';
-import { resourceRefusal } from '../../security/authorizer/config-rights.ts';
-import { refusalMessage } from '../../security/authorizer/refusals.ts';
+import { configAuthorizationError } from '../../security/authorizer/config-permissions.ts';
+import { denialMessage } from '../../security/authorizer/denial-messages.ts';
 import { alterConfigs, incrementalAlterConfigs } from '../configs/alter-configs.ts';
 import { featureUpdates, updateFeatures } from '../features/update-features.ts';
 import type { ControllerDeps, OwnNode } from './deps.ts';
@@ -53,9 +53,9 @@ function admitResources<Resource extends Resources['resources'][number]>(
   const admitted: Resource[] = [];
   const rejected: ReturnType<typeof rejectAll>['responses'] = [];
   for (const resource of resources) {
-    const code = resourceRefusal(authorization, context, 'ALTER_CONFIGS', resource);
+    const code = configAuthorizationError(authorization, context, 'ALTER_CONFIGS', resource);
     if (code === ErrorCode.NONE) admitted.push(resource);
-    else rejected.push(...rejectAll({ resources: [resource] }, code, refusalMessage(code)).responses);
+    else rejected.push(...rejectAll({ resources: [resource] }, code, denialMessage(code)).responses);
   }
   return { admitted, rejected };
 }
@@ -100,7 +100,7 @@ function incrementalAlterConfigsRow({ controller, authorization, node }: Control
           return alterOwnLoggers(node as OwnNode, resource, request.validateOnly);
         }
         const code = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
-        return rejectAll({ resources: [resource] }, code, refusalMessage(code)).responses;
+        return rejectAll({ resources: [resource] }, code, denialMessage(code)).responses;
       });
       const others = request.resources.filter((resource) => !isOwn(resource));
       const { admitted: resources, rejected } = admitResources(authorization, requestContext, others);

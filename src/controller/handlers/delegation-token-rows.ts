@@ -9,7 +9,7 @@ import {
 } from '../../handlers/delegation-tokens.ts';
 import type { ApiRow, RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { refuseTokenRequest } from '../../security/tokens/delegation-token.ts';
+import { rejectTokenRequest } from '../../security/tokens/delegation-token.ts';
 import { createToken, expireToken, renewToken, type TokenChange } from '../tokens/delegation-tokens.ts';
 import type { ControllerDeps } from './deps.ts';
 import { isForwarded } from './envelope.ts';
@@ -17,7 +17,7 @@ import { isForwarded } from './envelope.ts';
 /** For a forwarded request, the broker has already checked the client's connection. */
 function requireAllowed(context: RequestContext): void {
   if (!isForwarded(context)) requireOwnCredentials(context);
-  if (context.principal.tokenAuthenticated) refuseTokenRequest(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
+  if (context.principal.tokenAuthenticated) rejectTokenRequest(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
 }
 
 export function delegationTokenRows({ controller, authorization }: ControllerDeps): ApiRow[] {

@@ -8,7 +8,7 @@ import type { DeleteTopicsRequest } from '../../protocol/messages/delete-topics.
 import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer/acl.ts';
 import { allowedTopics } from '../../security/authorizer/allowed-topics.ts';
 import { type AuthorizedNames, EVERY_NAME } from '../../security/authorizer/authorization.ts';
-import { refusalMessage } from '../../security/authorizer/refusals.ts';
+import { denialMessage } from '../../security/authorizer/denial-messages.ts';
 import type { CountPartitions } from '../operation.ts';
 import { deleteTopics } from '../topics/change-topics.ts';
 import type { ControllerDeps } from './deps.ts';
@@ -117,7 +117,7 @@ function applyPermissions(
   { describable, deletable }: Permissions,
 ): Resolved {
   const code = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
-  const message = refusalMessage(code) as string;
+  const message = denialMessage(code) as string;
   if ('errorCode' in topic) {
     const isHidden = topic.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && !describable.has(topic.name ?? '');
     return isHidden ? reject(requested, code, message) : topic;

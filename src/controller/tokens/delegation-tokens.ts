@@ -12,7 +12,7 @@ import {
   hmacOf,
   isExpired,
   isOwnerOrRenewer,
-  refuseTokenRequest,
+  rejectTokenRequest,
   tokenHmac,
 } from '../../security/tokens/delegation-token.ts';
 import type { TokenConfig } from '../controller-config.ts';
@@ -26,8 +26,8 @@ export interface CreatedToken {
 /** Returns the token settings. Throws if delegation tokens are disabled or unsupported. */
 function enabled({ config, image }: OperationContext): TokenConfig {
   const { delegationTokens } = config;
-  if (delegationTokens === undefined) refuseTokenRequest(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED);
-  if (metadataVersionOf(image) < MV.delegationTokens) refuseTokenRequest(ErrorCode.UNSUPPORTED_VERSION);
+  if (delegationTokens === undefined) rejectTokenRequest(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED);
+  if (metadataVersionOf(image) < MV.delegationTokens) rejectTokenRequest(ErrorCode.UNSUPPORTED_VERSION);
   return delegationTokens;
 }
 
@@ -48,7 +48,7 @@ export function createToken(
 ): OperationResult<CreatedToken> {
   const config = enabled(context);
   if (renewers.some(({ principalType }) => principalType !== 'User'))
-    refuseTokenRequest(ErrorCode.INVALID_PRINCIPAL_TYPE);
+    rejectTokenRequest(ErrorCode.INVALID_PRINCIPAL_TYPE);
   const { nowMs, random } = context;
   const maxTimestamp = timeIn(within(config.maxLifetimeMs, maxLifetimeMs), nowMs);
   const token: DelegationTokenRecord = {
@@ -72,7 +72,7 @@ function tokenFor(context: OperationContext, hmac: Uint8Array, secretKey: string
     const expected = hmacOf(secretKey, record.value);
     if (hmac.length === expected.length && timingSafeEqual(hmac, expected)) return record.value;
   }
-  return refuseTokenRequest(ErrorCode.DELEGATION_TOKEN_NOT_FOUND);
+  return rejectTokenRequest(ErrorCode.DELEGATION_TOKEN_NOT_FOUND);
 }
 
 function expiringAt(token: DelegationTokenRecord, wantedMs: number): OperationResult<number> {
@@ -94,8 +94,8 @@ export function renewToken(
 ): OperationResult<number> {
   const { secretKey, expiryTimeMs } = enabled(context);
   const token = tokenFor(context, hmac, secretKey);
-  if (isExpired(token, context.nowMs)) refuseTokenRequest(ErrorCode.DELEGATION_TOKEN_EXPIRED);
-  if (!isOwnerOrRenewer(token, principal)) refuseTokenRequest(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH);
+  if (isExpired(token, context.nowMs)) rejectTokenRequest(ErrorCode.DELEGATION_TOKEN_EXPIRED);
+  if (!isOwnerOrRenewer(token, principal)) rejectTokenRequest(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH);
   return expiringAt(token, context.nowMs + within(expiryTimeMs, periodMs));
 }
 
@@ -105,11 +105,11 @@ export function expireToken(
   { hmac, periodMs, principal }: TokenChange,
 ): OperationResult<number> {
   const token = tokenFor(context, hmac, enabled(context).secretKey);
-  if (!isOwnerOrRenewer(token, principal)) refuseTokenRequest(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH);
+  if (!isOwnerOrRenewer(token, principal)) rejectTokenRequest(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH);
   if (periodMs < 0) {
     const { tokenId } = token;
     return { records: [metadataRecord('removeDelegationToken', 0, { tokenId })], response: context.nowMs };
   }
-  if (isExpired(token, context.nowMs)) refuseTokenRequest(ErrorCode.DELEGATION_TOKEN_EXPIRED);
+  if (isExpired(token, context.nowMs)) rejectTokenRequest(ErrorCode.DELEGATION_TOKEN_EXPIRED);
   return expiringAt(token, context.nowMs + periodMs);
 }

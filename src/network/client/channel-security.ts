@@ -41,10 +41,10 @@ export const PLAINTEXT: ChannelSecurity = {
   async authenticate(link, { timeoutMs, hungUp }) {
     const version = hungUp ? link.version(SASL_HANDSHAKE) : undefined;
     if (version === undefined) return 0;
-    const answer = await link.send(SASL_HANDSHAKE, version, { mechanism: 'PLAIN' }, timeoutMs);
-    if (answer.errorCode === ErrorCode.ILLEGAL_SASL_STATE) return 0;
-    const names = answer.mechanisms.length === 0 ? '' : ` (${answer.mechanisms.join(', ')})`;
-    throw new LinkError(`it wants SASL${names}`, { address: link.address, speaks: 'SASL' });
+    const response = await link.send(SASL_HANDSHAKE, version, { mechanism: 'PLAIN' }, timeoutMs);
+    if (response.errorCode === ErrorCode.ILLEGAL_SASL_STATE) return 0;
+    const names = response.mechanisms.length === 0 ? '' : ` (${response.mechanisms.join(', ')})`;
+    throw new LinkError(`it requires SASL${names}`, { address: link.address, speaks: 'SASL' });
   },
 };
 

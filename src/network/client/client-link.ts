@@ -64,7 +64,7 @@ export class ClientLink implements Link {
   #nextCorrelationId = 0;
   #closed: Error | undefined;
   #hasReceived = false;
-  #hasAgreed = false;
+  #hasNegotiated = false;
   hasAnswered = false;
 
   private constructor(options: LinkOptions, connection: Connection) {
@@ -107,12 +107,12 @@ export class ClientLink implements Link {
    * time.
    */
   #watchIdle(afterMs: number): void {
-    const look = () => {
+    const check = () => {
       const left = this.#usedAtMs + this.#idleMs - this.#runtime.clock.monotonicMs();
       if (left > 0 || this.#waiting.length > 0) this.#watchIdle(Math.max(left, 1_000));
       else this.close();
     };
-    this.#idleTimer = this.#runtime.timers.after(afterMs, look, { unref: true });
+    this.#idleTimer = this.#runtime.timers.after(afterMs, check, { unref: true });
   }
 
   static async open(options: LinkOptions): Promise<ClientLink> {
@@ -120,7 +120,7 @@ export class ClientLink implements Link {
     const connection = await security.connect(runtime.sockets, address, connectTimeoutMs);
     const link = new ClientLink(options, connection);
     try {
-      await link.#agree(timeoutMs, options.expected);
+      await link.#negotiateVersions(timeoutMs, options.expected);
       const logIn = (): Promise<number> => security.authenticate(link, { timeoutMs, hungUp });
       link.#keepSession(await logIn(), logIn);
     } catch (error) {
@@ -149,17 +149,17 @@ export class ClientLink implements Link {
    * Sends the newest ApiVersions version. A broker that does not support it responds in version 0 with the range that
    * it supports.
    */
-  async #agree(timeoutMs: number, expected: NodeIdentity | undefined): Promise<void> {
+  async #negotiateVersions(timeoutMs: number, expected: NodeIdentity | undefined): Promise<void> {
     const own = API_VERSIONS.request.validVersions?.max ?? 0;
     const value = { clientSoftwareName: SOFTWARE_NAME, clientSoftwareVersion: KTS_VERSION, ...expected };
     const frame = await this.#exchange(API_VERSIONS, own, value, timeoutMs);
     // In every version the error code is the first field after the correlation id.
     let code = frame.readInt16BE(4);
     if (code === ErrorCode.REBOOTSTRAP_REQUIRED) {
-      throw new LinkError('another node has this address by now', {
+      throw new LinkError('the address now belongs to a different node', {
         address: this.address,
         isOtherNode: true,
-        hint: 'behind a proxy that gives brokers other ids, set metadata.cluster.check.enable=false',
+        hint: 'if a proxy changes the broker ids, set metadata.cluster.check.enable=false',
       });
     }
     let response = code === ErrorCode.UNSUPPORTED_VERSION ? undefined : this.#decode(API_VERSIONS, own, frame);
@@ -170,8 +170,8 @@ export class ClientLink implements Link {
       response = this.#decode(API_VERSIONS, version, await this.#exchange(API_VERSIONS, version, value, timeoutMs));
       code = response.errorCode;
     }
-    if (code !== 0) throw this.#error(`it answered ${errorName(code)} to the first request`);
-    this.#hasAgreed = true;
+    if (code !== 0) throw this.#error(`ApiVersions failed with ${errorName(code)}`);
+    this.#hasNegotiated = true;
     for (const key of response.apiKeys) this.#ranges.set(key.apiKey, { min: key.minVersion, max: key.maxVersion });
   }
 
@@ -257,7 +257,7 @@ export class ClientLink implements Link {
     this.#usedAtMs = this.#runtime.clock.monotonicMs();
     this.#traffic.sent(frame.length);
     return new Promise((resolve, reject) => {
-      const late = () => this.#fail(this.#error(`no bytes taken within ${Math.round(timeoutMs)} ms`));
+      const late = () => this.#fail(this.#error(`could not write the request within ${Math.round(timeoutMs)} ms`));
       const timer = this.#runtime.timers.after(timeoutMs, late, { unref: true });
       this.#connection.write(frame, () => {
         timer.cancel();
@@ -278,26 +278,26 @@ export class ClientLink implements Link {
     }
     try {
       this.#frames.push(bytes);
-      for (let frame = this.#frames.next(); frame !== null; frame = this.#frames.next()) this.#answered(frame);
+      for (let frame = this.#frames.next(); frame !== null; frame = this.#frames.next()) this.#onResponse(frame);
       this.#frames.keep();
     } catch (error) {
       this.#fail(this.#error(reasonOf(error), error));
     }
   }
 
-  #answered(frame: Buffer): void {
+  #onResponse(frame: Buffer): void {
     this.#traffic.responses++;
     this.#traffic.bytesIn += frame.length + FRAME_SIZE_BYTES;
     const next = this.#waiting.shift();
     if (next === undefined || frame.length < 4 || frame.readInt32BE(0) !== next.correlationId) {
-      const error = this.#error('it answered something that was not asked');
+      const error = this.#error('received a response that matches no request');
       next?.timer.cancel();
       next?.fail(error);
       this.#fail(error);
       return;
     }
     next.timer.cancel();
-    this.hasAnswered = this.#hasAgreed;
+    this.hasAnswered = this.#hasNegotiated;
     this.#ended(next, null);
     next.take(frame);
   }

@@ -72,7 +72,7 @@ interface LinkErrorOptions {
   readonly isRefused?: boolean;
   readonly isOtherNode?: boolean;
   readonly hint?: string;
-  readonly theirWords?: string;
+  readonly brokerMessage?: string;
   readonly tokenRetry?: TokenError['retry'];
 }
 
@@ -93,7 +93,7 @@ export class LinkError extends Error {
   /** What the user can do about the error. */
   readonly hint: string | undefined;
   /** The error message that the broker sent with its rejection. */
-  readonly theirWords: string | undefined;
+  readonly brokerMessage: string | undefined;
   /** Set if the source of OAuth tokens failed, and not the broker. `reason` then names that source. */
   readonly tokenRetry: TokenError['retry'] | undefined;
 
@@ -105,7 +105,7 @@ export class LinkError extends Error {
     this.isRefused = options.isRefused ?? false;
     this.isOtherNode = options.isOtherNode ?? false;
     this.hint = options.hint;
-    this.theirWords = options.theirWords;
+    this.brokerMessage = options.brokerMessage;
     this.tokenRetry = options.tokenRetry;
   }
 
@@ -127,6 +127,6 @@ export function reasonOf(error: unknown): string {
   if (code === 'ECONNREFUSED') return 'connection refused';
   if (code === 'ECONNRESET') return 'connection reset';
   if (code === 'ENOTFOUND' || code === 'EAI_AGAIN') return 'unknown host';
-  if (code === 'ETIMEDOUT') return 'no answer to the connection';
+  if (code === 'ETIMEDOUT') return 'connection timed out';
   return error instanceof Error ? error.message.replace(/\s*\n\s*/g, ' ') : String(error);
 }

@@ -35,11 +35,11 @@ export function secureChannel({ tls, login }: SecureChannelOptions): ChannelSecu
         hungUp.delete(addressText(address));
         return connection;
       } catch (error) {
-        throw isHangUp(error as Error) ? afterHangUp(address, hungUp) : explained(error as Error, address);
+        throw isHangUp(error as Error) ? afterHangUp(address, hungUp) : explainTlsError(error as Error, address);
       }
     },
     // With TLS 1.3 a client learns that its certificate was rejected only after its own handshake has completed.
-    explain: explained,
+    explain: explainTlsError,
     authenticate(link, options) {
       return login === undefined ? PLAINTEXT.authenticate(link, options) : logIn(link, login, options.timeoutMs);
     },
@@ -105,7 +105,7 @@ interface TlsError extends Error {
   readonly isCertificateError?: boolean;
 }
 
-function explained(error: TlsError, address: Address): Error {
+function explainTlsError(error: TlsError, address: Address): Error {
   const refused = (reason: string, hint: string) => {
     return new LinkError(reason, { address, hint, isRefused: true, cause: error });
   };
@@ -136,15 +136,18 @@ function explained(error: TlsError, address: Address): Error {
       'check ssl.enabled.protocols on both sides',
     );
   }
-  return IN_CLEAR.has(error.code ?? '') ? isPlaintext(address) : error;
+  return PLAINTEXT_RESPONSE_ERRORS.has(error.code ?? '') ? isPlaintext(address) : error;
 }
 
 /** OpenSSL's errors for a server that responds to the ClientHello in plaintext. */
-const IN_CLEAR: ReadonlySet<string> = new Set(['ERR_SSL_WRONG_VERSION_NUMBER', 'ERR_SSL_PACKET_LENGTH_TOO_LONG']);
+const PLAINTEXT_RESPONSE_ERRORS: ReadonlySet<string> = new Set([
+  'ERR_SSL_WRONG_VERSION_NUMBER',
+  'ERR_SSL_PACKET_LENGTH_TOO_LONG',
+]);
 
 function isPlaintext(address: Address): LinkError {
   const hint = 'connect to a TLS listener, or set security.protocol=PLAINTEXT or SASL_PLAINTEXT';
-  return new LinkError('it speaks no TLS', { address, hint, speaks: 'plaintext' });
+  return new LinkError('it does not use TLS', { address, hint, speaks: 'plaintext' });
 }
 
 function isHangUp(error: Error & { readonly code?: string }): boolean {
@@ -159,27 +162,28 @@ function afterHangUp(address: Address, hungUp: Set<string>): LinkError {
   const text = addressText(address);
   if (hungUp.has(text)) return isPlaintext(address);
   hungUp.add(text);
-  return new LinkError('it hung up before the TLS handshake was done', { address });
+  return new LinkError('the connection closed during the TLS handshake', { address });
 }
 
 // ---- SASL ----
 
 async function logIn(link: Link, login: SaslLogin, timeoutMs: number): Promise<number> {
-  const refused = (reason: string, details: { hint?: string; theirWords?: string } = {}) => {
+  const refused = (reason: string, details: { hint?: string; brokerMessage?: string } = {}) => {
     return new LinkError(reason, { address: link.address, isRefused: true, ...details });
   };
   const { mechanism } = login;
   const version = link.version(SASL_HANDSHAKE);
   const sends = link.version(SASL_AUTHENTICATE);
-  if (version === undefined || version === 0 || sends === undefined) throw refused('it is too old to log in to');
+  if (version === undefined || version === 0 || sends === undefined)
+    throw refused('the broker is too old for SASL authentication');
   const { errorCode, mechanisms } = await link.send(SASL_HANDSHAKE, version, { mechanism }, timeoutMs);
   if (errorCode === ErrorCode.ILLEGAL_SASL_STATE) {
-    throw refused('it takes no log-in here', {
-      hint: 'name a SASL listener, or take security.protocol=PLAINTEXT or SSL',
+    throw refused('this listener does not use SASL', {
+      hint: 'connect to a SASL listener, or set security.protocol=PLAINTEXT or SSL',
     });
   }
   if (errorCode !== ErrorCode.NONE) {
-    const reason = `it has not the mechanism ${mechanism}, but ${mechanisms.join(', ') || 'none'}`;
+    const reason = `SASL mechanism ${mechanism} is not enabled; enabled mechanisms: ${mechanisms.join(', ') || 'none'}`;
     throw refused(reason, { hint: 'set sasl.mechanism to one of those' });
   }
   try {
@@ -193,11 +197,11 @@ async function logIn(link: Link, login: SaslLogin, timeoutMs: number): Promise<n
       throw new LinkError(message, { hint, tokenRetry: retry, isRefused: retry === 'never' });
     }
     if (!(error instanceof KafkaError)) throw error;
-    const isTheirs = error instanceof BrokerRefusal;
-    const reason = isTheirs ? `it refuses the log-in: ${error.message}` : error.message;
+    const isTheirs = error instanceof BrokerRejection;
+    const reason = isTheirs ? `authentication was rejected: ${error.message}` : error.message;
     const isOver = error.code === ErrorCode.DELEGATION_TOKEN_EXPIRED;
-    const hint = isOver ? 'log in with a new one, which kts delegation-tokens --create makes' : login.hint;
-    throw refused(reason, { hint, ...(isTheirs ? { theirWords: error.message } : {}) });
+    const hint = isOver ? 'create a new one with kts delegation-tokens --create' : login.hint;
+    throw refused(reason, { hint, ...(isTheirs ? { brokerMessage: error.message } : {}) });
   }
 }
 
@@ -205,19 +209,19 @@ async function logIn(link: Link, login: SaslLogin, timeoutMs: number): Promise<n
  * A rejection by the broker. Other authentication errors arise locally: no token was available, or the broker failed to
  * prove its identity.
  */
-class BrokerRefusal extends KafkaError {}
+class BrokerRejection extends KafkaError {}
 
 /** Exchanges the mechanism's messages until it completes, and returns the session lifetime. */
 async function exchange(link: Link, login: SaslLogin, version: number, timeoutMs: number): Promise<number> {
   const steps = login.begin();
   let lifetimeMs = 0;
   for (let step = await steps.next(NOTHING); !step.done; ) {
-    const answer = await link.send(SASL_AUTHENTICATE, version, { authBytes: step.value }, timeoutMs);
-    if (answer.errorCode !== ErrorCode.NONE) {
-      throw new BrokerRefusal(answer.errorCode, answer.errorMessage ?? 'Authentication failed');
+    const response = await link.send(SASL_AUTHENTICATE, version, { authBytes: step.value }, timeoutMs);
+    if (response.errorCode !== ErrorCode.NONE) {
+      throw new BrokerRejection(response.errorCode, response.errorMessage ?? 'Authentication failed');
     }
-    lifetimeMs = answer.sessionLifetimeMs;
-    step = await steps.next(answer.authBytes);
+    lifetimeMs = response.sessionLifetimeMs;
+    step = await steps.next(response.authBytes);
   }
   return lifetimeMs;
 }

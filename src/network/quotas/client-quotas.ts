@@ -83,7 +83,7 @@ export class ClientQuotas {
     const nowMs = this.nowMs();
     const sensor = sensorOf(this.produce, client, nowMs);
     if (sensor === null) return 0;
-    return noted(sensor, sensor.meter.use(bytes, sensor.limit, nowMs), nowMs);
+    return recordThrottle(sensor, sensor.meter.use(bytes, sensor.limit, nowMs), nowMs);
   }
 
   /** Returns how long the client must wait before it may fetch these bytes, or 0 if it may fetch now. */
@@ -105,7 +105,7 @@ export class ClientQuotas {
    * of quota. A client that returns too early is throttled again.
    */
   #untilNextFetch(sensor: QuotaSensor<PacedRate>, excessMs: number): number {
-    return noted(sensor, Math.min(excessMs, this.#fetchSpanMs), this.nowMs());
+    return recordThrottle(sensor, Math.min(excessMs, this.#fetchSpanMs), this.nowMs());
   }
 
   /** The largest fetch that can succeed without being throttled. */
@@ -133,7 +133,7 @@ export class ClientQuotas {
     sensor.meter.record(1, nowMs);
     const excessMs = Math.min(sensor.meter.excessMs(sensor.limit, nowMs), this.#options.windows.windowMs);
     if (excessMs > 0) sensor.meter.record(-1, nowMs);
-    return noted(sensor, excessMs, nowMs);
+    return recordThrottle(sensor, excessMs, nowMs);
   }
 
   /** Records the time that a client's requests took and returns the throttle time, which is at most one window. */
@@ -142,7 +142,7 @@ export class ClientQuotas {
     const sensor = sensorOf(this.request, client, nowMs);
     if (sensor === null) return 0;
     const excessMs = Math.min(sensor.meter.use(busyMs / 10, sensor.limit, nowMs), this.#options.windows.windowMs);
-    return noted(sensor, excessMs, nowMs);
+    return recordThrottle(sensor, excessMs, nowMs);
   }
 }
 
@@ -155,7 +155,7 @@ export function sensorOf<Meter extends QuotaMeter>(
 }
 
 /** Records a throttle time in the metrics, and returns it capped to fit a response. */
-export function noted(sensor: QuotaSensor<QuotaMeter>, excessMs: number, nowMs: number): number {
+export function recordThrottle(sensor: QuotaSensor<QuotaMeter>, excessMs: number, nowMs: number): number {
   const throttleTimeMs = Math.min(excessMs, MAX_THROTTLE_MS);
   if (throttleTimeMs > 0) {
     sensor.throttled.times.record(throttleTimeMs, nowMs);

@@ -31,10 +31,10 @@ const MAX_WAITING = 1000;
  * Clients time out after ten seconds and reconnect. If their abandoned connections kept their place in the queue, live
  * connections would never be reached in time.
  */
-const PATIENCE_MS = 5000;
+const MAX_QUEUE_TIME_MS = 5000;
 
 interface Waiting extends Arrival {
-  readonly cameMs: number;
+  readonly arrivedMs: number;
 }
 
 export class ConnectionRates {
@@ -72,10 +72,10 @@ export class ConnectionRates {
       return;
     }
     if (waiting.length >= MAX_WAITING) {
-      arrival.refuse(`Rejected connection from /${arrival.address}, ${MAX_WAITING} others wait already.`);
+      arrival.refuse(`Rejected connection from /${arrival.address}, ${MAX_WAITING} connections are already waiting.`);
       return;
     }
-    waiting.push({ ...arrival, cameMs: this.#quotas.nowMs() });
+    waiting.push({ ...arrival, arrivedMs: this.#quotas.nowMs() });
     this.#waitingCount++;
     if (waiting.length === 1) this.#serve(arrival.listener);
   }
@@ -84,10 +84,10 @@ export class ConnectionRates {
   #serve(name: string): void {
     const { waiting } = this.#listener(name);
     for (let next = waiting[0]; next !== undefined; next = waiting[0]) {
-      if (this.#quotas.nowMs() - next.cameMs > PATIENCE_MS) {
+      if (this.#quotas.nowMs() - next.arrivedMs > MAX_QUEUE_TIME_MS) {
         waiting.shift();
         this.#waitingCount--;
-        next.refuse(`Rejected connection from /${next.address}, max.connection.creation.rate let it wait too long.`);
+        next.refuse(`Rejected connection from /${next.address}, timed out waiting under max.connection.creation.rate.`);
         continue;
       }
       const waitMs = this.#excessMs(next);

@@ -5,7 +5,7 @@
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { RequestContext } from '../server/handler.ts';
-import { type ClientQuotas, noted, sensorOf } from './client-quotas.ts';
+import { type ClientQuotas, recordThrottle, sensorOf } from './client-quotas.ts';
 import type { QuotaSensor } from './quota-sensors.ts';
 import type { TokenBucket } from './token-bucket.ts';
 
@@ -40,7 +40,7 @@ export class MutationQuota {
   throttleTimeMs(): number {
     if (!this.#isExceeded) return 0;
     const nowMs = this.#quotas.nowMs();
-    return noted(this.#sensor, this.#sensor.meter.excessMs(this.#sensor.limit, nowMs), nowMs);
+    return recordThrottle(this.#sensor, this.#sensor.meter.excessMs(this.#sensor.limit, nowMs), nowMs);
   }
 }
 

@@ -13,7 +13,7 @@ const EARLY_MS = 5;
  * Smaller excesses accumulate until they reach this delay. Each wait costs a timer and a pause and resume of the
  * connection, which is more than a small request costs.
  */
-const LEAST_WAIT_MS = 20;
+const MIN_WAIT_MS = 20;
 
 export class PacedRate {
   /** For metrics. */
@@ -22,14 +22,14 @@ export class PacedRate {
   /** Usage that the quota has not covered yet. It is negative if the client has used less than its quota. */
   #ahead = 0;
   /** How far the client may run ahead before it is throttled. */
-  #mostMs: number;
+  #maxAheadMs: number;
   #seenMs: number;
   #limit = 0;
 
   constructor(windows: QuotaWindows, nowMs: number) {
     this.#rate = new SampledRate(windows);
     this.#spanMs = (windows.samples - 1) * windows.windowMs;
-    this.#mostMs = this.#spanMs;
+    this.#maxAheadMs = this.#spanMs;
     this.#seenMs = nowMs;
   }
 
@@ -60,19 +60,19 @@ export class PacedRate {
 
   /** Returns the time until the quota catches up, or 0 if `wanted` is within the allowed burst. */
   #waitMs(wanted: number, limit: number): number {
-    if ((wanted * 1000) / limit <= Math.max(this.#mostMs, LEAST_WAIT_MS)) return 0;
-    this.#mostMs = 0;
+    if ((wanted * 1000) / limit <= Math.max(this.#maxAheadMs, MIN_WAIT_MS)) return 0;
+    this.#maxAheadMs = 0;
     return Math.ceil((this.#ahead * 1000) / limit);
   }
 
   #settle(limit: number, nowMs: number): void {
     // A changed limit allows a new burst. Otherwise the client would be throttled for usage counted under the old
     // limit.
-    if (limit !== this.#limit) this.#mostMs = this.#spanMs;
+    if (limit !== this.#limit) this.#maxAheadMs = this.#spanMs;
     this.#limit = limit;
     const perMs = limit / 1000;
     this.#ahead = Math.max(-this.#spanMs * perMs, this.#ahead - (nowMs - this.#seenMs) * perMs);
-    this.#mostMs = Math.min(this.#mostMs, this.#spanMs + this.#ahead / perMs);
+    this.#maxAheadMs = Math.min(this.#maxAheadMs, this.#spanMs + this.#ahead / perMs);
     this.#seenMs = nowMs;
   }
 }

@@ -10,14 +10,14 @@ import { CLOSE_CONNECTION, type HandlerResult, NO_RESPONSE } from '../server/han
 import type { ServerRequest } from '../server/server-request.ts';
 import type { ClientQuotas } from './client-quotas.ts';
 
-const OF_NODES: ReadonlySet<number> = new Set(
+const INTER_NODE_APIS: ReadonlySet<number> = new Set(
   APIS.filter(({ authorization }) => authorization.every((needed) => needed === 'ClusterAction Cluster'))
     .filter(({ authorization }) => authorization.length > 0)
     .map(({ key }) => key),
 );
 
 function isExempt({ apiKey, body }: ServerRequest): boolean {
-  if (apiKey !== ApiKey.Fetch) return OF_NODES.has(apiKey);
+  if (apiKey !== ApiKey.Fetch) return INTER_NODE_APIS.has(apiKey);
   const { replicaId, replicaState } = body as FetchRequest;
   return replicaId >= 0 || replicaState.replicaId >= 0;
 }
@@ -96,14 +96,14 @@ export class RequestThrottle {
   }
 
   /** Adds the throttle time to the response and mutes the connection for that time. */
-  answer(request: ServerRequest, result: HandlerResult<unknown>): HandlerResult<unknown> {
+  throttleResponse(request: ServerRequest, result: HandlerResult<unknown>): HandlerResult<unknown> {
     const work = this.#work.get(request);
     if (work === undefined || result === CLOSE_CONNECTION || isExempt(request)) return result;
     const busyMs = result === NO_RESPONSE ? 0 : this.#quotas.busy(request, work.busyMs);
     const bytesMs = request.apiKey === ApiKey.Produce ? this.#quotas.produced(request, request.frame.length) : 0;
     // The fetch handler or the controller may already have set a throttle time for its own quota.
-    const saidMs = result === NO_RESPONSE ? 0 : ((result as { throttleTimeMs?: number }).throttleTimeMs ?? 0);
-    const throttleTimeMs = Math.max(busyMs, bytesMs, saidMs);
+    const handlerMs = result === NO_RESPONSE ? 0 : ((result as { throttleTimeMs?: number }).throttleTimeMs ?? 0);
+    const throttleTimeMs = Math.max(busyMs, bytesMs, handlerMs);
     work.sinceMs = this.#quotas.nowMs();
     if (throttleTimeMs === 0) return result;
     this.#mute(work.origin, throttleTimeMs);

@@ -6,7 +6,7 @@ import type { Encodable } from '../../protocol/schema.ts';
 import type { VersionRange } from '../client/link.ts';
 import type { ApiTable } from './api-table.ts';
 
-export type ApiVersionsAnswer = Encodable<typeof apiVersionsResponse>;
+export type ApiVersionsResult = Encodable<typeof apiVersionsResponse>;
 
 export const API_VERSIONS_MAX = apiVersionsResponse.validVersions?.max ?? 0;
 
@@ -41,14 +41,14 @@ function isSoftwareName(text: string): boolean {
  * The response to an unsupported version of ApiVersions. It is encoded as version 0 and lists only the range that the
  * client needs to retry.
  */
-export const UNSUPPORTED_API_VERSIONS: ApiVersionsAnswer = { errorCode: UNSUPPORTED_VERSION, apiKeys: [OWN_RANGE] };
+export const UNSUPPORTED_API_VERSIONS: ApiVersionsResult = { errorCode: UNSUPPORTED_VERSION, apiKeys: [OWN_RANGE] };
 
 /** The error response for a request that is invalid or meant for another node, or null if the request is valid. */
-export function apiVersionsRefusal(
+export function apiVersionsError(
   request: ApiVersionsRequest,
   version: number,
   identity: FeatureVersions['identity'],
-): ApiVersionsAnswer | null {
+): ApiVersionsResult | null {
   if (version < 3) return null;
   const { clusterId, nodeId } = request;
   const isNamed = isSoftwareName(request.clientSoftwareName) && isSoftwareName(request.clientSoftwareVersion);
@@ -57,7 +57,11 @@ export function apiVersionsRefusal(
   return identity !== undefined && isOther ? { errorCode: REBOOTSTRAP_REQUIRED, apiKeys: [] } : null;
 }
 
-export function apiVersionsAnswer(table: ApiTable, version: number, features: FeatureVersions): ApiVersionsAnswer {
+export function buildApiVersionsResponse(
+  table: ApiTable,
+  version: number,
+  features: FeatureVersions,
+): ApiVersionsResult {
   const apiKeys = table.ranges.flatMap(({ apiKey, minVersion, maxVersion }) => {
     // For a forwarded request, a broker can accept only the versions that the controller accepts.
     const limit = apiOf(apiKey)?.forwardable && features.ofController ? features.ofController(apiKey) : null;

@@ -37,7 +37,7 @@ export interface Login {
 
 export interface LoginStep {
   /** A complete frame with its size prefix, or null to send nothing. */
-  readonly answer: Buffer | null;
+  readonly response: Buffer | null;
   /** Set if the frame was an unexpected request, which gets this error in its own response format. */
   readonly outOfTurn?: KafkaError;
   /** Set when authentication is complete: the connection's principal from now on. */

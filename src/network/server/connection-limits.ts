@@ -13,7 +13,7 @@ export interface ConnectionLimitOptions {
 }
 
 /** A connection that is waiting to be admitted. */
-export interface Newcomer {
+export interface PendingConnection {
   readonly listener: string;
   readonly address: string;
   /**
@@ -34,7 +34,7 @@ export class ConnectionLimits {
   readonly #byAddress = new Map<string, number>();
   readonly #byListener = new Map<string, number>();
   /** Waiting connections by listener, in the order of their arrival. */
-  readonly #waiting = new Map<string, Set<Newcomer>>();
+  readonly #waiting = new Map<string, Set<PendingConnection>>();
   #waitingCount = 0;
   #count = 0;
 
@@ -64,24 +64,24 @@ export class ConnectionLimits {
   /**
    * Returns true if the connection has to wait. Otherwise it has been admitted or rejected by the time this returns.
    */
-  admit(newcomer: Newcomer): boolean {
-    const queue = this.#queueOf(newcomer.listener);
-    if (queue.size === 0 && this.#hasSlot(newcomer)) {
-      this.#enter(newcomer);
+  admit(pending: PendingConnection): boolean {
+    const queue = this.#queueOf(pending.listener);
+    if (queue.size === 0 && this.#hasSlot(pending)) {
+      this.#enter(pending);
       return false;
     }
     if (this.#waitingCount >= MAX_WAITING) {
-      newcomer.refuse(`Rejected connection from /${newcomer.address}, ${MAX_WAITING} others wait already.`);
+      pending.refuse(`Rejected connection from /${pending.address}, ${MAX_WAITING} connections are already waiting.`);
       return false;
     }
-    queue.add(newcomer);
+    queue.add(pending);
     this.#waitingCount++;
     return true;
   }
 
   /** A waiting connection was closed. */
-  forget(newcomer: Newcomer): void {
-    if (this.#queueOf(newcomer.listener).delete(newcomer)) this.#waitingCount--;
+  forget(pending: PendingConnection): void {
+    if (this.#queueOf(pending.listener).delete(pending)) this.#waitingCount--;
   }
 
   /** An admitted connection was closed. */
@@ -95,9 +95,9 @@ export class ConnectionLimits {
   /** Rejects all waiting connections when the node stops. */
   refuseWaiting(reason: string): void {
     for (const queue of this.#waiting.values()) {
-      for (const newcomer of [...queue]) {
-        this.forget(newcomer);
-        newcomer.refuse(reason);
+      for (const pending of [...queue]) {
+        this.forget(pending);
+        pending.refuse(reason);
       }
     }
   }
@@ -105,27 +105,27 @@ export class ConnectionLimits {
   #admitWaiting(): void {
     if (this.#waitingCount === 0) return;
     for (const queue of this.#waiting.values()) {
-      for (const newcomer of queue) {
-        if (!this.#hasSlot(newcomer)) break;
-        this.forget(newcomer);
-        this.#enter(newcomer);
+      for (const pending of queue) {
+        if (!this.#hasSlot(pending)) break;
+        this.forget(pending);
+        this.#enter(pending);
       }
     }
   }
 
-  #hasSlot({ listener, isProtected }: Newcomer): boolean {
+  #hasSlot({ listener, isProtected }: PendingConnection): boolean {
     const { maxConnections, perListener } = this.#options;
     const own = this.#byListener.get(listener) ?? 0;
     return own < (perListener?.get(listener) ?? maxConnections) && (isProtected || this.#count < maxConnections);
   }
 
-  #enter(newcomer: Newcomer): void {
+  #enter(pending: PendingConnection): void {
     const { maxConnectionsPerIp, perIpOverrides } = this.#options;
-    const { address, listener } = newcomer;
+    const { address, listener } = pending;
     const own = this.#byAddress.get(address) ?? 0;
     const maxOwn = perIpOverrides.get(address) ?? maxConnectionsPerIp;
     if (own >= maxOwn) {
-      newcomer.refuse(
+      pending.refuse(
         `Rejected connection from /${address}, address already has the configured maximum of ${maxOwn} connections.`,
       );
       return;
@@ -133,10 +133,10 @@ export class ConnectionLimits {
     this.#byAddress.set(address, own + 1);
     this.#byListener.set(listener, (this.#byListener.get(listener) ?? 0) + 1);
     this.#count++;
-    newcomer.enter();
+    pending.enter();
   }
 
-  #queueOf(listener: string): Set<Newcomer> {
+  #queueOf(listener: string): Set<PendingConnection> {
     let queue = this.#waiting.get(listener);
     if (queue === undefined) {
       queue = new Set();

@@ -1,10 +1,10 @@
 /** What a server shares with all its connections: bounded memory, and callbacks to the server. */
 import type { Logger } from '../../base/logger.ts';
-import type { AnswersShared } from './answer-writer.ts';
 import type { RequestMemory } from './request-memory.ts';
+import type { ResponseWriterShared } from './response-writer.ts';
 import type { ServerConnection } from './server-connection.ts';
 
-export interface ConnectionShared extends AnswersShared {
+export interface ConnectionShared extends ResponseWriterShared {
   readonly maxRequestBytes: number;
   readonly memory: RequestMemory;
   /** A separate account for unauthenticated clients, so that they can delay only each other. */

@@ -15,13 +15,13 @@ import type { MutableOrigin, RequestThrottle } from '../quotas/request-throttle.
 import type { ApiTable } from './api-table.ts';
 import {
   API_VERSIONS_MAX,
-  apiVersionsAnswer,
-  apiVersionsRefusal,
+  apiVersionsError,
+  buildApiVersionsResponse,
   type FeatureVersions,
   UNSUPPORTED_API_VERSIONS,
 } from './api-versions.ts';
 import type { FramePool } from './frame-pool.ts';
-import { apiRow, CLOSE_CONNECTION, type HandlerResult, LaterAnswer, NO_RESPONSE } from './handler.ts';
+import { apiRow, CLOSE_CONNECTION, DeferredResponse, type HandlerResult, NO_RESPONSE } from './handler.ts';
 import type { NetworkMetrics } from './network-metrics.ts';
 import { type RequestMetrics, RequestTimes } from './request-metrics.ts';
 import { type Outcome, type RequestOrigin, ServerRequest } from './server-request.ts';
@@ -56,7 +56,8 @@ export class Dispatcher {
   readonly #apiVersions = apiRow({
     request: apiVersionsRequest,
     response: apiVersionsResponse,
-    handle: (_request, context) => apiVersionsAnswer(this.#options.table, context.apiVersion, this.#options.features()),
+    handle: (_request, context) =>
+      buildApiVersionsResponse(this.#options.table, context.apiVersion, this.#options.features()),
     errorResponse: (_request, errorCode) => ({ errorCode, apiKeys: [] }),
   });
 
@@ -86,7 +87,7 @@ export class Dispatcher {
       throw new ProtocolError(`API key ${apiKey} is not enabled on listener ${origin.listenerName}`);
     const known = apiVersion >= row.minVersion && apiVersion <= row.maxVersion;
     if (!known && apiKey !== ApiKey.ApiVersions) {
-      throw new ProtocolError(`${row.name} has no version ${apiVersion} here`);
+      throw new ProtocolError(`unsupported version ${apiVersion} of ${row.name}`);
     }
     const { metrics, requestMetrics } = this.#options;
     metrics.requests++;
@@ -123,7 +124,7 @@ export class Dispatcher {
     }
     times?.handled();
     if (throttle?.isSet) throttle.pause(request);
-    if (result instanceof LaterAnswer) {
+    if (result instanceof DeferredResponse) {
       const { compute } = result;
       result.whenDue((busyMs) => {
         times?.settled();
@@ -186,7 +187,7 @@ export class Dispatcher {
     }
     const body = decodeMessage(apiVersionsRequest, apiVersion, request.frame, request.bodyStart);
     request.body = body;
-    const refusal = apiVersionsRefusal(body, apiVersion, this.#options.features().identity);
+    const refusal = apiVersionsError(body, apiVersion, this.#options.features().identity);
     if (refusal !== null) return encodeResponseFrame(apiVersionsResponse, apiVersion, correlationId, refusal);
     if (apiVersion < 3) return null;
     origin.setClientSoftware(body.clientSoftwareName, body.clientSoftwareVersion);
@@ -196,7 +197,7 @@ export class Dispatcher {
   #outcome(request: ServerRequest, handled: HandlerResult<unknown>): Outcome {
     const { throttle } = this.#options;
     if (!throttle?.isSet) return this.#encode(request, handled);
-    const result = throttle.answer(request, handled);
+    const result = throttle.throttleResponse(request, handled);
     const outcome = this.#encode(request, result);
     throttle.sent(request);
     return outcome;

@@ -48,7 +48,7 @@ export type HandlerResult<Res> = Res | typeof NO_RESPONSE | typeof CLOSE_CONNECT
  * A response that becomes available before the current event loop turn ends. It does the job of a promise at a fraction
  * of the cost.
  */
-export class LaterAnswer<Res> {
+export class DeferredResponse<Res> {
   readonly compute: () => HandlerResult<Res> | Promise<HandlerResult<Res>>;
   #run: ((busyMs: number) => void) | null = null;
 
@@ -79,7 +79,7 @@ export class LaterAnswer<Res> {
 export type Handle<Req, Res> = (
   request: Req,
   context: RequestContext,
-) => HandlerResult<Res> | Promise<HandlerResult<Res>> | LaterAnswer<Res>;
+) => HandlerResult<Res> | Promise<HandlerResult<Res>> | DeferredResponse<Res>;
 
 export interface ApiRow<Req extends Message = Message, Res extends Message = Message> {
   readonly apiKey: number;

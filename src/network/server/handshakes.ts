@@ -9,10 +9,10 @@ import type { Connection, Runtime, ServerTls, TimerHandle } from '../../runtime/
 /** A Java client on a busy machine can take more than ten seconds for its first handshake. Kafka sets no limit. */
 const TIME_LIMIT_MS = 30_000;
 /** The time that every handshake is guaranteed: several round trips around the world. */
-const PATIENCE_MS = 2000;
-const MAX_UNDERWAY = 1000;
+const MIN_TIMEOUT_MS = 2000;
+const MAX_IN_PROGRESS = 1000;
 const MAX_WAITING = 10_000;
-const LOOK_EVERY_MS = 500;
+const CHECK_INTERVAL_MS = 500;
 
 export interface Handshake {
   /** The accepted connection, before TLS. */
@@ -28,28 +28,28 @@ export interface Handshake {
 export class Handshakes {
   readonly #runtime: Pick<Runtime, 'clock' | 'timers'>;
   readonly #logger: Logger;
-  readonly #shutOut: () => number;
+  readonly #waitingForSlot: () => number;
   /** Handshakes in progress with their start times, oldest first. */
-  readonly #underway = new Map<Handshake, number>();
+  readonly #inProgress = new Map<Handshake, number>();
   readonly #waiting = new Set<Handshake>();
   /** Handshakes that timed out. Their errors are indistinguishable from a client disconnect. */
   readonly #ended = new WeakSet<Handshake>();
   #timer: TimerHandle | null = null;
 
-  /** `shutOut` returns the number of connections that are waiting because `max.connections` is reached. */
-  constructor(runtime: Pick<Runtime, 'clock' | 'timers'>, logger: Logger, shutOut: () => number) {
+  /** `waitingForSlot` returns the number of connections that are waiting because `max.connections` is reached. */
+  constructor(runtime: Pick<Runtime, 'clock' | 'timers'>, logger: Logger, waitingForSlot: () => number) {
     this.#runtime = runtime;
     this.#logger = logger;
-    this.#shutOut = shutOut;
+    this.#waitingForSlot = waitingForSlot;
   }
 
   start(handshake: Handshake): void {
-    if (this.#underway.size < MAX_UNDERWAY) {
+    if (this.#inProgress.size < MAX_IN_PROGRESS) {
       this.#begin(handshake);
       return;
     }
     if (this.#waiting.size >= MAX_WAITING) {
-      this.#say(handshake, `${MAX_WAITING} others wait already`);
+      this.#logFailure(handshake, `${MAX_WAITING} connections are already waiting`);
       handshake.connection.destroy();
       handshake.failed();
       return;
@@ -64,11 +64,11 @@ export class Handshakes {
   close(): void {
     this.#timer?.cancel();
     this.#timer = null;
-    for (const { connection } of [...this.#waiting, ...this.#underway.keys()]) connection.destroy();
+    for (const { connection } of [...this.#waiting, ...this.#inProgress.keys()]) connection.destroy();
   }
 
   #begin(handshake: Handshake): void {
-    this.#underway.set(handshake, this.#runtime.clock.monotonicMs());
+    this.#inProgress.set(handshake, this.#runtime.clock.monotonicMs());
     this.#secure(handshake).then(
       (secured) => {
         this.#left(handshake);
@@ -78,12 +78,12 @@ export class Handshakes {
         this.#left(handshake);
         const hasLeft = (error as { code?: unknown }).code === 'ECONNRESET';
         // Port monitors connect and disconnect at once, which is not worth logging.
-        if (this.#ended.has(handshake)) this.#say(handshake, 'it took too long');
-        else if (!hasLeft) this.#say(handshake, causeText(error));
+        if (this.#ended.has(handshake)) this.#logFailure(handshake, 'timed out');
+        else if (!hasLeft) this.#logFailure(handshake, causeText(error));
         handshake.failed();
       },
     );
-    this.#timer ??= this.#lookLater();
+    this.#timer ??= this.#scheduleCheck();
   }
 
   async #secure({ connection, tls }: Handshake): Promise<Connection> {
@@ -92,7 +92,7 @@ export class Handshakes {
   }
 
   #left(handshake: Handshake): void {
-    this.#underway.delete(handshake);
+    this.#inProgress.delete(handshake);
     for (const next of this.#waiting) {
       this.#waiting.delete(next);
       this.#begin(next);
@@ -100,24 +100,24 @@ export class Handshakes {
     }
   }
 
-  #lookLater(): TimerHandle {
-    return this.#runtime.timers.after(LOOK_EVERY_MS, () => this.#endSlow(), { unref: true });
+  #scheduleCheck(): TimerHandle {
+    return this.#runtime.timers.after(CHECK_INTERVAL_MS, () => this.#endSlow(), { unref: true });
   }
 
   #endSlow(): void {
     const nowMs = this.#runtime.clock.monotonicMs();
-    let toAdmit = this.#waiting.size + this.#shutOut();
-    for (const [handshake, startedMs] of this.#underway) {
-      const limitMs = toAdmit > 0 ? PATIENCE_MS : TIME_LIMIT_MS;
+    let toAdmit = this.#waiting.size + this.#waitingForSlot();
+    for (const [handshake, startedMs] of this.#inProgress) {
+      const limitMs = toAdmit > 0 ? MIN_TIMEOUT_MS : TIME_LIMIT_MS;
       if (nowMs - startedMs < limitMs) break;
       toAdmit--;
       this.#ended.add(handshake);
       handshake.connection.destroy();
     }
-    this.#timer = this.#underway.size === 0 ? null : this.#lookLater();
+    this.#timer = this.#inProgress.size === 0 ? null : this.#scheduleCheck();
   }
 
-  #say({ connection, listenerName }: Handshake, reason: string): void {
+  #logFailure({ connection, listenerName }: Handshake, reason: string): void {
     this.#logger.info(
       `Failed authentication with /${connection.remoteAddress} on listener ${listenerName} (SSL handshake failed: ${reason})`,
     );

@@ -16,7 +16,7 @@ export class RequestMemory {
   #requestBytes = 0;
   #arrivingBytes = 0;
   /** The owner of the one arriving frame that has exceeded the limit. */
-  #beyond: object | null = null;
+  #overLimitOwner: object | null = null;
   #waking = false;
   #freed = false;
 
@@ -34,7 +34,7 @@ export class RequestMemory {
 
   /** Whether arriving frames have filled their account and connections are waiting. */
   get isCrowded(): boolean {
-    return this.#beyond !== null && this.#waiting.size > 0;
+    return this.#overLimitOwner !== null && this.#waiting.size > 0;
   }
 
   /** With `mayPass` the request is admitted regardless of the limit. */
@@ -53,8 +53,8 @@ export class RequestMemory {
   /** `owner` identifies the connection, which receives one frame at a time. */
   reserveArriving(bytes: number, owner: object): boolean {
     if (this.#arrivingBytes + bytes > this.#limitBytes) {
-      if (this.#beyond !== null && this.#beyond !== owner) return false;
-      this.#beyond = owner;
+      if (this.#overLimitOwner !== null && this.#overLimitOwner !== owner) return false;
+      this.#overLimitOwner = owner;
     }
     this.#arrivingBytes += bytes;
     return true;
@@ -62,7 +62,7 @@ export class RequestMemory {
 
   /** Called when the owner's frame is complete or abandoned. */
   releaseArriving(bytes: number, owner: object): void {
-    if (this.#beyond === owner) this.#beyond = null;
+    if (this.#overLimitOwner === owner) this.#overLimitOwner = null;
     this.#arrivingBytes -= bytes;
     this.#wake();
   }

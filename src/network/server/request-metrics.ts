@@ -36,25 +36,25 @@ export class ApiMetrics {
     this.#response = response;
   }
 
-  countErrors(apiVersion: number, answer: unknown): void {
+  countErrors(apiVersion: number, response: unknown): void {
     this.#errorFields[apiVersion] ??= errorFieldsOf(this.#response, apiVersion);
-    this.#count(this.#errorFields[apiVersion], answer as Answer);
+    this.#count(this.#errorFields[apiVersion], response as ResponseBody);
   }
 
-  #count(fields: ErrorFields, answer: Answer): void {
+  #count(fields: ErrorFields, response: ResponseBody): void {
     if (fields.hasCode) {
-      const code = (answer['errorCode'] as number | undefined) ?? 0;
+      const code = (response['errorCode'] as number | undefined) ?? 0;
       this.errors.set(code, (this.errors.get(code) ?? 0) + 1);
     }
     for (const { name, fields: below } of fields.nested) {
-      const value = answer[name];
-      if (Array.isArray(value)) for (const part of value) this.#count(below, part as Answer);
-      else if (value) this.#count(below, value as Answer);
+      const value = response[name];
+      if (Array.isArray(value)) for (const part of value) this.#count(below, part as ResponseBody);
+      else if (value) this.#count(below, value as ResponseBody);
     }
   }
 }
 
-type Answer = Readonly<Record<string, unknown>>;
+type ResponseBody = Readonly<Record<string, unknown>>;
 
 /** The locations of error codes in a response, so that no other fields are visited. */
 interface ErrorFields {
@@ -151,12 +151,12 @@ export class RequestTimes {
     this.#encoded = this.#settled;
   }
 
-  encoded(request: MeasuredRequest, answer: unknown): void {
+  encoded(request: MeasuredRequest, response: unknown): void {
     this.#encoded = this.#metrics.now();
     const api = this.#metrics.of(request);
     this.#api = api;
     // Kafka reports errors only for the API as a whole.
-    (api.whole ?? api).countErrors(request.apiVersion, answer);
+    (api.whole ?? api).countErrors(request.apiVersion, response);
   }
 
   /** The response is being sent. `atOnce` is true if it did not have to wait for earlier responses. */

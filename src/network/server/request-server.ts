@@ -11,7 +11,7 @@ import type { RequestThrottle } from '../quotas/request-throttle.ts';
 import type { ApiTable } from './api-table.ts';
 import type { FeatureVersions } from './api-versions.ts';
 import type { Authenticator } from './authenticator.ts';
-import { type ConnectionLimitOptions, ConnectionLimits, type Newcomer } from './connection-limits.ts';
+import { type ConnectionLimitOptions, ConnectionLimits, type PendingConnection } from './connection-limits.ts';
 import type { ConnectionShared } from './connection-shared.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { FramePool } from './frame-pool.ts';
@@ -70,7 +70,7 @@ export interface ListenerOptions {
    * Returns the reply to a connection that starts with a four-letter command instead of a frame; the connection then
    * closes. Returns undefined for an unknown command.
    */
-  readonly answerWord?: (word: string) => string | undefined;
+  readonly fourLetterReply?: (word: string) => string | undefined;
   /**
    * Determines a connection's principal before its first request is handled. If absent, every client is User:ANONYMOUS.
    */
@@ -95,12 +95,12 @@ const NO_LIMITS: ConnectionLimitOptions = {
  * The time that every client is guaranteed for authentication. It gets no more if other connections are waiting for its
  * slot.
  */
-const LOGIN_PATIENCE_MS = 2000;
+const MIN_LOGIN_TIMEOUT_MS = 2000;
 const MAKE_ROOM_EVERY_MS = 500;
 /** How long a client may stall within a large frame while other frames are waiting for memory. */
-const FRAME_PATIENCE_MS = 10_000;
+const STALLED_FRAME_TIMEOUT_MS = 10_000;
 /** The minimum interval between warnings that clients are waiting for a connection slot. */
-const WAITING_SAID_MS = 60_000;
+const WAITING_WARNING_INTERVAL_MS = 60_000;
 
 const MAX_INDEX = 2 ** 31;
 const SCRATCH_BYTES = 64 * 1024;
@@ -111,7 +111,7 @@ export class RequestServer {
   /** Null until a listener uses TLS, so that a plaintext node does not load the code. */
   #handshakes: Handshakes | null = null;
   readonly #protectedListeners = new Set<string>();
-  #waitingSaidMs = Number.NEGATIVE_INFINITY;
+  #waitingWarnedMs = Number.NEGATIVE_INFINITY;
   readonly memory: RequestMemory;
   readonly #options: RequestServerOptions;
   readonly #pool = new FramePool();
@@ -119,7 +119,7 @@ export class RequestServer {
   readonly #handles: ListenerHandle[] = [];
   readonly #connections = new Set<ServerConnection>();
   /** Connections that had to authenticate, with their arrival times, oldest first. */
-  readonly #strangers = new Map<ServerConnection, number>();
+  readonly #unauthenticated = new Map<ServerConnection, number>();
   #roomTimer: TimerHandle | null = null;
   #oldest: ServerConnection | null = null;
   #newest: ServerConnection | null = null;
@@ -141,7 +141,7 @@ export class RequestServer {
       scratch: Buffer.allocUnsafeSlow(SCRATCH_BYTES),
       metrics: this.metrics,
       logger: options.logger,
-      answerBytes: 0,
+      responseBytes: 0,
       touched: (connection) => this.#touch(connection),
       crowded: () => this.#makeRoomLater(),
       closed: (connection) => this.#forget(connection),
@@ -154,8 +154,8 @@ export class RequestServer {
   }
 
   /** Bytes of large responses that clients have not read yet. */
-  get answerBytes(): number {
-    return this.#shared.answerBytes;
+  get responseBytes(): number {
+    return this.#shared.responseBytes;
   }
 
   /** The limits may change while the node runs: waiting connections are admitted, and excess connections are closed. */
@@ -263,40 +263,40 @@ export class RequestServer {
       refuse('the node is stopping');
       return;
     }
-    const newcomer: Newcomer = {
+    const pending: PendingConnection = {
       listener: listener.name,
       address: connection.remoteAddress,
       isProtected: listener.isProtected ?? false,
       enter: () => this.#open(connection, listener, dispatcher),
       refuse,
     };
-    if (!this.#limits.admit(newcomer)) {
+    if (!this.#limits.admit(pending)) {
       if (isHeld && listener.tls === undefined) connection.resume();
       return;
     }
     // The client's data stays in the kernel until the connection is admitted.
     connection.pause();
-    connection.onClose(() => this.#limits.forget(newcomer));
-    newcomer.enter = () => {
+    connection.onClose(() => this.#limits.forget(pending));
+    pending.enter = () => {
       this.#open(connection, listener, dispatcher);
       if (listener.tls === undefined) connection.resume();
     };
-    this.#sayWaiting(listener.name);
+    this.#warnOfWaiting(listener.name);
     this.#makeRoomLater();
   }
 
   /** Checks periodically while clients are waiting and other connections could be closed to make room for them. */
   #makeRoomLater(): void {
     if (this.#roomTimer !== null || this.#closing) return;
-    const isFull = this.#strangers.size > 0 && this.#limits.waitingCount > 0;
+    const isFull = this.#unauthenticated.size > 0 && this.#limits.waitingCount > 0;
     if (!isFull && !this.#isCrowded) return;
-    const look = (): void => {
+    const check = (): void => {
       this.#roomTimer = null;
-      this.#endStrangers();
-      this.#endSilentFrames();
+      this.#closeUnauthenticated();
+      this.#closeStalledFrames();
       this.#makeRoomLater();
     };
-    this.#roomTimer = this.#options.runtime.timers.after(MAKE_ROOM_EVERY_MS, look, { unref: true });
+    this.#roomTimer = this.#options.runtime.timers.after(MAKE_ROOM_EVERY_MS, check, { unref: true });
   }
 
   get #isCrowded(): boolean {
@@ -306,40 +306,42 @@ export class RequestServer {
   /**
    * A client that disappears within a large frame is noticed late, and until then holds memory for what it has sent.
    */
-  #endSilentFrames(): void {
-    const before = this.#options.runtime.clock.monotonicMs() - FRAME_PATIENCE_MS;
+  #closeStalledFrames(): void {
+    const before = this.#options.runtime.clock.monotonicMs() - STALLED_FRAME_TIMEOUT_MS;
     let next = this.#oldest;
     while (this.#isCrowded && next !== null && next.lastActiveMs <= before) {
       const connection = next;
       next = connection.newer;
       if (!connection.isMidLargeFrame) continue;
       this.#options.logger.info(
-        `About to close ${connection.connectionId}: it has stopped within a request, and others wait`,
+        `About to close ${connection.connectionId}: it stalled in the middle of a request while others wait for memory`,
       );
       connection.destroy();
     }
   }
 
   /** Clients that connect and never authenticate must not lock out those that would. */
-  #endStrangers(): void {
-    const before = this.#options.runtime.clock.monotonicMs() - LOGIN_PATIENCE_MS;
+  #closeUnauthenticated(): void {
+    const before = this.#options.runtime.clock.monotonicMs() - MIN_LOGIN_TIMEOUT_MS;
     let wanted = this.#limits.waitingCount;
-    for (const [connection, cameMs] of this.#strangers) {
-      if (cameMs > before || wanted === 0) return;
-      if (connection.loginTurn === null) this.#strangers.delete(connection);
+    for (const [connection, arrivedMs] of this.#unauthenticated) {
+      if (arrivedMs > before || wanted === 0) return;
+      if (connection.loginTurn === null) this.#unauthenticated.delete(connection);
       if (connection.loginTurn !== 'client') continue;
       wanted--;
-      this.#options.logger.info(`About to close ${connection.connectionId}: it has not logged in, and others wait`);
+      this.#options.logger.info(
+        `About to close ${connection.connectionId}: it has not authenticated and other connections are waiting`,
+      );
       connection.destroy();
     }
   }
 
-  #sayWaiting(listener: string): void {
+  #warnOfWaiting(listener: string): void {
     const nowMs = this.#options.runtime.clock.monotonicMs();
-    if (nowMs - this.#waitingSaidMs < WAITING_SAID_MS) return;
-    this.#waitingSaidMs = nowMs;
+    if (nowMs - this.#waitingWarnedMs < WAITING_WARNING_INTERVAL_MS) return;
+    this.#waitingWarnedMs = nowMs;
     this.#options.logger.warn(
-      `New connections on listener ${listener} wait until others end: max.connections is reached (${this.#limits.count} are open)`,
+      `New connections on listener ${listener} are waiting: max.connections is reached (${this.#limits.count} are open)`,
     );
   }
 
@@ -379,13 +381,13 @@ export class RequestServer {
       shared: this.#shared,
       listenerName: listener.name,
       connectionId: `${local}-${connection.remoteAddress}:${connection.remotePort}-${index}`,
-      answerWord: listener.answerWord,
+      fourLetterReply: listener.fourLetterReply,
       authenticator: listener.authenticator,
     });
     this.#connections.add(serverConnection);
     this.#append(serverConnection);
     if (serverConnection.loginTurn !== null) {
-      this.#strangers.set(serverConnection, serverConnection.lastActiveMs);
+      this.#unauthenticated.set(serverConnection, serverConnection.lastActiveMs);
       this.#makeRoomLater();
     }
     this.#closeExcess();
@@ -400,7 +402,7 @@ export class RequestServer {
       let quietest = this.#oldest;
       while (quietest !== null && this.#protectedListeners.has(quietest.listenerName)) quietest = quietest.newer;
       if (quietest === null) return;
-      this.#options.logger.info(`About to close ${quietest.connectionId}: there are more than max.connections`);
+      this.#options.logger.info(`About to close ${quietest.connectionId}: max.connections is exceeded`);
       quietest.destroy();
       // Free the slot now instead of waiting for the socket's close event.
       this.#forget(quietest);
@@ -413,7 +415,7 @@ export class RequestServer {
     const ofListener = this.metrics.listeners.get(connection.listenerName);
     if (ofListener !== undefined) ofListener.connectionsClosed++;
     this.#unlink(connection);
-    this.#strangers.delete(connection);
+    this.#unauthenticated.delete(connection);
     this.#limits.release(connection.listenerName, connection.clientAddress);
     if (this.#connections.size === 0) this.#whenEmpty?.();
   }
@@ -454,15 +456,15 @@ export class RequestServer {
     const idleMs = this.#options.connectionsMaxIdleMs ?? -1;
     if (idleMs < 0 || this.#idleTimer !== null || this.#closing) return;
     const everyMs = Math.max(1000, Math.min(idleMs / 10, 30_000));
-    const look = (): void => {
+    const check = (): void => {
       try {
         this.#closeIdle(idleMs);
       } catch (error) {
         this.#options.logger.error('Closing idle connections failed', causeText(error));
       }
-      this.#idleTimer = this.#options.runtime.timers.after(everyMs, look, { unref: true });
+      this.#idleTimer = this.#options.runtime.timers.after(everyMs, check, { unref: true });
     };
-    this.#idleTimer = this.#options.runtime.timers.after(everyMs, look, { unref: true });
+    this.#idleTimer = this.#options.runtime.timers.after(everyMs, check, { unref: true });
   }
 
   #closeIdle(idleMs: number): void {

@@ -46,7 +46,7 @@ export class SaslAuthenticator implements Authenticator {
 
   open(connection: Connection, { connectionId }: ConnectionNames): SaslLogin {
     const giveUp = (): void => {
-      this.#options.logger.info(`Closing connection ${connectionId}: it did not log in in time`);
+      this.#options.logger.info(`Closing connection ${connectionId}: authentication timed out`);
       connection.destroy();
     };
     return new SaslLogin(this.#options, `/${connection.remoteAddress} (channelId=${connectionId})`, giveUp);
@@ -125,24 +125,24 @@ export class SaslLogin implements Login {
       // This is how every session ends for a client that cannot re-authenticate, so it is not logged as a failure.
       // Kafka does the same.
       this.#options.logger.debug(`Closing the connection of ${this.#peer}: its session has expired`);
-      return { answer: null, hasFailed: true };
+      return { response: null, hasFailed: true };
     }
     if (apiKey !== ApiKey.SaslHandshake) {
       throw new ProtocolError(`Unexpected Kafka request of type ${typeName(apiKey)} during SASL handshake.`);
     }
-    if (apiVersion < 0 || apiVersion > 1) throw new ProtocolError(`SaslHandshake has no version ${apiVersion}`);
+    if (apiVersion < 0 || apiVersion > 1) throw new ProtocolError(`unsupported version ${apiVersion} of SaslHandshake`);
     const { mechanism: name } = decodeMessage(saslHandshakeRequest, apiVersion, frame, bodyStart);
     const mechanism = this.#options.mechanisms.get(name);
-    const answer = (errorCode: number): Buffer => {
+    const response = (errorCode: number): Buffer => {
       const mechanisms = inSetOrder([...this.#options.mechanisms.keys()], (one) => one);
       return encodeResponseFrame(saslHandshakeResponse, apiVersion, correlationId, { errorCode, mechanisms });
     };
     if (mechanism === undefined) {
-      return this.#fail(answer(ErrorCode.UNSUPPORTED_SASL_MECHANISM), `Unsupported SASL mechanism ${name}`);
+      return this.#fail(response(ErrorCode.UNSUPPORTED_SASL_MECHANISM), `Unsupported SASL mechanism ${name}`);
     }
     if (this.#session !== null) this.#lastReauthMs = this.#options.runtime.clock.monotonicMs();
     this.#exchange = { mechanism, server: mechanism.newServer(), isWrapped: apiVersion >= 1 };
-    return { answer: answer(ErrorCode.NONE) };
+    return { response: response(ErrorCode.NONE) };
   }
 
   async #evaluate(frame: Buffer, exchange: Exchange): Promise<LoginStep> {
@@ -157,13 +157,13 @@ export class SaslLogin implements Login {
       header === null
         ? frame
         : decodeMessage(saslAuthenticateRequest, header.apiVersion, frame, header.bodyStart).authBytes;
-    if (!(await this.#options.isReady())) return { answer: null, hasFailed: true };
+    if (!(await this.#options.isReady())) return { response: null, hasFailed: true };
     const step = await server.evaluate(Buffer.from(message));
     const refusal = this.#refusalOf(step, mechanism);
     if (refusal !== null) return this.#fail(header === null ? null : refusalFrame(header, refusal), refusal);
     const lifetimeMs = step.identity === undefined ? 0 : this.#complete(step.identity, mechanism);
-    const answer = header === null ? bareFrame(step.response) : stepFrame(header, step.response, lifetimeMs);
-    return step.identity === undefined ? { answer } : { answer, principal: step.identity.principal };
+    const response = header === null ? bareFrame(step.response) : stepFrame(header, step.response, lifetimeMs);
+    return step.identity === undefined ? { response } : { response, principal: step.identity.principal };
   }
 
   /** Returns the error message for the client, or null if the step succeeded. */
@@ -194,13 +194,13 @@ export class SaslLogin implements Login {
     return lifetimeMs ?? 0;
   }
 
-  #fail(answer: Buffer | null, reason: string): Promise<LoginStep> {
+  #fail(response: Buffer | null, reason: string): Promise<LoginStep> {
     const { runtime, logger, failureDelayMs } = this.#options;
     const what = this.#session === null ? 'authentication' : 're-authentication';
     // The reason may contain a user name from the client, including line breaks.
     logger.info(`Failed ${what} with ${this.#peer} (${causeText(reason)})`);
     return new Promise((resolve) => {
-      runtime.timers.after(failureDelayMs, () => resolve({ answer, hasFailed: true }), { unref: true });
+      runtime.timers.after(failureDelayMs, () => resolve({ response, hasFailed: true }), { unref: true });
     });
   }
 }
@@ -234,8 +234,8 @@ function stepFrame(
   authBytes: Buffer,
   sessionLifetimeMs: number,
 ): Buffer {
-  const answer = { errorCode: ErrorCode.NONE, errorMessage: '', authBytes, sessionLifetimeMs };
-  return encodeResponseFrame(saslAuthenticateResponse, apiVersion, correlationId, answer);
+  const response = { errorCode: ErrorCode.NONE, errorMessage: '', authBytes, sessionLifetimeMs };
+  return encodeResponseFrame(saslAuthenticateResponse, apiVersion, correlationId, response);
 }
 
 function bareFrame(response: Buffer): Buffer {

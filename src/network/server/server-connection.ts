@@ -15,12 +15,12 @@ import { ProtocolError } from '../../protocol/kafka-error.ts';
 import type { Connection } from '../../runtime/runtime.ts';
 import { ANONYMOUS, type Principal } from '../../security/principal.ts';
 import { FrameReader, LARGE_FRAME_BYTES } from '../frame-reader.ts';
-import { AnswerWriter } from './answer-writer.ts';
 import type { Authenticator, Login } from './authenticator.ts';
 import type { ConnectionShared } from './connection-shared.ts';
 import type { Dispatcher, DispatchOrigin } from './dispatcher.ts';
 import type { RequestMemory } from './request-memory.ts';
 import { RequestQueue } from './request-queue.ts';
+import { ResponseWriter } from './response-writer.ts';
 import type { Outcome, ServerRequest } from './server-request.ts';
 
 /** Limits on one connection's requests that have been read and await their response. */
@@ -40,7 +40,7 @@ export interface ServerConnectionOptions {
   readonly listenerName: string;
   readonly connectionId: string;
   /** See ListenerOptions. */
-  readonly answerWord?: ((word: string) => string | undefined) | undefined;
+  readonly fourLetterReply?: ((word: string) => string | undefined) | undefined;
   /** If absent, the connection's principal is User:ANONYMOUS. */
   readonly authenticator?: Authenticator | undefined;
 }
@@ -75,7 +75,7 @@ export class ServerConnection implements DispatchOrigin {
   #arrivingBytes = 0;
   /** The account that `#arrivingBytes` is charged to. Unauthenticated clients have a separate one. */
   #arriving: RequestMemory;
-  readonly #out: AnswerWriter;
+  readonly #out: ResponseWriter;
   #paused = false;
   /** The number of throttles that currently mute the connection. */
   #mutes = 0;
@@ -89,7 +89,7 @@ export class ServerConnection implements DispatchOrigin {
   /** Whether `#proceedTogether` has scheduled a run that is still pending. */
   #isDue = false;
   /** Cleared when the first bytes arrive. */
-  #answerWord: ServerConnectionOptions['answerWord'];
+  #fourLetterReply: ServerConnectionOptions['fourLetterReply'];
   /** Null if the listener requires no SASL authentication. */
   #login: Login | null = null;
   /** Whether an authentication frame is being evaluated. */
@@ -104,10 +104,10 @@ export class ServerConnection implements DispatchOrigin {
     const { connection, shared } = options;
     this.#connection = connection;
     this.#dispatcher = options.dispatcher;
-    this.#answerWord = options.answerWord;
+    this.#fourLetterReply = options.fourLetterReply;
     this.#shared = shared;
     this.#arriving = shared.memory;
-    this.#out = new AnswerWriter(connection, shared);
+    this.#out = new ResponseWriter(connection, shared);
     this.connectionId = options.connectionId;
     this.listenerName = options.listenerName;
     this.clientAddress = connection.remoteAddress;
@@ -229,13 +229,13 @@ export class ServerConnection implements DispatchOrigin {
   async #logIn(login: Login, frame: Buffer): Promise<void> {
     this.#loggingIn = true;
     try {
-      const { answer, outOfTurn, principal, hasFailed } = await login.receive(frame);
+      const { response, outOfTurn, principal, hasFailed } = await login.receive(frame);
       this.#loggingIn = false;
       if (this.#closed) return;
-      if (answer !== null) this.#emit(answer);
+      if (response !== null) this.#emit(response);
       if (outOfTurn !== undefined) this.#emit(this.#dispatcher.refuse(this, frame, outOfTurn));
       if (hasFailed) this.#emit('close');
-      if (principal !== undefined) this.#belongTo(principal);
+      if (principal !== undefined) this.#setPrincipal(principal);
     } catch (error) {
       this.#loggingIn = false;
       if (!this.#closed) this.#refuse(error);
@@ -246,7 +246,7 @@ export class ServerConnection implements DispatchOrigin {
     if (this.#closing) this.#endIfDone();
   }
 
-  #belongTo(principal: Principal): void {
+  #setPrincipal(principal: Principal): void {
     this.principal = principal;
     this.#arriving = this.#shared.memory;
     this.#reader.bound({ maxBytes: this.#shared.maxRequestBytes, largeBytes: LARGE_FRAME_BYTES });
@@ -256,7 +256,7 @@ export class ServerConnection implements DispatchOrigin {
     if (this.#closing) return;
     this.#shared.metrics.bytesIn += bytes.length;
     this.#shared.touched(this);
-    if (this.#answerWord !== undefined && this.#hasAnswered(bytes)) return;
+    if (this.#fourLetterReply !== undefined && this.#servedFourLetterCommand(bytes)) return;
     if (this.#reader.push(bytes)) return;
     this.#proceed();
     this.#reader.keep();
@@ -265,12 +265,12 @@ export class ServerConnection implements DispatchOrigin {
   /**
    * Read as a frame size, four letters would mean more than a gigabyte, so such a client is not using Kafka's protocol.
    */
-  #hasAnswered(bytes: Uint8Array): boolean {
-    const answer = this.#answerWord?.(String.fromCharCode(...bytes.subarray(0, 4)));
-    this.#answerWord = undefined;
-    if (answer === undefined) return false;
+  #servedFourLetterCommand(bytes: Uint8Array): boolean {
+    const response = this.#fourLetterReply?.(String.fromCharCode(...bytes.subarray(0, 4)));
+    this.#fourLetterReply = undefined;
+    if (response === undefined) return false;
     this.#closing = true;
-    this.#connection.write(Buffer.from(answer));
+    this.#connection.write(Buffer.from(response));
     this.#connection.end();
     return true;
   }
@@ -293,7 +293,7 @@ export class ServerConnection implements DispatchOrigin {
     this.#proceeding = false;
     if (this.#closing) this.#endIfDone();
     else if (allRead && !this.#slowReader) this.#resume();
-    else if (!this.#isCalm) this.#pause();
+    else if (!this.#isQuietSlowReader) this.#pause();
   }
 
   /**
@@ -301,7 +301,7 @@ export class ServerConnection implements DispatchOrigin {
    * clients send nothing until they have read it, so the socket is paused only if data arrives. Pausing costs two
    * system calls.
    */
-  get #isCalm(): boolean {
+  get #isQuietSlowReader(): boolean {
     return (
       this.#slowReader &&
       this.#requests.head === null &&
@@ -432,7 +432,7 @@ export class ServerConnection implements DispatchOrigin {
     } catch (error) {
       if (request === this.#requests.head) throw error;
       // The earlier requests get their responses first.
-      this.#complain(error);
+      this.#logError(error);
       this.finish();
       return 'close';
     }
@@ -441,7 +441,7 @@ export class ServerConnection implements DispatchOrigin {
   /** Called from the event loop, not from a read, when a handler's promise has settled. */
   #finishLater(request: ServerRequest, outcome: Outcome): void {
     if (this.#closed) {
-      this.#giveBack(outcome);
+      this.#recycle(outcome);
       return;
     }
     const endTurn = this.#dispatcher.beginTurn(request);
@@ -482,7 +482,7 @@ export class ServerConnection implements DispatchOrigin {
     this.#shared.memory.release(request.frame.length);
     // The handler has finished and kept no reference to the frame (see ApiRow). If the client disconnected first, the
     // handler may still be running.
-    if (request.outcome !== null && request.row.ordering === 'pipelined') this.#giveBack(request.frame);
+    if (request.outcome !== null && request.row.ordering === 'pipelined') this.#recycle(request.frame);
   }
 
   #emit(outcome: Outcome): void {
@@ -505,7 +505,7 @@ export class ServerConnection implements DispatchOrigin {
     if (this.#out.flush()) this.#slowReader = true;
   }
 
-  #giveBack(outcome: Outcome): void {
+  #recycle(outcome: Outcome): void {
     if (outcome instanceof Buffer) this.#shared.pool.give(outcome);
   }
 
@@ -530,7 +530,7 @@ export class ServerConnection implements DispatchOrigin {
 
   /** Handles a protocol violation: logs one line, and closes the connection once earlier responses are sent. */
   #refuse(error: unknown): void {
-    this.#complain(error);
+    this.#logError(error);
     this.#closing = true;
     this.#ending = true;
     this.#pause();
@@ -539,7 +539,7 @@ export class ServerConnection implements DispatchOrigin {
     this.#connection.end();
   }
 
-  #complain(error: unknown): void {
+  #logError(error: unknown): void {
     if (error instanceof ProtocolError) this.#shared.metrics.protocolErrors++;
     const where = `${this.connectionId} on listener ${this.listenerName}`;
     this.#shared.logger.warn(`Closing connection ${where}: ${causeText(error)}`);
@@ -562,7 +562,7 @@ export class ServerConnection implements DispatchOrigin {
     this.#dropUnstarted();
     for (let request = this.#requests.takeStarted(); request !== null; request = this.#requests.takeStarted()) {
       this.#forget(request);
-      if (request.outcome !== null) this.#giveBack(request.outcome);
+      if (request.outcome !== null) this.#recycle(request.outcome);
     }
     const listeners = [...this.#whenClosed];
     this.#whenClosed.clear();

@@ -25,10 +25,10 @@ const clientContext = cachedContexts<ClientTls, SecureContext>((options) => crea
  * Throws an error with OpenSSL's reason if it rejects the settings, for example a key that does not match the
  * certificate. The context that is built here is reused for connections.
  */
-export const checkClientTls = (tls: ClientTls): void => refusedPlainly(() => clientContext(tls));
-export const checkServerTls = (tls: ServerTls): void => refusedPlainly(() => serverFor(tls));
+export const checkClientTls = (tls: ClientTls): void => withPlainErrors(() => clientContext(tls));
+export const checkServerTls = (tls: ServerTls): void => withPlainErrors(() => serverFor(tls));
 
-function refusedPlainly(make: () => unknown): void {
+function withPlainErrors(make: () => unknown): void {
   try {
     make();
   } catch (error) {
@@ -63,7 +63,7 @@ export function connectTls(
       reject(Object.assign(plainFailure(error), { isCertificateError: Boolean(socket.authorizationError) }));
     socket.once('error', failed);
     socket.once('secureConnect', () => {
-      endWithBrokenRecord(socket);
+      destroyOnError(socket);
       const connection = new NodeConnection(socket, path, peerCertificate(socket));
       socket.off('error', failed);
       resolve(connection);
@@ -73,7 +73,7 @@ export function connectTls(
 }
 
 /** OpenSSL stops reading after a corrupt record, and Node would buffer everything that the peer still sends. */
-function endWithBrokenRecord(secured: TLSSocket): void {
+function destroyOnError(secured: TLSSocket): void {
   secured.on('error', () => secured.destroy());
 }
 
@@ -199,7 +199,7 @@ function readPathOf(secured: TLSSocket): ReadPath | undefined {
 }
 
 const hangUp = (): Error =>
-  Object.assign(new Error('the client has left before the TLS handshake'), { code: 'ECONNRESET' });
+  Object.assign(new Error('the client disconnected before the TLS handshake'), { code: 'ECONNRESET' });
 
 /** Each handshake blocks the event loop for up to a millisecond. */
 const HANDSHAKES_PER_TURN = 8;
@@ -246,7 +246,7 @@ function handshake(accepted: Socket, plain: Connection, tls: ServerTls): Promise
     let trafficSecret: Buffer | undefined;
     const finish = (secured: TLSSocket): void => {
       // A corrupt record may arrive with the end of the handshake, before a promise could deliver the socket.
-      endWithBrokenRecord(secured);
+      destroyOnError(secured);
       const rejection = checkClientCertificate(secured, tls);
       if (rejection === null) resolve(secured);
       else {
@@ -281,7 +281,7 @@ const NOT_TLS: ReadonlySet<unknown> = new Set([
 function refusalOf(error: NodeJS.ErrnoException, plain: Connection): Error {
   if (!NOT_TLS.has(error.code)) return plainFailure(error);
   endWithAlert(plain, ALERT.unexpectedMessage);
-  return new Error('the client speaks plaintext', { cause: error });
+  return new Error('the client does not use TLS', { cause: error });
 }
 
 const NO_CERTIFICATE = 'the client presented no certificate, but one is required';

@@ -10,9 +10,9 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { principalText } from '../principal.ts';
 import { ACL_OPERATIONS, type Acl, Operation, PATTERN_TYPES, PERMISSIONS, Permission, RESOURCE_TYPES } from './acl.ts';
-import { AclIndex, type Finding, NO_ACL, NO_MATCH, type Question } from './acl-index.ts';
+import { AclIndex, type AclQuery, type Finding, NO_ACL, NO_MATCH } from './acl-index.ts';
 import type { Action, AuthorizableContext, Authorizer, Resource } from './authorization.ts';
-import { DecisionMemory } from './decision-memory.ts';
+import { DecisionCache } from './decision-cache.ts';
 
 /** The logger's name, which is used to set its level. */
 export const AUTHORIZER_LOGGER = 'kafka.authorizer.logger';
@@ -32,7 +32,7 @@ export class AclAuthorizer implements Authorizer {
   readonly #logger: Logger;
   readonly #acls = new AclIndex();
   /** Cached decisions. They depend only on the ACLs, because the options never change. */
-  readonly #decided = new DecisionMemory<Rule>();
+  readonly #decided = new DecisionCache<Rule>();
   #isLoaded = false;
   #hasWarned = false;
 
@@ -72,7 +72,7 @@ export class AclAuthorizer implements Authorizer {
     // A name that no ACL mentions reveals whether the client is a super user or is allowed on all resources.
     const resource = { type: resourceType, name: 'hardcode' };
     if (this.authorize(context, { operation, resource, refCount: 0, logIfDenied: false })) return true;
-    return this.#acls.allowsSome(resourceType, questionOf(context, operation));
+    return this.#acls.allowsSome(resourceType, queryOf(context, operation));
   }
 
   #ruleFor(context: AuthorizableContext, action: Action): Rule {
@@ -86,21 +86,21 @@ export class AclAuthorizer implements Authorizer {
   }
 
   #decide(context: AuthorizableContext, { operation, resource }: Action): Rule {
-    const question = questionOf(context, operation);
-    if (this.#options.superUsers.has(question.principal)) return 'SuperUser';
+    const query = queryOf(context, operation);
+    if (this.#options.superUsers.has(query.principal)) return 'SuperUser';
     if (!this.#isLoaded) {
-      if (operation === Operation.CLUSTER_ACTION) this.#warnOfNode(question.principal);
+      if (operation === Operation.CLUSTER_ACTION) this.#warnOfDeniedNode(query.principal);
       throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, 'The authorizer has not loaded all ACLs yet.');
     }
-    return this.#acls.find(resource.type, resource.name, question);
+    return this.#acls.find(resource.type, resource.name, query);
   }
 
   /** Controllers that deny each other can never load the ACLs. */
-  #warnOfNode(principal: string): void {
+  #warnOfDeniedNode(principal: string): void {
     if (this.#hasWarned) return;
     this.#hasWarned = true;
     this.#options.logger.warn(
-      `${principal.replace(/[^ -~]/g, '?')} is refused until all ACLs are known; if it is a node of this cluster, add it to super.users`,
+      `${principal.replace(/[^ -~]/g, '?')} is denied until all ACLs are loaded; if it is a node of this cluster, add it to super.users`,
     );
   }
 
@@ -117,7 +117,7 @@ export class AclAuthorizer implements Authorizer {
   }
 }
 
-function questionOf({ principal, clientAddress }: AuthorizableContext, operation: number): Question {
+function queryOf({ principal, clientAddress }: AuthorizableContext, operation: number): AclQuery {
   return { principal: principalText(principal), host: hostAddress(clientAddress), operation };
 }
 

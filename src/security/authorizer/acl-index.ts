@@ -22,7 +22,7 @@ interface Entry {
 }
 
 /** The principal, host and operation to authorize, independent of the resource. */
-export interface Question {
+export interface AclQuery {
   /** Includes the type, as in ACLs: `User:bob`. */
   readonly principal: string;
   /** In Java's format; see hostAddress. */
@@ -45,11 +45,11 @@ function rangeOf(host: string): AddressRange | null {
   }
 }
 
-function isHostOf({ acl, range }: Entry, host: string): boolean {
+function matchesHost({ acl, range }: Entry, host: string): boolean {
   return acl.host === WILDCARD || acl.host === host || range?.contains(host) === true;
 }
 
-function isAboutOperation({ operation, permissionType }: Acl, asked: number): boolean {
+function matchesOperation({ operation, permissionType }: Acl, asked: number): boolean {
   if (operation === ALL || operation === asked) return true;
   if (permissionType !== Permission.ALLOW) return false;
   if (asked === DESCRIBE) return IMPLIES_DESCRIBE.has(operation);
@@ -105,10 +105,10 @@ class PatternAcls {
   }
 
   /** Returns this pattern's deciding ACL, or null if none matches. */
-  decide(question: Question): Acl | null {
-    const own = this.#decide(this.#entriesOf(question.principal), question);
-    if (question.principal === WILDCARD_PRINCIPAL) return own?.acl ?? null;
-    const everyone = this.#decide(this.#entriesOf(WILDCARD_PRINCIPAL), question);
+  decide(query: AclQuery): Acl | null {
+    const own = this.#decide(this.#entriesOf(query.principal), query);
+    if (query.principal === WILDCARD_PRINCIPAL) return own?.acl ?? null;
+    const everyone = this.#decide(this.#entriesOf(WILDCARD_PRINCIPAL), query);
     if (own === null || everyone === null) return (own ?? everyone)?.acl ?? null;
     const order = compareEntries(own, everyone);
     const denies = own.acl.permissionType === Permission.DENY;
@@ -120,11 +120,11 @@ class PatternAcls {
    * Whether an entry has this permission type for the operation itself or for All. Implied operations do not count
    * here.
    */
-  hasPermission(permissionType: number, { principal, host, operation }: Question): boolean {
+  hasPermission(permissionType: number, { principal, host, operation }: AclQuery): boolean {
     const fits = (entry: Entry): boolean => {
       const { acl } = entry;
       const isAsked = acl.operation === operation || acl.operation === ALL;
-      return isAsked && acl.permissionType === permissionType && isHostOf(entry, host);
+      return isAsked && acl.permissionType === permissionType && matchesHost(entry, host);
     };
     return this.#entriesOf(principal).some(fits) || this.#entriesOf(WILDCARD_PRINCIPAL).some(fits);
   }
@@ -133,10 +133,10 @@ class PatternAcls {
     return this.#byPrincipal.get(principal) ?? NO_ENTRIES;
   }
 
-  #decide(entries: readonly Entry[], { host, operation }: Question): Entry | null {
+  #decide(entries: readonly Entry[], { host, operation }: AclQuery): Entry | null {
     let allows: Entry | null = null;
     for (const entry of entries) {
-      if (!isAboutOperation(entry.acl, operation) || !isHostOf(entry, host)) continue;
+      if (!matchesOperation(entry.acl, operation) || !matchesHost(entry, host)) continue;
       if (entry.acl.permissionType === Permission.DENY) return entry;
       allows = entry;
     }
@@ -145,8 +145,8 @@ class PatternAcls {
 }
 
 /** Limits on the number and length of cached names, because clients choose the names. */
-const MAX_REMEMBERED = 10_000;
-const MAX_REMEMBERED_LENGTH = 249;
+const MAX_CACHED_NAMES = 10_000;
+const MAX_CACHED_NAME_LENGTH = 249;
 
 /** The ACLs of one resource type. */
 class TypeAcls {
@@ -160,7 +160,7 @@ class TypeAcls {
    * Caches the patterns for each name until a pattern is added or removed, because clients use the same names
    * repeatedly.
    */
-  readonly #remembered = new Map<string, readonly PatternAcls[]>();
+  readonly #cache = new Map<string, readonly PatternAcls[]>();
 
   add(entry: Entry): void {
     const { resourceName, patternType } = entry.acl;
@@ -169,7 +169,7 @@ class TypeAcls {
     if (acls === undefined) {
       acls = new PatternAcls();
       patterns.set(resourceName, acls);
-      this.#remembered.clear();
+      this.#cache.clear();
       if (patterns === this.prefixed) this.#countLength(resourceName.length, 1);
     }
     acls.add(entry);
@@ -182,7 +182,7 @@ class TypeAcls {
     acls?.remove(entry);
     if (!acls?.isEmpty) return;
     patterns.delete(resourceName);
-    this.#remembered.clear();
+    this.#cache.clear();
     if (patterns === this.prefixed) this.#countLength(resourceName.length, -1);
   }
 
@@ -190,18 +190,18 @@ class TypeAcls {
    * The patterns that apply to the resource, in Kafka's search order. As in Kafka, `*` does not match names that
    * themselves start with an asterisk.
    */
-  about(name: string): readonly PatternAcls[] {
-    if (name.length > MAX_REMEMBERED_LENGTH) return this.#look(name);
-    let found = this.#remembered.get(name);
+  patternsFor(name: string): readonly PatternAcls[] {
+    if (name.length > MAX_CACHED_NAME_LENGTH) return this.#findPatterns(name);
+    let found = this.#cache.get(name);
     if (found === undefined) {
-      if (this.#remembered.size >= MAX_REMEMBERED) this.#remembered.clear();
-      found = this.#look(name);
-      this.#remembered.set(name, found);
+      if (this.#cache.size >= MAX_CACHED_NAMES) this.#cache.clear();
+      found = this.#findPatterns(name);
+      this.#cache.set(name, found);
     }
     return found;
   }
 
-  #look(name: string): PatternAcls[] {
+  #findPatterns(name: string): PatternAcls[] {
     const found = [this.literal.get(name)];
     for (const length of this.#lengths) {
       if (length <= name.length) found.push(this.prefixed.get(name.slice(0, length)));
@@ -252,12 +252,12 @@ export class AclIndex {
   }
 
   /** Returns the deciding ACL, or the reason why there is none. */
-  find(resourceType: number, name: string, question: Question): Finding {
-    const candidates = this.#byType.get(resourceType)?.about(name);
+  find(resourceType: number, name: string, query: AclQuery): Finding {
+    const candidates = this.#byType.get(resourceType)?.patternsFor(name);
     if (candidates === undefined || candidates.length === 0) return NO_ACL;
     let allows: Acl | null = null;
     for (const acls of candidates) {
-      const acl = acls.decide(question);
+      const acl = acls.decide(query);
       if (acl === null) continue;
       if (acl.permissionType === Permission.DENY) return acl;
       allows = acl;
@@ -266,11 +266,11 @@ export class AclIndex {
   }
 
   /** Whether the ACLs allow the operation on at least one name, existing or not, that no deny rule fully covers. */
-  allowsSome(resourceType: number, question: Question): boolean {
+  allowsSome(resourceType: number, query: AclQuery): boolean {
     const acls = this.#byType.get(resourceType);
     if (acls === undefined) return false;
-    const literal = permissions(acls.literal, question);
-    const prefixed = permissions(acls.prefixed, question);
+    const literal = permissions(acls.literal, query);
+    const prefixed = permissions(acls.prefixed, query);
     if (literal.denied.has(WILDCARD)) return false;
     if (literal.allowed.has(WILDCARD)) return true;
     const isLeft = (name: string): boolean => !hasPrefixAmong(name, prefixed.denied);
@@ -286,12 +286,12 @@ interface Permissions {
   readonly denied: ReadonlySet<string>;
 }
 
-function permissions(patterns: ReadonlyMap<string, PatternAcls>, question: Question): Permissions {
+function permissions(patterns: ReadonlyMap<string, PatternAcls>, query: AclQuery): Permissions {
   const allowed = new Set<string>();
   const denied = new Set<string>();
   for (const [name, acls] of patterns) {
-    if (acls.hasPermission(Permission.ALLOW, question)) allowed.add(name);
-    if (acls.hasPermission(Permission.DENY, question)) denied.add(name);
+    if (acls.hasPermission(Permission.ALLOW, query)) allowed.add(name);
+    if (acls.hasPermission(Permission.DENY, query)) denied.add(name);
   }
   return { allowed, denied };
 }

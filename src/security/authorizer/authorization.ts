@@ -70,7 +70,7 @@ function bitsOf(operations: readonly number[]): number {
 }
 
 const SUPPORTED_BITS = SUPPORTED_OPERATIONS.map(bitsOf);
-const FOR_ITSELF: ActionOptions = { logIfAllowed: false, logIfDenied: false };
+const UNLOGGED: ActionOptions = { logIfAllowed: false, logIfDenied: false };
 
 export class Authorization {
   /** Null if every client may do everything. */
@@ -92,7 +92,7 @@ export class Authorization {
     name: string,
     options?: ActionOptions,
   ): boolean {
-    const authorizer = this.#judgeOf(context);
+    const authorizer = this.#authorizerFor(context);
     if (authorizer === null) return true;
     const resource = { type: resourceType, name };
     // This runs for every request, usually without options, so avoid the spread.
@@ -120,7 +120,7 @@ export class Authorization {
     nameOf: (item: T) => string | null,
     options?: ActionOptions,
   ): AuthorizedNames {
-    const authorizer = this.#judgeOf(context);
+    const authorizer = this.#authorizerFor(context);
     if (authorizer === null) return EVERY_NAME;
     if (Array.isArray(items) && items.length === 1) {
       const name = nameOf(items[0]);
@@ -142,21 +142,19 @@ export class Authorization {
   }
 
   authorizeByResourceType(context: AuthorizableContext, operation: number, resourceType: number): boolean {
-    return this.#judgeOf(context)?.authorizeByResourceType(context, operation, resourceType) ?? true;
+    return this.#authorizerFor(context)?.authorizeByResourceType(context, operation, resourceType) ?? true;
   }
 
   /** The operations that the client may perform on the resource, as a bit field indexed by operation code (KIP-430). */
   authorizedOperations(context: AuthorizableContext, resource: Resource): number {
-    const authorizer = this.#judgeOf(context);
+    const authorizer = this.#authorizerFor(context);
     if (authorizer === null) return SUPPORTED_BITS[resource.type] ?? 0;
     const supported = SUPPORTED_OPERATIONS[resource.type] ?? [];
-    return bitsOf(
-      supported.filter((operation) => authorizer.authorize(context, { ...FOR_ITSELF, operation, resource })),
-    );
+    return bitsOf(supported.filter((operation) => authorizer.authorize(context, { ...UNLOGGED, operation, resource })));
   }
 
   /** Returns null if everything is allowed. A node never denies its own requests. */
-  #judgeOf({ principal }: AuthorizableContext): Authorizer | null {
+  #authorizerFor({ principal }: AuthorizableContext): Authorizer | null {
     return principal === THIS_NODE ? null : this.#authorizer;
   }
 }

@@ -9,7 +9,7 @@ import { type JaasModule, parseJaas, parseJaasFile } from './jaas.ts';
 
 const SECTION = 'KafkaClient';
 const JAAS_FILE = 'java.security.auth.login.config';
-const HINT = 'write sasl.jaas.config=… required username="…" password="…";';
+const HINT = 'set sasl.jaas.config=… required username="…" password="…";';
 
 export interface JaasSources {
   /** `sasl.jaas.config`. */
@@ -37,7 +37,7 @@ function onlyModule(modules: readonly JaasModule[]): JaasModule {
   if (module !== undefined && modules.length === 1) return module;
   throw new ConfigError(`JAAS config property contains ${modules.length} login modules, should be 1 module`, {
     exception: ILLEGAL_ARGUMENT,
-    hint: 'a client logs in as one user: leave out the others',
+    hint: 'keep only one login module',
   });
 }
 
@@ -46,6 +46,6 @@ function read(path: string, files: Pick<Files, 'readFileSync'>): string {
     return files.readFileSync(path).toString('utf8');
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    throw new ConfigError(`${path} cannot be read (${code}): KAFKA_OPTS names it in -D${JAAS_FILE}`);
+    throw new ConfigError(`cannot read the JAAS file ${path} (${code}), set by -D${JAAS_FILE} in KAFKA_OPTS`);
   }
 }

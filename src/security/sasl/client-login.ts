@@ -41,7 +41,7 @@ export interface Credentials {
   readonly isToken?: boolean;
 }
 
-const HINT = 'check the user and the password';
+const HINT = 'check the user name and password';
 
 export function plainLogin({ username, password }: Credentials): SaslLogin {
   return {
@@ -58,9 +58,9 @@ export function scramMechanism(name: string): ScramMechanism | undefined {
 }
 
 function scramHint({ username, isToken }: Credentials): string {
-  if (isToken) return 'check the id and the HMAC of the token; it may have expired';
+  if (isToken) return 'check the token id and HMAC; the token may have expired';
   const isAscii = Buffer.byteLength(username) === username.length;
-  return isAscii ? HINT : `${HINT}; brokers of Apache Kafka let in no SCRAM user whose name has letters beyond ASCII`;
+  return isAscii ? HINT : `${HINT}; Apache Kafka rejects SCRAM user names with non-ASCII characters`;
 }
 
 export function scramLogin(mechanism: ScramMechanism, credentials: Credentials, random: Random): SaslLogin {

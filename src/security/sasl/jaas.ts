@@ -57,14 +57,14 @@ function readModule(reader: Reader): JaasModule {
   if (loginModule === undefined) {
     return refuse(
       'Login module not specified in JAAS config',
-      `Begin with the module's class, for instance ${LOGIN_MODULES.PLAIN} required …;`,
+      `Start with the login module class, for example ${LOGIN_MODULES.PLAIN} required …;`,
     );
   }
   // Quotes around the whole value turn it into one token, which includes the passwords and must not be printed.
   if (!/^[^\s="';]+$/.test(loginModule)) {
     return refuse(
       'Login module not specified in JAAS config, which is in quotation marks',
-      'Leave out the quotation marks around the whole value.',
+      'Remove the quotation marks around the whole value.',
     );
   }
   const word = reader.takeText()?.toLowerCase();
@@ -72,7 +72,7 @@ function readModule(reader: Reader): JaasModule {
   if (flag === undefined) {
     return refuse(
       `Login module control flag not specified in JAAS config after ${loginModule}`,
-      `Write "required" there: ${loginModule} required …;`,
+      `Add "required": ${loginModule} required …;`,
     );
   }
   return { loginModule, flag, options: readOptions(reader, loginModule) };
@@ -86,8 +86,8 @@ function readOptions(reader: Reader, loginModule: string): Map<string, string> {
     if (reader.isAtEnd) {
       const hint =
         options.size === 0
-          ? String.raw`Write a semicolon at its end. Where it goes on in the next line, nothing may stand behind the \, not even a blank.`
-          : `Write a semicolon behind the last option (${before}).`;
+          ? String.raw`Add a semicolon at the end. If the value continues on the next line, the \ must be the last character, with no space after it.`
+          : `Add a semicolon after the last option (${before}).`;
       refuse('JAAS config entry not terminated by semi-colon', hint);
     }
     const key = reader.takeText();
@@ -95,7 +95,7 @@ function readOptions(reader: Reader, loginModule: string): Map<string, string> {
     // The unexpected token may be the rest of an unquoted password, so it is not printed.
     if (key === undefined || value === undefined) {
       return refuse(
-        `Value not specified for an option in JAAS config behind ${before}`,
+        `Value not specified for an option in JAAS config after ${before}`,
         'Write options as name="value", with double quotes around each value.',
       );
     }
@@ -127,14 +127,14 @@ export function parseJaasFile(text: string, properties: ReadonlyMap<string, stri
     const name = reader.takeText();
     if (name === undefined || !reader.takeSign('{')) {
       return refuse(
-        'JAAS file: a section does not begin with its name and {',
-        'Write sections as KafkaServer { … };, with a semicolon behind each module and behind the section.',
+        'JAAS file: a section must start with its name and {',
+        'Write sections as KafkaServer { … };, with a semicolon after each module and after the section.',
       );
     }
     const modules: JaasModule[] = [];
     while (!reader.takeSign('}')) modules.push(expanded(readModule(reader), properties));
     if (!reader.takeSign(';')) {
-      refuse(`JAAS file: section ${name} does not end with };`, 'Write a semicolon behind the closing brace.');
+      refuse(`JAAS file: section ${name} does not end with };`, 'Add a semicolon after the closing brace.');
     }
     sections.set(name, modules);
   }
@@ -142,13 +142,13 @@ export function parseJaasFile(text: string, properties: ReadonlyMap<string, stri
 }
 
 /** Properties that the JVM sets itself. They are never passwords, but often appear in Kerberos paths. */
-const OF_JVM = /^(?:file|java|os|path|user)\./;
+const JVM_PROPERTY = /^(?:file|java|os|path|user)\./;
 
 function expanded({ loginModule, flag, options }: JaasModule, properties: ReadonlyMap<string, string>): JaasModule {
   const values = Array.from(options, ([name, value]): [string, string] => {
     // Double braces keep the text unchanged.
     const whole = value.replace(/\$\{\{.*?\}\}|\$\{([^{}][^}]*)\}/gs, (text, property: string | undefined) => {
-      if (property === undefined || OF_JVM.test(property)) return text;
+      if (property === undefined || JVM_PROPERTY.test(property)) return text;
       return property === '/' ? '/' : (properties.get(property) ?? refuseProperty(name, property));
     });
     return [name, whole];
@@ -159,7 +159,7 @@ function expanded({ loginModule, flag, options }: JaasModule, properties: Readon
 /** Left unexpanded, the placeholder would become a password that anyone who reads the file knows. */
 function refuseProperty(option: string, property: string): never {
   return refuse(
-    `JAAS file: ${option} asks for the system property ${property}, which is not set`,
+    `JAAS file: ${option} refers to the system property ${property}, which is not set`,
     `Set it in KAFKA_OPTS: -D${property}=…`,
   );
 }

@@ -24,7 +24,7 @@ export function nodeModule({ values, mechanism, systemProperties, files }: NodeJ
   const className = LOGIN_MODULES[mechanism.startsWith('SCRAM') ? 'SCRAM' : (mechanism as 'PLAIN' | 'OAUTHBEARER')];
   const found = modules.find(({ loginModule }) => loginModule === className) ?? modules[0];
   if (found !== undefined) return found;
-  throw new ConfigError(`no user is set with which it logs in with ${mechanism}`, {
+  throw new ConfigError(`no ${mechanism} credentials are configured for this node`, {
     hint: `set listener.name.${listener}.${mechanism.toLowerCase()}.${JAAS}=${className} required username="…" password="…";`,
   });
 }

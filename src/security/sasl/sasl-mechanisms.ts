@@ -6,21 +6,21 @@ import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { ListenerValues } from '../../config/listener-values.ts';
 import type { Random } from '../../runtime/runtime.ts';
 import { type JaasModule, LOGIN_MODULES, parseJaas } from './jaas.ts';
-import { OAuthBearerServer } from './oauth-bearer-server.ts';
+import { OAuthBearerServer } from '../oauth/oauth-bearer-server.ts';
 import { PlainServer, plainUsers } from './plain-server.ts';
 import type { SaslMechanism, SaslServer } from './sasl-server.ts';
 import { scramMechanism } from './scram.ts';
 import { type ScramAccounts, ScramServer } from './scram-server.ts';
-import { isTokenValidator, OAUTHBEARER, type TokenSurroundings, tokenValidator } from './token-settings.ts';
+import { isTokenValidator, OAUTHBEARER, tokenValidator, type TokenEnvironment } from '../oauth/token-settings.ts';
 
-export interface SaslSurroundings {
+export interface SaslEnvironment {
   /** The sections of the `java.security.auth.login.config` file, or null if there is no such file. */
   readonly jaasFile: ReadonlyMap<string, readonly JaasModule[]> | null;
   readonly accounts: ScramAccounts;
   readonly random: Random;
   /** See ScramServerOptions. */
   readonly secret: () => string;
-  readonly tokens: TokenSurroundings;
+  readonly tokens: TokenEnvironment;
 }
 
 const KNOWN = 'PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER';
@@ -33,7 +33,7 @@ function refuse(message: string, hint: string): never {
 
 export function saslMechanisms(
   values: ListenerValues,
-  surroundings: SaslSurroundings,
+  environment: SaslEnvironment,
 ): ReadonlyMap<string, SaslMechanism> {
   const names = values.value('sasl.enabled.mechanisms') as readonly string[];
   if (names.length === 0) {
@@ -44,44 +44,41 @@ export function saslMechanisms(
   }
   return new Map(
     names.map((name) => {
-      const newServer = serversOf(name, values, surroundings);
+      const newServer = serversOf(name, values, environment);
       return [name, { name, maxReauthMs: values.value('connections.max.reauth.ms', name) as number, newServer }];
     }),
   );
 }
 
-function serversOf(name: string, values: ListenerValues, surroundings: SaslSurroundings): () => SaslServer {
+function serversOf(name: string, values: ListenerValues, environment: SaslEnvironment): () => SaslServer {
   const { listener } = values;
   if (name === 'GSSAPI') {
     refuse(
-      `Listener ${listener} allows GSSAPI, which needs the Kerberos libraries of the system, and kts uses none`,
-      `Set sasl.enabled.mechanisms to one or several of ${KNOWN}.`,
+      `Listener ${listener} enables GSSAPI, which is not supported: kts does not use the system Kerberos libraries`,
+      `Set sasl.enabled.mechanisms to one or more of ${KNOWN}.`,
     );
   }
-  const checker = values.ofMechanism(name, CALLBACK_CLASS);
-  if (checker !== undefined && !(name === OAUTHBEARER && isTokenValidator(checker))) {
+  const callbackClass = values.ofMechanism(name, CALLBACK_CLASS);
+  if (callbackClass !== undefined && !(name === OAUTHBEARER && isTokenValidator(callbackClass))) {
     refuse(
-      `Listener ${listener} has the class ${checker} check ${name}, and kts cannot run Java`,
-      `Take ${CALLBACK_CLASS} out, or run this node with Apache Kafka.`,
+      `Listener ${listener} uses the class ${callbackClass} to verify ${name}, but kts cannot run Java classes`,
+      `Remove ${CALLBACK_CLASS}, or run this node with Apache Kafka.`,
     );
   }
   if (name === 'PLAIN') {
-    const users = new Map(serverModules(name, values, surroundings).filter(isPlain).reverse().flatMap(usersOf));
+    const users = new Map(serverModules(name, values, environment).filter(isPlain).reverse().flatMap(usersOf));
     return () => new PlainServer(users);
   }
   if (name === OAUTHBEARER) {
-    const options = (givenModules(name, values, surroundings) ?? [])[0]?.options ?? new Map();
-    const validate = tokenValidator(values, options, surroundings.tokens);
+    const options = (givenModules(name, values, environment) ?? [])[0]?.options ?? new Map();
+    const validate = tokenValidator(values, options, environment.tokens);
     return () => new OAuthBearerServer(validate);
   }
   const mechanism = scramMechanism(name);
   if (mechanism === undefined) {
-    return refuse(
-      `Listener ${listener} allows the SASL mechanism ${name}, which does not exist`,
-      `There are ${KNOWN}.`,
-    );
+    return refuse(`Listener ${listener} enables the unknown SASL mechanism ${name}`, `Use ${KNOWN}.`);
   }
-  const { accounts, random, secret } = surroundings;
+  const { accounts, random, secret } = environment;
   return () => new ScramServer({ mechanism, accounts, random, secret: secret() });
 }
 
@@ -95,11 +92,11 @@ const usersOf = (module: JaasModule): [string, string][] => [...plainUsers(modul
 function givenModules(
   mechanism: string,
   values: ListenerValues,
-  surroundings: SaslSurroundings,
+  environment: SaslEnvironment,
 ): readonly JaasModule[] | undefined {
   const text = values.ofMechanism(mechanism, JAAS);
   if (text === undefined) {
-    const { jaasFile } = surroundings;
+    const { jaasFile } = environment;
     return jaasFile?.get(`${values.listener.toLowerCase()}.KafkaServer`) ?? jaasFile?.get('KafkaServer');
   }
   const modules = parseJaas(text);
@@ -107,16 +104,12 @@ function givenModules(
   return refuse(`JAAS config property contains ${modules.length} login modules, should be 1 module`, `See ${JAAS}.`);
 }
 
-function serverModules(
-  mechanism: string,
-  values: ListenerValues,
-  surroundings: SaslSurroundings,
-): readonly JaasModule[] {
+function serverModules(mechanism: string, values: ListenerValues, environment: SaslEnvironment): readonly JaasModule[] {
   const key = `listener.name.${values.listener.toLowerCase()}.${mechanism.toLowerCase()}.${JAAS}`;
   return (
-    givenModules(mechanism, values, surroundings) ??
+    givenModules(mechanism, values, environment) ??
     refuse(
-      `Listener ${values.listener} allows ${mechanism}, and no users are set for it`,
+      `Listener ${values.listener} enables ${mechanism}, but no users are configured for it`,
       `Set ${key}=${LOGIN_MODULES.PLAIN} required user_NAME="PASSWORD";`,
     )
   );

@@ -35,7 +35,7 @@ export interface ScramClientOptions {
 /**
  * No Kafka broker stores more iterations, and a malicious server could otherwise keep the client computing for hours.
  */
-const MAX_ASKED_ITERATIONS = 10_000_000;
+const MAX_SERVER_ITERATIONS = 10_000_000;
 
 export class ScramClient {
   /** The client-first message. */
@@ -60,12 +60,14 @@ export class ScramClient {
   async final(serverFirstText: string): Promise<string> {
     const { mechanism, password } = this.#options;
     const server = readServerFirst(serverFirstText);
-    if (server === undefined) throw refusal('the server sent no SCRAM message');
+    if (server === undefined) throw refusal('the server sent an invalid SCRAM message');
     if (!server.nonce.startsWith(this.#nonce) || server.nonce === this.#nonce) {
-      throw refusal('the server answered another log-in than this one');
+      throw refusal('the server sent a SCRAM nonce that does not match this client');
     }
-    if (server.iterations < MIN_ITERATIONS || server.iterations > MAX_ASKED_ITERATIONS) {
-      throw refusal(`the server asks for ${server.iterations} iterations, and ${MIN_ITERATIONS} are the least`);
+    if (server.iterations < MIN_ITERATIONS || server.iterations > MAX_SERVER_ITERATIONS) {
+      throw refusal(
+        `the server requested ${server.iterations} iterations, outside the range ${MIN_ITERATIONS} to ${MAX_SERVER_ITERATIONS}`,
+      );
     }
     const salted = await saltPassword(mechanism, password, server);
     const withoutProof = clientFinalWithoutProof(server.nonce);
@@ -77,11 +79,11 @@ export class ScramClient {
   /** Throws a KafkaError unless the server has proved that it knows the password. */
   verify(serverFinalText: string): void {
     const { signature, error } = readServerFinal(serverFinalText) ?? {};
-    if (error !== undefined) throw refusal(`the server answered ${error}`);
+    if (error !== undefined) throw refusal(`the server returned the SCRAM error ${error}`);
     const expected = this.#expectedSignature;
-    const isRight =
+    const isValid =
       expected !== null && signature?.length === expected.length && cryptoModule().timingSafeEqual(signature, expected);
-    if (!isRight) throw refusal('the server did not show that it knows the password');
+    if (!isValid) throw refusal('the server did not prove that it knows the password');
   }
 }
 

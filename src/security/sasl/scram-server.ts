@@ -80,11 +80,11 @@ export class ScramServer implements SaslServer {
     if (final === undefined || !final.nonce.endsWith(exchange.nonce)) return refused();
     const signed = authMessage(exchange.clientFirst.bare, exchange.serverFirst, final.withoutProof);
     const { account } = exchange;
-    const isRight = isProofOf(mechanism, account?.credential.storedKey ?? Buffer.alloc(mechanism.keyBytes), {
+    const isValid = isProofOf(mechanism, account?.credential.storedKey ?? Buffer.alloc(mechanism.keyBytes), {
       proof: final.proof,
       authMessage: signed,
     });
-    if (!isRight || account === undefined) return refused();
+    if (!isValid || account === undefined) return refused();
     return accepted(account, Buffer.from(serverFinal(hmac(mechanism, account.credential.serverKey, signed))));
   }
 

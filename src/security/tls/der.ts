@@ -29,14 +29,14 @@ interface Read {
 function readAt(bytes: Buffer, at: number, depth: number): Read {
   if (depth > MAX_DEPTH) throw new RangeError('ASN.1 is nested too deeply');
   const tag = bytes.readUInt8(at);
-  if ((tag & 0x1f) === 0x1f) throw new RangeError('ASN.1 tags of several bytes are not read');
+  if ((tag & 0x1f) === 0x1f) throw new RangeError('multi-byte ASN.1 tags are not supported');
   const first = bytes.readUInt8(at + 1);
   if (first === 0x80) return readUntilEnd(bytes, { tag, start: at + 2 }, depth);
   const lengthBytes = first < 0x80 ? 0 : first & 0x7f;
   const length = lengthBytes === 0 ? first : bytes.readUIntBE(at + 2, lengthBytes);
   const start = at + 2 + lengthBytes;
   const end = start + length;
-  if (end > bytes.length) throw new RangeError('an ASN.1 value is cut off');
+  if (end > bytes.length) throw new RangeError('an ASN.1 value is truncated');
   return { value: { tag, content: bytes.subarray(start, end) }, end };
 }
 

@@ -32,7 +32,7 @@ class JksReader {
 
   take(size: number): Buffer {
     const end = this.#at + size;
-    if (end > this.#bytes.length - DIGEST_BYTES) throw new RangeError('the key store is cut off');
+    if (end > this.#bytes.length - DIGEST_BYTES) throw new RangeError('the key store is truncated');
     this.#at = end;
     return this.#bytes.subarray(end - size, end);
   }

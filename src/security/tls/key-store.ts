@@ -60,17 +60,17 @@ export function readKeyStore(file: StoreFile): StoreEntry[] {
 }
 
 function formatHint(bytes: Buffer): string | undefined {
-  if (bytes.includes('-----BEGIN '))
-    return 'the file is PEM: set its type to PEM, and leave the password of the store out';
+  if (bytes.includes('-----BEGIN ')) return 'the file is PEM: set the store type to PEM, and remove the store password';
   if (bytes.length < 4 || bytes.readUInt32BE(0) !== JCEKS_MAGIC) return undefined;
-  return 'the file is JCEKS: keytool -importkeystore makes PKCS12 of it, which Kafka reads as well';
+  return 'the file is JCEKS: convert it to PKCS12 with keytool -importkeystore';
 }
 
 function wrongPassword(failed: string, { what }: WrongPasswordError, { keyPassword }: StoreFile): ConfigError {
   if (what === 'store') return new ConfigError(`${failed}: keystore password was incorrect`);
-  const hint = 'set ssl.key.password to the password of the key itself';
-  if (keyPassword === null) return new ConfigError(`${failed}: its password does not open the private key`, { hint });
-  return new ConfigError(`${failed}: ssl.key.password does not open the private key`);
+  const hint = 'set ssl.key.password to the password of the private key';
+  if (keyPassword === null)
+    return new ConfigError(`${failed}: the store password does not decrypt the private key`, { hint });
+  return new ConfigError(`${failed}: ssl.key.password does not decrypt the private key`);
 }
 
 /** Reads a PEM key store: one private key and its certificate chain. */
@@ -93,7 +93,9 @@ function privateKey(entry: PemEntry, passphrase: string | null): Uint8Array {
     const key = createPrivateKey(passphrase === null ? opened : { key: opened, passphrase });
     return key.export({ type: 'pkcs8', format: 'der' });
   } catch (error) {
-    const problem = isEncrypted ? 'ssl.key.password does not open the private key' : 'Private key could not be loaded';
+    const problem = isEncrypted
+      ? 'ssl.key.password does not decrypt the private key'
+      : 'Private key could not be loaded';
     throw Object.assign(new ConfigError(problem), { cause: error });
   }
 }

@@ -40,11 +40,11 @@ export function listenerValue(config: BrokerConfig, listener: string, hasSasl = 
  * metadata may hold other values that never took effect. Those must not admit clients that the file rejects, or cut off
  * the quorum, which is needed to undo them.
  */
-export function alteredValue(ofFile: SslValue, altered: SslValue, isOfControllers: boolean): SslValue {
+export function alteredValue(fileValue: SslValue, altered: SslValue, isControllerListener: boolean): SslValue {
   return (name) => {
-    const [before, after] = [ofFile(name), altered(name)];
+    const [before, after] = [fileValue(name), altered(name)];
     if (name === SECURITY_LEVEL) return before;
     if (name === CLIENT_AUTH && BY_STRICTNESS.indexOf(after) < BY_STRICTNESS.indexOf(before)) return before;
-    return isOfControllers && SSL_KEYS.includes(name) && !STORE_KEYS.has(name) ? before : after;
+    return isControllerListener && SSL_KEYS.includes(name) && !STORE_KEYS.has(name) ? before : after;
   };
 }

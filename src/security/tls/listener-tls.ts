@@ -9,10 +9,10 @@ import { ConfigError } from '../../config/config-error.ts';
 import { cryptoModule } from '../../runtime/builtin-modules.ts';
 import type { Clock, Files, ServerTls } from '../../runtime/runtime.ts';
 import { withDefaultStore } from './default-stores.ts';
-import { distrust, purposeProblem, timeProblem } from './distrust.ts';
-import { FollowedStores } from './followed-stores.ts';
 import { alteredValue, ENGINE, listenerValue, SSL_KEYS } from './listener-keys.ts';
+import { StoreWatcher } from './store-watcher.ts';
 import { type SslValue, serverTls } from './tls-settings.ts';
+import { purposeProblem, rejectionReason, timeProblem } from './trust-check.ts';
 import { subjectName } from './x509.ts';
 
 const DEFAULT_ENGINE = 'org.apache.kafka.common.security.ssl.DefaultSslEngineFactory';
@@ -32,49 +32,49 @@ type Peers = 'brokers' | 'nodes';
 
 export class ListenerTls {
   readonly #options: ListenerTlsOptions;
-  readonly #ofFile: SslValue;
+  readonly #fileValue: SslValue;
   #value: SslValue;
   #settings: ServerTls;
-  #stores: FollowedStores;
+  #stores: StoreWatcher;
   /** Rejected dynamic configs. Their files may still appear or become valid. */
-  #refused: { readonly value: SslValue; readonly stores: FollowedStores } | undefined;
-  readonly #isOfControllers: boolean;
+  #refused: { readonly value: SslValue; readonly stores: StoreWatcher } | undefined;
+  readonly #isControllerListener: boolean;
   /**
    * The kind of nodes that connect here with the same trust store, and to which outgoing connections present this
    * certificate. Undefined if only clients are known to connect.
    */
   readonly #peers: Peers | undefined;
   /** The dynamic configs that were overridden by the file, as last logged. */
-  #left = '';
+  #overridden = '';
   /**
    * Why other brokers would reject the start-up certificate. The error is held until it is known whether dynamic
    * configs replace the certificate.
    */
-  #doubt: ConfigError | undefined;
+  #startupError: ConfigError | undefined;
 
   /** Throws a ConfigError if the listener cannot be secured as configured. */
   constructor(config: BrokerConfig, options: ListenerTlsOptions) {
     this.#options = options;
-    this.#ofFile = this.#givenIn(config);
-    this.#value = this.#ofFile;
-    this.#stores = new FollowedStores(this.#value, options);
-    this.#isOfControllers = config.controllerListenerNames.includes(options.listener);
+    this.#fileValue = this.#givenIn(config);
+    this.#value = this.#fileValue;
+    this.#stores = new StoreWatcher(this.#value, options);
+    this.#isControllerListener = config.controllerListenerNames.includes(options.listener);
     this.#settings = this.#readAtStart();
     this.#peers = peersOf(options.listener, config, this.#settings);
     // Kafka starts a controller regardless of its certificate.
     if (this.#peers === 'brokers')
-      this.#doubt = this.#distrusted(this.#settings, this.#settings, options.clock.nowMs());
-    if (this.#doubt !== undefined) return;
-    this.#warnOfTime(this.#settings, this.#value);
-    const unfit = this.#unfit(this.#settings);
-    if (unfit !== undefined) options.logger.warn(unfit);
+      this.#startupError = this.#trustError(this.#settings, this.#settings, options.clock.nowMs());
+    if (this.#startupError !== undefined) return;
+    this.#warnOfValidity(this.#settings, this.#value);
+    const usageProblem = this.#keyUsageProblem(this.#settings);
+    if (usageProblem !== undefined) options.logger.warn(usageProblem);
   }
 
   /** The settings for the next connection. */
   get settings(): ServerTls {
     const refused = this.#refused;
-    if (refused?.stores.haveChanged(refused.value)) this.#takeAltered(refused.value, 'its files have changed');
-    if (this.#stores.haveChanged(this.#value)) this.#take(this.#value, 'its files have changed');
+    if (refused?.stores.haveChanged(refused.value)) this.#applyDynamic(refused.value, 'its files have changed');
+    if (this.#stores.haveChanged(this.#value)) this.#load(this.#value, 'its files have changed');
     return this.#settings;
   }
 
@@ -102,11 +102,11 @@ export class ListenerTls {
    */
   update(config: BrokerConfig): void {
     const value = this.#valueIn(config);
-    this.#warnOfLeft(this.#givenIn(config), value);
-    this.#takeAltered(value, 'its configs have changed');
-    const doubt = this.#doubt;
-    this.#doubt = undefined;
-    if (doubt !== undefined) throw doubt;
+    this.#warnOfOverridden(this.#givenIn(config), value);
+    this.#applyDynamic(value, 'its configs have changed');
+    const startupError = this.#startupError;
+    this.#startupError = undefined;
+    if (startupError !== undefined) throw startupError;
   }
 
   /** Adds the listener's name to errors, because a node has several listeners and most errors name none. */
@@ -127,16 +127,18 @@ export class ListenerTls {
   }
 
   #valueIn(config: BrokerConfig): SslValue {
-    return alteredValue(this.#ofFile, this.#givenIn(config), this.#isOfControllers);
+    return alteredValue(this.#fileValue, this.#givenIn(config), this.#isControllerListener);
   }
 
-  #warnOfLeft(given: SslValue, value: SslValue): void {
+  #warnOfOverridden(given: SslValue, value: SslValue): void {
     const { listener, logger } = this.#options;
     const left = SSL_KEYS.filter((name) => given(name) !== value(name)).join(', ');
-    if (left !== '' && left !== this.#left) {
-      logger.warn(`Listener ${listener} keeps ${left} as the node's file has it: alter it there, and restart the node`);
+    if (left !== '' && left !== this.#overridden) {
+      logger.warn(
+        `Listener ${listener} ignores the dynamic value of ${left}: change it in the properties file and restart the node`,
+      );
     }
-    this.#left = left;
+    this.#overridden = left;
   }
 
   #isSame(value: SslValue): boolean {
@@ -147,59 +149,61 @@ export class ListenerTls {
     const engine = value(ENGINE) ?? DEFAULT_ENGINE;
     if (engine !== DEFAULT_ENGINE) {
       throw new ConfigError(
-        `listener ${this.#options.listener} has ${engine} decide whom it trusts, and kts runs no Java`,
+        `listener ${this.#options.listener} uses the SSL engine factory ${engine}, but kts cannot run Java classes`,
         {
-          hint: `take ${ENGINE} out, or run this node with Apache Kafka`,
+          hint: `remove ${ENGINE}, or run this node with Apache Kafka`,
         },
       );
     }
     const settings = serverTls(value, this.#options.files);
     if (settings.cert !== undefined) return settings;
-    throw new ConfigError(`listener ${this.#options.listener} speaks SSL, and has no certificate`, {
-      hint: 'set ssl.keystore.location and ssl.keystore.password, or ssl.keystore.type=PEM with the certificate itself',
+    throw new ConfigError(`listener ${this.#options.listener} uses SSL but has no certificate`, {
+      hint: 'set ssl.keystore.location and ssl.keystore.password, or ssl.keystore.type=PEM with an inline key and certificate',
     });
   }
 
-  #takeAltered(value: SslValue, why: string): void {
-    const stores = this.#refused?.stores ?? new FollowedStores(null, this.#options);
+  #applyDynamic(value: SslValue, why: string): void {
+    const stores = this.#refused?.stores ?? new StoreWatcher(null, this.#options);
     this.#refused = undefined;
     if (this.#isSame(value)) return;
-    this.#take(value, why, stores);
+    this.#load(value, why, stores);
     if (this.#value === value) this.#stores = stores;
     else this.#refused = { value, stores };
   }
 
-  #take(value: SslValue, why: string, stores = this.#stores): void {
+  #load(value: SslValue, why: string, stores = this.#stores): void {
     const { listener, logger } = this.#options;
     const read = (): void => {
       const settings = this.#read(value);
       this.#checkTrust(settings, settings, this.#options.clock.nowMs());
       // If other brokers reject the previous certificate, none relies on its identity.
-      if (this.#doubt === undefined) this.#checkSuccessor(settings, value);
+      if (this.#startupError === undefined) this.#checkSuccessor(settings, value);
       this.#settings = settings;
       this.#value = value;
-      this.#doubt = undefined;
+      this.#startupError = undefined;
       logger.info(`Listener ${listener} has new certificates: ${why}`);
-      this.#warnOfTime(settings, value);
+      this.#warnOfValidity(settings, value);
     };
     stores.take(value, read, (failure) => {
-      logger.error(`Listener ${listener} keeps its certificates, the new ones are refused: ${causeText(failure)}`);
+      logger.error(
+        `Listener ${listener} keeps its certificates because the new ones were rejected: ${causeText(failure)}`,
+      );
     });
   }
 
-  #checkTrust(shown: ServerTls, trusting: ServerTls, nowMs?: number): void {
-    const refusal = this.#distrusted(shown, trusting, nowMs);
+  #checkTrust(presented: ServerTls, trusting: ServerTls, nowMs?: number): void {
+    const refusal = this.#trustError(presented, trusting, nowMs);
     if (refusal !== undefined) throw refusal;
   }
 
   /** Kafka tests a handshake of the listener with itself, and rejects settings that could not work between brokers. */
-  #distrusted(shown: ServerTls, trusting: ServerTls, nowMs?: number): ConfigError | undefined {
-    const reason = this.#peers === undefined ? undefined : whyDistrusted(shown, trusting, nowMs);
+  #trustError(presented: ServerTls, trusting: ServerTls, nowMs?: number): ConfigError | undefined {
+    const reason = this.#peers === undefined ? undefined : whyUntrusted(presented, trusting, nowMs);
     if (reason === undefined) return undefined;
     return new ConfigError(
-      `Other ${this.#peers} would refuse the certificate of listener ${this.#options.listener}: ${reason}`,
+      `Other ${this.#peers} would reject the certificate of listener ${this.#options.listener}: ${reason}`,
       {
-        hint: 'kts certificates show tells what a store or a server.properties has',
+        hint: 'inspect the store or server.properties with kts certificates show',
       },
     );
   }
@@ -208,43 +212,44 @@ export class ListenerTls {
    * Java ignores the key usage of a certificate that is itself in the trust store, but OpenSSL does not. A node starts
    * with such a certificate, which is harmless until it has a kts peer, but does not switch to one.
    */
-  #unfit({ cert = [], clientAuth }: ServerTls): string | undefined {
+  #keyUsageProblem({ cert = [], clientAuth }: ServerTls): string | undefined {
     if (this.#peers === undefined) return undefined;
     const { X509Certificate } = cryptoModule();
     const problems = [cert]
       .flat()
       .map((pem) => purposeProblem(new X509Certificate(pem as string), clientAuth !== 'none'));
     if (problems.includes(undefined)) return undefined;
-    return `Other ${this.#peers} of kts would refuse the certificate of listener ${this.#options.listener}: ${problems[0]}`;
+    return `Other ${this.#peers} that run kts would reject the certificate of listener ${this.#options.listener}: ${problems[0]}`;
   }
 
   /**
    * As in Kafka, a certificate outside its validity period is accepted on a client listener, and on a broker listener
    * if it is itself in the trust store.
    */
-  #warnOfTime({ cert = [] }: ServerTls, value: SslValue): void {
+  #warnOfValidity({ cert = [] }: ServerTls, value: SslValue): void {
     const { listener, clock, logger } = this.#options;
     const { X509Certificate } = cryptoModule();
     const source = value('ssl.keystore.location') ?? 'ssl.keystore.certificate.chain';
     for (const pem of [cert].flat()) {
       const problem = timeProblem(new X509Certificate(pem as string), clock.nowMs());
       if (problem === undefined) continue;
-      logger.warn(`Clients may refuse the certificate of listener ${listener}: ${problem} (${source})`);
+      logger.warn(`Clients may reject the certificate of listener ${listener}: ${problem} (${source})`);
     }
   }
 
   /** Clients identify a node by its names. As in Kafka, a new certificate must keep them unless changes are allowed. */
   #checkSuccessor(next: ServerTls, value: SslValue): void {
-    const unfit = this.#unfit(next);
-    if (unfit !== undefined && this.#unfit(this.#settings) === undefined) throw new ConfigError(unfit);
-    const [old, young] = [identities(this.#settings), identities(next)];
-    if (old.length !== young.length) {
+    const usageProblem = this.#keyUsageProblem(next);
+    if (usageProblem !== undefined && this.#keyUsageProblem(this.#settings) === undefined)
+      throw new ConfigError(usageProblem);
+    const [old, updated] = [identities(this.#settings), identities(next)];
+    if (old.length !== updated.length) {
       throw new ConfigError(
-        `Keystore entries do not match, existing store contains ${old.length} entries, new store contains ${young.length} entries`,
+        `Keystore entries do not match, existing store contains ${old.length} entries, new store contains ${updated.length} entries`,
       );
     }
     old.forEach((existing, at) => {
-      const { name, alternatives } = young[at] as Identity;
+      const { name, alternatives } = updated[at] as Identity;
       if (value('ssl.allow.dn.changes') !== 'true' && name.toLowerCase() !== existing.name.toLowerCase()) {
         throw new ConfigError(`Keystore DistinguishedName does not match: existing=${existing.name}, new=${name}`);
       }
@@ -261,14 +266,14 @@ function peersOf(listener: string, config: BrokerConfig, settings: ServerTls): P
   if (config.isBroker && config.interBrokerListenerName === listener) return 'brokers';
   // A controller need not trust its own certificate. If it does, a change must preserve that.
   const isOfQuorum = config.controllerListenerNames[0] === listener;
-  return isOfQuorum && whyDistrusted(settings, settings) === undefined ? 'nodes' : undefined;
+  return isOfQuorum && whyUntrusted(settings, settings) === undefined ? 'nodes' : undefined;
 }
 
-function whyDistrusted({ cert = [] }: ServerTls, { ca, clientAuth }: ServerTls, nowMs?: number): string | undefined {
+function whyUntrusted({ cert = [] }: ServerTls, { ca, clientAuth }: ServerTls, nowMs?: number): string | undefined {
   if (ca === undefined) return undefined;
   const authorities = [ca].flat() as string[];
-  const trust = { authorities, isAlsoOfClient: clientAuth !== 'none', ...(nowMs === undefined ? {} : { nowMs }) };
-  const reasons = ([cert].flat() as string[]).map((chain) => distrust(chain, trust));
+  const trust = { authorities, isAlsoClient: clientAuth !== 'none', ...(nowMs === undefined ? {} : { nowMs }) };
+  const reasons = ([cert].flat() as string[]).map((chain) => rejectionReason(chain, trust));
   // If there are keys of several types, nodes use only one of them.
   return reasons.includes(undefined) ? undefined : reasons[0];
 }

@@ -54,7 +54,7 @@ export function digestName(identifier: string): string {
 
 export function iterationCount(value: DerValue): number {
   const count = derNumber(value);
-  if (count < 1 || count > MAX_ITERATIONS) throw new RangeError(`${count} iterations`);
+  if (count < 1 || count > MAX_ITERATIONS) throw new RangeError(`invalid iteration count ${count}`);
   return count;
 }
 
@@ -91,7 +91,7 @@ function decryptPbes2(parameters: DerValue, encrypted: Uint8Array, password: str
   const derivation = derChild(derChild(parameters, 0), 1);
   const scheme = derChild(parameters, 1);
   const cipher = PBES2_CIPHERS[derObjectIdentifier(derChild(scheme, 0))];
-  if (cipher === undefined) throw new RangeError('unknown cipher of PBES2');
+  if (cipher === undefined) throw new RangeError('unknown PBES2 cipher');
   const key = pbkdf2Key(derivation, password, cipher.keySize);
   return decipher(cipher.name, { key, iv: derOctets(derChild(scheme, 1)) }, encrypted);
 }

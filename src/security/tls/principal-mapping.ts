@@ -32,7 +32,7 @@ function parseRule(rule: string): PrincipalMapping {
     const message = `Invalid rule: \`${rule}\`, unmatched substring: \`${rule.slice(whole.length)}\``;
     throw new ConfigError(message, {
       exception: ILLEGAL_ARGUMENT,
-      hint: 'ssl.principal.mapping.rules: write RULE:pattern/replacement/, for instance RULE:^CN=(.*?),.*$/$1/,DEFAULT',
+      hint: 'ssl.principal.mapping.rules: use RULE:pattern/replacement/, for example RULE:^CN=(.*?),.*$/$1/,DEFAULT',
     });
   }
   if (isDefault !== undefined) return (name) => name;
@@ -79,7 +79,7 @@ function withGroups(replacement: string, groups: readonly (string | undefined)[]
     if (letter !== undefined) return letter;
     if (name !== undefined) {
       if (Object.hasOwn(named, name)) return named[name] ?? '';
-      throw new ConfigError(`ssl.principal.mapping.rules: no group has the name ${name}`);
+      throw new ConfigError(`ssl.principal.mapping.rules: the pattern has no group named ${name}`);
     }
     for (let size = (digits as string).length; size > 0; size--) {
       const index = Number((digits as string).slice(0, size));

@@ -56,6 +56,6 @@ export function decryptRc2(encrypted: Uint8Array, keyBytes: Uint8Array, iv: Uint
       plain[at + i] = (((words[i >> 1] as number) >>> (8 * (i & 1))) & 0xff) ^ (before[i] as number);
   }
   const padding = plain[plain.length - 1] as number;
-  if (padding === 0 || padding > BLOCK) throw new RangeError('RC2: the padding is wrong');
+  if (padding === 0 || padding > BLOCK) throw new RangeError('invalid RC2 padding');
   return plain.subarray(0, plain.length - padding);
 }

@@ -9,7 +9,6 @@ import { SECURITY_LEVEL } from '../../config/keys/kts-keys.ts';
 import { cryptoModule } from '../../runtime/builtin-modules.ts';
 import { checkClientTls, checkServerTls } from '../../runtime/node/node-tls.ts';
 import type { ClientTls, Files, ServerTls, TlsOptions, TlsVersion } from '../../runtime/runtime.ts';
-import { opensslCipher } from './cipher-suites.ts';
 import { pemCertificates, pemKeyEntry, readKeyStore, type StoreEntry } from './key-store.ts';
 import { toPem } from './pem.ts';
 
@@ -21,7 +20,7 @@ type StoreFiles = Pick<Files, 'readFileSync'>;
 export function clientTls(value: SslValue, files: StoreFiles): ClientTls {
   const verifyHostName = (value('ssl.endpoint.identification.algorithm') ?? '') !== '';
   const settings = { ...tlsOptions(value, files), verifyHostName };
-  inWords(() => checkClientTls(settings));
+  checkWithOpenSsl(() => checkClientTls(settings));
   return settings;
 }
 
@@ -31,34 +30,33 @@ export function serverTls(value: SslValue, files: StoreFiles): ServerTls {
     ...tlsOptions(value, files),
     clientAuth: clientAuth === 'required' || clientAuth === 'requested' ? clientAuth : 'none',
   };
-  inWords(() => checkServerTls(settings));
+  checkWithOpenSsl(() => checkServerTls(settings));
   return settings;
 }
 
 /** Clearer messages for the most common OpenSSL errors. */
-const REFUSALS: Readonly<Record<string, string>> = {
-  'key values mismatch':
-    'The private key does not belong to the certificate, which has to be the first one of its chain',
-  'no cipher match': 'ssl.cipher.suites names no cipher suite that is known here',
+const OPENSSL_ERRORS: Readonly<Record<string, string>> = {
+  'key values mismatch': 'The private key does not match the certificate, which must be the first in its chain',
+  'no cipher match': 'ssl.cipher.suites names no supported cipher suite',
   'ee key too small': `The certificate's key is too short: reissue it with an RSA key of 2048 bits, or lower ${SECURITY_LEVEL}`,
   'ca key too small': `A CA in the certificate chain has a key that is too short: replace the CA, or set ${SECURITY_LEVEL}=1`,
   'ca md too weak': `The certificate chain is signed with SHA-1 or MD5: reissue it with SHA-256, or set ${SECURITY_LEVEL}=0`,
 };
 
 /** Checks the settings now, because otherwise every connection would fail with the same error. */
-function inWords(check: () => void): void {
+function checkWithOpenSsl(check: () => void): void {
   try {
     check();
   } catch (error) {
     const { message } = error as Error;
-    throw Object.assign(new ConfigError(REFUSALS[message] ?? `OpenSSL refuses the ssl settings: ${message}`), {
+    throw Object.assign(new ConfigError(OPENSSL_ERRORS[message] ?? `OpenSSL rejected the ssl settings: ${message}`), {
       cause: error,
     });
   }
 }
 
 function tlsOptions(value: SslValue, files: StoreFiles): TlsOptions {
-  const own = oneOfEachKind(ownEntries(value, files));
+  const own = onePerKeyType(ownEntries(value, files));
   const trusted = trustedCertificates(value, files);
   const suites = listed(value('ssl.cipher.suites'));
   return {
@@ -84,7 +82,7 @@ const chainPem = ({ certificates }: StoreEntry): string =>
  * OpenSSL takes one certificate per key type and picks one that the peer supports. Among several of one type, Java
  * picks the first in HashMap order of their aliases. The same store must present the same certificate here.
  */
-function oneOfEachKind(entries: readonly StoreEntry[]): StoreEntry[] {
+function onePerKeyType(entries: readonly StoreEntry[]): StoreEntry[] {
   const byKind = new Map<string | undefined, StoreEntry>();
   for (const entry of inSetOrder(entries, ({ alias }) => alias.toLowerCase())) {
     const type = keyType(entry);
@@ -124,7 +122,7 @@ function versions(enabled: readonly string[]): Pick<TlsOptions, 'minVersion' | '
   const first = Math.min(...places);
   const last = Math.max(...places);
   if (new Set(places).size < last - first + 1) {
-    throw new ConfigError(`ssl.enabled.protocols=${enabled.join(',')} leaves out a version between two others`);
+    throw new ConfigError(`ssl.enabled.protocols=${enabled.join(',')} must not skip a version`);
   }
   return { minVersion: VERSIONS[first] as TlsVersion, maxVersion: VERSIONS[last] as TlsVersion };
 }
@@ -157,7 +155,7 @@ function ownEntries(value: SslValue, files: StoreFiles): readonly StoreEntry[] {
   const entries = readKeyStore({ path, type, bytes, password, keyPassword, withKeys: true }).filter(
     (entry) => entry.key !== null,
   );
-  refuse(entries.length === 0, `${path} has no private key: ssl.keystore.location wants the store with the key`);
+  refuse(entries.length === 0, `${path} has no private key: ssl.keystore.location must name a store with a key`);
   return entries;
 }
 
@@ -206,11 +204,29 @@ function storeBytes(path: string, files: StoreFiles): Buffer {
 }
 
 function pathHint(path: string): string | undefined {
-  if (/^(?:~|\$)/.test(path)) return 'no shell reads a properties file: write the whole path';
+  if (/^(?:~|\$)/.test(path)) return '~ and $VARIABLE are not expanded in a properties file: use the full path';
   // A properties file drops a single backslash, or turns `\t` into a tab.
-  return /^[A-Za-z]:[^\\/]/.test(path) ? 'write a backslash twice in a properties file, or take /' : undefined;
+  return /^[A-Za-z]:[^\\/]/.test(path) ? 'double each backslash in a properties file, or use /' : undefined;
 }
 
 function refuse(condition: boolean, message: string): void {
   if (condition) throw new ConfigError(message);
+}
+
+/* Translates the Java cipher suite names in `ssl.cipher.suites` to OpenSSL's. */
+
+/**
+ * `TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256` becomes `ECDHE-RSA-AES128-GCM-SHA256`. TLS 1.3 suites have the same name in
+ * both.
+ */
+function opensslCipher(name: string): string {
+  const found = /^(?:TLS|SSL)_(\w+?)_WITH_(\w+)$/.exec(name);
+  if (found === null) return name;
+  const exchange = found[1] === 'RSA' ? '' : `${found[1]?.replaceAll('_', '-')}-`;
+  const cipher = (found[2] as string)
+    .replace('3DES_EDE_CBC', 'DES-CBC3')
+    .replace(/^CHACHA20_POLY1305_SHA256$/, 'CHACHA20-POLY1305')
+    .replace(/^(AES|ARIA|CAMELLIA)_(\d+)_(?:CBC_)?/, '$1$2-')
+    .replaceAll('_', '-');
+  return `${exchange}${cipher}`;
 }

@@ -48,11 +48,11 @@ export function isParty(token: DelegationTokenRecord, principal: Principal): boo
  * Only a client with its own credentials may request tokens: neither an anonymous client nor one that authenticated
  * with a token.
  */
-export function mayAskForTokens(principal: Principal): boolean {
+export function mayRequestTokens(principal: Principal): boolean {
   return principal.tokenAuthenticated !== true && !isSamePrincipal(principal, ANONYMOUS);
 }
 
 /** Token responses have an error code but no message. */
-export function refuseTokenRequest(code: number): never {
+export function rejectTokenRequest(code: number): never {
   throw new KafkaError(code, errorName(code));
 }

@@ -82,7 +82,7 @@ export interface BrokerNodeOptions {
   readonly quorum: QuorumNode;
   readonly authorization: Authorization;
   readonly channels: ControllerChannels;
-  readonly answerBytes: () => number;
+  readonly responseBytes: () => number;
   readonly quotas: ClientQuotas;
   /** Called when the node cannot continue. */
   readonly onFatal: (cause: unknown) => void;
@@ -323,7 +323,7 @@ export class BrokerNode {
   }
 
   #makeServices(replicas: ReplicaManager): BrokerServices {
-    const { config, clusterId, runtime, logger, logs, channels, quorum, answerBytes } = this.#options;
+    const { config, clusterId, runtime, logger, logs, channels, quorum, responseBytes } = this.#options;
     const slots = config['max.incremental.fetch.session.cache.slots'];
     const current = () => this.#config;
     const groups = () => this.#coordinators?.group;
@@ -374,7 +374,7 @@ export class BrokerNode {
       },
       image: () => this.#image,
       absentPartitionError: (topic, partition) => absentPartitionError(this.#image, config.nodeId, topic, partition),
-      responseBytesLeft: () => Math.max(0, RESPONSE_BUDGET_BYTES - answerBytes()),
+      responseBytesLeft: () => Math.max(0, RESPONSE_BUDGET_BYTES - responseBytes()),
       autoCreateTopics: (names, client) =>
         this.#topicCreation.create(names, this.#options.authorization.isEnforced ? client : null),
     };

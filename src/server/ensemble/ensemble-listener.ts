@@ -16,7 +16,7 @@ import { type EnsembleState, fourLetterResponse, NO_QUORUM, type QuorumStats } f
 const ENDPOINT_BROKERS = 1;
 
 export const ensembleListener: ListenerKind = {
-  answerWord: (word, node) => fourLetterResponse(word, () => ensembleState(node())),
+  fourLetterReply: (word, node) => fourLetterResponse(word, () => ensembleState(node())),
   controllerRows: (rows, deps) => [
     ...rows.map((row) => {
       if (row.apiKey === ApiKey.DescribeCluster) return withBrokerList(row, deps);

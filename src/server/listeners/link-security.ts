@@ -28,7 +28,7 @@ export interface LinkSecurityOptions {
   readonly systemProperties?: ReadonlyMap<string, string> | undefined;
 }
 
-interface Way {
+interface LinkTarget {
   readonly listener: string;
   readonly protocol: SecurityProtocol;
   readonly mechanism: string;
@@ -69,8 +69,8 @@ function asListener(ofFiles: () => ClientTls, ofListener: () => ServerTls | unde
   };
 }
 
-async function channelTo(options: LinkSecurityOptions, way: Way): Promise<ChannelSecurity> {
-  const { listener, protocol, mechanism } = way;
+async function channelTo(options: LinkSecurityOptions, target: LinkTarget): Promise<ChannelSecurity> {
+  const { listener, protocol, mechanism } = target;
   if (protocol === 'PLAINTEXT') return PLAINTEXT;
   const { config, runtime, logger, systemProperties } = options;
   const [{ clientSecurity }, { nodeModule }, { secureChannel }] = await Promise.all([
@@ -81,9 +81,9 @@ async function channelTo(options: LinkSecurityOptions, way: Way): Promise<Channe
   const values = new ListenerValues(config.values.given, listener);
   const jaas = () => nodeModule({ values, mechanism, files: runtime.files, ...options });
   const value = (name: string): string | null => values.text(name, mechanism);
-  const certificatesKept = (failure: unknown): void =>
+  const onReloadFailure = (failure: unknown): void =>
     logger.error(
-      `Links over listener ${listener} keep their certificates, the new ones are refused: ${causeText(failure)}`,
+      `Outgoing connections for listener ${listener} keep their certificates because the new ones were rejected: ${causeText(failure)}`,
     );
   try {
     const { tls, login } = await clientSecurity({
@@ -93,11 +93,11 @@ async function channelTo(options: LinkSecurityOptions, way: Way): Promise<Channe
       jaas,
       runtime,
       systemProperties,
-      certificatesKept,
+      onReloadFailure,
     });
     return secureChannel({ login, tls: tls && asListener(tls, () => options.listenerTls(listener)) });
   } catch (error) {
-    throw new KtsError(`This node cannot get to others over listener ${listener}: ${causeText(error)}`, {
+    throw new KtsError(`This node cannot connect to other nodes through listener ${listener}: ${causeText(error)}`, {
       cause: error,
       ...(error instanceof KtsError && error.hint !== undefined ? { hint: error.hint } : {}),
     });

@@ -27,7 +27,7 @@ export interface ListenerKind {
    * Returns the reply to a connection that starts with a four-letter command instead of a frame, or undefined for an
    * unknown command.
    */
-  answerWord(word: string, node: () => ListenerNode): string | undefined;
+  fourLetterReply(word: string, node: () => ListenerNode): string | undefined;
   /** The rows of a controller listener of this kind, derived from those of the other controller listeners. */
   controllerRows(rows: readonly ApiRow[], deps: ListenerDeps): readonly ApiRow[];
 }

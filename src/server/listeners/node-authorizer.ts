@@ -19,7 +19,7 @@ export function superUsersOf(text: string): Set<string> {
   for (const user of text.split(';').map((part) => part.trim())) {
     if (user === '') continue;
     if (!/^[^:]+:/.test(user)) {
-      throw new KtsError(`super.users has ${user}, which lacks its type`, {
+      throw new KtsError(`super.users entry ${user} has no principal type`, {
         hint: `write User:${user}`,
         exitCode: EXIT.usage,
       });

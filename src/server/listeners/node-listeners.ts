@@ -3,6 +3,7 @@
  * controller keeps serving the quorum after the broker in its process has shut down.
  */
 
+import { addressText } from '../../base/address-text.ts';
 import type { AssertionFailure } from '../../base/assert.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
@@ -26,7 +27,6 @@ import type { Runtime, ServerTls } from '../../runtime/runtime.ts';
 import type { QuorumNode } from '../quorum/quorum-node.ts';
 import type { ListenerDeps, ListenerKind } from './listener-kind.ts';
 import type { ListenerSecurity } from './listener-security.ts';
-import { openListenersWarning } from './open-listeners.ts';
 
 /**
  * The backlog if `socket.listen.backlog.size` is not set: as many pending connections as the system allows. After a
@@ -129,8 +129,8 @@ export class NodeListeners {
     const { config, logger } = this.#options;
     const acceptor = logger.named('kafka.network.DataPlaneAcceptor');
     await this.limitConnections(config);
-    const told = [...config.advertisedListeners, ...config.advertisedControllerListeners];
-    if (told.some(({ host }) => host === '')) this.#hostname = await canonicalHostName(this.#options.hostname);
+    const advertised = [...config.advertisedListeners, ...config.advertisedControllerListeners];
+    if (advertised.some(({ host }) => host === '')) this.#hostname = await canonicalHostName(this.#options.hostname);
     const authenticators = await this.#authenticators();
     const prepared: [Endpoint, ListenerOptions][] = [];
     for (const endpoint of config.listeners) {
@@ -249,8 +249,8 @@ export class NodeListeners {
     this.#broker.server.limits = limits;
     this.#controller.server.limits = limits;
     if (unknown.length === 0) return;
-    throw new KtsError(`max.connections.per.ip.overrides: no address is known for ${unknown.join(', ')}`, {
-      hint: 'Write an IP address, or a name that this machine can look up.',
+    throw new KtsError(`max.connections.per.ip.overrides: cannot resolve ${unknown.join(', ')}`, {
+      hint: 'Use an IP address, or a name that this machine can resolve.',
     });
   }
 
@@ -258,11 +258,11 @@ export class NodeListeners {
     const { config, quorum } = this.#options;
     const { metrics } = this.#controller.server;
     const node = () => ({ config, port: options.port, metrics, quorum: quorum() });
-    const answerWord = (word: string) => kind.answerWord(word, node);
-    if (!isController) return { ...options, answerWord };
+    const fourLetterReply = (word: string) => kind.fourLetterReply(word, node);
+    if (!isController) return { ...options, fourLetterReply };
     const table = this.#controllerTable();
     this.#special.push({ table, kind });
-    return { ...options, table, answerWord };
+    return { ...options, table, fourLetterReply };
   }
 
   #controllerTable(): ApiTable {
@@ -282,7 +282,7 @@ export class NodeListeners {
     return this.#broker.table;
   }
 
-  answerController(rows: readonly ApiRow[], deps: ListenerDeps): void {
+  addControllerRows(rows: readonly ApiRow[], deps: ListenerDeps): void {
     this.#controller.table.add(rows);
     for (const { table, kind } of this.#special) table.add(kind.controllerRows(rows, deps));
   }
@@ -297,8 +297,8 @@ export class NodeListeners {
   }
 
   /** Bytes of large responses that the broker's clients have not read yet. */
-  get answerBytes(): number {
-    return this.#broker.server.answerBytes;
+  get responseBytes(): number {
+    return this.#broker.server.responseBytes;
   }
 
   closeBroker(graceMs: number): Promise<void> {
@@ -362,4 +362,24 @@ function listenFailure(endpoint: Endpoint, error: unknown): KtsError {
     });
   }
   return new KtsError(`Socket server failed to bind to ${where}: ${causeText(error)}`, { cause: error });
+}
+
+/* Warns about unprotected listeners that other machines can reach, because the operator may not be aware of them. */
+
+const isLoopback = (host: string) => /^(?:localhost$|127\.|::1$|::ffff:127\.)/i.test(host);
+
+/** Returns the log line, or undefined if every listener is protected or bound to loopback. */
+function openListenersWarning(config: BrokerConfig, bound: readonly Listener[]): string | undefined {
+  // With an authorizer, an anonymous client can do only what the ACLs allow User:ANONYMOUS.
+  if (config['authorizer.class.name'] !== '') return undefined;
+  const plaintext = new Set(
+    config.listeners.filter(({ securityProtocol }) => securityProtocol === 'PLAINTEXT').map(({ listener }) => listener),
+  );
+  const open = bound.filter(({ name, host }) => plaintext.has(name) && !isLoopback(host));
+  if (open.length === 0) return undefined;
+  const where = open.map((listener) => `${listener.name} (${addressText(listener)})`).join(' and ');
+  return (
+    `Every client that reaches ${where} from another machine has full access: no encryption, no authentication, no authorizer. ` +
+    'See docs/guides/security.md to secure the node.'
+  );
 }

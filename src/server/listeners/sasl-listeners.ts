@@ -4,13 +4,16 @@ import { causeText, type Logger } from '../../base/logger.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { ListenerValues } from '../../config/listener-values.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
+import { EMPTY_IMAGE } from '../../metadata/image.ts';
+import { scramCredential, scramCredentials } from '../../metadata/scram-credentials.ts';
 import type { Authenticator } from '../../network/server/authenticator.ts';
 import { SaslAuthenticator } from '../../network/server/sasl-login.ts';
-import { httpGet } from '../../runtime/http-text.ts';
+import { httpGet } from '../../runtime/http-client.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { type JaasModule, parseJaasFile } from '../../security/sasl/jaas.ts';
 import { saslMechanisms } from '../../security/sasl/sasl-mechanisms.ts';
-import { scramAccounts } from './scram-accounts.ts';
+import { MIN_ITERATIONS } from '../../security/sasl/scram.ts';
+import type { ScramAccounts } from '../../security/sasl/scram-server.ts';
 import { TokenAccounts } from './token-accounts.ts';
 
 const JAAS_FILE = 'java.security.auth.login.config';
@@ -84,9 +87,27 @@ export class SaslListeners {
       return this.#options.runtime.files.readFileSync(path).toString('utf8');
     } catch (error) {
       throw new KtsError(`${path} cannot be read: ${causeText(error)}`, {
-        hint: `KAFKA_OPTS names it in -D${JAAS_FILE}.`,
+        hint: `Check -D${JAAS_FILE} in KAFKA_OPTS.`,
         cause: error,
       });
     }
   }
+}
+
+/* Looks up SCRAM credentials in the committed metadata, so a change applies from the next authentication. */
+
+function scramAccounts(image: () => MetadataImage | undefined, tokens: TokenAccounts): ScramAccounts {
+  const records = () => (image() ?? EMPTY_IMAGE).scram;
+  return {
+    ofUser: ({ type }, name) => {
+      const credential = scramCredential(records(), type, name);
+      return credential === undefined ? undefined : { credential, principal: { type: 'User', name } };
+    },
+    ofToken: (mechanism, tokenId) => tokens.find(mechanism, tokenId),
+    // Any user's count will do, because a cluster's credentials are usually all created the same way.
+    usualIterations: ({ type }) => {
+      for (const { mechanism, iterations } of scramCredentials(records())) if (mechanism === type) return iterations;
+      return MIN_ITERATIONS;
+    },
+  };
 }

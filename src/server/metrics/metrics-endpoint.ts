@@ -3,7 +3,7 @@ import { addressText } from '../../base/address-text.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
 import { METRICS_PORT } from '../../config/keys/kts-keys.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
-import { type HttpAnswer, listenHttp } from '../../runtime/http-listener.ts';
+import { type HttpReply, listenHttp } from '../../runtime/http-listener.ts';
 import { ProcessWatch } from '../../runtime/process-watch.ts';
 import type { ListenerHandle } from '../../runtime/runtime.ts';
 import { Exposition } from './exposition.ts';
@@ -65,7 +65,7 @@ export class MetricsEndpoint {
     await this.#listener?.close();
   }
 
-  #respond(path: string): HttpAnswer {
+  #respond(path: string): HttpReply {
     if (path !== PATH)
       return { status: 404, contentType: 'text/plain; charset=utf-8', body: `There is only ${PATH}.\n` };
     return { status: 200, contentType: 'text/plain; version=0.0.4; charset=utf-8', body: this.#exposition.text() };

@@ -65,7 +65,7 @@ describe('finding brokers', () => {
     cluster.strangers.add(1).add(2);
     await cluster.until(view.refresh([]));
     const error = (await cluster.until(outcome(view.call(METADATA, NO_TOPICS, { node: 2 })))) as UnreachableError;
-    expect(error.message).toContain('another node has this address by now');
+    expect(error.message).toContain('the address now belongs to a different node');
     expect(error.hint).toContain('metadata.cluster.check.enable=false');
   });
 

@@ -28,7 +28,7 @@ const login = (mechanism: string, jaas: string) => ({
   'ssl.truststore.location': certificatePath('authority.pem'),
 });
 
-/** Those of tokens: test/security/sasl/token-source.test.ts. */
+/** Those of tokens: test/security/oauth/token-source.test.ts. */
 const OF_PASSWORDS = /^(?:ssl\.|sasl\.(?:mechanism|jaas))/;
 
 describe('keys', () => {
@@ -40,7 +40,7 @@ describe('keys', () => {
   });
 
   it.each([
-    [login('GSSAPI', ''), 'sasl.mechanism GSSAPI needs the Kerberos libraries of the system, and kts uses none'],
+    [login('GSSAPI', ''), 'sasl.mechanism GSSAPI is not supported: kts does not use the system Kerberos libraries'],
     [login('DIGEST', `${PLAIN};`), 'Failed to create SaslClient with mechanism DIGEST'],
     [login('PLAIN', `${PLAIN} password="alice-secret";`), 'the JAAS configuration for PLAIN has no username'],
     [login('SCRAM-SHA-512', `${SCRAM} username=a;`), 'the JAAS configuration for SCRAM-SHA-512 has no password'],

@@ -110,7 +110,7 @@ export class FakeCluster {
     const id = Number(options.address.host.slice(1));
     if (!this.brokers.has(id)) throw Object.assign(new Error('refused'), { code: 'ECONNREFUSED' });
     if (this.strangers.has(id) && options.expected !== undefined) {
-      throw new LinkError('another node has this address by now', {
+      throw new LinkError('the address now belongs to a different node', {
         address: options.address,
         isOtherNode: true,
         hint: 'set metadata.cluster.check.enable=false',

@@ -1,14 +1,14 @@
-/** Rules as words mean them, and what is done with them, against rules that a small authorizer in memory keeps. */
+/** Parsing of `acls` arguments, and the resulting operations against a small in-memory authorizer. */
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { addAcls } from '../../../src/admin/acls.ts';
 import type { AdminClient } from '../../../src/admin/admin-client.ts';
 import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { addedText, removeRules } from '../../../src/commands/acls/change.ts';
 import { checkAclsOptions } from '../../../src/commands/acls/check-options.ts';
-import { idleRules } from '../../../src/commands/acls/idle-rules.ts';
+import { ineffectiveRules } from '../../../src/commands/acls/ineffective-rules.ts';
 import { listRules, listText } from '../../../src/commands/acls/list.ts';
 import { aclsTable } from '../../../src/commands/acls/options.ts';
-import { entryText, resourceText, rulesOf, rulesToAdd } from '../../../src/console/acls/acl-words.ts';
+import { entryText, resourceText, rulesOf, rulesToAdd } from '../../../src/console/acls/acl-arguments.ts';
 import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 import type { ParsedOptions } from '../../../src/console/parser/parsed-options.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
@@ -32,11 +32,11 @@ const outcomeOf = (error: KafkaError | undefined) => ({
   errorMessage: error?.message ?? null,
 });
 
-/** As the wire has them; a name is matched exactly. */
+/** ACLs in their wire format. Names match exactly. */
 class Rules {
   kept: Kept[] = [];
   refuse: KafkaError | undefined;
-  /** Whose rules are refused; everybody's when nobody is named. */
+  /** The principal whose rules are rejected. If undefined, all rules are. */
   refusedPrincipal: string | undefined;
 
   readonly client = { cluster: this as unknown as ClusterClient, ofControllers: false } satisfies AdminClient;
@@ -89,8 +89,8 @@ beforeEach(() => {
   rules = new Rules();
 });
 
-describe('what is to be added', () => {
-  it('is every principal with every operation and host, each once', () => {
+describe('the rules to add', () => {
+  it('combine every principal, operation and host once', () => {
     expect(
       texts(
         '--allow-principal User:a --allow-principal User:a --allow-host 1.1.1.1 --allow-host 2.2.2.2 ' +
@@ -106,7 +106,7 @@ describe('what is to be added', () => {
     ]);
   });
 
-  it('is what a role needs', () => {
+  it('cover the permissions of a role', () => {
     const principal = '--allow-principal User:a';
     expect(texts(`${principal} --producer --idempotent --topic t --transactional-id x`)).toEqual([
       ...['DESCRIBE', 'WRITE', 'CREATE'].map((operation) => `TOPIC t User:a * ${operation} ALLOW`),
@@ -123,19 +123,25 @@ describe('what is to be added', () => {
   });
 
   it.each([
-    ['--operation Read --topic t', 'for whom?'],
-    ['--allow-principal User:a --operation Read', 'on what?'],
-    ['--allow-principal User:a --operation Read --topic t --resource-pattern-type match', "'match' is for"],
-    ['--allow-principal User:a --operation Read --topic t --resource-pattern-type fuzzy', "no pattern type 'fuzzy'"],
-    ['--allow-principal User:a --operation Write --group g', 'Write cannot be done to a group'],
-    ['--allow-principal User:a --operation alter_configs --topic t', 'alter_configs cannot be done to a topic'],
-    ['--allow-principal a --topic t', "'a' is no principal"],
-    ['--allow-principal User:a --operation Any --topic t', "'Any' is for filters only"],
-  ])('%s is refused', (line, message) => {
+    ['--operation Read --topic t', 'missing principal'],
+    ['--allow-principal User:a --operation Read', 'missing resource'],
+    ['--allow-principal User:a --operation Read --topic t --resource-pattern-type match', "'match' is valid only"],
+    [
+      '--allow-principal User:a --operation Read --topic t --resource-pattern-type fuzzy',
+      "unknown pattern type 'fuzzy'",
+    ],
+    ['--allow-principal User:a --operation Write --group g', 'Write is not a valid operation on a group'],
+    [
+      '--allow-principal User:a --operation alter_configs --topic t',
+      'alter_configs is not a valid operation on a topic',
+    ],
+    ['--allow-principal a --topic t', "invalid principal 'a'"],
+    ['--allow-principal User:a --operation Any --topic t', "the operation 'Any' is valid only in filters"],
+  ])('reject %s', (line, message) => {
     expect(() => texts(line)).toThrow(message);
   });
 
-  it('guesses an operation', () => {
+  it('suggest the nearest operation', () => {
     expect(() => texts('--allow-principal User:a --operation AlterConfig --topic t')).toThrow(
       expect.objectContaining({ hint: 'did you mean AlterConfigs?' }),
     );
@@ -143,7 +149,7 @@ describe('what is to be added', () => {
 });
 
 describe('--add', () => {
-  it('leaves out what is there already', async () => {
+  it('skips existing rules', async () => {
     await add('--allow-principal User:a --operation Read --topic t');
     const result = await add('--allow-principal User:a --operation Read --operation Write --topic t');
     expect(rules.kept).toHaveLength(2);
@@ -163,7 +169,7 @@ describe('--add', () => {
     expect(rules.kept).toEqual([]);
   });
 
-  it('tells where it failed', async () => {
+  it('reports where it failed', async () => {
     rules.refuse = new KafkaError(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'no');
     const { steps, begun, failure } = await add('--allow-principal User:a --topic t --topic u');
     expect(steps).toEqual([]);
@@ -172,7 +178,7 @@ describe('--add', () => {
   });
 });
 
-describe('what is half done', () => {
+describe('a partial change', () => {
   const both = '--allow-principal User:a --allow-principal User:b --operation Read --topic t';
 
   beforeEach(() => {
@@ -180,7 +186,7 @@ describe('what is half done', () => {
     rules.refusedPrincipal = 'User:a';
   });
 
-  it('is told when rules are added', async () => {
+  it('is reported when adding rules', async () => {
     const { steps, begun, failure } = await add(both);
     expect(failure).toMatchObject({ message: 'no' });
     expect(steps).toEqual([]);
@@ -188,7 +194,7 @@ describe('what is half done', () => {
     expect(begun?.created.map(({ principal }) => principal)).toEqual(['User:b']);
   });
 
-  it('is told when they are removed, also what went behind the refusal', async () => {
+  it('is reported when removing rules, including those removed after the failure', async () => {
     await add('--allow-principal User:b --operation Read --topic t');
     const force = { dryRun: false, force: true };
     const context = commandContext();
@@ -199,26 +205,29 @@ describe('what is half done', () => {
   });
 });
 
-describe('the words of default mode', () => {
+describe('arguments in default mode', () => {
   it.each([
-    ['--remove --topic t --operation Read', 'whose? --operation goes with a principal'],
-    ['--remove --topic t --producer', 'whose? --producer goes with a principal'],
-    ['--remove --topic t --allow-host 1.2.3.4', '--allow-host goes with --allow-principal'],
-    ['--add --topic t --allow-principal User:a --deny-host 1.2.3.4', '--deny-host goes with --deny-principal'],
-    ['--add --cluster --topic t --allow-principal User:a --resource-pattern-type prefixed', '--cluster does not go'],
-    ['--list --resource-pattern-type prefixed', '--resource-pattern-type goes with a resource'],
+    ['--remove --topic t --operation Read', '--operation requires a principal'],
+    ['--remove --topic t --producer', '--producer requires a principal'],
+    ['--remove --topic t --allow-host 1.2.3.4', '--allow-host requires --allow-principal'],
+    ['--add --topic t --allow-principal User:a --deny-host 1.2.3.4', '--deny-host requires --deny-principal'],
+    [
+      '--add --cluster --topic t --allow-principal User:a --resource-pattern-type prefixed',
+      '--cluster cannot be combined',
+    ],
+    ['--list --resource-pattern-type prefixed', '--resource-pattern-type requires a resource'],
     ['--add --topic t --topic  --allow-principal User:a', 'the name is empty'],
     ['--add --topic t --allow-principal User:a --allow-host  --operation Read', 'the name is empty'],
     ['--remove t u', "unexpected argument 'u'"],
     ['--remove u --topic t', "unexpected argument 'u'"],
-  ])('%s is refused: it would do more, or less, than it says', (line, message) => {
+  ])('reject %s, which would do more or less than it says', (line, message) => {
     const own = commandContext();
     expect(() => checkAclsOptions(own, options(line))).toThrow(message);
     const strict = commandContext({ mode: 'strict' });
     expect(checkAclsOptions(strict, options(`${line} --bootstrap-server b:1`)).word).toBeUndefined();
   });
 
-  it('may mean all rules of a resource', () => {
+  it('may select all rules of a resource', () => {
     const own = commandContext();
     expect(checkAclsOptions(own, options('--remove t'))).toEqual({ action: 'remove', word: 't' });
   });
@@ -241,7 +250,7 @@ describe('--list and --remove', () => {
     await add('--allow-principal User:a --operation Create --cluster');
   });
 
-  it('lists in one order, whatever the brokers say first', async () => {
+  it('lists rules in a stable order, whatever order the brokers return', async () => {
     rules.kept.reverse();
     const all = await listRules(rules.client, options('--list'), undefined);
     expect(all[0]?.rules.map(({ resource }) => `${resource.type} ${resource.name}`)).toEqual([
@@ -257,7 +266,7 @@ describe('--list and --remove', () => {
     );
   });
 
-  it('removes what it is told to, all of a resource without a principal', async () => {
+  it('removes the given rules, or all rules of a resource without a principal', async () => {
     const one = await remove('--allow-principal User:a --operation Read --topic t', context(undefined), true);
     expect(one.removed.map(({ resource, entry }) => `${resourceText(resource)} ${entry.principal}`)).toEqual([
       'ResourcePattern(resourceType=TOPIC, name=t, patternType=LITERAL) User:a',
@@ -266,7 +275,7 @@ describe('--list and --remove', () => {
     expect(rules.kept).toHaveLength(2);
   });
 
-  it('asks first, and takes nothing but y for a yes', async () => {
+  it('asks for confirmation and accepts only y', async () => {
     const no = context('n\n');
     expect((await remove('--topic s', no)).removed).toEqual([]);
     expect(no.output.errors).toContain('principal=User:b');
@@ -279,29 +288,32 @@ describe('--list and --remove', () => {
     });
   });
 
-  it('removes nothing where nobody can be asked', async () => {
-    await expect(remove('--topic s', context(undefined))).rejects.toThrow('no terminal on which to confirm');
+  it('removes nothing without a terminal', async () => {
+    await expect(remove('--topic s', context(undefined))).rejects.toThrow('without a terminal');
     await expect(remove('--topic s', context(undefined, 'strict'))).rejects.toThrow('java.io.Console.readLine()');
     expect(rules.kept).toHaveLength(5);
   });
 });
 
-describe('rules that apply to nothing', () => {
-  const told = (line: string) => idleRules(rulesToAdd(options(line), undefined));
+describe('rules that match nothing', () => {
+  const told = (line: string) => ineffectiveRules(rulesToAdd(options(line), undefined));
   const alice = '--allow-principal User:alice --operation Read --topic';
 
   it.each([
-    [`${alice} app-*`, /^'app-\*' is one topic .* write app- with --resource-pattern-type prefixed$/],
-    [`${alice} app-* --resource-pattern-type prefixed`, /write app- without it$/],
-    [`${alice} * --resource-pattern-type prefixed`, /leave --resource-pattern-type out$/],
-    ['--allow-principal user:alice --topic t', /^nobody is user:alice: .* User:NAME/],
-    ['--allow-principal User:alice,User:bob --topic t', /name each with an option of its own$/],
-    ['--allow-principal User:app* --topic t', /only User:\* stands for others/],
+    [`${alice} app-*`, /^'app-\*' matches only the topic .* use app- with --resource-pattern-type prefixed$/],
+    [`${alice} app-* --resource-pattern-type prefixed`, /use app- as the prefix$/],
+    [`${alice} * --resource-pattern-type prefixed`, /omit --resource-pattern-type to match all names$/],
+    ['--allow-principal user:alice --topic t', /^user:alice matches no client: .* User:NAME/],
+    ['--allow-principal User:alice,User:bob --topic t', /repeat the option for each user$/],
+    ['--allow-principal User:app* --topic t', /the only wildcard is User:\*/],
     ['--allow-principal User:"alice" --topic t', /quotation marks/],
-    ['--deny-principal User:* --deny-host evil.example --topic t', /from 'evil.example', and this rule denies nobody/],
-    ['--allow-principal User:a --allow-host 127.0.0.1,127.0.0.2 --topic t', /allows nobody; write an address/],
-    ['--allow-principal User:a --allow-host ::1 --topic t', /write 0:0:0:0:0:0:0:1$/],
-  ])('%s is told, with the way out', (line, words) => {
+    [
+      '--deny-principal User:* --deny-host evil.example --topic t',
+      /'evil.example' matches no client address, so this rule denies nobody/,
+    ],
+    ['--allow-principal User:a --allow-host 127.0.0.1,127.0.0.2 --topic t', /allows nobody; use an IP address/],
+    ['--allow-principal User:a --allow-host ::1 --topic t', /use 0:0:0:0:0:0:0:1$/],
+  ])('%s gets a warning with a remedy', (line, words) => {
     expect(told(line)).toEqual([expect.stringMatching(words)]);
   });
 
@@ -311,7 +323,7 @@ describe('rules that apply to nothing', () => {
     '--allow-principal User:CN=alice,O=Corp --allow-host 10.0.0.0/8 --topic t',
     '--deny-principal User:* --deny-host 0:0:0:0:0:0:0:1 --topic t',
     '--allow-principal User:alice --producer --idempotent --topic t',
-  ])('%s is said nothing of', (line) => {
+  ])('%s gets no warning', (line) => {
     expect(told(line)).toEqual([]);
   });
 });

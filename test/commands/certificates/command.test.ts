@@ -1,4 +1,4 @@
-/** What `kts certificates create` writes, in the hands of Node's own TLS. */
+/** Checks the output of `kts certificates create` with Node's own TLS. */
 import { X509Certificate } from 'node:crypto';
 import fs from 'node:fs';
 import type { AddressInfo } from 'node:net';
@@ -34,7 +34,7 @@ function storeOf(file: string): { pfx: Buffer; passphrase: string } {
   return { pfx, passphrase: properties.get('ssl.keystore.password') ?? '' };
 }
 
-/** The name in the client's certificate, as a server sees it that asks for one. */
+/** The subject of the client's certificate, as seen by a server that requests one. */
 async function nameSeenBy(server: tls.TlsOptions, client: tls.ConnectionOptions): Promise<string> {
   const seen = Promise.withResolvers<string>();
   const listening = tls.createServer({ ...server, requestCert: true, rejectUnauthorized: true }, (socket) => {
@@ -55,7 +55,7 @@ async function nameSeenBy(server: tls.TlsOptions, client: tls.ConnectionOptions)
 }
 
 describe('the files', () => {
-  it('let a node and a client know each other, from PKCS12 and from PEM', async () => {
+  it('let a node and a client authenticate each other, from PKCS12 and from PEM', async () => {
     const ca = read('client/authority.pem');
     const node = { ...storeOf('localhost/server.properties'), ca };
     expect(await nameSeenBy(node, { ca, ...storeOf('client/client.properties') })).toBe('client');
@@ -75,7 +75,7 @@ describe('the files', () => {
     expect(node.checkIssued(certificate('authority'))).toBe(true);
   });
 
-  it.skipIf(process.platform === 'win32')('are read by their owner only', () => {
+  it.skipIf(process.platform === 'win32')('are readable only by their owner', () => {
     const all = fs.readdirSync(folder, { recursive: true, withFileTypes: true });
     const open = all.filter((entry) => fs.statSync(path.join(entry.parentPath, entry.name)).mode & 0o077);
     expect(all.length).toBeGreaterThan(15);
@@ -84,7 +84,7 @@ describe('the files', () => {
 });
 
 describe('the command', () => {
-  it('adds nodes and users to the authority that is there, and shows no password', async () => {
+  it('adds nodes and users to an existing CA, and prints no password', async () => {
     const authority = read('authority/certificate.pem');
     const words = ['certificates', 'create', folder, '--host', '::1', '--user', 'alice,bob', '--output', 'json'];
     const { stdout } = await runTool(words);
@@ -99,7 +99,7 @@ describe('the command', () => {
     expect(stdout).not.toContain(propertiesOf('alice/client.properties').get('ssl.keystore.password'));
   });
 
-  it('makes a certificate anew, with the password and the properties that are there', async () => {
+  it('reissues a certificate and keeps the password and properties', async () => {
     const file = path.join(folder, 'localhost/server.properties');
     fs.appendFileSync(file, 'node.id=7\n');
     const [properties, serial] = [read('localhost/server.properties'), certificate('localhost').serialNumber];
@@ -117,7 +117,7 @@ describe('the command', () => {
     ).toBe('client');
   });
 
-  it('shows what a node uses, and fails where something is wrong with it', async () => {
+  it('describes the certificates of a node, and fails if there is a problem', async () => {
     const file = path.join(folder, 'localhost/server.properties');
     const shown = await runTool(['certificates', 'show', file]);
     expect(shown).toMatchObject({ exitCode: 0, stderr: '' });
@@ -131,7 +131,7 @@ describe('the command', () => {
     const none = path.join(folder, 'none');
     expect(await runTool(['certificates', 'show', none])).toMatchObject({
       exitCode: 3,
-      stderr: `kts: there is no file ${none}\n`,
+      stderr: `kts: file not found: ${none}\n`,
     });
   });
 
@@ -139,27 +139,27 @@ describe('the command', () => {
     ['.', 'is a directory'],
     ['alice/key.pem', 'has no certificate'],
     ['alice/librdkafka.conf', 'has no certificate'],
-  ])('says what is wrong with %s', async (name, why) => {
+  ])('explains the problem with %s', async (name, why) => {
     const file = path.join(folder, name);
     const { stderr, exitCode } = await runTool(['certificates', 'show', file]);
     expect([exitCode, stderr.split('\n')[0]]).toEqual([2, `kts: ${path.resolve(file)} ${why}`]);
   });
 
-  it('says what is missing or in the way', async () => {
+  it('reports missing arguments and conflicts', async () => {
     const said = async (...words: string[]) => {
       const { stderr, exitCode } = await runTool(['certificates', 'create', ...words]);
       return `${exitCode} ${stderr.split('\n')[0]}`;
     };
-    expect(await said()).toBe('2 kts: which directory?');
-    expect(await said(folder)).toBe(`2 kts: ${folder} has its authority already`);
+    expect(await said()).toBe('2 kts: missing directory');
+    expect(await said(folder)).toBe(`2 kts: ${folder} already has a CA`);
     expect(await said(folder, '--user', 'localhost')).toBe(
-      `4 kts: ${path.join(folder, 'localhost')} is the folder of a node`,
+      `4 kts: ${path.join(folder, 'localhost')} already belongs to a node`,
     );
     const other = path.join(home, 'other');
     await runTool(['certificates', 'create', other]);
     fs.copyFileSync(path.join(other, 'authority/key.pem'), path.join(folder, 'authority/key.pem'));
     expect(await said(folder, '--user', 'carol')).toBe(
-      `4 kts: the authority in ${folder} cannot be used: the key is that of another certificate`,
+      `4 kts: the CA in ${folder} cannot be used: the key does not match the certificate`,
     );
   });
 });

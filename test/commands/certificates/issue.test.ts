@@ -1,7 +1,7 @@
-/** What OpenSSL, through node:crypto, reads in the certificates that are made. */
+/** Checks the issued certificates with OpenSSL, through node:crypto. */
 import { X509Certificate } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { issue, type Wanted } from '../../../src/commands/certificates/issue.ts';
+import { type CertificateRequest, issue } from '../../../src/commands/certificates/issue.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 
 const { random } = nodeRuntime;
@@ -11,12 +11,18 @@ const authority = { ...issue({ kind: 'authority', subject, hosts: [], ...valid }
 const SERVER = '1.3.6.1.5.5.7.3.1';
 const CLIENT = '1.3.6.1.5.5.7.3.2';
 
-function made(wanted: Partial<Wanted>, drawn = random) {
-  const all: Wanted = { kind: 'node', subject: { name: 'k1', unit: 'nodes' }, hosts: [], ...valid, ...wanted };
+function made(wanted: Partial<CertificateRequest>, drawn = random) {
+  const all: CertificateRequest = {
+    kind: 'node',
+    subject: { name: 'k1', unit: 'nodes' },
+    hosts: [],
+    ...valid,
+    ...wanted,
+  };
   return new X509Certificate(issue(all, drawn, authority).certificate);
 }
 
-it('lets only the authority sign, and only a node serve', () => {
+it('lets only the CA sign, and only a node act as a server', () => {
   const signer = new X509Certificate(authority.certificate);
   const [node, user] = [made({}), made({ kind: 'user', subject: { name: 'alice' } })];
   expect([signer.ca, node.ca, user.ca]).toEqual([true, false, false]);
@@ -36,7 +42,7 @@ it.each([
   expect(made({ hosts: [host] }).subjectAltName).toBe(expected);
 });
 
-it('is valid to the second, before and behind 2050, where the type of a time changes', () => {
+it('encodes the validity to the second, before and after 2050, when the time type changes', () => {
   const { validFromDate, validToDate } = made({
     fromMs: Date.UTC(2049, 11, 31, 23, 59, 59, 700),
     untilMs: Date.UTC(2050, 0, 1, 0, 0, 0, 700),
@@ -47,7 +53,7 @@ it('is valid to the second, before and behind 2050, where the type of a time cha
   ]);
 });
 
-it.each([0x00, 0x80, 0xff])('has a positive serial number where every drawn byte is %i', (byte) => {
+it.each([0x00, 0x80, 0xff])('has a positive serial number if every random byte is %i', (byte) => {
   const drawn = { ...random, bytes: (count: number) => Buffer.alloc(count, byte) };
   expect(made({}, drawn).serialNumber).toMatch(/^(?!0+$)[0-9A-F]{32,40}$/);
 });

@@ -72,14 +72,14 @@ it.each([
     'certificate was issued by a CA that this client does not trust',
   ],
   ['no TLS', 'USERS', { ...user('alice-secret'), 'security.protocol': 'SASL_PLAINTEXT' }, 5, 'it speaks TLS'],
-  ['no user', 'USERS', { 'security.protocol': 'SSL', ...TRUST }, 5, 'it wants SASL (PLAIN)'],
-  ['TLS on a plain listener', 'PLAINTEXT', { 'security.protocol': 'SSL', ...TRUST }, 5, 'it speaks no TLS'],
+  ['no user', 'USERS', { 'security.protocol': 'SSL', ...TRUST }, 5, 'it requires SASL (PLAIN)'],
+  ['TLS on a plain listener', 'PLAINTEXT', { 'security.protocol': 'SSL', ...TRUST }, 5, 'it does not use TLS'],
   [
     'a user on a plain listener',
     'PLAINTEXT',
     { ...user('alice-secret'), 'security.protocol': 'SASL_PLAINTEXT' },
     4,
-    'it takes no log-in here',
+    'this listener does not use SASL',
   ],
 ])('the cause, with %s', async (_, listener, properties, exitCode, reason) => {
   const run = await list(listener, properties);

@@ -1,4 +1,4 @@
-/** Listeners that behave as Apache Kafka's do with TLS and SASL, and a web server, are named to a client that speaks plainly. */
+/** A plaintext client recognises listeners that behave like Apache Kafka's TLS and SASL listeners, and a web server. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -15,7 +15,7 @@ import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 const METADATA = api(metadataRequest, metadataResponse);
 const API_VERSIONS = 18;
 const SASL_HANDSHAKE = 17;
-/** A fatal alert: internal error, as Java's TLS answers to what is none. */
+/** The fatal internal_error alert that Java sends for input that is not TLS. */
 const ALERT = Buffer.from([0x15, 3, 3, 0, 2, 2, 80]);
 const APIS = [
   { apiKey: 3, minVersion: 0, maxVersion: 12 },
@@ -24,7 +24,7 @@ const APIS = [
 ];
 
 let server: Server;
-/** Undefined: the connection is closed without an answer. */
+/** Returning undefined closes the connection without a response. */
 let answer: (apiKey: number, version: number, correlationId: number) => Buffer | undefined;
 
 const versions = (version: number, correlationId: number) =>
@@ -56,18 +56,18 @@ const open = () => {
   return () => client.connect({ host: '127.0.0.1', port });
 };
 
-describe('a listener that does not speak plainly', () => {
-  it('is named when it answers with a TLS alert', async () => {
+describe('a listener that is not plaintext', () => {
+  it('is recognised by its TLS alert', async () => {
     answer = () => ALERT;
     await expect(open()()).rejects.toMatchObject({ reason: 'it speaks TLS', speaks: 'TLS' });
   });
 
-  it('is named when it answers as a web server', async () => {
+  it('is recognised as a web server', async () => {
     answer = () => Buffer.from('HTTP/1.1 400 Bad Request\r\n\r\n');
     await expect(open()()).rejects.toMatchObject({ reason: 'it speaks HTTP' });
   });
 
-  it('is asked for its mechanisms after it hung up at the first request', async () => {
+  it('is asked for its mechanisms after it closed the connection at the first request', async () => {
     answer = (apiKey, version, correlationId) => {
       if (apiKey === API_VERSIONS) return versions(version, correlationId);
       if (apiKey !== SASL_HANDSHAKE) return undefined;
@@ -78,11 +78,14 @@ describe('a listener that does not speak plainly', () => {
     const link = await again();
     await expect(link.send(METADATA, 9, { topics: [] }, 5_000)).rejects.toBeInstanceOf(LinkError);
     for (let attempt = 0; attempt < 2; attempt++) {
-      await expect(again()).rejects.toMatchObject({ reason: 'it wants SASL (PLAIN, SCRAM-SHA-512)', speaks: 'SASL' });
+      await expect(again()).rejects.toMatchObject({
+        reason: 'it requires SASL (PLAIN, SCRAM-SHA-512)',
+        speaks: 'SASL',
+      });
     }
   });
 
-  it('is no SASL listener when a broker only went away and came back', async () => {
+  it('is not mistaken for SASL after a broker restart', async () => {
     answer = (apiKey, version, correlationId) => {
       if (apiKey === API_VERSIONS) return versions(version, correlationId);
       if (apiKey !== SASL_HANDSHAKE) return undefined;

@@ -1,9 +1,9 @@
-/** A client's end of a connection, under a clock that the test moves. */
+/** The client side of a connection, with a manual clock. */
 import { expect, it } from 'vitest';
 import { api } from '../../../src/network/api.ts';
 import { PLAINTEXT } from '../../../src/network/client/channel-security.ts';
 import { ClientLink } from '../../../src/network/client/client-link.ts';
-import { apiVersionsRefusal } from '../../../src/network/server/api-versions.ts';
+import { apiVersionsError } from '../../../src/network/server/api-versions.ts';
 import { ApiKey } from '../../../src/protocol/apis.ts';
 import { decodeMessage } from '../../../src/protocol/codec.ts';
 import { decodeRequestHeader, encodeResponseFrame } from '../../../src/protocol/frames.ts';
@@ -21,7 +21,7 @@ const address = { host: 'b1', port: 9092 };
 
 const IDENTITY = { clusterId: 'here', nodeId: 1 };
 
-/** A link to a broker that tells its versions and nothing else, with the socket below it. */
+/** Opens a link to a broker that responds only to ApiVersions, and returns it with its socket. */
 async function open(expected?: typeof IDENTITY) {
   const theirs: Connection[] = [];
   const time = new ManualTime();
@@ -32,7 +32,7 @@ async function open(expected?: typeof IDENTITY) {
       if (bytes.readInt16BE(4) !== ApiKey.ApiVersions) return;
       const { apiVersion, correlationId, bodyStart } = decodeRequestHeader(bytes.subarray(4));
       const request = decodeMessage(apiVersionsRequest, apiVersion, bytes.subarray(4), bodyStart);
-      const answer = apiVersionsRefusal(request, apiVersion, IDENTITY) ?? { errorCode: 0, apiKeys: APIS };
+      const answer = apiVersionsError(request, apiVersion, IDENTITY) ?? { errorCode: 0, apiKeys: APIS };
       connection.write(encodeResponseFrame(apiVersionsResponse, apiVersion, correlationId, answer));
     });
   });
@@ -55,7 +55,7 @@ async function open(expected?: typeof IDENTITY) {
   return { time, link, socket: socket as unknown as MemoryConnection, broker: theirs[0] as Connection };
 }
 
-it('tells the broker who it is expected to be, and takes no other one', async () => {
+it('sends the expected node identity, and rejects a different node', async () => {
   expect((await open(IDENTITY)).link.isOpen).toBe(true);
   for (const other of [
     { clusterId: 'there', nodeId: 1 },
@@ -65,7 +65,7 @@ it('tells the broker who it is expected to be, and takes no other one', async ()
   }
 });
 
-it('gives up a broker that takes no bytes of a request without an answer', async () => {
+it('times out a request without a response if the broker reads no bytes', async () => {
   const { time, link, socket } = await open();
   await link.sendPreparedUnanswered(Buffer.alloc(16), 5_000);
   socket.stalled = true;
@@ -73,14 +73,14 @@ it('gives up a broker that takes no bytes of a request without an answer', async
   time.advance(4_999);
   expect(link.isOpen).toBe(true);
   time.advance(1);
-  await expect(sent).rejects.toThrow('no bytes taken within 5000 ms');
+  await expect(sent).rejects.toThrow('could not write the request within 5000 ms');
   expect(link.isOpen).toBe(false);
 });
 
-it('reads what has come while the process stood still before it gives up a request', async () => {
+it('reads input that arrived while the process was suspended before it times out a request', async () => {
   const { time, link, broker } = await open();
   const answer = link.send(METADATA, 1, { topics: [] }, 5_000);
-  // The timers of a process that goes on are run before its sockets are read.
+  // When a process resumes, its timers fire before its sockets are read.
   time.advance(60_000);
   broker.write(encodeResponseFrame(metadataResponse, 1, 2, { brokers: [], topics: [] }));
   expect((await answer).topics).toEqual([]);

@@ -21,7 +21,7 @@ function next(): string {
   return `${sessionId}/${sessionEpoch} ${names.join(' ')}`.trim();
 }
 
-it('names everything first, then what has moved', () => {
+it('lists all partitions first, and then only changed ones', () => {
   const [one, two] = [member(1), member(2)];
   session.put(one);
   session.put(two);
@@ -33,7 +33,7 @@ it('names everything first, then what has moved', () => {
   expect(next()).toBe('7/2 2');
 });
 
-it('lets partitions take turns where the broker keeps no session', () => {
+it('rotates partitions if the broker keeps no session', () => {
   const [one, two, three] = [member(1), member(2), member(3)];
   for (const each of [one, two, three]) session.put(each);
   expect(next()).toBe('0/0 1 2 3');
@@ -45,7 +45,7 @@ it('lets partitions take turns where the broker keeps no session', () => {
   expect(next()).toBe('0/0 3 1 2');
 });
 
-it('forgets what it leaves, also before the first answer', () => {
+it('forgets dropped partitions, even before the first response', () => {
   const [one, two] = [member(1), member(2)];
   session.put(one);
   session.put(two);
@@ -58,7 +58,7 @@ it('forgets what it leaves, also before the first answer', () => {
   expect(next()).toBe('7/2 -1');
 });
 
-it('never names a partition as new and forgotten at once', () => {
+it('never lists a partition as both added and forgotten', () => {
   const one = member(1);
   session.put(one);
   next();
@@ -70,7 +70,7 @@ it('never names a partition as new and forgotten at once', () => {
   expect(session.size).toBe(1);
 });
 
-it('begins anew after a request whose fate is not known, and lets the leader end the old session', () => {
+it('starts a new session after a possibly lost request, and lets the leader drop the old one', () => {
   const one = member(1);
   session.put(one);
   next();
@@ -84,7 +84,7 @@ it('begins anew after a request whose fate is not known, and lets the leader end
   expect(next()).toBe('8/1');
 });
 
-it('goes without a session where the leader keeps none or knows none', () => {
+it('works without a session if the leader keeps none or has lost it', () => {
   session.put(member(1));
   next();
   session.answered(0);
@@ -95,7 +95,7 @@ it('goes without a session where the leader keeps none or knows none', () => {
   expect(next()).toBe('0/0 1');
 });
 
-it('takes a whole list, of which it names only what is not the same', () => {
+it('replaces all members and sends only the differences', () => {
   const isSame = (known: SessionMember, wanted: SessionMember): boolean => known.offset === wanted.offset;
   session.replaceAll(
     [
@@ -120,7 +120,7 @@ it('takes a whole list, of which it names only what is not the same', () => {
   expect(next()).toBe('7/2 -1 -2');
 });
 
-it('is ended by a request of its own, where there is one', () => {
+it('closes an existing session with a final request', () => {
   expect(session.final()).toBeNull();
   session.put(member(1));
   next();

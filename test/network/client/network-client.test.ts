@@ -1,4 +1,4 @@
-/** Connections that are kept and reopened, over links that the test opens, refuses and loses, under a clock that it moves. */
+/** Connection reuse and reconnection, with fake links that the test opens, refuses and drops, and a manual clock. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { type Address, parseAddresses } from '../../../src/network/address.ts';
 import { PLAINTEXT } from '../../../src/network/client/channel-security.ts';
@@ -40,7 +40,7 @@ class World {
   readonly time = new ManualTime();
   readonly links: TestLink[] = [];
   readonly said: string[] = [];
-  /** What an attempt to connect comes to; a link unless the test says otherwise. */
+  /** The outcome of a connection attempt. By default it succeeds. */
   open: (link: TestLink) => Promise<TestLink> = async (link) => link;
   readonly runtime = { clock: this.time, timers: this.time, random: { int: () => 200 } } as unknown as Runtime;
 
@@ -89,7 +89,7 @@ describe('a connection', () => {
     expect(world.links).toHaveLength(3);
   });
 
-  it('is opened anew after it was lost, and then only when it is asked for', async () => {
+  it('is reopened on demand after it was lost', async () => {
     const client = world.client();
     await client.connect(NODE);
     world.links[0]?.lose();
@@ -100,7 +100,7 @@ describe('a connection', () => {
     expect(world.said).toEqual(['connected n1', 'disconnected n1: connection reset', 'connected n1']);
   });
 
-  it('is opened again at once where a refusal is news', async () => {
+  it('is reopened immediately with reconnectsAtOnce', async () => {
     const client = world.client({ reconnectsAtOnce: true });
     await client.connect(NODE, { purpose: 'raft' });
     world.refuse();
@@ -112,7 +112,7 @@ describe('a connection', () => {
     expect(world.links).toHaveLength(2);
   });
 
-  it('that ends in the turn in which it opens is given out with its end, and opened anew', async () => {
+  it('is returned closed if it closes while opening, and is then reopened', async () => {
     const client = world.client({ reconnectsAtOnce: true });
     world.open = async (link) => {
       world.open = async (next) => next;
@@ -125,7 +125,7 @@ describe('a connection', () => {
     expect(world.said).toEqual(['connected n1', 'disconnected n1: connection reset', 'connected n1']);
   });
 
-  it('tells the next one when the node hung up before it had answered anything', async () => {
+  it('tells the next connection if the node closed it before any response', async () => {
     const client = world.client();
     await client.connect(NODE);
     Object.assign(world.links[0] as TestLink, { hasAnswered: false }).lose();
@@ -137,7 +137,7 @@ describe('a connection', () => {
 });
 
 describe('an address that fails', () => {
-  it('is named in the error, and reported before its caller goes on', async () => {
+  it('is named in the error, and reported before the caller resumes', async () => {
     world.refuse();
     const failure = await world
       .client()
@@ -148,7 +148,7 @@ describe('an address that fails', () => {
     expect(world.said).toEqual(['unreachable n1: refused']);
   });
 
-  it('is left alone for longer each time, and is forgiven once it answers', async () => {
+  it('gets a growing backoff, which is reset on success', async () => {
     const client = world.client({ reconnectBackoff: { firstMs: 50, maxMs: 150 } });
     world.refuse();
     const delays: number[] = [];
@@ -166,7 +166,7 @@ describe('an address that fails', () => {
     expect(client.connectionDelayMs(OTHER)).toBe(0);
   });
 
-  it('gets more time to answer, within the deadline of the caller', async () => {
+  it("gets a growing timeout, within the caller's deadline", async () => {
     const client = world.client({ connectTimeoutMaxMs: 300 });
     world.refuse();
     for (let count = 0; count < 3; count++) await client.connect(NODE).catch(() => {});
@@ -174,7 +174,7 @@ describe('an address that fails', () => {
     expect(world.links.map(({ options }) => options.connectTimeoutMs)).toEqual([100, 200, 300, 40]);
   });
 
-  it('is not waited for beyond the deadline of the caller', async () => {
+  it("is not awaited beyond the caller's deadline", async () => {
     const client = world.client({ reconnectBackoff: { firstMs: 10_000, maxMs: 10_000 } });
     world.refuse();
     await client.connect(NODE).catch(() => {});
@@ -183,7 +183,7 @@ describe('an address that fails', () => {
     expect(await second).toBe('over');
   });
 
-  it('is reported as slow while it is still waited for', async () => {
+  it('is reported as slow while the attempt continues', async () => {
     const { promise, resolve } = Promise.withResolvers<void>();
     world.open = async (link) => {
       await promise;
@@ -197,8 +197,8 @@ describe('an address that fails', () => {
   });
 });
 
-describe('what is not wanted any more', () => {
-  it('ends with its cause while it is being opened, and is closed when it opens after all', async () => {
+describe('an unwanted connection', () => {
+  it('is rejected with the cause while opening, and closed if it opens later', async () => {
     const { promise, resolve } = Promise.withResolvers<void>();
     world.open = async (link) => {
       await promise;
@@ -233,7 +233,7 @@ describe('what is not wanted any more', () => {
 });
 
 describe('parseAddresses', () => {
-  it('takes what Java takes for an address', () => {
+  it('accepts the addresses that Java accepts', () => {
     expect(parseAddresses('n1:1, [::1]:2,::1:3,INSIDE-1://n.2:4,SSL://fe80::1%eth0:5')).toEqual([
       { host: 'n1', port: 1 },
       { host: '::1', port: 2 },
@@ -243,7 +243,7 @@ describe('parseAddresses', () => {
     ]);
   });
 
-  it.each(['n1', 'n1:2:3', 'n1:', 'http://n1:1/path'])('refuses %s', (text) => {
+  it.each(['n1', 'n1:2:3', 'n1:', 'http://n1:1/path'])('rejects %s', (text) => {
     expect(() => parseAddresses(text)).toThrow(`'${text}' is not an address`);
   });
 });

@@ -1,4 +1,4 @@
-/** Connections with TLS and SASL against servers that answer as Apache Kafka's listeners do, and why they fail. */
+/** TLS and SASL connections to servers that behave like Apache Kafka's listeners, and the errors when they fail. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, type TlsOptions } from 'node:tls';
@@ -16,8 +16,8 @@ import { saslAuthenticateRequest, saslAuthenticateResponse } from '../../../src/
 import { saslHandshakeResponse } from '../../../src/protocol/messages/sasl-handshake.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import type { ClientTls } from '../../../src/runtime/runtime.ts';
+import { bearerLogin } from '../../../src/security/oauth/token-login.ts';
 import { plainLogin, type SaslLogin, TokenError } from '../../../src/security/sasl/client-login.ts';
-import { bearerLogin } from '../../../src/security/sasl/token-login.ts';
 import { certificate } from '../../support/certificates/certificates.ts';
 
 const METADATA = api(metadataRequest, metadataResponse);
@@ -25,7 +25,7 @@ const [API_VERSIONS, HANDSHAKE, AUTHENTICATE] = [18, 17, 36];
 const APIS = [3, HANDSHAKE, API_VERSIONS, AUTHENTICATE].map((apiKey) => ({ apiKey, minVersion: 0, maxVersion: 1 }));
 
 let server: Server;
-/** The APIs in the order in which they were asked for. */
+/** The requested API keys, in order. */
 let asked: number[] = [];
 let sessionLifetimeMs = 0;
 let handshakeCode = 0;
@@ -102,7 +102,7 @@ afterEach(() => {
 });
 
 describe('a connection with TLS', () => {
-  it('is protected, and logs in over it', async () => {
+  it('is encrypted and carries SASL authentication', async () => {
     await withTls(certificate('node'));
     const link = await connected({ tls: { ca }, login: alice });
     expect((await link.send(METADATA, 1, { topics: [] }, 30_000)).topics).toEqual([]);
@@ -118,20 +118,20 @@ describe('a connection with TLS', () => {
     ['calling', { ca: certificate('calling').cert }, 'does not allow serverAuth'],
     ['rsa1024', { ca: certificate('legacy-root').cert }, 'was rejected: EE certificate key too weak'],
     ['sha1', { ca: certificate('legacy-root').cert }, 'was rejected: CA signature digest algorithm too weak'],
-  ])('with the certificate %s and %j fails for good', async (name, tls, reason) => {
+  ])('fails permanently with the certificate %s and %j', async (name, tls, reason) => {
     await withTls({ ...certificate(name), ciphers: 'DEFAULT:@SECLEVEL=0' });
     const failure = connected({ tls });
     await expect(failure).rejects.toMatchObject({ isRefused: true, hint: expect.any(String) });
     await expect(failure).rejects.toThrow(reason);
   });
 
-  it('says that the broker wants a certificate', async () => {
+  it('reports that the broker requires a certificate', async () => {
     await withTls({ ...certificate('node'), ca, requestCert: true, rejectUnauthorized: true });
     await expect(connected({ tls: { ca } })).rejects.toMatchObject({
       isRefused: true,
       reason: 'the client certificate is missing or was rejected (TLS alert certificate_required)',
     });
-    // OpenSSL has no alert of its own for that before TLS 1.3.
+    // Before TLS 1.3, OpenSSL has no specific alert for this.
     await expect(connected({ tls: { ca, maxVersion: 'TLSv1.2' } })).rejects.toMatchObject({
       isRefused: true,
       reason: expect.stringContaining('a client certificate is required'),
@@ -141,21 +141,21 @@ describe('a connection with TLS', () => {
     link.close();
   });
 
-  it('says that a listener is plain, which hangs up at the greeting', async () => {
+  it('recognises a plaintext listener that closes the connection at the ClientHello', async () => {
     await listening(createServer((socket) => socket.once('data', () => socket.resetAndDestroy())));
     const connect = client({ tls: { ca } });
     await expect(connect()).rejects.toMatchObject({ speaks: undefined });
-    await expect(connect()).rejects.toMatchObject({ reason: 'it speaks no TLS', speaks: 'plaintext' });
+    await expect(connect()).rejects.toMatchObject({ reason: 'it does not use TLS', speaks: 'plaintext' });
   });
 });
 
-describe('a log-in', () => {
-  it('that is refused says so in the words of the broker, and not with what password', async () => {
+describe('SASL authentication', () => {
+  it("reports a rejection with the broker's message and without the password", async () => {
     await listening(createServer(serve));
     const failure = connected({ login: plainLogin({ username: 'alice', password: 'bob-secret' }) });
     await expect(failure).rejects.toMatchObject({
       isRefused: true,
-      theirWords: 'Authentication failed: Invalid username or password',
+      brokerMessage: 'Authentication failed: Invalid username or password',
       message: expect.not.stringContaining('bob-secret'),
     });
   });
@@ -173,7 +173,7 @@ describe('a log-in', () => {
     },
   );
 
-  it('by a delegation token is refused when the session that it gets is over at once', async () => {
+  it('rejects a delegation token whose session expires immediately', async () => {
     await listening(createServer(serve));
     await expect(connected({ login: { ...alice, isToken: true } })).rejects.toMatchObject({
       isRefused: true,
@@ -184,16 +184,16 @@ describe('a log-in', () => {
   });
 
   it.each([
-    [33, 'it has not the mechanism PLAIN, but PLAIN, SCRAM-SHA-512'],
-    [34, 'it takes no log-in here'],
-  ])('to a listener that answers %i ends there', async (code, reason) => {
+    [33, 'SASL mechanism PLAIN is not enabled; enabled mechanisms: PLAIN, SCRAM-SHA-512'],
+    [34, 'this listener does not use SASL'],
+  ])('fails if the handshake returns error %i', async (code, reason) => {
     handshakeCode = code;
     await listening(createServer(serve));
     await expect(connected({ login: alice })).rejects.toMatchObject({ isRefused: true, reason });
     expect(asked).toEqual([API_VERSIONS, HANDSHAKE]);
   });
 
-  it('is repeated when its time is nearly over, and what is to be sent waits for that', async () => {
+  it('is repeated before the session expires, while requests wait', async () => {
     sessionLifetimeMs = 3_600_000;
     await listening(createServer(serve));
     const link = await connected({ login: alice });
@@ -207,7 +207,7 @@ describe('a log-in', () => {
     link.close();
   });
 
-  it('that cannot be repeated now ends the connection, and another one may succeed', async () => {
+  it('closes the connection if re-authentication fails, and a new connection may succeed', async () => {
     sessionLifetimeMs = 3_600_000;
     await listening(createServer(serve));
     let isAway = false;

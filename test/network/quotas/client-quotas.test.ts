@@ -1,12 +1,12 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { ClientQuotas } from '../../../src/network/quotas/client-quotas.ts';
-import { QuotaLimits } from '../../../src/network/quotas/quota-limits.ts';
+import { QuotaLimits } from '../../../src/network/quotas/quota-sensors.ts';
 import { ManualTime } from '../../support/manual-time.ts';
 
 const WINDOWS = { samples: 11, windowMs: 1000 };
 
 describe('the limit of a client', () => {
-  /** As Kafka orders them, the first one wins. */
+  /** In Kafka's order of precedence. */
   const ORDER = [
     ['u', 'c'],
     ['u', null],
@@ -19,7 +19,7 @@ describe('the limit of a client', () => {
   ] as const;
   const SHARED_BY = ['u c', 'u c', 'u ', 'u c', 'u c', 'u ', ' c', ' c'];
 
-  it('is the most special one, and clients share what it does not tell apart', () => {
+  it('is the most specific one, shared by the clients that it does not distinguish', () => {
     const limits = new QuotaLimits();
     const found: string[] = [];
     for (const [i, [user, clientId]] of [...ORDER.entries()].reverse()) {
@@ -36,7 +36,7 @@ describe('the limit of a client', () => {
     expect(limits.isEmpty).toBe(true);
   });
 
-  it('is not that of another', () => {
+  it('does not apply to other clients', () => {
     const limits = new QuotaLimits();
     limits.set('u', 'c', 1);
     limits.set(undefined, 'd', 2);
@@ -46,7 +46,7 @@ describe('the limit of a client', () => {
   });
 });
 
-describe('the quotas of clients', () => {
+describe('client quotas', () => {
   let time: ManualTime;
   let quotas: ClientQuotas;
 
@@ -59,7 +59,7 @@ describe('the quotas of clients', () => {
     quotas = new ClientQuotas({ clock: time, windows: WINDOWS, controllerWindows: WINDOWS });
   });
 
-  it('measure nothing until there is one, and nothing once the last is gone', () => {
+  it('measure nothing before the first quota is set or after the last is removed', () => {
     expect(quotas.isSet).toBe(false);
     expect(quotas.produced(client('a'), 1e9)).toBe(0);
     set('producer_byte_rate', 100);
@@ -71,7 +71,7 @@ describe('the quotas of clients', () => {
     expect([...quotas.produce.values()]).toHaveLength(0);
   });
 
-  it('change while they are used', () => {
+  it('can change while in use', () => {
     set('producer_byte_rate', 100);
     expect(quotas.produced(client('a'), 1100)).toBe(11_000);
     set('producer_byte_rate', 1000, 'a');
@@ -80,7 +80,7 @@ describe('the quotas of clients', () => {
     expect(quotas.produced(client('a'), 1)).toBeGreaterThan(1000);
   });
 
-  it('do not count what is not fetched, and let a batch through that is larger than all windows', () => {
+  it('do not count throttled fetches, and allow a batch larger than all windows', () => {
     set('consumer_byte_rate', 100);
     expect(quotas.maxFetchBytes(client('a'))).toBe(1000);
     expect(quotas.maxFetchBytes(client('a', null))).toBe(1000);
@@ -95,7 +95,7 @@ describe('the quotas of clients', () => {
     expect(quotas.fetching(client('a'), 1)).toBe(1000);
   });
 
-  it('holds for consumers where quota.window.num is 1, too', () => {
+  it('apply to consumers if quota.window.num is 1', () => {
     quotas = new ClientQuotas({ clock: time, windows: { samples: 1, windowMs: 1000 }, controllerWindows: WINDOWS });
     set('consumer_byte_rate', 100);
     expect(quotas.maxFetchBytes(client('a'))).toBe(100);
@@ -103,14 +103,14 @@ describe('the quotas of clients', () => {
     expect(quotas.fetching(client('a'), 100)).toBe(1000);
   });
 
-  it('take the time of requests in per cent, and make no client wait longer than a window for them', () => {
+  it('measure request time in percent, and throttle for at most one window', () => {
     set('request_percentage', 10);
     expect(quotas.busy(client('a'), 1000)).toBe(0);
     expect(quotas.busy(client('a'), 10)).toBe(1000);
     expect(quotas.busy(client('a'), 5000)).toBe(1000);
   });
 
-  it('forget clients that have been quiet, unless they owe something', () => {
+  it('forget idle clients, unless they are over their quota', () => {
     set('producer_byte_rate', 100);
     set('controller_mutation_rate', 1);
     for (let i = 0; i < 50; i++) quotas.produced(client(`u${i}`), 1);
@@ -122,7 +122,7 @@ describe('the quotas of clients', () => {
     expect([...quotas.controllerMutation.values()].map(({ user }) => user)).toEqual(['a', 'other']);
   });
 
-  it('keep no more than ten thousand clients', () => {
+  it('track at most ten thousand clients', () => {
     set('producer_byte_rate', 100);
     for (let i = 0; i < 10_050; i++) quotas.produced(client(`u${i}`), 1);
     expect([...quotas.produce.values()]).toHaveLength(10_000);

@@ -2,7 +2,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import { ClientQuotas } from '../../../src/network/quotas/client-quotas.ts';
 import { ConnectionRates } from '../../../src/network/quotas/connection-rates.ts';
-import { idsOf, listFrame, ServerHarness } from '../server-harness.ts';
+import { idsOf, listFrame, ServerHarness } from '../server/server-harness.ts';
 
 const WINDOWS = { samples: 2, windowMs: 1000 };
 const UNLIMITED = 2 ** 31 - 1;
@@ -28,7 +28,7 @@ function connect(address?: string, port?: number) {
 const served = (clients: readonly ReturnType<typeof connect>[]) =>
   clients.filter((client) => idsOf(client.frames()).length > 0).length;
 
-it('connections beyond the rate wait for their turn, and what they have sent is answered then', () => {
+it('connections over the rate wait, and their requests are served afterwards', () => {
   rates.limits = { total: 10, perListener: new Map() };
   const clients = Array.from({ length: 30 }, () => connect());
   const perSecond = [served(clients)];
@@ -41,7 +41,7 @@ it('connections beyond the rate wait for their turn, and what they have sent is 
   expect(Math.max(...perSecond)).toBeLessThanOrEqual(12);
 });
 
-it('a listener has a rate of its own, and brokers are not held up by clients', async () => {
+it('a listener has its own rate, and clients do not delay brokers', async () => {
   await h.listen({ name: 'BROKERS', port: 9093, isProtected: true });
   rates.limits = { total: 1, perListener: new Map([['BROKERS', UNLIMITED]]) };
   const clients = Array.from({ length: 5 }, () => connect());
@@ -49,7 +49,7 @@ it('a listener has a rate of its own, and brokers are not held up by clients', a
   expect(served(Array.from({ length: 5 }, () => connect(undefined, 9093)))).toBe(5);
 });
 
-it('an address beyond its quota is refused after a while, and others are served', () => {
+it('an address over its quota is rejected after a delay, while others are served', () => {
   quotas.connection.setLimit('10.0.0.1', undefined, 2);
   const greedy = Array.from({ length: 5 }, () => connect('10.0.0.1'));
   expect(served(greedy)).toBe(2);
@@ -62,7 +62,7 @@ it('an address beyond its quota is refused after a while, and others are served'
   expect(served([connect('10.0.0.1')])).toBe(1);
 });
 
-it('after more connections than can be served in time those that come then are served soon', () => {
+it('new connections are served promptly after an overload', () => {
   rates.limits = { total: 10, perListener: new Map() };
   const clients = Array.from({ length: 500 }, () => connect());
   for (let second = 0; second < 6; second++) h.time.advance(1000);
@@ -72,7 +72,7 @@ it('after more connections than can be served in time those that come then are s
   expect(served([late])).toBe(1);
 });
 
-it('a client that has gone while it waited takes no place', () => {
+it('a client that disconnects while waiting uses no slot', () => {
   rates.limits = { total: 1, perListener: new Map() };
   const clients = Array.from({ length: 4 }, () => connect());
   for (const client of clients) client.own.destroy();

@@ -5,7 +5,7 @@ const WINDOWS = { samples: 11, windowMs: 1000 };
 const LIMIT = 1000;
 
 describe('a client', () => {
-  it('may use what its quota allows for ten seconds at once, and waits then until the quota has caught up', () => {
+  it('may burst ten seconds of quota, and then waits until the quota catches up', () => {
     const rate = new PacedRate(WINDOWS, 0);
     expect(rate.use(10_000, LIMIT, 0)).toBe(0);
     expect(rate.excessMs(1, LIMIT, 0)).toBe(10_000);
@@ -15,7 +15,7 @@ describe('a client', () => {
     expect(rate.use(50, LIMIT, 10_100)).toBe(50);
   });
 
-  it('can catch up on what it has not used, for ten seconds and not more', () => {
+  it('can use up to ten seconds of unused quota', () => {
     const rate = new PacedRate(WINDOWS, 0);
     expect(rate.use(11_000, LIMIT, 0)).toBe(11_000);
     expect(rate.use(3000, LIMIT, 14_000)).toBe(0);
@@ -24,20 +24,20 @@ describe('a client', () => {
     expect(rate.use(30, LIMIT, 100_000)).toBe(30);
   });
 
-  it('has its waits in one, of 20 ms at least', () => {
+  it('has short waits combined into one of at least 20 ms', () => {
     const rate = new PacedRate(WINDOWS, 0);
     expect(rate.use(11_000, LIMIT, 0)).toBe(11_000);
     const waits = Array.from({ length: 5 }, () => rate.use(7, LIMIT, 11_000));
     expect(waits).toEqual([0, 0, 21, 28, 35]);
   });
 
-  // Timers are late, some requests are larger than what a second allows, and a client may leave it at a burst now and then.
+  // Timers fire late, some requests exceed one second of quota, and a client may send only occasional bursts.
   it.each([
     { size: 16, lateMs: 0 },
     { size: 16, lateMs: 5 },
     { size: 1000, lateMs: 1 },
     { size: 2500, lateMs: 20 },
-  ])('that sends $size at a time, $lateMs ms late, has its quota and no more from the tenth second on', (load) => {
+  ])('that sends $size at a time, $lateMs ms late, gets exactly its quota after the tenth second', (load) => {
     const rate = new PacedRate(WINDOWS, 0);
     let [used, nowMs] = [0, 0];
     const seen: number[] = [];

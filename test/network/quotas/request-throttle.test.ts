@@ -1,4 +1,6 @@
-/** Clients over their quota, through a request server: what they are told, and when their next request is served. */
+/**
+ * Clients over their quota on a request server: the throttle time that they get, and when their next request is served.
+ */
 import { beforeEach, expect, it } from 'vitest';
 import { ClientQuotas } from '../../../src/network/quotas/client-quotas.ts';
 import { RequestThrottle } from '../../../src/network/quotas/request-throttle.ts';
@@ -6,7 +8,14 @@ import { type HandlerResult, NO_RESPONSE } from '../../../src/network/server/han
 import { decodeResponseFrame } from '../../../src/protocol/frames.ts';
 import { produceResponse } from '../../../src/protocol/messages/produce.ts';
 import type { MemoryClient } from '../../support/memory-sockets.ts';
-import { idsOf, listFrame, type ProduceAnswer, produceFrame, ServerHarness, settled } from '../server-harness.ts';
+import {
+  idsOf,
+  listFrame,
+  type ProduceAnswer,
+  produceFrame,
+  ServerHarness,
+  settled,
+} from '../server/server-harness.ts';
 
 const WINDOWS = { samples: 11, windowMs: 1000 };
 
@@ -25,7 +34,7 @@ beforeEach(async () => {
   await h.serve({ throttle: new RequestThrottle(quotas, h.time) });
 });
 
-it('a client over its quota is answered at once, and its next request is served after the time that it was told', () => {
+it('a client over its quota gets an immediate response, and its next request waits for the throttle time', () => {
   limit('producer_byte_rate', 1000);
   const client = h.dial();
   client.send(produceFrame(1, 11_000));
@@ -34,7 +43,7 @@ it('a client over its quota is answered at once, and its next request is served 
   expect(throttleTimeMs).toBeGreaterThan(1000);
   h.time.advance(throttleTimeMs - 1);
   expect(client.frames()).toEqual([]);
-  // Another connection is not held up.
+  // Another connection is not delayed.
   const other = h.dial();
   other.send(listFrame(3));
   expect(idsOf(other.frames())).toEqual([3]);
@@ -42,7 +51,7 @@ it('a client over its quota is answered at once, and its next request is served 
   expect(idsOf(client.frames())).toEqual([2]);
 });
 
-it('a client that wants no answer has to wait as well', () => {
+it('a client that expects no response is throttled too', () => {
   limit('producer_byte_rate', 1000);
   h.behaviour.produce = () => NO_RESPONSE;
   const client = h.dial();
@@ -52,7 +61,7 @@ it('a client that wants no answer has to wait as well', () => {
   expect(idsOf(client.frames())).toEqual([2]);
 });
 
-it('requests that have started are answered, and the longest of their times counts', async () => {
+it('started requests complete, and the longest throttle time applies', async () => {
   limit('producer_byte_rate', 1000);
   const waiting: ((answer: HandlerResult<ProduceAnswer>) => void)[] = [];
   h.behaviour.produce = () => new Promise((resolve) => waiting.push(resolve));
@@ -68,7 +77,7 @@ it('requests that have started are answered, and the longest of their times coun
   expect(idsOf(client.frames())).toEqual([3]);
 });
 
-it('what a client over its quota sends while it is served takes no memory from others', async () => {
+it("a throttled client's further requests take no memory from others", async () => {
   limit('producer_byte_rate', 1000);
   const client = h.dial();
   client.send(produceFrame(1, 11_000));
@@ -82,7 +91,7 @@ it('what a client over its quota sends while it is served takes no memory from o
   expect([h.server.memory.arrivingBytes, h.server.memory.requestBytes]).toEqual([0, 0]);
 });
 
-it('a client that goes away while it waits leaves nothing behind', () => {
+it('a client that disconnects while throttled leaks nothing', () => {
   limit('producer_byte_rate', 1000);
   const timers = h.time.timerCount;
   const client = h.dial();
@@ -92,7 +101,7 @@ it('a client that goes away while it waits leaves nothing behind', () => {
   expect(h.time.timerCount).toBe(timers);
 });
 
-it('a client that would have to wait longer than connections may be idle loses its connection', async () => {
+it('a client that is throttled beyond the idle timeout is disconnected', async () => {
   const other = new ServerHarness();
   const patient = new ClientQuotas({ clock: other.time, windows: WINDOWS, controllerWindows: WINDOWS });
   patient.update([{ entity: [{ entityType: 'client-id', entityName: null }], key: 'producer_byte_rate', value: 1 }]);
@@ -105,7 +114,7 @@ it('a client that would have to wait longer than connections may be idle loses i
   expect(client.isClosed).toBe(true);
 });
 
-it('what a client has to wait fits into an answer, however small its quota', () => {
+it('the throttle time fits in a response, however small the quota', () => {
   limit('producer_byte_rate', 1);
   const times = [1, 2, 3].map((id) => {
     const client = h.dial();
@@ -115,7 +124,7 @@ it('what a client has to wait fits into an answer, however small its quota', () 
   expect(times.at(-1)).toBe(2 ** 31 - 1);
 });
 
-it('requests that keep the thread busy are limited, whatever they ask for', () => {
+it('requests that keep the thread busy are throttled, whatever their API', () => {
   limit('request_percentage', 1);
   h.behaviour.list = () => {
     h.time.sleep(200);
@@ -128,7 +137,7 @@ it('requests that keep the thread busy are limited, whatever they ask for', () =
   expect(idsOf(client.frames())).toEqual([2]);
 });
 
-it('so does what it takes to hand out their answers', () => {
+it('the time to send responses counts towards the request quota', () => {
   limit('request_percentage', 1);
   const client = h.dial();
   const server = client.own.peer;
@@ -146,7 +155,7 @@ it('so does what it takes to hand out their answers', () => {
   expect(idsOf(client.frames())).toEqual([3]);
 });
 
-it('a time that the handler itself has found counts too', () => {
+it('a throttle time set by the handler also applies', () => {
   limit('producer_byte_rate', 1e9);
   h.behaviour.produce = () => ({ responses: [], throttleTimeMs: 700 });
   const client = h.dial();
@@ -157,7 +166,7 @@ it('a time that the handler itself has found counts too', () => {
 });
 
 it.each([16_000, 60_000])(
-  'a client that sends all it can, %i bytes at a time, keeps to its quota within 5 %%',
+  'a saturating client that sends %i bytes at a time stays within 5 %% of its quota',
   (bytes) => {
     const perSecond = 200_000;
     limit('producer_byte_rate', perSecond);
@@ -176,7 +185,7 @@ it.each([16_000, 60_000])(
   },
 );
 
-it('a client that asks as often as it can keeps the thread busy for its share of the time, within 5 %', () => {
+it('a saturating client gets its share of thread time, within 5 %', () => {
   limit('request_percentage', 10);
   let busyMs = 0;
   h.behaviour.list = () => {

@@ -4,8 +4,8 @@ import { TokenBucket } from '../../../src/network/quotas/token-bucket.ts';
 
 const WINDOWS = { samples: 11, windowMs: 1000 };
 
-describe('a rate over samples', () => {
-  it('takes a client that has just begun for one that was quiet until now', () => {
+describe('SampledRate', () => {
+  it('treats a new client as previously idle', () => {
     const rate = new SampledRate(WINDOWS);
     rate.record(500, 5000);
     expect(rate.perSecond(5000)).toBe(50);
@@ -22,7 +22,7 @@ describe('a rate over samples', () => {
     expect(rate.isFresh(1, 16_900)).toBe(true);
   });
 
-  it('takes back what was recorded', () => {
+  it('undoes a recording', () => {
     const rate = new SampledRate(WINDOWS);
     rate.record(100, 1);
     rate.record(900, 1);
@@ -30,7 +30,7 @@ describe('a rate over samples', () => {
     expect(rate.perSecond(1)).toBe(10);
   });
 
-  it('tells how long to wait until the same amount, over the longer time, is within the limit', () => {
+  it('returns the wait that brings the rate within the limit', () => {
     const rate = new SampledRate(WINDOWS);
     rate.record(1000, 0);
     expect(rate.excessMs(100, 0)).toBe(0);
@@ -39,7 +39,7 @@ describe('a rate over samples', () => {
   });
 });
 
-describe('a bucket of tokens', () => {
+describe('TokenBucket', () => {
   it('is full at first, may be overdrawn once, and fills at the rate of the quota', () => {
     const bucket = new TokenBucket({ samples: 10, windowMs: 1000 });
     expect(bucket.tokens(5, 77)).toBe(50);

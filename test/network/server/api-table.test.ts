@@ -13,7 +13,7 @@ import {
   ServerHarness,
   settled,
   testTable,
-} from '../server-harness.ts';
+} from './server-harness.ts';
 
 const PORT = 9999;
 const ROWS = [...testTable(() => {}).values()];
@@ -39,7 +39,7 @@ function advertised(client: MemoryClient): number[] {
 
 const rowsOf = (key: number) => ROWS.filter(({ apiKey }) => apiKey === key);
 
-it('wait for it, with all behind them, and are answered in order', async () => {
+it('wait for the API, block later requests, and complete in order', async () => {
   const table = new ApiTable(rowsOf(ApiKey.Produce));
   table.announce([LIST]);
   const client = await serve(table);
@@ -53,7 +53,7 @@ it('wait for it, with all behind them, and are answered in order', async () => {
   expect(h.server.memory.requestBytes).toBe(0);
 });
 
-it('are sent away while the broker does not serve', async () => {
+it('close the connection while the broker is not serving', async () => {
   const table = new ApiTable(rowsOf(ApiKey.Produce), () => Promise.resolve(false));
   table.announce([LIST]);
   const client = await serve(table);
@@ -63,7 +63,7 @@ it('are sent away while the broker does not serve', async () => {
   expect(client.isClosed).toBe(true);
 });
 
-it('end the connection when it was announced and never came', async () => {
+it('close the connection if an announced API is never added', async () => {
   const table = new ApiTable(rowsOf(ApiKey.Produce));
   table.announce([LIST]);
   const client = await serve(table);

@@ -1,9 +1,9 @@
-/** What a listener says of its APIs: its own rows, and for forwarded requests no more than the controller takes. */
+/** A listener advertises its own rows, limited for forwarded requests to the versions that the controller supports. */
 import { describe, expect, it } from 'vitest';
 import type { VersionRange } from '../../../src/network/client/link.ts';
 import {
-  apiVersionsAnswer,
-  apiVersionsRefusal,
+  apiVersionsError,
+  buildApiVersionsResponse,
   type FeatureVersions,
 } from '../../../src/network/server/api-versions.ts';
 import { type ApiRow, handlerTable } from '../../../src/network/server/handler.ts';
@@ -16,7 +16,7 @@ const TABLE = handlerTable([row(ApiKey.Produce, 0, 13), row(ApiKey.CreateTopics,
 function ranges(ofController?: FeatureVersions['ofController']): Record<number, [number, number]> {
   const features = { supported: [], finalizedEpoch: -1, finalized: [] };
   const given = ofController === undefined ? features : { ...features, ofController };
-  const { apiKeys } = apiVersionsAnswer(TABLE, 4, given);
+  const { apiKeys } = buildApiVersionsResponse(TABLE, 4, given);
   return Object.fromEntries(apiKeys.map((one) => [one.apiKey, [one.minVersion, one.maxVersion]]));
 }
 
@@ -33,7 +33,7 @@ describe('the versions of a forwarded request', () => {
     expect(found[ApiKey.Produce]).toEqual([0, 13]);
   });
 
-  it('are the own ones on a listener that forwards nothing', () => {
+  it('are unrestricted on a listener that forwards nothing', () => {
     expect(ranges()[ApiKey.CreateTopics]).toEqual([2, 7]);
   });
 });
@@ -42,11 +42,11 @@ const IDENTITY = { clusterId: 'here', nodeId: 1 };
 
 function codeOf(more: { clusterId?: string | null; nodeId?: number }, identity?: typeof IDENTITY): number {
   const request = { clientSoftwareName: 'a', clientSoftwareVersion: '1', clusterId: null, nodeId: -1, ...more };
-  return apiVersionsRefusal(request, 5, identity)?.errorCode ?? 0;
+  return apiVersionsError(request, 5, identity)?.errorCode ?? 0;
 }
 
-/** As Apache Kafka 4.4.0 was seen to answer. */
-describe('a client that says whom it expects', () => {
+/** The expected codes were observed on Apache Kafka 4.4.0. */
+describe('a client that names the node it expects', () => {
   it.each([
     [{}, 0, 0],
     [{ clusterId: 'here', nodeId: 1 }, 0, 0],
@@ -54,7 +54,7 @@ describe('a client that says whom it expects', () => {
     [{ clusterId: 'here', nodeId: 2 }, 129, 0],
     [{ clusterId: 'here' }, 42, 42],
     [{ nodeId: 1 }, 42, 42],
-  ])('%j: a broker answers %i, a controller %i', (request, ofBroker, ofController) => {
+  ])('%j: a broker returns %i, a controller %i', (request, ofBroker, ofController) => {
     expect([codeOf(request, IDENTITY), codeOf(request)]).toEqual([ofBroker, ofController]);
   });
 });

@@ -3,7 +3,7 @@ import { FrameReader } from '../../../src/network/frame-reader.ts';
 import { FramePool } from '../../../src/network/server/frame-pool.ts';
 
 describe('FramePool', () => {
-  it('hands out what was given back, in the size that is asked', () => {
+  it('reuses returned buffers at the requested size', () => {
     const pool = new FramePool();
     const first = pool.take(100_000);
     expect(first.length).toBe(100_000);
@@ -13,7 +13,7 @@ describe('FramePool', () => {
     expect([second.buffer === first.buffer, second.length, pool.keptBytes]).toEqual([true, 70_000, 0]);
   });
 
-  it('takes back nothing twice, nothing foreign, no view, and no more than its bound', () => {
+  it('ignores duplicates, foreign buffers, views, and anything over its limit', () => {
     const pool = new FramePool(200_000);
     const frame = pool.take(100_000);
     pool.give(frame);
@@ -40,14 +40,14 @@ describe('FrameReader', () => {
     return frame;
   };
 
-  it('gives the same frames however the bytes are cut', () => {
+  it('returns the same frames however the bytes are split', () => {
     const sizes = [0, 1, 3, 4, 100, 65_536, 1_048_576, 3_000_001];
     const all = Buffer.concat(sizes.map(frameOf));
     for (const step of [7777, 65_536, 1_000_000, all.length]) {
       const own = reader();
       const found: Buffer[] = [];
       for (let at = 0; at < all.length; at += step) {
-        // What was borrowed is overwritten as soon as it may be.
+        // Overwrite borrowed bytes as early as allowed.
         const borrowed = Buffer.from(all.subarray(at, at + step));
         own.push(borrowed);
         if (at % 3 > 0) for (let frame = own.next(); frame !== null; frame = own.next()) found.push(frame);
@@ -61,7 +61,7 @@ describe('FrameReader', () => {
     }
   });
 
-  it.each([{}, { directBytes: 1 }])('has large frames read straight into their buffers (%o)', (options) => {
+  it.each([{}, { directBytes: 1 }])('reads large frames directly into their buffers (%o)', (options) => {
     const own = reader(options);
     const scratch = Buffer.alloc(65_536);
     const all = Buffer.concat([frameOf(200_000), frameOf(10), frameOf(3_000_000)]);
@@ -82,7 +82,7 @@ describe('FrameReader', () => {
     expect(direct).toBeGreaterThan(3_000_000);
   });
 
-  it('does not believe sizes: memory grows with the bytes that come', () => {
+  it('does not trust the size prefix: memory grows with the received bytes', () => {
     const asked: number[] = [];
     const own = new FrameReader({
       maxBytes: 100_000_000,

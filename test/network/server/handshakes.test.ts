@@ -3,11 +3,11 @@ import { Handshakes } from '../../../src/network/server/handshakes.ts';
 import type { Connection, ServerTls } from '../../../src/runtime/runtime.ts';
 import { ManualTime } from '../../support/manual-time.ts';
 import { MemoryConnection } from '../../support/memory-sockets.ts';
-import { Recorder, settled } from '../server-harness.ts';
+import { Recorder, settled } from './server-harness.ts';
 
 const TLS: ServerTls = { clientAuth: 'none' };
 
-/** A client whose handshake ends when the test says so, or when its connection does. */
+/** A client whose handshake ends on the test's command, or when its connection closes. */
 class Client extends MemoryConnection {
   state: 'waiting' | 'underway' | 'done' | 'failed' = 'waiting';
   finish = (): void => {};
@@ -57,7 +57,7 @@ function start(count: number, shutOut = 0) {
 const states = (clients: readonly Client[]) => clients.map(({ state }) => state);
 
 describe('Handshakes', () => {
-  it('gives each thirty seconds, and says in one line why a client was refused', async () => {
+  it('time out after thirty seconds, and log a rejection in one line', async () => {
     const { time, logger, clients } = start(2);
     clients[0]?.finish();
     await settled();
@@ -68,13 +68,13 @@ describe('Handshakes', () => {
     await settled();
     expect(states(clients)).toEqual(['done', 'failed']);
     expect(logger.lines).toEqual([
-      'INFO Failed authentication with /10.0.0.1 on listener SSL (SSL handshake failed: it took too long)',
+      'INFO Failed authentication with /10.0.0.1 on listener SSL (SSL handshake failed: timed out)',
     ]);
     time.advance(1_000);
     expect(time.timerCount).toBe(0);
   });
 
-  it('lets others wait beyond a thousand, and ends those that hang to make room', async () => {
+  it('queue beyond a thousand, and abort stalled ones to make room', async () => {
     const { time, clients, come } = start(1000);
     const [next, leaving, last] = [come(), come(), come()];
     expect(states([next, leaving, last])).toEqual(['waiting', 'waiting', 'waiting']);
@@ -84,18 +84,18 @@ describe('Handshakes', () => {
     expect(states([next, leaving, last])).toEqual(['underway', 'failed', 'waiting']);
     time.advance(2_500);
     await settled();
-    // Only as many as others wait.
+    // Only as many are aborted as are waiting.
     expect(states([clients[0] as Client, clients[1] as Client, last])).toEqual(['failed', 'underway', 'underway']);
   });
 
-  it('ends those that hang for connections that wait at max.connections, too', async () => {
+  it('abort stalled ones for connections that wait at max.connections', async () => {
     const { time, clients } = start(3, 2);
     time.advance(2_500);
     await settled();
     expect(states(clients)).toEqual(['failed', 'failed', 'underway']);
   });
 
-  it('ends all when the node stops', async () => {
+  it('are all aborted when the node stops', async () => {
     const { handshakes, clients, come, time } = start(1000);
     const waiting = come();
     handshakes.close();

@@ -9,7 +9,7 @@ import {
   type ProduceAnswer,
   produceFrame,
   ServerHarness,
-} from '../server-harness.ts';
+} from './server-harness.ts';
 
 let h: ServerHarness;
 let metrics: RequestMetrics;
@@ -24,8 +24,8 @@ const of = (name: string): ApiMetrics => [...metrics.apis()].find((api) => api.n
 const sumMs = (api: ApiMetrics, phase: 'requestQueue' | 'local' | 'remote' | 'responseQueue' | 'total') =>
   api[phase].sumMicros / 1000;
 
-describe('the metrics of requests', () => {
-  it('count by API and version, and nothing of an API that was not asked', () => {
+describe('request metrics', () => {
+  it('count by API and version, and omit APIs that were never requested', () => {
     const client = h.dial();
     client.send(Buffer.concat([listFrame(1), listFrame(2, 4), listFrame(3, 4)]));
     expect([...metrics.apis()].map((api) => api.name)).toEqual(['ListGroups']);
@@ -33,7 +33,7 @@ describe('the metrics of requests', () => {
     expect(of('ListGroups').total.count).toBe(3);
   });
 
-  it('tell the time of the handler from that of what it waits for', async () => {
+  it("separate the handler's own time from its waiting time", async () => {
     const answer = Promise.withResolvers<ListAnswer>();
     h.behaviour.list = () => {
       h.time.sleep(3);
@@ -47,11 +47,11 @@ describe('the metrics of requests', () => {
     expect([sumMs(list, 'local'), sumMs(list, 'remote'), sumMs(list, 'total')]).toEqual([3, 40, 43]);
   });
 
-  it('tell how long a request waits for the one before it, and an answer for its turn', async () => {
+  it('measure the time in the request queue and in the response queue', async () => {
     const slow = Promise.withResolvers<ProduceAnswer>();
     const answers = [slow.promise, { responses: [] }];
     h.behaviour.produce = () => answers.shift() as ProduceAnswer | Promise<ProduceAnswer>;
-    // The second Produce is answered at once, and leaves behind the first; what is no Produce begins after both.
+    // The second Produce completes at once but is sent after the first. The other request starts after both.
     h.dial().send(Buffer.concat([produceFrame(1), produceFrame(2), listFrame(3)]));
     h.time.sleep(20);
     slow.resolve({ responses: [] });
@@ -60,7 +60,7 @@ describe('the metrics of requests', () => {
     expect(sumMs(of('ListGroups'), 'requestQueue')).toBe(20);
   });
 
-  it('count the codes of answers wherever they stand, and those of handlers that fail', () => {
+  it('count error codes anywhere in a response, including those of failed handlers', () => {
     h.behaviour.produce = () => ({
       responses: [
         {
@@ -83,7 +83,7 @@ describe('the metrics of requests', () => {
     expect([...of('ListGroups').errors]).toEqual([[15, 1]]);
   });
 
-  it('keep what a row tells apart by who asks, and count it for the API as well', () => {
+  it("keep a row's submetrics, and also count them for the whole API", () => {
     const row = {
       name: 'Fetch',
       response: fetchResponse,

@@ -18,7 +18,7 @@ import {
   produceFrame,
   ServerHarness,
   settled,
-} from '../server-harness.ts';
+} from './server-harness.ts';
 
 let h: ServerHarness;
 
@@ -28,7 +28,7 @@ beforeEach(() => {
 
 describe('RequestServer', () => {
   describe('frames', () => {
-    it('answers requests that come byte by byte and several in one chunk', async () => {
+    it('serves requests that arrive byte by byte, or several in one chunk', async () => {
       await h.serve();
       const client = h.dial();
       for (const byte of listFrame(1)) client.send(Buffer.from([byte]));
@@ -37,7 +37,7 @@ describe('RequestServer', () => {
       expect(h.server.memory.requestBytes).toBe(0);
     });
 
-    it('answers a request that has bytes behind it, and the next one', async () => {
+    it('serves a request with trailing bytes, and the next one', async () => {
       await h.serve();
       const client = h.dial();
       const longer = Buffer.concat([listFrame(1), Buffer.alloc(3)]);
@@ -47,7 +47,7 @@ describe('RequestServer', () => {
       expect(client.isClosed).toBe(false);
     });
 
-    it('joins the small answers of one turn into one write', async () => {
+    it('joins the small responses of one turn into one write', async () => {
       await h.serve();
       const client = h.dial();
       client.send(Buffer.concat([1, 2, 3, 4, 5].map((id) => listFrame(id))));
@@ -55,7 +55,7 @@ describe('RequestServer', () => {
       expect(idsOf(client.frames())).toEqual([1, 2, 3, 4, 5]);
     });
 
-    it('assembles large frames as their bytes come and gives their memory back', async () => {
+    it('assembles large frames as their bytes arrive and releases their memory', async () => {
       await h.serve();
       const client = h.dial();
       const frame = produceFrame(7, 5 * 1024 * 1024);
@@ -70,7 +70,7 @@ describe('RequestServer', () => {
       ['an empty frame', Buffer.from([0, 0, 0, 0])],
       ['an unknown API', Buffer.from([0, 0, 0, 10, 0x03, 0xe7, 0, 0, 0, 0, 0, 1, 0xff, 0xff])],
       ['a body that is too short', produceFrame(1, 10).fill(0, 0, 4).fill(20, 3, 4).subarray(0, 24)],
-    ])('closes the connection over %s, in one line', async (_what, bytes) => {
+    ])('closes the connection on %s, and logs one line', async (_what, bytes) => {
       await h.serve();
       const client = h.dial();
       client.send(bytes);
@@ -83,13 +83,13 @@ describe('RequestServer', () => {
       expect(h.server.metrics.connectionsOpen).toBe(0);
     });
 
-    it('says that a client speaks TLS where the listener does not', async () => {
+    it('logs that a client uses TLS on a plaintext listener', async () => {
       await h.serve();
       h.dial().send(Buffer.from([0x16, 0x03, 0x01, 0x02]));
-      expect(h.logger.lines).toEqual([expect.stringContaining('the client speaks TLS, and this listener does not')]);
+      expect(h.logger.lines).toEqual([expect.stringContaining('the client uses TLS, but this listener does not')]);
     });
 
-    it('closes the connection over a version that the table lacks, after earlier answers', async () => {
+    it('closes the connection on an unsupported version, after earlier responses', async () => {
       await h.serve();
       const client = h.dial();
       const later = listFrame(2, 5);
@@ -102,7 +102,7 @@ describe('RequestServer', () => {
     it.each([
       ['a frame that is too large', 0x7f00_0000, 16],
       ['an API that is not there', 14, 42],
-    ])('%s ends the connection once the requests before it are answered', async (_, size, apiKey) => {
+    ])('%s closes the connection after earlier responses', async (_, size, apiKey) => {
       const bytes = listFrame(2);
       bytes.writeInt32BE(size, 0);
       bytes.writeInt16BE(apiKey, 4);
@@ -118,7 +118,7 @@ describe('RequestServer', () => {
       expect([idsOf(client.frames()), client.isClosed]).toEqual([[1], true]);
     });
 
-    it('a malformed Produce ends the connection once those before it are answered', async () => {
+    it('a malformed Produce closes the connection after earlier responses', async () => {
       const malformed = produceFrame(2);
       malformed.fill(0x7f, malformed.length - 4);
       const answer = Promise.withResolvers<ProduceAnswer>();
@@ -133,7 +133,7 @@ describe('RequestServer', () => {
       expect([idsOf(client.frames()), client.isClosed]).toEqual([[1], true]);
     });
 
-    it('never throws, leaks or answers anything but frames, whatever bytes come', async () => {
+    it('never throws, leaks or sends anything but frames, for any input', async () => {
       await h.serve({ socketRequestMaxBytes: 100_000 });
       const hostile = fc.array(
         fc.oneof(
@@ -171,7 +171,7 @@ describe('RequestServer', () => {
   });
 
   describe('ApiVersions', () => {
-    it('is answered from the table, in every version', async () => {
+    it('is served from the table, in every version', async () => {
       await h.serve();
       const client = h.dial();
       for (let version = 0; version <= 5; version++) client.send(apiVersionsFrame(version, version));
@@ -191,7 +191,7 @@ describe('RequestServer', () => {
       expect(answers[4]?.body.finalizedFeaturesEpoch).toBe(5);
     });
 
-    it('of an unknown version is answered as version 0 with UNSUPh.portED_VERSION and its own range', async () => {
+    it('returns UNSUPPORTED_VERSION and its own range in version 0 for an unknown version', async () => {
       await h.serve();
       const client = h.dial();
       const frame = apiVersionsFrame(9, 3);
@@ -207,7 +207,7 @@ describe('RequestServer', () => {
       expect(client.isClosed).toBe(false);
     });
 
-    it('names the client software to handlers, and refuses names that are none', async () => {
+    it('passes the client software to handlers, and rejects invalid names', async () => {
       const seen: string[] = [];
       h.behaviour.list = (context) => {
         seen.push(`${context.clientSoftwareName}/${context.clientSoftwareVersion}`);
@@ -224,7 +224,7 @@ describe('RequestServer', () => {
   });
 
   describe('order', () => {
-    /** Handlers that wait until the test answers them. */
+    /** Handlers that wait until the test completes them. */
     function waiting(): { started: number[]; answer: (correlationId: number) => Promise<void> } {
       const started: number[] = [];
       const answers = new Map<number, () => void>();
@@ -243,7 +243,7 @@ describe('RequestServer', () => {
       };
     }
 
-    it('pipelined requests start at once, and their answers wait for earlier ones', async () => {
+    it('pipelined requests start at once, and their responses wait for earlier ones', async () => {
       const { started, answer } = waiting();
       await h.serve();
       const client = h.dial();
@@ -256,7 +256,7 @@ describe('RequestServer', () => {
       expect(idsOf(client.frames())).toEqual([1, 2, 3]);
     });
 
-    it('a pipelined request can hold up those behind it until it has taken effect', async () => {
+    it('a pipelined request can block later ones until it has taken effect', async () => {
       const { started, answer } = waiting();
       let release = () => {};
       const produce = h.behaviour.produce;
@@ -278,7 +278,7 @@ describe('RequestServer', () => {
       expect(idsOf(client.frames())).toEqual([1, 2, 3, 4]);
     });
 
-    it('any other request waits for all before it, and holds up all behind it', async () => {
+    it('any other request waits for all earlier ones and blocks all later ones', async () => {
       const { started, answer } = waiting();
       await h.serve();
       const client = h.dial();
@@ -296,7 +296,7 @@ describe('RequestServer', () => {
       expect(idsOf(client.frames())).toEqual([1, 2, 3, 4, 5]);
     });
 
-    it('holds for any mixture of requests and of the order in which handlers finish', async () => {
+    it('is kept for any mix of requests and any completion order', async () => {
       await fc.assert(
         fc.asyncProperty(
           fc.array(fc.constantFrom('list', 'produce', 'sync', 'silent'), { minLength: 1, maxLength: 15 }),
@@ -343,7 +343,7 @@ describe('RequestServer', () => {
       expect(idsOf(client.frames())).toEqual([2]);
     });
 
-    it('CLOSE_CONNECTION ends the connection when its turn comes', async () => {
+    it('CLOSE_CONNECTION closes the connection after earlier responses', async () => {
       h.behaviour.produce = ({ correlationId }) => (correlationId === 2 ? CLOSE_CONNECTION : { responses: [] });
       await h.serve();
       const client = h.dial();
@@ -353,11 +353,11 @@ describe('RequestServer', () => {
     });
   });
 
-  describe('errors of handlers', () => {
+  describe('handler errors', () => {
     const codeOf = (client: MemoryClient): number =>
       decodeResponseFrame(listGroupsResponse, 0, client.frames()[0] as Buffer).body.errorCode;
 
-    it('a KafkaError is answered with its code, thrown or rejected', async () => {
+    it('a KafkaError, thrown or rejected, becomes a response with its code', async () => {
       for (const list of [
         () => {
           throw new KafkaError(15, 'not yet');
@@ -375,7 +375,7 @@ describe('RequestServer', () => {
       }
     });
 
-    it('anything else is logged and answered UNKNOWN_SERVER_ERROR', async () => {
+    it('any other error is logged and becomes UNKNOWN_SERVER_ERROR', async () => {
       h.behaviour.list = () => {
         throw new TypeError('oops');
       };
@@ -396,7 +396,7 @@ describe('RequestServer', () => {
       expect(codeOf(client)).toBe(-1);
     });
 
-    it('an answer that its schema refuses ends the connection', async () => {
+    it('a response that violates its schema closes the connection', async () => {
       h.behaviour.list = () => ({ errorCode: 1.5, groups: null }) as unknown as ListAnswer;
       await h.serve();
       const client = h.dial();
@@ -405,7 +405,7 @@ describe('RequestServer', () => {
     });
   });
 
-  it('keeps quiet with the silent logger', async () => {
+  it('logs nothing with the silent logger', async () => {
     await h.serve({ logger: SILENT_LOGGER });
     h.dial().send(Buffer.from([0xff, 0xff, 0xff, 0xff]));
     expect(h.server.metrics.protocolErrors).toBe(1);

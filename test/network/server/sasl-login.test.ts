@@ -15,7 +15,7 @@ import {
   produceFrame,
   ServerHarness,
   settled,
-} from '../server-harness.ts';
+} from './server-harness.ts';
 
 const PORT = 9094;
 const users = new Map([
@@ -69,8 +69,8 @@ async function authenticate(client: MemoryClient, name: string, password = 'secr
   return decodeResponseFrame(saslAuthenticateResponse, 2, client.frames()[0] ?? Buffer.alloc(0)).body;
 }
 
-describe('a connection to a listener with SASL', () => {
-  it('belongs to the user who logs in, and waits with requests that come early', async () => {
+describe('a connection to a SASL listener', () => {
+  it('gets the authenticated principal, and holds requests that arrive early', async () => {
     await serve();
     const client = h.dial(undefined, PORT);
     client.send(apiVersionsFrame(1, 3));
@@ -82,7 +82,7 @@ describe('a connection to a listener with SASL', () => {
     expect(h.time.timerCount).toBe(0);
   });
 
-  it('takes bare messages after version 0 of the handshake', async () => {
+  it('accepts raw messages after handshake version 0', async () => {
     await serve();
     const client = h.dial(undefined, PORT);
     expect(await handshake(client, 0)).toEqual({ errorCode: 0, mechanisms: ['PLAIN', 'OTHER'] });
@@ -99,7 +99,7 @@ describe('a connection to a listener with SASL', () => {
     ['a password without its handshake', passwordFrame('alice')],
     ['what is no request', Buffer.from('\0\0\0\x08\x60\x01\x02\x03\x04\x05\x06\x07')],
     ['a handshake of the future', handshakeFrame(1).fill(9, 7, 8)],
-  ])('ends over %s, without an answer and after a while', async (_what, frame) => {
+  ])('is closed on %s, after a delay and without a response', async (_what, frame) => {
     await serve();
     const client = h.dial(undefined, PORT);
     client.send(frame);
@@ -112,7 +112,7 @@ describe('a connection to a listener with SASL', () => {
     expect(principals).toEqual([]);
   });
 
-  it('is told the mechanisms when it asks for another one, and ends', async () => {
+  it('gets the list of mechanisms and is closed if it requests another', async () => {
     await serve({ logger: h.logger });
     const client = h.dial(undefined, PORT);
     client.send(handshakeFrame(1, 'GSSAPI'));
@@ -125,7 +125,7 @@ describe('a connection to a listener with SASL', () => {
     expect(h.logger.lines).toEqual([expect.stringMatching(/Unsupported SASL mechanism GSSAPI\)$/)]);
   });
 
-  it('is refused a request between the messages of its log-in, and ends', async () => {
+  it('gets an error and is closed for a request during authentication', async () => {
     await serve();
     const client = h.dial(undefined, PORT);
     await handshake(client);
@@ -138,7 +138,7 @@ describe('a connection to a listener with SASL', () => {
     expect([client.isClosed, principals]).toEqual([true, []]);
   });
 
-  it('learns of a wrong password after a while, and ends', async () => {
+  it('gets a delayed error for a wrong password, and is closed', async () => {
     await serve();
     const client = h.dial(undefined, PORT);
     await handshake(client);
@@ -152,7 +152,7 @@ describe('a connection to a listener with SASL', () => {
     expect(client.isClosed).toBe(true);
   });
 
-  it('sends small frames and is quick, or ends', async () => {
+  it('is closed if it sends large frames or is too slow', async () => {
     await serve();
     const large = h.dial(undefined, PORT);
     large.send(Buffer.from([0, 0, 4, 0]));
@@ -165,7 +165,7 @@ describe('a connection to a listener with SASL', () => {
     expect(slow.isClosed).toBe(true);
   });
 
-  it('does not hold up the large requests of others with large log-ins that never come', async () => {
+  it('does not block other large requests with incomplete authentication frames', async () => {
     await serve({ maxReceiveBytes: 524_288 });
     const liars = Array.from({ length: 130 }, () => h.dial(undefined, PORT));
     for (const liar of liars) liar.send(Buffer.from([0, 7, 0xff, 0xff, 0]));
@@ -179,7 +179,7 @@ describe('a connection to a listener with SASL', () => {
     expect((await authenticate(late, 'alice')).errorCode).toBe(0);
   });
 
-  it('keeps its place without a log-in only until others wait for it', async () => {
+  it('loses its slot if it has not authenticated and others are waiting', async () => {
     await serve({}, 0, 2);
     const [user, stranger] = [h.dial(undefined, PORT), h.dial(undefined, PORT)];
     await handshake(user);
@@ -197,7 +197,7 @@ describe('a connection to a listener with SASL', () => {
     expect(idsOf(last.frames())).toEqual([1]);
   });
 
-  it('has two seconds to log in where others waited before it came', async () => {
+  it('has two seconds to authenticate if others were already waiting', async () => {
     await serve({}, 0, 1);
     const user = h.dial(undefined, PORT);
     await handshake(user);
@@ -211,7 +211,7 @@ describe('a connection to a listener with SASL', () => {
     expect(idsOf(last.frames())).toEqual([1]);
   });
 
-  it('ends without a word while the node does not know its users', async () => {
+  it('is closed silently while the node has not loaded its users', async () => {
     await serve({ isReady: async () => false });
     const client = h.dial(undefined, PORT);
     await handshake(client);
@@ -221,7 +221,7 @@ describe('a connection to a listener with SASL', () => {
   });
 });
 
-describe('a session with a limit', () => {
+describe('an expiring session', () => {
   const MAX_MS = 10_000;
   let client: MemoryClient;
 
@@ -232,7 +232,7 @@ describe('a session with a limit', () => {
     expect(await authenticate(client, 'alice')).toMatchObject({ errorCode: 0, sessionLifetimeMs: MAX_MS });
   });
 
-  it('ends at the first request behind it, without a warning', async () => {
+  it('is closed at the first request after expiry, without a warning', async () => {
     client.send(listFrame(2));
     expect(idsOf(client.frames())).toEqual([2]);
     h.time.advance(MAX_MS + 1);
@@ -243,7 +243,7 @@ describe('a session with a limit', () => {
     expect([h.logger.lines, h.server.metrics.protocolErrors]).toEqual([[], 0]);
   });
 
-  it('goes on when the same user logs in again', async () => {
+  it('continues when the same user re-authenticates', async () => {
     h.time.advance(MAX_MS - 1);
     await handshake(client);
     expect(await authenticate(client, 'alice')).toMatchObject({ errorCode: 0, sessionLifetimeMs: MAX_MS });
@@ -252,7 +252,7 @@ describe('a session with a limit', () => {
     expect(idsOf(client.frames())).toEqual([3]);
   });
 
-  it('cannot become that of another user, nor of another mechanism', async () => {
+  it('cannot change its user or mechanism', async () => {
     await handshake(client);
     expect(await authenticate(client, 'bob')).toMatchObject({
       errorCode: 58,
@@ -271,14 +271,14 @@ describe('a session with a limit', () => {
   });
 });
 
-it('a connection ends whose client cannot be told from its certificate', async () => {
+it('closes a connection whose client certificate cannot be parsed', async () => {
   await serve();
   const open = (): never => {
-    throw new RangeError('an ASN.1 value is cut off');
+    throw new RangeError('an ASN.1 value is truncated');
   };
   await h.listen({ name: 'SSL', port: PORT + 1, authenticator: { open } });
   const client = h.dial(undefined, PORT + 1);
   client.send(listFrame(1));
   expect([client.isClosed, client.received.length, principals.length]).toEqual([true, 0, 0]);
-  expect(h.logger.lines.at(-1)).toMatch(/^WARN Closing connection .* on listener SSL: an ASN\.1 value is cut off$/);
+  expect(h.logger.lines.at(-1)).toMatch(/^WARN Closing connection .* on listener SSL: an ASN\.1 value is truncated$/);
 });

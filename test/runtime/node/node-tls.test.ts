@@ -10,7 +10,7 @@ const LOOPBACK = '127.0.0.1';
 const authority = certificate('authority').cert;
 const trusting = { ca: authority };
 
-/** Listens once; what the server's side of each handshake came to is in `accepted`. */
+/** Starts a listener. `accepted` collects the server-side result of each handshake. */
 async function listen(tls: Partial<ServerTls> = {}) {
   const accepted: Promise<Connection>[] = [];
   const plain: Connection[] = [];
@@ -50,7 +50,7 @@ function received(connection: Connection, size: number): Promise<Buffer> {
 }
 
 describe('nodeSockets with TLS', () => {
-  it('carries bytes both ways in their order, also what is too large to be encrypted at once', async () => {
+  it('carries bytes both ways in order, including writes larger than one TLS record', async () => {
     const { connect, accepted } = await listen();
     const client = await connect(trusting);
     const server = (await accepted[0]) as Connection;
@@ -73,7 +73,7 @@ describe('nodeSockets with TLS', () => {
   });
 
   it.each([undefined, 'TLS_AES_256_GCM_SHA384'])(
-    'shows a certificate whose key is as short as Java takes it, with the cipher suites %s',
+    'presents a certificate with a 1,024-bit key, with the cipher suites %s',
     async (ciphers) => {
       const { connect, accepted } = await listen({ ...certificate('short'), ...(ciphers && { ciphers }) });
       await connect({ rejectUnauthorized: false });
@@ -81,7 +81,7 @@ describe('nodeSockets with TLS', () => {
     },
   );
 
-  it('tells the client what is wrong with the certificate of the server', async () => {
+  it("reports the problem with the server's certificate to the client", async () => {
     const codeWith = async (name: string, client: ClientTls) => {
       const { connect } = await listen(certificate(name));
       return connect(client).then(
@@ -97,7 +97,7 @@ describe('nodeSockets with TLS', () => {
     expect(await codeWith('untrusted', { rejectUnauthorized: false })).toBe('connected');
   });
 
-  it('hands over the certificate of a client, and refuses clients that are not trusted', async () => {
+  it("exposes a client's certificate, and rejects untrusted clients", async () => {
     for (const clientAuth of ['required', 'requested'] as const) {
       const { connect, accepted } = await listen({ clientAuth });
       await connect({ ...trusting, ...certificate('client') });
@@ -109,7 +109,7 @@ describe('nodeSockets with TLS', () => {
     }
   });
 
-  it('lets a client without a certificate in unless one is required', async () => {
+  it('accepts a client without a certificate unless one is required', async () => {
     const requested = await listen({ clientAuth: 'requested' });
     await requested.connect(trusting);
     expect((await requested.accepted[0])?.peerCertificate).toBeUndefined();
@@ -121,7 +121,7 @@ describe('nodeSockets with TLS', () => {
   it.each([
     ['TLSv1.2', 'ERR_SSL_SSL/TLS_ALERT_HANDSHAKE_FAILURE'],
     ['TLSv1.3', 'ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED'],
-  ] as const)('tells a client of %s in the words of TLS that it needs a certificate', async (maxVersion, code) => {
+  ] as const)('sends a %s client the alert for a missing certificate', async (maxVersion, code) => {
     const { port } = await listen({ clientAuth: 'required' });
     const client = connectTls({ host: LOOPBACK, port, ca: authority, maxVersion });
     const refusal = new Promise((resolve) => client.once('error', resolve));
@@ -180,13 +180,13 @@ describe('nodeSockets with TLS', () => {
     });
   });
 
-  it('lets no client wait where the listener itself cannot begin', async () => {
+  it("sends an alert if the listener's own settings are invalid", async () => {
     const { connect, accepted } = await listen({ key: certificate('client').key as string });
     await expect(connect(trusting)).rejects.toThrow(/with the alert "internal error"/);
     await expect(accepted[0]).rejects.toThrow('key values mismatch');
   });
 
-  it('ends a handshake with a client that speaks plaintext, or leaves', async () => {
+  it('ends the handshake if a client sends plaintext or disconnects', async () => {
     const { port, accepted } = await listen();
     const plain = await nodeSockets.connect({ host: LOOPBACK, port, timeoutMs: 30_000 });
     const answer = received(plain, 7);
@@ -199,7 +199,7 @@ describe('nodeSockets with TLS', () => {
     await expect(accepted[1]).rejects.toThrow();
   });
 
-  it('serves others while many clients have not said anything', async () => {
+  it('serves other clients while many are silent', async () => {
     const { port, accepted, plain, connect } = await listen();
     const open = () => nodeSockets.connect({ host: LOOPBACK, port, timeoutMs: 30_000 });
     const silent = await Promise.all(Array.from({ length: 20 }, open));
@@ -212,8 +212,8 @@ describe('nodeSockets with TLS', () => {
     const answer = received(browser, 7);
     browser.write(Buffer.from('GET / HTTP/1.1\r\n\r\n'));
     expect((await answer)[0]).toBe(0x15);
-    await expect(accepted[21]).rejects.toThrow('the client speaks plaintext');
-    // Half of them leave, and the listener ends the others.
+    await expect(accepted[21]).rejects.toThrow('the client does not use TLS');
+    // Half of them disconnect, and the listener closes the others.
     for (const [i, connection] of silent.entries()) (i % 2 === 0 ? connection : (plain[i] as Connection)).destroy();
     for (const secured of accepted.slice(0, 20)) await expect(secured).rejects.toMatchObject({ code: 'ECONNRESET' });
   });
@@ -225,7 +225,7 @@ describe('nodeSockets with TLS', () => {
     const held = new Duplex({
       read() {},
       write(bytes: Buffer, _encoding, done) {
-        // The first flight goes out at once. The last one leaves with the request, right before the reset.
+        // The first flight is sent at once. The last is sent with the request, just before the reset.
         if (sent.push(bytes) === 1) socket.write(bytes);
         done();
       },
@@ -247,7 +247,7 @@ describe('nodeSockets with TLS', () => {
   });
 
   it.each(['with the end of the handshake', 'later'])(
-    'ends a connection whose client sends a broken record %s',
+    'closes a connection whose client sends a corrupt record %s',
     async (when) => {
       const { port, accepted } = await listen();
       const socket = connectTcp({ host: LOOPBACK, port });

@@ -7,7 +7,7 @@ import { type Acl, Operation, PatternType, Permission, ResourceType } from '../.
 import { AclAuthorizer, type AclAuthorizerOptions } from '../../../src/security/authorizer/acl-authorizer.ts';
 import type { AuthorizableContext } from '../../../src/security/authorizer/authorization.ts';
 import { SeededRandom } from '../../storage/support.ts';
-import { type DrawnQuestion, drawWorld, rulesOf, WORLDS, type World } from './drawn-questions.ts';
+import { type DrawnQuestion, drawWorld, rulesOf, WORLDS, type World } from './random-queries.ts';
 
 const { READ, WRITE } = Operation;
 const { TOPIC } = ResourceType;
@@ -53,7 +53,7 @@ function ask(authorizer: AclAuthorizer, { principal, host, operation, resourceTy
   return authorizer.authorize(context, { operation, resource: { type: resourceType, name } });
 }
 
-/** Puts the questions of a world, and returns the log, with the answers that are not logged. */
+/** Runs a world's queries and returns the log, plus the decisions that are not logged. */
 function play({ allowIfNoAcl, superUsers, acls, questions }: World): string[] {
   const lines: string[] = [];
   const options = { allowIfNoAcl, superUsers: new Set(superUsers), logger: loggerInto(lines) };
@@ -68,7 +68,7 @@ function play({ allowIfNoAcl, superUsers, acls, questions }: World): string[] {
 }
 
 describe('the authorizer', () => {
-  it('decides 5,000 drawn questions as Kafka does, by the same rule and in the same words', () => {
+  it('decides 5,000 random queries as Kafka does, with the same rule and log line', () => {
     const text = readFileSync(path.join(import.meta.dirname, 'expected.txt'), 'utf8');
     const [log = '', rules = ''] = text.trimEnd().split('\n\n');
     const expected = rules.split('\n');
@@ -80,7 +80,7 @@ describe('the authorizer', () => {
     }
   });
 
-  it('follows what is added, replaced and removed', () => {
+  it('applies added, replaced and removed ACLs', () => {
     const authorizer = authorizerOf([READ_A]);
     const mayRead = (name: string) => authorizer.authorize(BOB, { operation: READ, resource: { type: TOPIC, name } });
     expect([mayRead('a'), mayRead('b')]).toEqual([true, false]);
@@ -90,39 +90,42 @@ describe('the authorizer', () => {
     expect([mayRead('a'), mayRead('bc'), authorizer.aclCount]).toEqual([false, false, 0]);
   });
 
-  it.each([false, true])('decides after any changes as one that has known only what is left (%s)', (allowIfNoAcl) => {
-    const random = new SeededRandom(99);
-    const one = <T>(of: readonly T[]): T => of[random.int(of.length)] as T;
-    const worlds = Array.from({ length: 6 }, (_, seed) => drawWorld(seed));
-    const acls = worlds.flatMap((world) => world.acls);
-    const questions = worlds.flatMap((world) => world.questions);
-    // Decisions about these are remembered, so they are asked again after each change.
-    const frequent = questions
-      .filter(({ operation, resourceType }) => resourceType === TOPIC && (operation === READ || operation === WRITE))
-      .slice(0, 30);
-    const left = new Map<string, Acl>();
-    const changedLines: string[] = [];
-    const settings = { superUsers: new Set(['User:CN=a,O=b:c']), allowIfNoAcl };
-    const changed = authorizerOf([], loggerInto(changedLines), settings);
-    for (let round = 0; round < 40; round++) {
-      for (let change = random.int(10); change >= 0; change--) {
-        const id = `${random.int(60)}`;
-        const acl = random.int(3) === 0 ? null : one(acls);
-        changed.update(id, acl);
-        if (acl === null) left.delete(id);
-        else left.set(id, acl);
+  it.each([false, true])(
+    'decides after any changes like a fresh authorizer with the remaining ACLs (%s)',
+    (allowIfNoAcl) => {
+      const random = new SeededRandom(99);
+      const one = <T>(of: readonly T[]): T => of[random.int(of.length)] as T;
+      const worlds = Array.from({ length: 6 }, (_, seed) => drawWorld(seed));
+      const acls = worlds.flatMap((world) => world.acls);
+      const questions = worlds.flatMap((world) => world.questions);
+      // These decisions are cached, so they are queried again after each change.
+      const frequent = questions
+        .filter(({ operation, resourceType }) => resourceType === TOPIC && (operation === READ || operation === WRITE))
+        .slice(0, 30);
+      const left = new Map<string, Acl>();
+      const changedLines: string[] = [];
+      const settings = { superUsers: new Set(['User:CN=a,O=b:c']), allowIfNoAcl };
+      const changed = authorizerOf([], loggerInto(changedLines), settings);
+      for (let round = 0; round < 40; round++) {
+        for (let change = random.int(10); change >= 0; change--) {
+          const id = `${random.int(60)}`;
+          const acl = random.int(3) === 0 ? null : one(acls);
+          changed.update(id, acl);
+          if (acl === null) left.delete(id);
+          else left.set(id, acl);
+        }
+        const freshLines: string[] = [];
+        const fresh = authorizerOf([...left.values()], loggerInto(freshLines), settings);
+        const asked = [...frequent, ...frequent, ...Array.from({ length: 50 }, () => one(questions))];
+        const answersOf = (authorizer: AclAuthorizer) => asked.map((question) => ask(authorizer, question));
+        expect(answersOf(changed), `round ${round}`).toEqual(answersOf(fresh));
+        expect(changedLines.splice(0)).toEqual(freshLines);
+        expect(changed.aclCount).toBe(left.size);
       }
-      const freshLines: string[] = [];
-      const fresh = authorizerOf([...left.values()], loggerInto(freshLines), settings);
-      const asked = [...frequent, ...frequent, ...Array.from({ length: 50 }, () => one(questions))];
-      const answersOf = (authorizer: AclAuthorizer) => asked.map((question) => ask(authorizer, question));
-      expect(answersOf(changed), `round ${round}`).toEqual(answersOf(fresh));
-      expect(changedLines.splice(0)).toEqual(freshLines);
-      expect(changed.aclCount).toBe(left.size);
-    }
-  });
+    },
+  );
 
-  it('answers super users alone until all ACLs are known', () => {
+  it('authorizes only super users until all ACLs are loaded', () => {
     const options = { superUsers: new Set(['User:admin']), allowIfNoAcl: true, logger: loggerInto([]) };
     const authorizer = new AclAuthorizer(options);
     const action = { operation: READ, resource: { type: TOPIC, name: 'a' } };
@@ -132,7 +135,7 @@ describe('the authorizer', () => {
     expect(authorizer.authorize(BOB, action)).toBe(true);
   });
 
-  it('names a node that it refuses before it knows the ACLs: controllers would wait for each other for ever', () => {
+  it('warns about a node that it denies before the ACLs are loaded, because controllers would deadlock', () => {
     const lines: string[] = [];
     const authorizer = new AclAuthorizer({ ...NOT_SUPER, logger: loggerInto(lines, 'INFO') });
     const action = {
@@ -142,10 +145,10 @@ describe('the authorizer', () => {
     for (const name of ['node1', 'node1']) {
       expect(() => authorizer.authorize(contextOf(`User:${name}`, '10.0.0.1'), action)).toThrow();
     }
-    expect(lines).toEqual([expect.stringMatching(/User:node1 is refused .* add it to super.users/)]);
+    expect(lines).toEqual([expect.stringMatching(/User:node1 is denied .* add it to super.users/)]);
   });
 
-  it('logs what it refuses, and keeps made-up names from writing lines of their own', () => {
+  it('logs denials, and keeps names from forging log lines', () => {
     const lines: string[] = [];
     const authorizer = authorizerOf([READ_A], loggerInto(lines, 'INFO'));
     authorizer.authorize(BOB, { operation: READ, resource: { type: TOPIC, name: 'a' } });

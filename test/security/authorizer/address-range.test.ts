@@ -6,7 +6,7 @@ const HOSTS = [
   ...['0:0:0:0:0:0:0:1', '2001:db8:0:0:0:0:0:1', '2001:db9:0:0:0:0:0:1', 'fe80:0:0:0:0:0:0:1%eth0', 'host'],
 ];
 
-/** Which of HOSTS Kafka finds in each range. */
+/** The HOSTS that each range contains according to Kafka. */
 const RANGES: Readonly<Record<string, string>> = {
   '10.0.0.0/8': '1110000000',
   '10.1.2.3/8': '1110000000',
@@ -25,7 +25,7 @@ const RANGES: Readonly<Record<string, string>> = {
   '1:2:3:4:5:6:7::/64': '0000000000',
 };
 
-/** What Kafka says of a text that is no range. */
+/** Kafka's messages for invalid ranges. */
 const REFUSED: Readonly<Record<string, string>> = {
   '10.0.0.0/99': 'Value [99] not in range [0,32]',
   '256.0.0.0/8': 'Value [256] not in range [0,255]',
@@ -45,13 +45,13 @@ const REFUSED: Readonly<Record<string, string>> = {
   ':/8': 'Could not parse [:]',
 };
 
-describe('ranges of addresses', () => {
-  it.each(Object.entries(RANGES))('%s contains what it contains for Kafka', (text, expected) => {
+describe('address ranges', () => {
+  it.each(Object.entries(RANGES))('%s contains the same hosts as in Kafka', (text, expected) => {
     const range = addressRange(text);
     expect(HOSTS.map((host) => (range.contains(host) ? 1 : 0)).join('')).toBe(expected);
   });
 
-  it.each(Object.entries(REFUSED))('%s is refused in the words of Kafka', (text, message) => {
+  it.each(Object.entries(REFUSED))("%s is rejected with Kafka's message", (text, message) => {
     expect(() => addressRange(text)).toThrow(new RangeError(message));
   });
 });

@@ -11,7 +11,7 @@ const { READ, WRITE, ALTER } = Operation;
 const { TOPIC, GROUP, CLUSTER } = ResourceType;
 const BOB = { apiKey: 0, principal: { type: 'User', name: 'bob' }, clientAddress: '127.0.0.1' };
 
-/** Allows reading topics, and keeps what it was asked. */
+/** Allows reading topics, and records each action. */
 function readers(): Authorizer & { readonly asked: Action[] } {
   const asked: Action[] = [];
   return {
@@ -25,7 +25,7 @@ function readers(): Authorizer & { readonly asked: Action[] } {
 }
 
 describe('authorization', () => {
-  it('allows everything without an authorizer, and asks for no name', () => {
+  it('allows everything without an authorizer, and reads no names', () => {
     const nameOf = () => {
       throw new Error('nothing is asked');
     };
@@ -36,12 +36,12 @@ describe('authorization', () => {
     expect(() => ALLOW_ALL.authorizeCluster(BOB, ALTER)).not.toThrow();
   });
 
-  it('gives the operations that Kafka gives for each type of resource', () => {
+  it("returns Kafka's operations for each resource type", () => {
     const bits = (type: number) => ALLOW_ALL.authorizedOperations(BOB, { type, name: 'a' });
     expect([bits(TOPIC), bits(GROUP), bits(CLUSTER)]).toEqual([3576, 3400, 8096]);
   });
 
-  it('asks once for each name, and says how often the request has it', () => {
+  it('checks each name once, with its reference count', () => {
     const authorizer = readers();
     const names = new Authorization(authorizer).filterByAuthorized(BOB, READ, TOPIC, ['a', 'secret', 'a'], (n) => n);
     expect([names.has('a'), names.has('secret')]).toEqual([true, false]);
@@ -51,7 +51,7 @@ describe('authorization', () => {
     ]);
   });
 
-  it('allows the only name that was asked for and no other, and none where there is no name', () => {
+  it('allows only the single requested name, and none for a null name', () => {
     const authorization = new Authorization(readers());
     const readable = (names: (string | null)[]) => authorization.filterByAuthorized(BOB, READ, TOPIC, names, (n) => n);
     expect([readable(['a']).has('a'), readable(['a']).has('b')]).toEqual([true, false]);
@@ -60,12 +60,12 @@ describe('authorization', () => {
     expect([readable([null, 'a', null]).has('a'), readable([null, 'a', null]).has('b')]).toEqual([true, false]);
   });
 
-  it('refuses an operation on the cluster with its name and that of the client', () => {
+  it('denies a cluster operation with a message that names it and the client', () => {
     const text = 'Request Produce of User:bob needs ALTER permission on the cluster.';
     expect(() => new Authorization(readers()).authorizeCluster(BOB, ALTER)).toThrow(text);
   });
 
-  it('tells the operations that are allowed, without logging the questions', () => {
+  it('returns the allowed operations without logging the checks', () => {
     const authorizer = readers();
     expect(new Authorization(authorizer).authorizedOperations(BOB, { type: TOPIC, name: 'a' })).toBe(1 << READ);
     expect(authorizer.asked.every(({ logIfAllowed, logIfDenied }) => !logIfAllowed && !logIfDenied)).toBe(true);

@@ -1,12 +1,12 @@
 /**
- * Writes expected.txt: what Kafka's StandardAuthorizer decides in the worlds of drawn-questions.ts, and by which rule.
+ * Writes expected.txt: what Kafka's StandardAuthorizer decides in the worlds of random-queries.ts, and by which rule.
  *   KTS_TEST_KAFKA_JARS=JARS node test/security/authorizer/record.ts
  */
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
-import { type DrawnQuestion, drawWorld, rulesOf, WORLDS, type World } from './drawn-questions.ts';
+import { type DrawnQuestion, drawWorld, rulesOf, WORLDS, type World } from './random-queries.ts';
 
 function questionLine({ principal, host, operation, resourceType, name }: DrawnQuestion): string {
   return [name === null ? 'any' : 'ask', principal, host, operation, resourceType, name ?? ''].join('\t');
@@ -40,7 +40,7 @@ const answers = output
   .split('world\n')
   .slice(1)
   .map((text) => text.trimEnd().split('\n'));
-// The first world is kept with its whole log, all others with the rules that decided.
+// The first world is recorded with its full log, and the others with only the deciding rules.
 const log = answers[0] ?? [];
 const rules = answers.map((lines, seed) => rulesOf(lines, worlds[seed] as World));
 writeFileSync(path.join(here, 'expected.txt'), `${[...log, '', ...rules].join('\n')}\n`);

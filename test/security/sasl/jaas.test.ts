@@ -9,7 +9,7 @@ const NOTHING_SET = new Map<string, string>();
 const optionsOf = (modules: readonly JaasModule[] | undefined) =>
   modules?.map(({ options }) => Object.fromEntries(options));
 
-test('reads a module with its options, however it is laid out', () => {
+test('parses a module with its options, in any layout', () => {
   const [module] = parseJaas(plain('username="alice" password="alice-secret"'));
   expect(module?.loginModule).toBe('org.apache.kafka.common.security.plain.PlainLoginModule');
   expect(module?.flag).toBe('required');
@@ -26,11 +26,11 @@ test.each([
   ['password="with ; and = and // and ü€😀"', 'with ; and = and // and ü€😀'],
   ['password=""', ''],
   ['password=12ab-c_$.d', '12ab-c_$.d'],
-])('%s is read as Java reads it', (option, value) => {
+])('%s is parsed as in Java', (option, value) => {
   expect(optionsOf(parseJaas(plain(option)))).toEqual([{ password: value }]);
 });
 
-test('reads several modules in one text', () => {
+test('parses several modules in one value', () => {
   expect(optionsOf(parseJaas(`${plain('user_a="1"')} ${plain('user_b="2"')}`))).toEqual([
     { user_a: '1' },
     { user_b: '2' },
@@ -42,34 +42,34 @@ test.each([
   ['org.example.Module', 'Login module control flag not specified in JAAS config after org.example.Module'],
   ['org.example.Module username="a";', 'Login module control flag not specified'],
   [plain('username="a"').slice(0, -1), 'JAAS config entry not terminated by semi-colon'],
-  [plain('username="a" password'), 'Value not specified for an option in JAAS config behind username'],
-  [plain('password=se!cret'), 'Value not specified for an option in JAAS config behind password'],
-])('refuses %j', (text, message) => {
+  [plain('username="a" password'), 'Value not specified for an option in JAAS config after username'],
+  [plain('password=se!cret'), 'Value not specified for an option in JAAS config after password'],
+])('rejects %j', (text, message) => {
   expect(() => parseJaas(text)).toThrow(message);
 });
 
-test('names no part of a password that lacks its quotes', () => {
+test('reveals no part of an unquoted password', () => {
   const failure = (): void => void parseJaas(plain('password=alpha beta!gamma'));
-  expect(failure).toThrow(/behind password$/);
+  expect(failure).toThrow(/after password$/);
   expect(failure).not.toThrow(/alpha|beta|gamma/);
 });
 
-test.each(["'", '"'])('says that %s around the whole text is wrong, without the text', (mark) => {
+test.each(["'", '"'])('rejects %s around the whole value without printing the value', (mark) => {
   const failure = (): void => void parseJaas(`${mark}${plain('password="alpha"')}${mark}`);
   expect(failure).toThrow(/^Login module not specified in JAAS config, which is in quotation marks$/);
 });
 
-test('thinks of a blank behind the backslash where the options are missing', () => {
+test('suggests a space after the backslash if the options are missing', () => {
   const refusalOf = (text: string) => () => parseJaas(text);
   expect(refusalOf('org.example.Module required  ')).toThrow(
-    expect.objectContaining({ hint: expect.stringContaining('not even a blank') }),
+    expect.objectContaining({ hint: expect.stringContaining('with no space after it') }),
   );
   expect(refusalOf(plain('username="a"').slice(0, -1))).toThrow(
-    expect.objectContaining({ hint: 'Write a semicolon behind the last option (username).' }),
+    expect.objectContaining({ hint: 'Add a semicolon after the last option (username).' }),
   );
 });
 
-test('reads the sections of a file', () => {
+test('parses the sections of a file', () => {
   const sections = parseJaasFile(
     `
     // the broker
@@ -82,15 +82,13 @@ test('reads the sections of a file', () => {
   );
   expect(optionsOf(sections.get('KafkaServer'))).toEqual([{ user_alice: 'a' }, {}]);
   expect(sections.get('Client')).toEqual([]);
-  expect(() => parseJaasFile('KafkaServer required;', NOTHING_SET)).toThrow(
-    'a section does not begin with its name and {',
-  );
+  expect(() => parseJaasFile('KafkaServer required;', NOTHING_SET)).toThrow('a section must start with its name and {');
   expect(() => parseJaasFile(`KafkaServer { ${plain('')} }`, NOTHING_SET)).toThrow(
     'section KafkaServer does not end with };',
   );
 });
 
-test('a file takes system properties as Java does, and a password that is not set is no password', () => {
+test('expands system properties in a file as Java does, and rejects unset ones', () => {
   const read = (options: string, properties = NOTHING_SET) =>
     optionsOf(parseJaasFile(`KafkaServer { ${plain(options)} };`, properties).get('KafkaServer'))?.[0];
   const set = new Map([['alice.password', 'secret$&']]);
@@ -103,7 +101,7 @@ test('a file takes system properties as Java does, and a password that is not se
     e: `\${user.home}`,
   });
   expect(() => read(`user_alice="\${alice.password}"`)).toThrow(
-    'user_alice asks for the system property alice.password, which is not set',
+    'user_alice refers to the system property alice.password, which is not set',
   );
   expect(optionsOf(parseJaas(plain(`password="\${alice.password}"`)))).toEqual([{ password: `\${alice.password}` }]);
 });

@@ -13,7 +13,7 @@ function mechanismsOf(keys: Readonly<Record<string, string>>, jaasFile?: string)
     accounts: accounts({}),
     random: { bytes: (size) => Buffer.alloc(size), int: () => 0 },
     secret: () => 'cluster',
-    tokens: tokenWorld().surroundings,
+    tokens: tokenWorld().environment,
   });
 }
 
@@ -26,7 +26,7 @@ async function logsIn(mechanisms: ReturnType<typeof mechanismsOf>, name: string,
 }
 
 describe('the mechanisms of a listener', () => {
-  it('are those of its own key, else those of the node, each with its own limit of sessions', () => {
+  it("come from the listener's key or else the node's, each with its own session lifetime", () => {
     const keys = {
       'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
       'connections.max.reauth.ms': '10',
@@ -43,7 +43,7 @@ describe('the mechanisms of a listener', () => {
     ]);
   });
 
-  it('have users from the listener’s key, else from its section of the file, else from that of all', async () => {
+  it("take users from the listener's key, else its JAAS section, else KafkaServer", async () => {
     const plain = { 'sasl.enabled.mechanisms': 'PLAIN' };
     const all = `KafkaServer { ${PLAIN} user_a="1"; };`;
     const file = `${all} inside.KafkaServer { ${PLAIN} user_b="2"; };`;
@@ -56,16 +56,16 @@ describe('the mechanisms of a listener', () => {
   });
 
   it.each([
-    [{}, /^Listener INSIDE allows GSSAPI, which needs the Kerberos libraries/],
+    [{}, /^Listener INSIDE enables GSSAPI, which is not supported/],
     [{ 'sasl.enabled.mechanisms': '' }, /^No SASL mechanisms are enabled for listener INSIDE$/],
-    [{ 'sasl.enabled.mechanisms': 'DIGEST' }, /allows the SASL mechanism DIGEST, which does not exist$/],
-    [{ 'sasl.enabled.mechanisms': 'PLAIN' }, /^Listener INSIDE allows PLAIN, and no users are set for it$/],
+    [{ 'sasl.enabled.mechanisms': 'DIGEST' }, /enables the unknown SASL mechanism DIGEST$/],
+    [{ 'sasl.enabled.mechanisms': 'PLAIN' }, /^Listener INSIDE enables PLAIN, but no users are configured for it$/],
     [
       {
         'sasl.enabled.mechanisms': 'PLAIN',
         'listener.name.inside.plain.sasl.server.callback.handler.class': 'org.example.Ldap',
       },
-      /^Listener INSIDE has the class org.example.Ldap check PLAIN, and kts cannot run Java$/,
+      /^Listener INSIDE uses the class org.example.Ldap to verify PLAIN, but kts cannot run Java classes$/,
     ],
     [
       {
@@ -74,7 +74,7 @@ describe('the mechanisms of a listener', () => {
       },
       /^JAAS config property contains 2 login modules, should be 1 module$/,
     ],
-  ])('are refused where kts cannot keep them: %j', (keys, message) => {
+  ])('are rejected if kts cannot enforce them: %j', (keys, message) => {
     expect(() => mechanismsOf(keys)).toThrow(message);
   });
 });

@@ -33,7 +33,7 @@ const RFC = {
   serverFinal: 'v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=',
 };
 
-test('proofs and signatures are those of the RFC', async () => {
+test('proofs and signatures match the RFC', async () => {
   const first = readClientFirst(RFC.first);
   const server = readServerFirst(RFC.server);
   const final = readClientFinal(RFC.final);
@@ -48,7 +48,7 @@ test('proofs and signatures are those of the RFC', async () => {
   expect(isProofOf(SHA_256, keys.storedKey, { proof: final.proof.subarray(1), authMessage: signed })).toBe(false);
 });
 
-test('a name may have letters of any language', () => {
+test('a name may have non-ASCII letters', () => {
   const { message } = clientFirst({ username: 'jörg 李', nonce: 'xyz' });
   expect(readClientFirst(message)).toMatchObject({ username: 'jörg 李' });
 });
@@ -66,13 +66,13 @@ test('a name may have commas and equals signs', () => {
 });
 
 test.each(['', 'n=u,r=x', 'y,,n=u,r=x', 'n,,n=u', 'n,,n=a=b,r=x', 'n,,n=,r=x', 'n,,n=u,r=x,', 'n,,n=u,r=x y'])(
-  '%j is no first message of a client',
+  '%j is not a valid client-first message',
   (message) => {
     expect(readClientFirst(message)).toBeUndefined();
   },
 );
 
-test('what is no message is none', () => {
+test('invalid messages parse as undefined', () => {
   expect(readServerFirst('r=x,s=AA=A,i=1')).toBeUndefined();
   expect(readServerFirst('r=x,s=AAAA')).toBeUndefined();
   expect(readClientFinal('c=biws,r=x')).toBeUndefined();
@@ -80,7 +80,7 @@ test('what is no message is none', () => {
   expect(readServerFinal('e=invalid-proof')).toEqual({ error: 'invalid-proof' });
 });
 
-test.each(SCRAM_MECHANISMS)('a client logs in with $name, and knows a false server', async (mechanism) => {
+test.each(SCRAM_MECHANISMS)('a client authenticates with $name, and detects an impostor server', async (mechanism) => {
   const client = new ScramClient({ mechanism, username: 'alice', password: 'secret', random });
   const first = readClientFirst(client.first);
   const credential = { salt: Buffer.from('salt'), iterations: 4096 };
@@ -92,18 +92,18 @@ test.each(SCRAM_MECHANISMS)('a client logs in with $name, and knows a false serv
     true,
   );
   client.verify(serverFinal(hmac(mechanism, keys.serverKey, signed)));
-  expect(() => client.verify(serverFinal(hmac(mechanism, keys.storedKey, signed)))).toThrow('did not show');
-  expect(() => client.verify('e=other-error')).toThrow('the server answered other-error');
+  expect(() => client.verify(serverFinal(hmac(mechanism, keys.storedKey, signed)))).toThrow('did not prove');
+  expect(() => client.verify('e=other-error')).toThrow('SCRAM error other-error');
 });
 
-test('a client refuses servers that ask for too little, too much, or answer another client', async () => {
+test('a client rejects too few or too many iterations, and a foreign nonce', async () => {
   const client = new ScramClient({ mechanism: SHA_256, username: 'alice', password: 'secret', random });
   const nonce = `${readClientFirst(client.first)?.nonce}more`;
   const salt = Buffer.from('salt');
   await expect(client.final(serverFirst({ nonce, salt, iterations: 4095 }))).rejects.toThrow(
-    'asks for 4095 iterations',
+    'requested 4095 iterations',
   );
   await expect(client.final(serverFirst({ nonce, salt, iterations: 1e9 }))).rejects.toThrow('iterations');
-  await expect(client.final(serverFirst({ nonce: 'x', salt, iterations: 4096 }))).rejects.toThrow('another log-in');
-  await expect(client.final('hello')).rejects.toThrow('no SCRAM message');
+  await expect(client.final(serverFirst({ nonce: 'x', salt, iterations: 4096 }))).rejects.toThrow('does not match');
+  await expect(client.final('hello')).rejects.toThrow('invalid SCRAM message');
 });

@@ -15,7 +15,7 @@ import { accounts, credential, SHA_256 } from './support.ts';
 const jaas = 'x required username="admin" password="no user" user_alice="alice-secret" user_="nameless";';
 const plain = (message: string) => new PlainServer(plainUsers(parseJaas(jaas)[0]!)).evaluate(Buffer.from(message));
 
-test('PLAIN takes the users of the JAAS text, and no other option of it', () => {
+test('PLAIN takes only the user options of the JAAS configuration', () => {
   const alice = { principal: { type: 'User', name: 'alice' } };
   expect(plain('\0alice\0alice-secret').identity).toEqual(alice);
   expect(plain('alice\0alice\0alice-secret').identity).toEqual(alice);
@@ -34,7 +34,7 @@ test.each([
   ],
   ['alice', 'Invalid SASL/PLAIN response: expected 3 tokens, got 1'],
   ['a\0b\0c\0d\0e', 'Invalid SASL/PLAIN response: expected 3 tokens, got 4'],
-])('PLAIN refuses %j in the words of Kafka', (message, refusal) => {
+])("PLAIN rejects %j with Kafka's message", (message, refusal) => {
   expect(plain(message)).toMatchObject({ refusal });
 });
 
@@ -56,7 +56,7 @@ async function logIn(username: string, password: string, isToken = false) {
   return last;
 }
 
-test('SCRAM takes a user with the right password, and a delegation token for its owner', async () => {
+test('SCRAM accepts a correct password, and authenticates a delegation token as its owner', async () => {
   expect((await logIn('alice', 'secret')).identity?.principal).toEqual({ type: 'User', name: 'alice' });
   expect((await logIn('token-id', 'hmac', true)).identity).toMatchObject({
     principal: token.principal,
@@ -64,7 +64,7 @@ test('SCRAM takes a user with the right password, and a delegation token for its
   });
 });
 
-test('SCRAM refuses a wrong password, an unknown user and an unknown token alike, at the end', async () => {
+test('SCRAM rejects a wrong password, an unknown user and an unknown token alike, at the proof', async () => {
   const wrong = await logIn('alice', 'wrong');
   expect(wrong.refusal).toBe('');
   expect(await logIn('bob', 'secret')).toEqual(wrong);
@@ -72,7 +72,7 @@ test('SCRAM refuses a wrong password, an unknown user and an unknown token alike
   expect(await logIn('token-id', 'hmac')).toEqual(wrong);
 });
 
-test('SCRAM gives an unknown user a salt that stays the same, and is no other one’s', () => {
+test('SCRAM gives an unknown user a stable, unique salt', () => {
   const saltOf = (name: string) =>
     readServerFirst(
       server()
@@ -84,7 +84,7 @@ test('SCRAM gives an unknown user a salt that stays the same, and is no other on
   expect(saltOf('bob')).not.toBe(saltOf('carol'));
 });
 
-test('SCRAM takes a client that repeats its part of the nonce, as former versions of librdkafka do', async () => {
+test('SCRAM accepts a client that repeats its part of the nonce, as older versions of librdkafka do', async () => {
   const end = server();
   const first = end.evaluate(Buffer.from('n,,n=alice,r=abc')).response.toString();
   const { nonce, salt, iterations } = readServerFirst(first) ?? {};
@@ -94,6 +94,6 @@ test('SCRAM takes a client that repeats its part of the nonce, as former version
   expect(end.evaluate(Buffer.from(clientFinal(withoutProof, proof))).identity).toBeDefined();
 });
 
-test.each(['', 'n=alice', 'n,a=bob,n=alice,r=abc'])('SCRAM refuses %j at once', (message) => {
+test.each(['', 'n=alice', 'n,a=bob,n=alice,r=abc'])('SCRAM rejects %j immediately', (message) => {
   expect(server().evaluate(Buffer.from(message)).refusal).toBeDefined();
 });

@@ -1,7 +1,8 @@
-/** SCRAM credentials as a cluster keeps them, without the cost of salting: clients are given the salted password's keys. */
+/** SCRAM credentials as a cluster stores them, and a fake environment for token validation. */
 
 import { pbkdf2Sync } from 'node:crypto';
 import type { ClientTls } from '../../../src/runtime/runtime.ts';
+import type { TokenEnvironment } from '../../../src/security/oauth/token-settings.ts';
 import {
   type ScramCredential,
   type ScramMechanism,
@@ -9,7 +10,6 @@ import {
   scramMechanism,
 } from '../../../src/security/sasl/scram.ts';
 import type { ScramAccount, ScramAccounts } from '../../../src/security/sasl/scram-server.ts';
-import type { TokenSurroundings } from '../../../src/security/sasl/token-settings.ts';
 
 export const SHA_256 = scramMechanism('SCRAM-SHA-256') as ScramMechanism;
 
@@ -30,7 +30,7 @@ export function accounts(users: Readonly<Record<string, ScramCredential>>, token
   };
 }
 
-/** A clock that stands still, files in memory and a provider of keys, which counts how often it is asked. */
+/** A stopped clock, in-memory files, and a key provider that records its requests. */
 export function tokenWorld(files: Readonly<Record<string, string>> = {}, allowed = '') {
   const world = {
     nowMs: 1_000_000,
@@ -41,7 +41,7 @@ export function tokenWorld(files: Readonly<Record<string, string>> = {}, allowed
     files: new Map(Object.entries(files)),
   };
   const clock = { nowMs: () => world.nowMs, monotonicMs: () => world.nowMs };
-  const surroundings: TokenSurroundings = {
+  const environment: TokenEnvironment = {
     clock,
     files: {
       readFileSync: (path) => Buffer.from(world.files.get(path) ?? ''),
@@ -55,5 +55,5 @@ export function tokenWorld(files: Readonly<Record<string, string>> = {}, allowed
     systemProperties: new Map([['org.apache.kafka.sasl.oauthbearer.allowed.urls', allowed]]),
     warn: (line) => world.warnings.push(line),
   };
-  return { world, surroundings };
+  return { world, environment };
 }

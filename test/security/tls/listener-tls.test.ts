@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
 import { ListenerTls } from '../../../src/security/tls/listener-tls.ts';
 import { NODE } from '../../config/node-properties.ts';
-import { Recorder } from '../../network/server-harness.ts';
+import { Recorder } from '../../network/server/server-harness.ts';
 import { certificate, certificatePath, PASSWORD } from '../../support/certificates/certificates.ts';
 import { ManualTime } from '../../support/manual-time.ts';
 
@@ -48,12 +48,12 @@ const certificateOf = (tls: ListenerTls): unknown => (tls.settings.cert as strin
 const PREFIX = 'listener.name.plaintext.';
 
 describe('ListenerTls', () => {
-  it('follows a key store that is replaced, and keeps the old one when the new one is damaged or for another name', () => {
+  it('reloads a replaced key store, and keeps the old one if the new one is corrupt or has another subject', () => {
     const { tls, time, logger, contents } = listener({ 'ssl.allow.san.changes': 'true' });
     const renewed = `${store('node')}\n`;
     for (const [content, line] of [
       [renewed, /^INFO Listener PLAINTEXT has new certificates: its files have changed$/],
-      [`${certificate('node').cert}${certificate('client').key}`, /^ERROR Listener PLAINTEXT keeps.*does not belong/],
+      [`${certificate('node').cert}${certificate('client').key}`, /^ERROR Listener PLAINTEXT keeps.*does not match/],
       ['-----BEGIN', /^ERROR Listener PLAINTEXT keeps its certificates.*No matching PRIVATE KEY entries/],
       [store('elsewhere'), /^ERROR .*DistinguishedName does not match: existing=CN=node,O=Example, new=CN=elsewhere$/],
     ] as const) {
@@ -67,7 +67,7 @@ describe('ListenerTls', () => {
     }
   });
 
-  it('does not open a store every second that stays refused, since all clients wait for that', () => {
+  it('does not reload a rejected store every second, because that blocks all clients', () => {
     const { tls, time, contents, opened } = listener();
     const before = tls.settings;
     contents.set('node.pem', store('elsewhere'));
@@ -85,7 +85,7 @@ describe('ListenerTls', () => {
     expect(tls.settings).not.toBe(before);
   });
 
-  it('serves on with the certificates that it has where the files cannot even be looked at any more', () => {
+  it('keeps its certificates if the files become inaccessible', () => {
     const { tls, time, logger, config, files } = listener();
     const before = tls.settings;
     const refused = Object.assign(new Error('EACCES: permission denied'), { code: 'EACCES' });
@@ -96,18 +96,15 @@ describe('ListenerTls', () => {
     expect(tls.settings).toBe(before);
     expect(() => tls.update(config({ 'ssl.enabled.protocols': 'TLSv1.3' }))).not.toThrow();
     expect(tls.settings).toBe(before);
-    // Once of the files, and once of the configs.
+    // Once for the files and once for the configs.
     const kept = expect.stringMatching(/^ERROR Listener PLAINTEXT keeps its certificates.*EACCES/);
     expect(logger.lines).toEqual([kept, kept]);
   });
 
   it.each([
-    ['expired', /^Other brokers .* of listener PLAINTEXT: CN=expired has expired on 2021-01-01$/],
-    [
-      'untrusted',
-      /^Other brokers .* of listener PLAINTEXT: CN=mallory comes from an authority that is not in the trust/,
-    ],
-  ])('does not open between brokers with a certificate that they would refuse: %s', (name, why) => {
+    ['expired', /^Other brokers .* of listener PLAINTEXT: CN=expired expired on 2021-01-01$/],
+    ['untrusted', /^Other brokers .* of listener PLAINTEXT: CN=mallory was issued by a CA that is not in the trust/],
+  ])('does not open an inter-broker listener with a certificate that brokers would reject: %s', (name, why) => {
     const own = { 'ssl.keystore.location': `${name}.pem` };
     const trust = {
       'ssl.truststore.type': 'PEM',
@@ -115,7 +112,7 @@ describe('ListenerTls', () => {
     };
     const files = { [`${name}.pem`]: store(name) };
     const { tls, config } = listener({ ...own, ...trust }, { files });
-    // Dynamic configs may have replaced it, which are known later.
+    // The error is deferred, because dynamic configs may replace the certificate.
     expect(() => tls.update(config())).toThrow(why);
     const forClients = {
       'inter.broker.listener.name': 'OTHERS',
@@ -126,7 +123,7 @@ describe('ListenerTls', () => {
     expect(() => ofClients.tls.update(ofClients.config())).not.toThrow();
   });
 
-  it('opens between brokers where dynamic configs have replaced what they would refuse', () => {
+  it('opens an inter-broker listener if dynamic configs replace the rejected certificate', () => {
     const trust = { 'ssl.truststore.type': 'PEM', 'ssl.truststore.certificates': certificate('authority').cert };
     const files = { 'former.pem': store('expired') };
     const { tls, config } = listener({ 'ssl.keystore.location': 'former.pem', ...trust }, { files });
@@ -134,7 +131,7 @@ describe('ListenerTls', () => {
     expect(certificateOf(tls)).toBe(certificate('node').cert);
   });
 
-  it('opens between brokers with keys of two kinds where they trust one of the certificates', () => {
+  it('opens an inter-broker listener with two key types if one certificate is trusted', () => {
     const { tls, config } = listener(
       {
         'ssl.keystore.type': 'PKCS12',
@@ -149,7 +146,7 @@ describe('ListenerTls', () => {
     expect(() => tls.update(config())).not.toThrow();
   });
 
-  it('warns of a certificate that has expired, and takes it for clients', () => {
+  it('warns about an expired certificate, and accepts it on a client listener', () => {
     const { tls, time, contents, logger, config, files } = listener({
       'ssl.allow.dn.changes': 'true',
       'ssl.allow.san.changes': 'true',
@@ -159,14 +156,14 @@ describe('ListenerTls', () => {
     expect(certificateOf(tls)).toBe(certificate('expired').cert);
     expect(logger.lines).toEqual([
       'INFO Listener PLAINTEXT has new certificates: its files have changed',
-      'WARN Clients may refuse the certificate of listener PLAINTEXT: CN=expired has expired on 2021-01-01 (node.pem)',
+      'WARN Clients may reject the certificate of listener PLAINTEXT: CN=expired expired on 2021-01-01 (node.pem)',
     ]);
     const atStart = new Recorder();
     new ListenerTls(config(), { listener: 'PLAINTEXT', hasSasl: false, files, clock: time, logger: atStart });
     expect(atStart.lines).toEqual(logger.lines.slice(1));
   });
 
-  it('moves to another authority by way of trust in both', () => {
+  it('migrates to another CA by trusting both', () => {
     const [former, next] = [certificate('authority').cert, certificate('stranger').cert];
     const trusting = (...authorities: string[]) => ({
       'ssl.truststore.type': 'PEM',
@@ -176,8 +173,8 @@ describe('ListenerTls', () => {
     });
     const { tls, config } = listener(trusting(former), { files: { 'next.pem': store('untrusted') } });
     const renewed = { 'ssl.keystore.location': 'next.pem' };
-    expect(() => tls.check(config({ ...trusting(next), ...renewed }))).toThrow(/an authority that is not in the trust/);
-    expect(() => tls.check(config(trusting(next)))).toThrow(/an authority that is not in the trust/);
+    expect(() => tls.check(config({ ...trusting(next), ...renewed }))).toThrow(/a CA that is not in the trust/);
+    expect(() => tls.check(config(trusting(next)))).toThrow(/a CA that is not in the trust/);
     for (const step of [
       trusting(former, next),
       { ...trusting(former, next), ...renewed },
@@ -189,7 +186,7 @@ describe('ListenerTls', () => {
     expect(certificateOf(tls)).toBe(certificate('untrusted').cert);
   });
 
-  it('follows trust and certificates that were replaced one after the other, and connects only then', () => {
+  it('applies a trust store and certificate that were replaced before the next connection', () => {
     const names = { 'ssl.allow.dn.changes': 'true', 'ssl.allow.san.changes': 'true' };
     const trust = { 'ssl.truststore.type': 'PEM', 'ssl.truststore.location': 'trust.pem' };
     const [former, next] = [certificate('authority').cert, certificate('stranger').cert];
@@ -203,7 +200,7 @@ describe('ListenerTls', () => {
     expect(certificateOf(tls)).toBe(certificate('untrusted').cert);
   });
 
-  it('takes new configs with the prefix of the listener, and checks them before', () => {
+  it("validates and applies new configs with the listener's prefix", () => {
     const { tls, contents, config } = listener();
     contents.set('other.pem', store('elsewhere'));
     const altered = { [`${PREFIX}ssl.keystore.location`]: 'other.pem' };
@@ -221,7 +218,7 @@ describe('ListenerTls', () => {
     expect(certificateOf(tls)).toBe(certificate('elsewhere').cert);
   });
 
-  it('tells once of each config that it refuses, also where the files are the same', () => {
+  it('logs each rejected config once, even if the files are the same', () => {
     const { tls, logger, config, contents } = listener();
     contents.set('other.pem', store('elsewhere'));
     const altered = { 'ssl.keystore.location': 'other.pem' };
@@ -233,7 +230,7 @@ describe('ListenerTls', () => {
     ]);
   });
 
-  it('asks clients of SASL for certificates only with the prefix of the listener', () => {
+  it("requests certificates from SASL clients only with the listener's prefix", () => {
     const general = { 'ssl.client.auth': 'required' };
     expect(listener(general).tls.settings.clientAuth).toBe('required');
     expect(listener(general, { hasSasl: true }).tls.settings.clientAuth).toBe('none');
@@ -242,7 +239,7 @@ describe('ListenerTls', () => {
     );
   });
 
-  it('takes a store that was named before its file was there', () => {
+  it('loads a store that was configured before its file existed', () => {
     const { tls, time, contents, config } = listener();
     const before = tls.settings;
     tls.update(config({ 'ssl.keystore.location': 'late.pem' }));
@@ -253,7 +250,7 @@ describe('ListenerTls', () => {
     expect(tls.settings).not.toBe(before);
   });
 
-  it('tries a refused store again after a minute, for a right that was missing', () => {
+  it('retries a rejected store after a minute, in case a file permission was fixed', () => {
     const { tls, time, config, files } = listener({}, { files: { 'locked.pem': store('node') } });
     const [before, read] = [tls.settings, files.readFileSync];
     files.readFileSync = () => {
@@ -267,7 +264,7 @@ describe('ListenerTls', () => {
     expect(tls.settings).not.toBe(before);
   });
 
-  it('forgets a refused store once the configs name it no more', () => {
+  it('forgets a rejected store once the configs no longer name it', () => {
     const { tls, time, contents, config } = listener();
     const before = tls.settings;
     tls.update(config({ 'ssl.keystore.location': 'late.pem' }));
@@ -277,7 +274,7 @@ describe('ListenerTls', () => {
     expect(tls.settings).toBe(before);
   });
 
-  it('lets dynamic configs ask more of clients than its file does, and never less', () => {
+  it('lets dynamic configs make ssl.client.auth stricter, but never weaker', () => {
     const { tls, logger, config } = listener({ 'ssl.client.auth': 'requested' });
     const after = (auth: string) => {
       tls.update(config({ [`${PREFIX}ssl.client.auth`]: auth }));
@@ -285,18 +282,18 @@ describe('ListenerTls', () => {
     };
     expect(['required', 'none', 'none'].map(after)).toEqual(['required', 'requested', 'requested']);
     expect(logger.lines.filter((line) => line.startsWith('WARN'))).toEqual([
-      expect.stringContaining("Listener PLAINTEXT keeps ssl.client.auth as the node's file has it"),
+      expect.stringContaining('Listener PLAINTEXT ignores the dynamic value of ssl.client.auth'),
     ]);
   });
 
-  it('takes nothing but stores from dynamic configs for the controllers', () => {
+  it('applies only stores from dynamic configs to a controller listener', () => {
     const { tls, config } = listener({}, { name: 'CONTROLLER' });
     const before = tls.settings;
     tls.update(config({ 'ssl.client.auth': 'required', 'ssl.enabled.protocols': 'TLSv1.2' }));
     expect(tls.settings).toBe(before);
   });
 
-  describe('with certificates that other nodes are shown', () => {
+  describe('with certificates that are presented to other nodes', () => {
     const files = Object.fromEntries(['expired', 'untrusted', 'serving'].map((name) => [name, store(name)]));
     const trusting = (...names: string[]) => ({
       'ssl.client.auth': 'required',
@@ -307,11 +304,11 @@ describe('ListenerTls', () => {
     });
 
     it.each([
-      ['CONTROLLER', 'expired', /Other nodes would refuse .* has expired/],
-      ['CONTROLLER', 'untrusted', /Other nodes would refuse .* not in the trust store/],
-      ['CONTROLLER', 'serving', /Other nodes would refuse .* lacks clientAuth/],
-      ['PLAINTEXT', 'serving', /Other brokers would refuse .* lacks clientAuth/],
-    ])('refuses on %s one that would cut the node off: %s', (name, location, why) => {
+      ['CONTROLLER', 'expired', /Other nodes would reject .* expired on/],
+      ['CONTROLLER', 'untrusted', /Other nodes would reject .* not in the trust store/],
+      ['CONTROLLER', 'serving', /Other nodes would reject .* lacks clientAuth/],
+      ['PLAINTEXT', 'serving', /Other brokers would reject .* lacks clientAuth/],
+    ])('rejects on %s a certificate that would cut the node off: %s', (name, location, why) => {
       const { tls, config } = listener(trusting('authority', 'short'), { name, files });
       const altered = config({ 'ssl.keystore.location': location });
       expect(() => tls.check(altered)).toThrow(why);
@@ -319,26 +316,28 @@ describe('ListenerTls', () => {
       expect(certificateOf(tls)).toBe(certificate('node').cert);
     });
 
-    it('starts with one for servers alone that is trusted by itself, with a warning, and does not change to one', () => {
+    it('starts with a warning on a directly trusted serverAuth-only certificate, but does not switch to one', () => {
       const pinned = trusting('authority', 'serving');
       const own = { 'ssl.keystore.location': 'serving' };
       const started = listener({ ...pinned, ...own }, { files });
       started.tls.update(started.config());
-      expect(started.logger.lines).toEqual([expect.stringMatching(/^WARN Other brokers of kts .* lacks clientAuth/)]);
+      expect(started.logger.lines).toEqual([
+        expect.stringMatching(/^WARN Other brokers that run kts .* lacks clientAuth/),
+      ]);
       expect(() => started.tls.check(started.config(trusting('serving')))).not.toThrow();
       const { tls, config } = listener(pinned, { files });
-      expect(() => tls.check(config(own))).toThrow(/Other brokers of kts would refuse .* lacks clientAuth/);
+      expect(() => tls.check(config(own))).toThrow(/Other brokers that run kts would reject .* lacks clientAuth/);
       tls.update(config(own));
       expect(certificateOf(tls)).toBe(certificate('node').cert);
     });
 
-    it('takes one for servers alone where nobody is asked for a certificate', () => {
+    it('accepts a serverAuth-only certificate if no client certificate is requested', () => {
       const { tls, config } = listener({ ...trusting('authority', 'short'), 'ssl.client.auth': 'none' }, { files });
       tls.update(config({ 'ssl.keystore.location': 'serving' }));
       expect(certificateOf(tls)).toBe(certificate('serving').cert);
     });
 
-    it('takes any on a further listener of a controller, which no link uses', () => {
+    it('accepts any certificate on an additional controller listener that no node uses', () => {
       const second = {
         listeners: 'PLAINTEXT://:1,CONTROLLER://:2,ADMIN://:3',
         'controller.listener.names': 'CONTROLLER,ADMIN',
@@ -349,7 +348,7 @@ describe('ListenerTls', () => {
       expect(certificateOf(tls)).toBe(certificate('untrusted').cert);
     });
 
-    it('starts and renews a controller whose trust store is for its clients alone', () => {
+    it('starts and renews a controller whose trust store is only for its clients', () => {
       const { tls, config } = listener(trusting('client'), { name: 'CONTROLLER', files });
       tls.update(config());
       tls.update(config({ 'ssl.keystore.location': 'untrusted' }));
@@ -357,17 +356,17 @@ describe('ListenerTls', () => {
     });
   });
 
-  it('tells which listener cannot open', () => {
+  it('names the listener that cannot open', () => {
     expect(() => listener({ 'ssl.cipher.suites': 'TLS_WITH_CARE' })).toThrow(
       /^ssl.cipher.suites .* \(listener PLAINTEXT\)$/,
     );
   });
 
-  it('refuses to open without a certificate', () => {
+  it('does not open without a certificate', () => {
     expect(() => listener({ 'ssl.keystore.location': '' })).toThrow();
   });
 
-  it('refuses a key of its own that is misspelt, and would let everybody in', () => {
+  it('rejects an invalid prefixed ssl.client.auth, which would admit everyone', () => {
     for (const hasSasl of [false, true]) {
       expect(() => listener({ [`${PREFIX}ssl.client.auth`]: 'REQUIRED' }, { hasSasl })).toThrow(
         /^Invalid value REQUIRED for configuration ssl\.client\.auth/,
@@ -375,13 +374,13 @@ describe('ListenerTls', () => {
     }
   });
 
-  it('refuses a list of its own that has nothing but commas, and would allow every protocol', () => {
+  it('rejects a prefixed protocol list of only commas, which would allow every protocol', () => {
     expect(() => listener({ [`${PREFIX}ssl.enabled.protocols`]: ',' })).toThrow(/values must not be empty/);
   });
 
-  it('refuses to trust less carefully than a class of Java might', () => {
+  it('rejects a custom SSL engine factory instead of ignoring it', () => {
     expect(() => listener({ [`${PREFIX}ssl.engine.factory.class`]: 'com.example.Revoked' })).toThrow(
-      /^listener PLAINTEXT has com\.example\.Revoked decide whom it trusts/,
+      /^listener PLAINTEXT uses the SSL engine factory com\.example\.Revoked/,
     );
   });
 });

@@ -4,7 +4,7 @@ import { principalMapping } from '../../../src/security/tls/principal-mapping.ts
 const DUKE = 'CN=Duke,OU=ServiceUsers,O=Org,C=US';
 
 describe('principalMapping', () => {
-  it('takes the first rule that matches the whole name', () => {
+  it('applies the first rule that matches the whole name', () => {
     const map = principalMapping(
       [
         'RULE:^CN=(.*?),OU=ServiceUsers.*$/$1/L',
@@ -21,17 +21,17 @@ describe('principalMapping', () => {
     expect(map('OU=JavaSoft,O=Sun,C=US')).toBe('OU=JavaSoft,O=Sun,C=US');
   });
 
-  it('refuses names to which no rule applies', () => {
+  it('rejects names to which no rule applies', () => {
     expect(principalMapping('RULE:^CN=(.*)$/$1/')('OU=x')).toBeNull();
     expect(principalMapping('')(DUKE)).toBeNull();
     expect(principalMapping(' , ,DEFAULT,')(DUKE)).toBe(DUKE);
   });
 
-  it('takes commas, escaped letters and references as Kafka does', () => {
+  it('handles commas, escapes and group references as Kafka does', () => {
     const commas = principalMapping(String.raw`RULE:^CN=((\\, *|\w)+)(,.*|$)/$1/,DEFAULT`);
     expect(commas(String.raw`CN=Tkac\, Adam,OU=ITZ,DC=geodis,DC=cz`)).toBe(String.raw`Tkac\, Adam`);
     expect(principalMapping(String.raw`RULE:^CN=(\w+).*$/a\/$1/`)(DUKE)).toBe('a/Duke');
-    // There is one group: $12 is the first one and a 2, $4 is text.
+    // There is only one group, so $12 is group 1 followed by 2, and $4 is literal text.
     expect(principalMapping('RULE:^CN=([^,]+).*$/$12@$4/')(DUKE)).toBe('Duke2@$4');
   });
 
@@ -46,16 +46,16 @@ describe('principalMapping', () => {
     [String.raw`RULE:^CN=([\p{Print}&&[^,+!]]+).*$/$1/`, 'CN=Duke (a-b)+UID=7,O=x', 'Duke (a-b)'],
     ['RULE:^CN=([a-d[k-u]]+)[^a-z&&[^A-Z]]*,.*$/$1/', 'CN=duck-7,O=x', 'duck'],
     [String.raw`RULE:^CN=([\P{Punct}&&\S]+)[]_-].*$/$1/`, 'CN=duke],O=x', 'duke'],
-  ])('understands the Java of %s', (rule, name, user) => {
+  ])('supports the Java regex syntax of %s', (rule, name, user) => {
     expect(principalMapping(rule)(name)).toBe(user);
     expect(principalMapping(rule)('CN=!,O=x')).toBeNull();
   });
 
-  it('lets nobody in by a group that is not there', () => {
-    expect(() => principalMapping(`RULE:^CN=(?<user>.*)$/\${name}/`)('CN=duke')).toThrow('no group has the name name');
+  it('rejects a reference to an unknown group', () => {
+    expect(() => principalMapping(`RULE:^CN=(?<user>.*)$/\${name}/`)('CN=duke')).toThrow('no group named name');
   });
 
-  it('refuses what it cannot do as Java does', () => {
+  it('rejects patterns that it cannot evaluate as Java does', () => {
     for (const pattern of [
       String.raw`\h`,
       '[a-z&&&b]',
@@ -77,7 +77,7 @@ describe('principalMapping', () => {
     'RULE:^CN=(.*?)$/$1/L/U',
     'RULE:^CN=(.*?)$/L',
     'RULE:^CN=(.*?)$/LU',
-  ])('refuses the rule %s', (rule) => {
+  ])('rejects the rule %s', (rule) => {
     expect(() => principalMapping(rule)).toThrow('Invalid rule: `');
   });
 });

@@ -33,7 +33,7 @@ function expectNodesKey({ key, cert }: TlsOptions, chain: readonly string[]): vo
 }
 
 describe('clientTls and serverTls', () => {
-  it('read PEM from the values themselves, with an encrypted key', () => {
+  it('read inline PEM with an encrypted key', () => {
     const settings = server({
       'ssl.keystore.type': 'PEM',
       'ssl.keystore.key': text('node-encrypted.key'),
@@ -55,7 +55,7 @@ describe('clientTls and serverTls', () => {
     },
   );
 
-  it('read PEM that a properties file has over several lines, and keys as OpenSSL 1 encrypted them', () => {
+  it('read PEM that was joined into one line, and keys encrypted by OpenSSL 1', () => {
     const inOneLine = (pem: string): string => pem.trim().replaceAll('\n', ' ');
     for (const [key, password] of [
       [text('node.key'), undefined],
@@ -81,18 +81,18 @@ describe('clientTls and serverTls', () => {
     }
   });
 
-  it('take of several keys in a store the one that Java takes', () => {
+  it('pick the same key as Java from a store with several', () => {
     expect(client(keyStore('old-and-new.p12')).cert).toEqual([`${node.cert}${authority}`]);
   });
 
-  it('say what OpenSSL would say to each connection', () => {
+  it('report OpenSSL errors before the first connection', () => {
     const pem = { 'ssl.keystore.type': 'PEM', 'ssl.keystore.key': text('node.key') };
     const chain = `${authority}${node.cert}`;
     for (const read of [client, server]) {
-      expect(() => read({ ...pem, 'ssl.keystore.certificate.chain': chain })).toThrow(
-        /does not belong to the certificate/,
+      expect(() => read({ ...pem, 'ssl.keystore.certificate.chain': chain })).toThrow(/does not match the certificate/);
+      expect(() => read({ 'ssl.cipher.suites': 'TLS_WITH_CARE' })).toThrow(
+        /^ssl.cipher.suites names no supported cipher suite/,
       );
-      expect(() => read({ 'ssl.cipher.suites': 'TLS_WITH_CARE' })).toThrow(/^ssl.cipher.suites names no cipher suite/);
     }
   });
 
@@ -112,20 +112,20 @@ describe('clientTls and serverTls', () => {
     expect(trusted({ 'ssl.truststore.type': 'PEM', 'ssl.truststore.certificates': node.cert })).toEqual([node.cert]);
   });
 
-  it('read a key that has a password of its own', () => {
+  it('read a key that has its own password', () => {
     expectNodesKey(client(keyStore('other-password.jks', { 'ssl.key.password': 'keypass' })), [node.cert, authority]);
   });
 
-  it('read trust stores, also without their password where the format allows it', () => {
+  it('read trust stores, even without the password if the format allows it', () => {
     const both = [authority, certificate('stranger').cert];
     expect(client(trustStore('trust.p12')).ca).toEqual(both);
     expect([...(client(trustStore('trust.jks')).ca as string[])].sort()).toEqual([...both].sort());
     expect(client({ 'ssl.truststore.location': certificatePath('trust.jks') }).ca).toHaveLength(2);
-    // The own certificate of a key is trusted, whatever password the key has.
+    // The certificate of a key entry is trusted, whatever the key's password.
     expect(client(trustStore('other-password.jks')).ca).toEqual([node.cert]);
   });
 
-  it('say in one line what is wrong with a store', () => {
+  it('describe a problem with a store in one line', () => {
     const wrong = (given: Given) => () => client(given);
     const other = { 'ssl.keystore.password': 'wrong' };
     for (const file of ['openssl3.p12', 'openssl1.p12', 'pbmac1.p12', 'node.jks']) {
@@ -133,13 +133,13 @@ describe('clientTls and serverTls', () => {
         /^Failed to load SSL keystore .* of type JKS: keystore password was incorrect$/,
       );
     }
-    expect(wrong(keyStore('other-password.jks'))).toThrow(/its password does not open the private key/);
+    expect(wrong(keyStore('other-password.jks'))).toThrow(/the store password does not decrypt the private key/);
     expect(wrong(keyStore('absent.jks'))).toThrow(/absent.jks: .*ENOENT|absent.jks: no such file/i);
     expect(wrong({ 'ssl.truststore.location': '~/trust.jks' })).toThrow(
-      expect.objectContaining({ hint: expect.stringContaining('write the whole path') }),
+      expect.objectContaining({ hint: expect.stringContaining('use the full path') }),
     );
     expect(wrong({ 'ssl.truststore.location': 'C:certs\trust.jks' })).toThrow(
-      expect.objectContaining({ hint: expect.stringContaining('backslash twice') }),
+      expect.objectContaining({ hint: expect.stringContaining('double each backslash') }),
     );
     expect(wrong(keyStore('node.pem'))).toThrow(/Invalid keystore format/);
     expect(wrong(keyStore('trust.p12'))).toThrow(/has no private key/);
@@ -148,7 +148,7 @@ describe('clientTls and serverTls', () => {
     expect(wrong({ ...pem, 'ssl.keystore.key': text('node-encrypted.key') })).toThrow(/ssl.key.password is not set/);
   });
 
-  it('refuse what Kafka refuses, in its words', () => {
+  it('reject what Kafka rejects, with its messages', () => {
     const message = (given: Given): string => {
       try {
         client(given);
@@ -169,7 +169,7 @@ describe('clientTls and serverTls', () => {
     );
   });
 
-  it('turn versions and cipher suites into those of OpenSSL', () => {
+  it("translate versions and cipher suites to OpenSSL's", () => {
     const suites = 'TLS_AES_128_GCM_SHA256,TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384';
     expect(client({ 'ssl.enabled.protocols': 'TLSv1.3, TLSv1.2', 'ssl.cipher.suites': suites })).toEqual({
       minVersion: 'TLSv1.2',
@@ -178,7 +178,7 @@ describe('clientTls and serverTls', () => {
       verifyHostName: false,
     });
     expect(() => client({ 'ssl.enabled.protocols': 'TLSv1.4' })).toThrow('Unsupported protocol TLSv1.4');
-    expect(() => client({ 'ssl.enabled.protocols': 'TLSv1.1,TLSv1.3' })).toThrow('leaves out a version');
+    expect(() => client({ 'ssl.enabled.protocols': 'TLSv1.1,TLSv1.3' })).toThrow('must not skip a version');
     expect(client({ 'ssl.endpoint.identification.algorithm': 'https' }).verifyHostName).toBe(true);
   });
 });

@@ -3,7 +3,7 @@ import { readDer } from '../../../src/security/tls/der.ts';
 import { nameText, subjectName } from '../../../src/security/tls/x509.ts';
 import { certificate } from '../../support/certificates/certificates.ts';
 
-/** What X500Principal.getEncoded() and getName() of Java give for the same name. */
+/** The results of Java's X500Principal.getEncoded() and getName() for the same name. */
 const JAVAS_NAMES: readonly (readonly [string, string])[] = [
   ['301c311a301806035504030c11613d622b633c643e6523663b6722685c69', String.raw`CN=a\=b\+c\<d\>e\#f\;g\"h\\i`],
   ['301b3119301706035504031310206c65616420616e6420747261696c20', String.raw`CN=\ lead and trail\ `],
@@ -24,16 +24,16 @@ const JAVAS_NAMES: readonly (readonly [string, string])[] = [
   ['300f310d300b0603550403130461202062', 'CN=a  b'],
 ];
 
-describe('the name in a certificate', () => {
-  it.each(JAVAS_NAMES)('%s is written as Java writes it', (der, name) => {
+describe('the subject of a certificate', () => {
+  it.each(JAVAS_NAMES)('%s is formatted as in Java', (der, name) => {
     expect(nameText(readDer(Buffer.from(der, 'hex')))).toBe(name);
   });
 
-  it('is found in a whole certificate', () => {
+  it('is read from a whole certificate', () => {
     expect(subjectName(certificate('client').der)).toBe(String.raw`CN=alice,OU=Payments,O=Example\, Inc.,C=DE`);
   });
 
-  it('is refused when the certificate is cut off anywhere', () => {
+  it('is rejected if the certificate is truncated anywhere', () => {
     const { der } = certificate('client');
     for (let size = 0; size < der.length; size += 7) expect(() => subjectName(der.subarray(0, size))).toThrow();
   });

@@ -1,4 +1,4 @@
-/** Real TLS between a request server and clients, with the keys of a properties file. */
+/** Real TLS between a request server and clients, configured with Kafka's keys. */
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
 import { NetworkClient } from '../../../src/network/client/network-client.ts';
@@ -8,7 +8,7 @@ import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import type { ClientTls, Connection } from '../../../src/runtime/runtime.ts';
 import { ListenerSecurity } from '../../../src/server/listeners/listener-security.ts';
 import { NODE } from '../../config/node-properties.ts';
-import { listFrame, Recorder, testTable } from '../../network/server-harness.ts';
+import { listFrame, Recorder, testTable } from '../../network/server/server-harness.ts';
 import { certificate, certificatePath, PASSWORD } from '../../support/certificates/certificates.ts';
 
 const KEYS = {
@@ -53,7 +53,7 @@ const answerOf = (connection: Connection): Promise<Buffer | 'closed'> =>
   });
 
 describe('a listener with SSL', () => {
-  it('knows clients by their certificates, and serves those without one as ANONYMOUS', async () => {
+  it('identifies clients by certificate, and serves those without one as ANONYMOUS', async () => {
     const { ask, principals } = await serve();
     const ca = certificate('authority').cert;
     for (const tls of [{ ca }, { ca, ...certificate('client') }]) {
@@ -62,7 +62,7 @@ describe('a listener with SSL', () => {
     expect(principals).toEqual(['ANONYMOUS', 'ALICE']);
   });
 
-  it.each(['TLSv1.2', 'TLSv1.3'] as const)('tells a client of %s that its certificate is refused', async (version) => {
+  it.each(['TLSv1.2', 'TLSv1.3'] as const)('tells a %s client that its certificate was rejected', async (version) => {
     const { port } = await serve();
     const tls = { ca: certificate('authority').cert, ...certificate('untrusted'), maxVersion: version };
     const times = { connectTimeoutMs: 30_000, requestTimeoutMs: 30_000 };
@@ -78,7 +78,7 @@ describe('a listener with SSL', () => {
     });
   });
 
-  it('serves no client that speaks plaintext, that it does not trust, or that no rule names', async () => {
+  it('rejects plaintext clients, untrusted clients, and subjects that no rule maps', async () => {
     const { port, ask, principals, logger, server } = await serve();
     const ca = certificate('authority').cert;
     const watching = await nodeRuntime.sockets.connect({ host: '127.0.0.1', port, timeoutMs: 30_000 });
@@ -88,7 +88,7 @@ describe('a listener with SSL', () => {
     expect(await ask({ ca, ...certificate('elsewhere') })).toBe('closed');
     expect(principals).toEqual([]);
     expect(logger.lines).toEqual([
-      expect.stringContaining('on listener SSL (SSL handshake failed: the client speaks plaintext)'),
+      expect.stringContaining('on listener SSL (SSL handshake failed: the client does not use TLS)'),
       expect.stringContaining('certificate is not trusted: UNABLE_TO_GET_ISSUER_CERT_LOCALLY'),
       expect.stringMatching(
         /^WARN Closing connection .*: no rule of ssl.principal.mapping.rules applies to CN=elsewhere$/,

@@ -48,13 +48,13 @@ async function bound(more: Readonly<Record<string, string>> = {}, onListen = ():
 }
 
 describe('the listeners of a node', () => {
-  it('let all clients come at once, unless it is said how many may wait', async () => {
+  it('use the largest backlog unless one is configured', async () => {
     expect((await bound()).asked.map(({ backlog }) => backlog)).toEqual([65_535, 65_535]);
     const few = await bound({ 'socket.listen.backlog.size': '7' });
     expect(few.asked.map(({ backlog }) => backlog)).toEqual([7, 7]);
   });
 
-  it('open in one turn, lest a client come to the first one before the node has its APIs', async () => {
+  it('open in one turn, so that no client arrives before the node has its APIs', async () => {
     let turns = 0;
     const opened = await bound(
       {
@@ -69,13 +69,13 @@ describe('the listeners of a node', () => {
     expect(turns).toBe(0);
   });
 
-  it('are advertised by the full name of the machine where they name no host', async () => {
+  it("advertise the machine's full name if they have no host", async () => {
     const { listeners } = await bound({ listeners: 'PLAINTEXT://:9092,CONTROLLER://:9093' });
     const host = await canonicalHostName('localhost');
     expect(listeners.advertised()).toEqual([{ name: 'PLAINTEXT', host, port: 9092, securityProtocol: 0 }]);
   });
 
-  it('are said to be open where other machines reach them without any protection, once', async () => {
+  it('warn once if other machines can reach them unprotected', async () => {
     const listeners = 'PLAINTEXT://10.0.0.1:9092,LOCAL://127.0.0.1:9094,CONTROLLER://:9093';
     const map = 'PLAINTEXT:PLAINTEXT,LOCAL:PLAINTEXT,CONTROLLER:PLAINTEXT';
     const open = await bound({ listeners, 'listener.security.protocol.map': map });
@@ -87,13 +87,13 @@ describe('the listeners of a node', () => {
     expect((await bound({ listeners: 'PLAINTEXT://localhost:9092,CONTROLLER://[::1]:9093' })).warnings).toEqual([]);
   });
 
-  it('are not opened with a limit for an address that nobody knows', async () => {
+  it('do not open with a limit for an unresolvable host', async () => {
     await expect(bound({ 'max.connections.per.ip.overrides': 'no.such.invalid:5' })).rejects.toThrow(
-      'max.connections.per.ip.overrides: no address is known for no.such.invalid',
+      'max.connections.per.ip.overrides: cannot resolve no.such.invalid',
     );
   });
 
-  it('keep the newest limits, however long the names of earlier ones take to be looked up', async () => {
+  it('keep the newest limits, however long earlier names take to resolve', async () => {
     const { listeners } = await bound();
     const limits = vi.spyOn(listeners.servers[0] as RequestServer, 'limits', 'set');
     const limited = (more: Readonly<Record<string, string>>) =>
@@ -105,7 +105,7 @@ describe('the listeners of a node', () => {
     expect(limits.mock.lastCall).toMatchObject([{ maxConnections: 1000, perIpOverrides: new Map() }]);
   });
 
-  it('keep the limit of a host while its name cannot be looked up', async () => {
+  it("keep a host's limit while its name cannot be resolved", async () => {
     const lookup = vi.spyOn(promises, 'lookup').mockResolvedValue([{ address: '10.0.0.7', family: 4 }] as never);
     const overrides = { 'max.connections.per.ip.overrides': 'monitor.test:500' };
     const { listeners } = await bound(overrides);

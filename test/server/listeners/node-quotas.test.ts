@@ -1,4 +1,4 @@
-/** Limits of new connections, of hosts whose names lead elsewhere as time goes by. */
+/** Connection rate limits for hosts whose names resolve differently over time. */
 import { promises } from 'node:dns';
 import { afterEach, expect, it, vi } from 'vitest';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
@@ -8,7 +8,7 @@ import { ManualTime } from '../../support/manual-time.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-it('a limit leaves the address that its host had, wherever the name leads by then', async () => {
+it("removes a limit from the host's previous address, wherever the name resolves now", async () => {
   const lookup = vi.spyOn(promises, 'lookup');
   const leadsTo = (address: string) => lookup.mockResolvedValue([{ address, family: 4 }] as never);
   const time = new ManualTime();

@@ -1,6 +1,6 @@
-/** Requests that come before the broker may serve. */
+/** Requests that arrive before the broker is serving. */
 import { expect, it } from 'vitest';
-import { type ApiRow, CLOSE_CONNECTION, LaterAnswer } from '../../../src/network/server/handler.ts';
+import { type ApiRow, CLOSE_CONNECTION, DeferredResponse } from '../../../src/network/server/handler.ts';
 import { RequestGate } from '../../../src/server/listeners/request-gate.ts';
 import { ManualTime } from '../../support/manual-time.ts';
 
@@ -10,7 +10,7 @@ function guarded(time: ManualTime, handle: () => unknown = () => 'answer') {
   return { gate, ask: () => rows.get(3)?.handle(undefined as never, undefined as never) };
 }
 
-it('wait until it does', async () => {
+it('wait until the gate opens', async () => {
   const time = new ManualTime();
   const { gate, ask } = guarded(time);
   const answers = Promise.all([ask(), ask()]);
@@ -21,10 +21,10 @@ it('wait until it does', async () => {
   expect(ask()).toBe('answer');
 });
 
-it('get also answers that come at the end of a turn', async () => {
+it('support deferred responses', async () => {
   const time = new ManualTime();
   const { gate, ask } = guarded(time, () => {
-    const later = new LaterAnswer(() => 'later');
+    const later = new DeferredResponse(() => 'later');
     queueMicrotask(() => later.due());
     return later;
   });
@@ -33,7 +33,7 @@ it('get also answers that come at the end of a turn', async () => {
   expect(await answer).toBe('later');
 });
 
-it('are sent away when that takes long, so that their clients ask another broker', async () => {
+it('are disconnected after a timeout, so that clients try another broker', async () => {
   const time = new ManualTime();
   const { ask } = guarded(time);
   const answer = ask();

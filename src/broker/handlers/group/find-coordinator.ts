@@ -15,7 +15,7 @@ import {
 } from '../../../protocol/messages/find-coordinator.ts';
 import type { Encodable } from '../../../protocol/schema.ts';
 import { Operation, ResourceType } from '../../../security/authorizer/acl.ts';
-import { refusalMessage } from '../../../security/authorizer/refusals.ts';
+import { denialMessage } from '../../../security/authorizer/denial-messages.ts';
 import { endpointOf, partitionResponse } from '../../cluster-nodes.ts';
 import type { GroupHandlerDeps } from './group-handler-deps.ts';
 
@@ -73,7 +73,7 @@ function handleFindCoordinator(
 function toResponse(request: FindCoordinatorRequest, apiVersion: number, find: (key: string) => Found): Response {
   if (apiVersion < BATCHED_FROM) {
     const found = find(request.key);
-    const message = found.errorMessage ?? refusalMessage(found.errorCode) ?? errorName(found.errorCode);
+    const message = found.errorMessage ?? denialMessage(found.errorCode) ?? errorName(found.errorCode);
     return { ...found, errorMessage: message };
   }
   return {

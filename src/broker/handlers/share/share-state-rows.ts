@@ -34,7 +34,7 @@ import {
 } from '../../../protocol/messages/write-share-group-state.ts';
 import { Operation } from '../../../security/authorizer/acl.ts';
 import type { Authorization } from '../../../security/authorizer/authorization.ts';
-import { refusalMessage } from '../../../security/authorizer/refusals.ts';
+import { denialMessage } from '../../../security/authorizer/denial-messages.ts';
 
 export interface ShareStateDeps {
   readonly coordinator: SharePersister;
@@ -162,7 +162,7 @@ function stateHandlers<Partition extends { readonly partition: number }, Result>
       results: topics.map(({ topicId, partitions }) => ({
         topicId,
         partitions: partitions.map(({ partition }) =>
-          rejected(partition, errorCode, refusalMessage(errorCode) ?? errorMessage),
+          rejected(partition, errorCode, denialMessage(errorCode) ?? errorMessage),
         ),
       })),
     }),

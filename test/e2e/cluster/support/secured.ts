@@ -102,7 +102,10 @@ async function withCommands(door: Door, user: string): Promise<void> {
   const password = `SCRAM-SHA-512=[password=${passwordOf(user)}]`;
   await door.expect(admin, `configs --alter --entity-type users --entity-name ${user} --add-config ${password}`);
   await soon(() => door.expect(own, `topics --create --topic ${user}`, noRight));
-  await door.expect(credentials(user, 'secret-of-another'), 'topics --list', { code: 4, text: /refuses the log-in/ });
+  await door.expect(credentials(user, 'secret-of-another'), 'topics --list', {
+    code: 4,
+    text: /authentication was rejected/,
+  });
   await door.expect(
     admin,
     `topics --create --topic ${user} --replica-assignment ${door.node.id} --config min.insync.replicas=1`,

@@ -1,0 +1,71 @@
+/** The client side of OAUTHBEARER: the mechanism, and the choice of token source from Java's keys. */
+import { KtsError } from '../../base/kts-error.ts';
+import { causeText } from '../../base/logger.ts';
+import { ConfigError } from '../../config/config-error.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
+import { type SaslLogin, TokenError } from '../sasl/client-login.ts';
+import type { JaasModule } from '../sasl/jaas.ts';
+
+export interface BearerToken {
+  readonly value: string;
+  /** SASL extensions by name. Names consist of letters only. */
+  readonly extensions?: Readonly<Record<string, string>>;
+}
+
+/** The client must acknowledge a token error before the broker fails the authentication. */
+const ERROR_ACKNOWLEDGEMENT = Buffer.of(1);
+
+/** `token` is called for each authentication, so that an expired token is never reused. */
+export function bearerLogin(token: () => Promise<BearerToken>): SaslLogin {
+  return {
+    mechanism: 'OAUTHBEARER',
+    hint: 'check the source of the token, and whether the token has expired',
+    async *begin() {
+      const { value, extensions = {} } = await obtainToken(token);
+      const more = Object.entries(extensions).map(([name, text]) => `${name}=${text}\x01`);
+      const refusal = yield Buffer.from(`n,,\x01auth=Bearer ${value}\x01${more.join('')}\x01`, 'utf8');
+      if (refusal.length > 0) yield ERROR_ACKNOWLEDGEMENT;
+    },
+  };
+}
+
+async function obtainToken(token: () => Promise<BearerToken>): Promise<BearerToken> {
+  try {
+    return await token();
+  } catch (error) {
+    if (error instanceof TokenError || error instanceof KafkaError || error instanceof KtsError) throw error;
+    const details = { hint: 'check the source of the token', retry: 'possible', cause: error } as const;
+    throw new TokenError(`cannot obtain an OAuth token: ${causeText(error)}`, details);
+  }
+}
+
+export interface TokenLoginOptions {
+  readonly value: (name: string) => string | null;
+  readonly module: JaasModule;
+  readonly runtime: Runtime;
+  /** The system properties in KAFKA_OPTS. */
+  readonly systemProperties?: ReadonlyMap<string, string> | undefined;
+}
+
+/** Kafka's callback handler for identity providers, in its current and its earlier package. */
+const PROVIDER = /^org\.apache\.kafka\.common\.security\.oauthbearer\.(?:secured\.)?OAuthBearerLoginCallbackHandler$/;
+const UNSECURED = /\.OAuthBearerUnsecuredLoginCallbackHandler$/;
+
+export async function tokenLogin(options: TokenLoginOptions): Promise<SaslLogin> {
+  const className = options.value('sasl.login.callback.handler.class');
+  if (className !== null && PROVIDER.test(className)) {
+    const { tokenSource } = await import('./token-source.ts');
+    return bearerLogin(tokenSource(options));
+  }
+  if (className !== null && !UNSECURED.test(className)) {
+    throw new ConfigError(
+      `sasl.login.callback.handler.class ${className} is not a Kafka class, and kts cannot run Java classes`,
+      {
+        hint: 'a Node program can supply its own tokens: sasl: { mechanism: "oauthbearer", token: async () => … }',
+      },
+    );
+  }
+  const { unsecuredToken } = await import('./unsecured-token.ts');
+  return bearerLogin(async () => unsecuredToken(options.module.options, options.runtime.clock));
+}
