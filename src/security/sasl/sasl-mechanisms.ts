@@ -5,13 +5,13 @@
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { ListenerValues } from '../../config/listener-values.ts';
 import type { Random } from '../../runtime/runtime.ts';
-import { type JaasModule, LOGIN_MODULES, parseJaas } from './jaas.ts';
 import { OAuthBearerServer } from '../oauth/oauth-bearer-server.ts';
+import { isTokenValidator, OAUTHBEARER, type TokenEnvironment, tokenValidator } from '../oauth/token-settings.ts';
+import { type JaasModule, LOGIN_MODULES, parseJaas } from './jaas.ts';
 import { PlainServer, plainUsers } from './plain-server.ts';
 import type { SaslMechanism, SaslServer } from './sasl-server.ts';
 import { scramMechanism } from './scram.ts';
 import { type ScramAccounts, ScramServer } from './scram-server.ts';
-import { isTokenValidator, OAUTHBEARER, tokenValidator, type TokenEnvironment } from '../oauth/token-settings.ts';
 
 export interface SaslEnvironment {
   /** The sections of the `java.security.auth.login.config` file, or null if there is no such file. */
