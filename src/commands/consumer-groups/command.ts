@@ -98,7 +98,7 @@ export default class ConsumerGroups extends Command<GroupsResult> {
   override async show(result: GroupsResult): Promise<Shown | undefined> {
     const show = await import('../../console/groups/show.ts');
     const { listed, described, reset, deleted, deletedOffsets } = result;
-    if (listed !== undefined) return show.showList(listed);
+    if (listed !== undefined) return show.showList(listed.groups);
     if (described !== undefined) return show.showDescribed(described);
     if (reset !== undefined) return show.showReset(reset, this.#resetFailure(reset));
     if (deleted !== undefined) return this.#withDryRun(show.showDeleted(deleted, this.#deleteFailure(deleted)));

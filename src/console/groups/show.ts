@@ -1,7 +1,7 @@
 /** Formats consumer groups as data, tables and CSV. */
 import type { DeletedGroups, DeletedOffsets, PartitionLag } from '../../admin/groups.ts';
+import type { ListedGroup } from '../../client/admin/groups.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
-import type { ListResult } from '../../commands/consumer-groups/list.ts';
 import type { Cell, Column, Mark, Sheet, Shown } from '../show/shown.ts';
 import type { DescribedGroup, DescribeGroupsResult } from './describe.ts';
 import type { NewOffset } from './offsets-file.ts';
@@ -25,7 +25,7 @@ function one(data: unknown, sheet: Sheet, empty = ''): Shown {
   return { data, sheets: [sheet], empty };
 }
 
-export function showList({ groups }: ListResult): Shown {
+export function showList(groups: readonly ListedGroup[]): Shown {
   const rows = groups.map((group) => ({
     group: group.id,
     type: group.type,
