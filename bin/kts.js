@@ -1,28 +1,27 @@
 #!/usr/bin/env node
 /*
- * The executable. It owns the ends of the process and nothing else: which Node runs, the closed pipe, the signals, the
- * line an error leaves, the exit code. The work is done by `start(argv, io)` of dist/start.js, or of the command's own
- * program in dist/quick (src/entry/start.ts in a checkout that was not built; KTS_SOURCE=1 prefers the sources).
+ * The executable. It handles only what concerns the process itself: the choice of Node, closed pipes, signals, printing
+ * the final error, and the exit code. The work is done by `start(argv, io)` from dist/start.js, or from the command's
+ * own bundle in dist/quick. A checkout that has not been built uses src/entry/start.ts, and KTS_SOURCE=1 forces that.
  *
- *   start(argv: string[], io: {
- *     stdin, stdout, stderr: Node's streams (touched only when used: each costs start-up time),
- *     env: NodeJS.ProcessEnv,
- *     onStop(stop: (why: 'SIGINT' | 'SIGTERM' | 'SIGHUP' | 'SIGBREAK' | 'EPIPE') => void): () => void,
- *   }): Promise<number>            the exit code
+ * `start` resolves with the exit code. `io` provides:
+ *   stdin, stdout, stderr  Node's streams, created on first use because each one costs start-up time
+ *   env                    the environment
+ *   onStop(stop)           registers `stop(reason)` for signals and EPIPE; returns a function that unregisters it
  *
- * Without a registered `stop`, a signal ends the process with 128 + its number. With one, the first signal is handed to
- * it and `start` is expected to come to its end; the same key press arriving twice (from the terminal and from npm) is
- * one signal; a later one ends the process at once.
+ * If no `stop` is registered, a signal exits with 128 + its number. Otherwise the first signal is passed to `stop`, and
+ * `start` is expected to finish. One key press that arrives twice (from the terminal and from npm) counts as one
+ * signal. A later signal exits immediately.
  *
- * Any Node can parse this file, because the one that is too old must still say so: no static import, no import.meta, no
- * top-level await, no newer syntax.
+ * Every version of Node must be able to parse this file, so that an old one can report that it is too old. The file
+ * therefore uses no static import, import.meta, top-level await or other recent syntax.
  */
-var NEEDED = 24;
+var MIN_NODE_MAJOR = 24;
 var SIGNALS = { SIGHUP: 1, SIGINT: 2, SIGTERM: 15, SIGBREAK: 21 };
-// npm passes on what the terminal has already delivered; the two arrive within a few milliseconds.
+// npm forwards a signal that the terminal has already delivered. The two arrive within a few milliseconds.
 var SAME_SIGNAL_MS = 500;
 
-/** The same decision as for stdout (src/console/output.ts), about stderr; whoever means to be Kafka has none. */
+/** Applies the rule for stdout in src/console/output.ts to stderr. Strict mode never uses colours. */
 function hasColour() {
   var env = process.env;
   return process.stderr.isTTY && !env.KTS_STRICT && !env.NO_COLOR && !env.CI && env.TERM !== 'dumb';
@@ -30,8 +29,8 @@ function hasColour() {
 
 var INDENT = '     ';
 
-/** On a terminal lines end between words. A command that is meant to be copied stays in one piece. */
-function inWidth(text) {
+/** Wraps text to the width of the terminal. A suggested command stays on one line so that it can be copied. */
+function wrapToTerminal(text) {
   var columns = process.stderr.isTTY && !process.env.KTS_STRICT && process.stderr.columns;
   if (!columns || /^did you mean: /.test(text)) return text;
   var used = 0;
@@ -60,17 +59,17 @@ function sanitize(text) {
 
 function printLine(text) {
   var name = hasColour() ? '\x1b[31mkts:\x1b[39m ' : 'kts: ';
-  process.stderr.write(name + inWidth(text) + '\n');
+  process.stderr.write(name + wrapToTerminal(text) + '\n');
 }
 
 function tooOld() {
   var running = process.version + ' (' + process.execPath + ')';
-  var get = 'get one from nodejs.org, or beside this package: npm install node@' + NEEDED;
-  printLine('needs Node.js ' + NEEDED + ' or newer; this is ' + running + '; ' + get);
+  var get = 'get one from nodejs.org, or beside this package: npm install node@' + MIN_NODE_MAJOR;
+  printLine('needs Node.js ' + MIN_NODE_MAJOR + ' or newer; this is ' + running + '; ' + get);
   process.exitCode = 1;
 }
 
-/** A Node that is too old looks for the pinned one: in a checkout under node_modules, in an installation beside the package. */
+/** Restarts kts on the pinned Node, which is in node_modules of a checkout or next to an installed package. */
 function handOver() {
   if (process.env.KTS_HANDED_OVER) return tooOld();
   Promise.all([import('child_process'), import('fs'), import('path')]).then(function (modules) {
@@ -98,7 +97,7 @@ function handOver() {
   }, tooOld);
 }
 
-/** Passes signals down and the end up. */
+/** Forwards signals to the child, and exits the same way as the child. */
 function follow(child) {
   var handlers = {};
   Object.keys(SIGNALS).forEach(function (signal) {
@@ -108,7 +107,7 @@ function follow(child) {
     try {
       process.on(signal, handlers[signal]);
     } catch (_) {
-      // A signal that this platform does not know.
+      // This platform does not support the signal.
     }
   });
   child.on('error', tooOld);
@@ -121,7 +120,7 @@ function follow(child) {
   });
 }
 
-/** Kills this process when the one that handed over to it was killed: supervisors and users know only the pid of that one. */
+/** Kills this process when its launcher is killed, because supervisors and users know only the launcher's pid. */
 function endWithLauncher() {
   var isHandedOver = process.env.KTS_HANDED_OVER;
   // Programs that the command starts, such as another kts, have launchers of their own.
@@ -133,8 +132,8 @@ function endWithLauncher() {
   process.channel.unref();
 }
 
-/** V8's compiled code is kept in the user's cache directory, which halves the start; without such a place there is none. */
-function keepCompiledCode(module) {
+/** Enables V8's compile cache in the user's cache directory, if there is one. The cache halves the start-up time. */
+function enableCompileCache(module) {
   var env = process.env;
   if (env.NODE_COMPILE_CACHE) return;
   var base = env.XDG_CACHE_HOME;
@@ -143,10 +142,10 @@ function keepCompiledCode(module) {
   if (!base) return;
   try {
     module.enableCompileCache(base + '/kts/compiled');
-    // A node that is killed would never write it otherwise.
+    // Without this, a node that is killed would never write the cache.
     setTimeout(module.flushCompileCache, 5000).unref();
   } catch (_) {
-    // The start is slower, nothing else.
+    // Without the cache, start-up is only slower.
   }
 }
 
@@ -161,11 +160,11 @@ function printError(error) {
   var message = error && error.message ? error.message : String(error);
   printLine(sanitize(message).replace(/\s*\n\s*/g, ' '));
   if (!error || !error.hint) return;
-  var hint = inWidth(sanitize(error.hint));
+  var hint = wrapToTerminal(sanitize(error.hint));
   process.stderr.write(INDENT + (hasColour() ? '\x1b[2m' + hint + '\x1b[22m' : hint) + '\n');
 }
 
-/** Resolves when the stream has handed its bytes to the kernel, or cannot any more. */
+/** Resolves when the stream has passed its data to the kernel, or has failed. */
 function flushed(stream) {
   if (stream === undefined || stream.destroyed || stream.writableLength === 0) return Promise.resolve();
   return new Promise(function (resolve) {
@@ -174,7 +173,9 @@ function flushed(stream) {
   });
 }
 
-/** What src/runtime/terminal/is-terminal.ts says: Node's own answer costs every command the load of its network code. */
+/**
+ * A copy of src/runtime/terminal/is-terminal.ts. Node's tty.isatty would make every command load the networking code.
+ */
 function isTerminal(descriptor) {
   if (process.platform === 'win32') return process.getBuiltinModule('tty').isatty(descriptor);
   var fs = process.getBuiltinModule('fs');
@@ -190,7 +191,7 @@ function isTerminal(descriptor) {
 function run() {
   var module = process.getBuiltinModule('module');
   endWithLauncher();
-  keepCompiledCode(module);
+  enableCompileCache(module);
   var stops = new Set();
   var opened = {};
   var first = null;
@@ -201,7 +202,7 @@ function run() {
     ended = true;
     process.exitCode = code;
     Promise.all([flushed(opened.stdout), flushed(opened.stderr)]).then(function () {
-      // Whatever is still open (a terminal, an idle connection) must not hold the process.
+      // Open handles, such as a terminal or an idle connection, must not keep the process alive.
       process.exit();
     });
   }
@@ -213,7 +214,7 @@ function run() {
     });
   }
 
-  // Node forgets that `nohup` asked to ignore the hang-up; without any terminal there is none that could hang up.
+  // Node resets the SIGHUP disposition that `nohup` sets. A process without any terminal therefore ignores SIGHUP.
   var onTerminal = isTerminal(0) || isTerminal(1) || isTerminal(2);
 
   function onSignal(signal) {
@@ -233,9 +234,9 @@ function run() {
   }
 
   function fail(error) {
-    // A line that was printed by an event, such as an acknowledgement, meets a closed pipe outside of `start`.
+    // Output from an event handler, such as an acknowledgement, can hit a closed pipe outside `start`.
     if (error && /^EPIPE: broken pipe, write/.test(error.message)) return end(process.env.KTS_STRICT ? 141 : 0);
-    // Streams that were written to without `io` announce a closed pipe here.
+    // Writes that bypass `io` report a closed pipe here.
     if (error && error.code === 'EPIPE' && (process.stdout.destroyed || process.stderr.destroyed)) return end(0);
     printError(error);
     opened.stderr = process.stderr;
@@ -269,7 +270,7 @@ function run() {
     },
   };
 
-  // Notes for developers (experimental, deprecated) are none of the user's business.
+  // Hide Node's warnings about experimental and deprecated features, which users cannot act on.
   if (!process.env.KTS_STACK) process.removeAllListeners('warning');
   process.on('uncaughtException', fail);
   process.on('unhandledRejection', fail);
@@ -298,5 +299,5 @@ function load() {
   return Promise.reject(new Error('this copy was not built; run: npm run build'));
 }
 
-if (Number(process.versions.node.split('.')[0]) < NEEDED) handOver();
+if (Number(process.versions.node.split('.')[0]) < MIN_NODE_MAJOR) handOver();
 else run();

@@ -1,6 +1,6 @@
 /**
- * The levels of a node's loggers, which may be changed while it runs (BROKER_LOGGER configs). A logger without a level of
- * its own has that of the nearest package above it, and at last the root's.
+ * The levels of a node's loggers, which can be changed at run time through BROKER_LOGGER configs. A logger without its
+ * own level inherits the level of the closest enclosing package, or else the root level.
  */
 export type LogLevel = 'TRACE' | 'DEBUG' | 'INFO' | 'WARN' | 'ERROR' | 'FATAL';
 
@@ -39,12 +39,12 @@ export class LogLevels {
     else this.#own.set(name, level);
   }
 
-  /** Gives the logger its package's level again. */
+  /** Makes the logger inherit its level again. */
   unset(name: string): void {
     this.#own.delete(name);
   }
 
-  /** All loggers that have been created, by name, with their effective level. */
+  /** Returns every logger created so far with its effective level, sorted by name. */
   all(): (readonly [name: string, level: LogLevel])[] {
     const names = [...this.#names].sort();
     return [[ROOT_LOGGER, this.#root], ...names.map((name) => [name, this.levelOf(name)] as const)];

@@ -6,13 +6,13 @@ import { type LogLevel, LogLevels } from './log-levels.ts';
 import { escapeControl } from './printable.ts';
 
 export interface Logger {
-  /** The levels of this logger and all related ones; absent where nothing is logged. */
+  /** The levels shared by this logger and those derived from it. Absent for the silent logger. */
   readonly levels?: LogLevels;
   debug(message: string): void;
   info(message: string): void;
   warn(message: string): void;
   error(message: string, cause?: unknown): void;
-  /** A logger for another class name, e.g. `kafka.log.LogManager`. */
+  /** Returns a logger for another class name, such as `kafka.log.LogManager`. */
   named(name: string): Logger;
 }
 
@@ -33,11 +33,11 @@ export interface LoggerOptions {
   readonly nowMs: () => number;
   /** Receives whole lines, newline included. */
   readonly write: (line: string) => void;
-  /** Called behind each warning and error, which must not get lost. Absent where `write` keeps nothing back. */
+  /** Called after each warning and error, so that they are not lost. Absent if `write` does not buffer. */
   readonly flush?: () => void;
 }
 
-/** `2026-11-21 15:39:40,123` in local time. */
+/** Formats a time as `2026-11-21 15:39:40,123` in the local time zone. */
 export function logTimestamp(ms: number): string {
   const d = new Date(ms);
   const two = (n: number) => (n < 10 ? `0${n}` : String(n));
@@ -46,7 +46,7 @@ export function logTimestamp(ms: number): string {
   return `${date} ${time},${String(d.getMilliseconds()).padStart(3, '0')}`;
 }
 
-/** The message of a thrown value, on one line. */
+/** Returns the message of a thrown value on one line. */
 export function causeText(cause: unknown): string {
   const text = cause instanceof Error ? cause.message : String(cause);
   return text.replace(/\s*\n\s*/g, ' ');

@@ -1,6 +1,6 @@
 /**
- * Runs one command from its arguments to its exit code: parsing, help and version, the work, and the report of a
- * failure.
+ * Runs one command from its arguments to its exit code: parses the options, handles --help and --version, runs the
+ * command and reports failures.
  */
 
 import { EXIT } from '../base/kts-error.ts';
@@ -21,7 +21,7 @@ const STRICT_PIPE_EXIT = 141;
 async function parse(table: ToolTable, argv: readonly string[], context: CommandContext): Promise<ParsedOptions> {
   const isStrict = context.mode === 'strict';
   if (table.parser === 'argparse4j') {
-    // No node is started with such words.
+    // Loaded lazily, because server-start does not need this parser.
     const { parseArgparse4j } = await import('../console/parser/argparse4j.ts');
     return parseArgparse4j(isStrict ? withoutKtsOptions(table) : table, argv, isStrict);
   }
@@ -29,9 +29,9 @@ async function parse(table: ToolTable, argv: readonly string[], context: Command
   return parseJoptsimple(rows, argv, isStrict);
 }
 
-interface Understood {
+interface ParsedArguments {
   readonly options: ParsedOptions;
-  /** Work that is done before the tool's own; see TranslatedArguments. */
+  /** An extra step to run before the command; see TranslatedArguments. */
   readonly beside?: TranslatedArguments['beside'];
 }
 
@@ -47,8 +47,8 @@ async function translateLegacyOptions(
   return translateOptions(table, argv, context.mode === 'strict');
 }
 
-/** Options of older versions of Kafka's tools are accepted where they still have a meaning. */
-async function parseWords(table: ToolTable, argv: readonly string[], context: CommandContext): Promise<Understood> {
+/** Parses the arguments, and accepts options of older Kafka versions that still have an equivalent. */
+async function parseArguments(table: ToolTable, argv: readonly string[], context: CommandContext): Promise<ParsedArguments> {
   try {
     return { options: await parse(table, argv, context) };
   } catch (error) {
@@ -87,7 +87,7 @@ function reportStrictFailure(
   return answer.exitCode;
 }
 
-/** Prints oclif's help in default mode. In the strict one it is a plain page, on the same stream as Kafka's. */
+/** Prints the oclif help page in default mode. Strict mode prints a plain page on the same stream as Kafka's tool. */
 async function printHelp(table: ToolTable, context: CommandContext, subcommand?: string): Promise<number> {
   if (context.mode === 'default') {
     const { showHelp } = await import('../console/oclif/show-help.ts');
@@ -107,7 +107,7 @@ async function printHelp(table: ToolTable, context: CommandContext, subcommand?:
   return table.strictHelpExit ?? 0;
 }
 
-/** A long dash at the beginning of an argument, which a web page has made of two hyphens. */
+/** Matches an argument that starts with a typographic dash, which web pages substitute for two hyphens. */
 const LONG_DASH = /(?:^| )[\u2010-\u2015\u2212]/;
 
 async function withPlainDashes(table: ToolTable, argv: readonly string[], context: CommandContext): Promise<string[]> {
@@ -115,8 +115,8 @@ async function withPlainDashes(table: ToolTable, argv: readonly string[], contex
   return withoutLongDashes(table, argv, context);
 }
 
-async function runParsed(CommandOf: CommandClass, typed: readonly string[], context: CommandContext): Promise<number> {
-  const table = CommandOf.table;
+async function runParsed(commandClass: CommandClass, typed: readonly string[], context: CommandContext): Promise<number> {
+  const table = commandClass.table;
   const argv = LONG_DASH.test(typed.join(' ')) ? await withPlainDashes(table, typed, context) : typed;
   if (argv.length === 0 && context.mode === 'strict' && !table.worksBare) {
     if (table.parser === 'joptsimple') return printHelp(table, context);
@@ -125,7 +125,7 @@ async function runParsed(CommandOf: CommandClass, typed: readonly string[], cont
       return 0;
     }
   }
-  const { options, beside } = await parseWords(table, CommandOf.withNames?.(argv, context) ?? argv, context);
+  const { options, beside } = await parseArguments(table, commandClass.withNames?.(argv, context) ?? argv, context);
   if (options.has('help')) return printHelp(table, context, options.subcommand);
   if (options.has('version')) {
     const { versionText } = await import('../console/version-text.ts');
@@ -136,27 +136,27 @@ async function runParsed(CommandOf: CommandClass, typed: readonly string[], cont
     return 0;
   }
   if (beside !== undefined && (await beside(context, options)) === 'done') return 0;
-  return runWithOptions(CommandOf, options, { ...context, options });
+  return runWithOptions(commandClass, options, { ...context, options });
 }
 
 async function runWithOptions(
-  CommandOf: CommandClass,
+  commandClass: CommandClass,
   options: ParsedOptions,
   context: CommandContext,
 ): Promise<number> {
-  const isShown = CommandOf.isReadOnly || options.has('output') || options.has('watch') || context.output.outIsTerminal;
+  const isShown = commandClass.isReadOnly || options.has('output') || options.has('watch') || context.output.outIsTerminal;
   if (context.mode === 'default' && isShown) {
     const { runShown } = await import('../console/show/run-shown.ts');
-    return runShown(CommandOf, options, context);
+    return runShown(commandClass, options, context);
   }
-  const command = new CommandOf(context, options);
+  const command = new commandClass(context, options);
   command.render(await command.run());
   context.output.flush();
   return command.exitCode;
 }
 
-/** After Kafka's message for an option of an older version, prints the whole current command. */
-async function hintAtToday(
+/** Follows Kafka's message about a removed option with the equivalent current command. */
+async function printCurrentEquivalent(
   table: ToolTable,
   { cause }: CommandError,
   argv: readonly string[],
@@ -167,48 +167,48 @@ async function hintAtToday(
   if (hasZookeeper(argv)) output.err(`kts: use instead: ${withoutZookeeper(`kafka-${table.name}.sh`, argv)}\n`);
 }
 
-/** A mistake in the words gets the whole command as its hint, where it is clear what was meant. */
-async function withMeantCommand(
+/** Adds the corrected command line as the hint of a usage error, if the intent is clear. */
+async function withSuggestion(
   error: CommandError,
   { table, errorExitCode }: CommandClass,
   argv: readonly string[],
 ): Promise<CommandError> {
   const known = withExitCode(error, errorExitCode);
-  const isOfOption = table.parser === 'joptsimple' && error.cause instanceof OptionError;
-  if (error.stage !== 'usage' || argv.length === 0 || isOfOption) return known;
+  const isParserError = table.parser === 'joptsimple' && error.cause instanceof OptionError;
+  if (error.stage !== 'usage' || argv.length === 0 || isParserError) return known;
   const { suggestArguments } = await import('../console/errors/suggest-command.ts');
-  const meant = suggestArguments(table, argv);
+  const suggestion = suggestArguments(table, argv);
   const page = `kts ${table.name} --help`;
   const subcommand = table.subcommands.find(({ name }) => name === argv[0])?.name;
-  const ownPage = known.hint?.replace(page, `kts ${table.name} ${subcommand} --help`);
-  const hint = meant === undefined ? (subcommand === undefined ? undefined : ownPage) : `did you mean: ${meant}`;
+  const subcommandHint = known.hint?.replace(page, `kts ${table.name} ${subcommand} --help`);
+  const hint = suggestion === undefined ? (subcommand === undefined ? undefined : subcommandHint) : `did you mean: ${suggestion}`;
   if (hint === undefined) return known;
   return new CommandError(known.message, { stage: 'usage', exitCode: known.exitCode, hint, cause: error });
 }
 
 /**
- * Returns the exit code. Throws errors that mean a bug, and in default mode every failure, which the executable
- * prints.
+ * Runs a command and returns its exit code. Unexpected errors are always thrown. In default mode expected failures are
+ * thrown too, and the executable prints them.
  */
 export async function runCommand(
-  CommandOf: CommandClass,
+  commandClass: CommandClass,
   argv: readonly string[],
   context: CommandContext,
 ): Promise<number> {
   try {
-    if (context.mode === 'strict') return await runParsed(CommandOf, argv, context);
+    if (context.mode === 'strict') return await runParsed(commandClass, argv, context);
     const output = withTerminalEscaping(context.output);
     const { promise: givenUp, reject: giveUp } = Promise.withResolvers<never>();
-    return await Promise.race([runParsed(CommandOf, argv, { ...context, output, giveUp }), givenUp]);
+    return await Promise.race([runParsed(commandClass, argv, { ...context, output, giveUp }), givenUp]);
   } catch (error) {
     if (isClosedPipe(error)) return context.mode === 'strict' ? STRICT_PIPE_EXIT : EXIT.ok;
     const { toCommandError } = await import('../console/errors/to-command-error.ts');
-    const known = toCommandError(error, CommandOf.table);
+    const known = toCommandError(error, commandClass.table);
     if (known === undefined) throw error;
     context.output.flush();
-    if (context.mode !== 'strict') throw await withMeantCommand(known, CommandOf, argv);
-    const exitCode = reportStrictFailure(CommandOf, known, context, argv);
-    await hintAtToday(CommandOf.table, known, argv, context);
+    if (context.mode !== 'strict') throw await withSuggestion(known, commandClass, argv);
+    const exitCode = reportStrictFailure(commandClass, known, context, argv);
+    await printCurrentEquivalent(commandClass.table, known, argv, context);
     return exitCode;
   }
 }

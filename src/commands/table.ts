@@ -1,4 +1,4 @@
-/** Every command by name, with a function that imports only its file. */
+/** Maps each command name to a function that imports only that command. */
 import type { CommandClass } from '../console/command.ts';
 
 type Load = () => Promise<{ readonly default: CommandClass }>;

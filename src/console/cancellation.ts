@@ -1,6 +1,6 @@
 /**
- * Ends waits early. Races with a promise that lives as long as the command would each leave something in memory until its
- * end.
+ * Interrupts waits when a command is stopped. Racing every wait against one long-lived promise would instead leak
+ * memory for each wait until that promise settles.
  */
 export class Cancellation {
   readonly #waits = new Set<() => void>();
@@ -15,7 +15,7 @@ export class Cancellation {
     for (const end of this.#waits) end();
   }
 
-  /** Resolves with the result of the work, or with undefined once the end has come. */
+  /** Resolves with the result of `work`, or with undefined as soon as `cancel` has been called. */
   async race<Result>(work: Promise<Result>): Promise<Result | undefined> {
     const ended = Promise.withResolvers<undefined>();
     const end = () => ended.resolve(undefined);

@@ -1,24 +1,23 @@
 /**
- * A failure of a command, in both modes. Default mode prints the cause and a hint and has distinct exit codes. The
- * strict mode needs Kafka's exact words; the stage determines on which stream and with which exit code each tool
- * reports it.
+ * A failure of a command, with what both modes need to report it. Default mode prints the message and a hint, and uses
+ * distinct exit codes. Strict mode prints Kafka's exact message; the stage determines each tool's stream and exit code.
  */
 import { EXIT, KtsError } from '../base/kts-error.ts';
 import { aclHint } from './errors/acl-hint.ts';
 
 /**
- * `usage`: the arguments are invalid; `start`: the client could not be created; `run`: a broker has refused, or the
- * work has failed.
+ * When a failure occurred: `usage` while checking the arguments, `start` while creating the client, or `run` during the
+ * work itself.
  */
 export type Stage = 'usage' | 'start' | 'run';
 
 export interface CommandErrorDetails {
   readonly stage: Stage;
-  /** Kafka's message, where it differs from ours. */
+  /** Kafka's message, if it differs from the default message. */
   readonly strictText?: string;
-  /** The Java class of Kafka's exception, where a tool prints it. */
+  /** The Java class of Kafka's exception, for tools that print it. */
   readonly exception?: string;
-  /** By default the way to the right whose want is the `cause`. */
+  /** What the user can do. If `cause` is an authorization error, this defaults to the command that grants the ACL. */
   readonly hint?: string | undefined;
   readonly exitCode?: number;
   readonly cause?: unknown;
@@ -42,12 +41,12 @@ export class CommandError extends KtsError {
   }
 }
 
-/** Prints `class: message`, or the message alone. */
+/** Returns `class: message` as Java prints it, or the message alone if the error has no exception class. */
 export function withException(error: CommandError): string {
   return error.exception === undefined ? error.strictText : `${error.exception}: ${error.strictText}`;
 }
 
-/** The error for invalid arguments. */
+/** Creates the error for invalid arguments. */
 export function usageError(message: string, hint?: string, strictText?: string): CommandError {
   return new CommandError(message, {
     stage: 'usage',

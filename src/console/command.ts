@@ -1,6 +1,6 @@
 /**
- * The base of every command: a class with its option table. `run` does the work and returns data, `render` prints it. A
- * command never ends the process, reads the environment only through its context, and throws for every failure.
+ * The base class of all commands. `run` does the work and returns data, and `render` prints that data. A command never
+ * exits the process, reads the environment only through its context, and throws on every failure.
  */
 import type { Runtime } from '../runtime/runtime.ts';
 import type { CommandError } from './command-error.ts';
@@ -10,19 +10,19 @@ import type { Output } from './output.ts';
 import type { ParsedOptions } from './parser/parsed-options.ts';
 import type { Shown } from './show/shown.ts';
 
-/** How long a consumer that is asked to stop may take for its last commit. Records that it misses are read again. */
+/** How long a stopping consumer may take for its final commit. Records that are not committed are read again later. */
 export const STOP_MS = 3_000;
 
 export type StopReason = 'SIGINT' | 'SIGTERM' | 'SIGHUP' | 'SIGBREAK' | 'EPIPE';
 
-/** The terminal behind stdout. */
+/** The terminal that stdout is attached to. */
 export interface Terminal {
   readonly columns: number;
   readonly rows: number;
   readonly onResize: (resized: () => void) => () => void;
-  /** Takes the whole screen, and returns the function that gives it back. */
+  /** Switches to the alternate screen, and returns a function that switches back. */
   readonly takeScreen?: () => () => void;
-  /** Passes on each key as it is pressed, Ctrl-C too, until the returned function is called. */
+  /** Reports each key press, including Ctrl-C, until the returned function is called. */
   readonly onKey?: (press: (key: string) => void) => () => void;
 }
 
@@ -36,19 +36,19 @@ export interface CommandContext {
   readonly input: () => Input;
   /** Registers a function that runs when the process is asked to end. The returned function removes it. */
   readonly onStop: (stop: (why: StopReason) => void) => () => void;
-  /** In default mode: ends the command with this error, even while it is waiting. */
+  /** Aborts the command with this error, even while it is waiting. Available only in default mode. */
   readonly giveUp?: (error: Error) => void;
-  /** The node in this container, for commands without an address; undefined outside of the image. */
+  /** The node in this container, which commands use if they are given no address. Undefined outside the image. */
   readonly localNode?: { readonly address: string; readonly isController: boolean };
   /** The parsed options of the running command, which select the profile and the cluster. Set by the runner. */
   readonly options?: ParsedOptions;
   /** The terminal; opened only when something is drawn. */
   readonly terminal?: Terminal;
-  /** What a command that --watch repeats keeps from one run to the next. */
+  /** State that a command keeps between the repetitions of --watch. */
   readonly memory?: Map<string, unknown>;
 }
 
-/** The report of a failure in strict mode. */
+/** The output and exit code of a failure in strict mode. */
 export interface StrictFailure {
   readonly out?: string;
   readonly err?: string;
@@ -60,7 +60,7 @@ export abstract class Command<Data = void> {
   readonly options: ParsedOptions;
   /** The exit code of a successful run. */
   exitCode = 0;
-  /** In a run that --watch repeats: the awaited state is reached, so that repeating would show the same. */
+  /** Set by a command under --watch once the awaited state is reached, which ends the watch. */
   isSettled = false;
 
   constructor(context: CommandContext, options: ParsedOptions) {
@@ -73,7 +73,7 @@ export abstract class Command<Data = void> {
   /** Prints what `run` returned. */
   abstract render(data: Data): void;
 
-  /** The result for tables, JSON, YAML and CSV; undefined where only the text exists. */
+  /** Converts the result for tables, JSON, YAML and CSV. Returns undefined if the result has only a text form. */
   show?(data: Data): Promise<Shown | undefined>;
 
   get strict(): boolean {
@@ -87,15 +87,15 @@ export abstract class Command<Data = void> {
 
 export interface CommandClass {
   readonly table: ToolTable;
-  /** Strict mode's report of a failure. By default it is one line on stderr and exit code 1. */
+  /** Formats a failure in strict mode. The default is one line on stderr and exit code 1. */
   readonly strictFailure?: (error: CommandError, argv: readonly string[]) => StrictFailure;
-  /** Gives the arguments names, where a tool also takes them by their place. */
+  /** Converts positional arguments to named options, for tools that accept both. */
   readonly withNames?: (argv: readonly string[], context: CommandContext) => readonly string[];
   /** The command handles `--output` itself, because it prints records as they arrive. */
   readonly handlesOutput?: boolean;
-  /** The command only looks, so that --watch may repeat it, and its result is a table everywhere unless --output says otherwise. */
+  /** The command changes nothing, so --watch may always repeat it. Its default format is a table, even in a pipe. */
   readonly isReadOnly?: boolean;
-  /** The exit code after every error in default mode, where the command has the codes of a well-known program. */
+  /** The exit code for every error in default mode, for commands that follow the codes of a well-known program. */
   readonly errorExitCode?: number;
   new (context: CommandContext, options: ParsedOptions): Command<unknown>;
 }

@@ -1,7 +1,7 @@
 /**
- * Standard input as bytes. A file is read synchronously, which is fastest. A pipe is read without blocking, through a
- * separate descriptor, so that batches are sent while no input arrives. On other systems than Linux Node's stream does
- * it.
+ * Reads standard input as bytes. A file is read synchronously, which is fastest. A pipe is read through a separate
+ * non-blocking descriptor, so that batches are still sent while no input arrives. Systems other than Linux use Node's
+ * stream instead.
  */
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
 import type { ReadStream } from 'node:tty';
@@ -9,17 +9,17 @@ import type { Runtime } from '../runtime/runtime.ts';
 
 export interface Input {
   readonly isTerminal: boolean;
-  /** Fills target[at, …) and returns the number of bytes; 0 at the end. */
+  /** Reads into `target` from index `at`. Returns the number of bytes read, which is 0 at the end of the input. */
   read(target: Buffer, at: number): number | Promise<number>;
-  /** The size of a file. */
+  /** The size of the input, if it is a file. */
   readonly bytes?: number;
-  /** The descriptor, for callers that read so much that a thread pays. */
+  /** The file descriptor, for callers that read enough data to benefit from a thread. */
   readonly descriptor?: number;
-  /** `reader` reads the descriptor from now on, instead of `read`. It is stopped together with the input. */
+  /** Transfers reading from the descriptor to `reader`, which is then stopped together with the input. */
   handOver?(reader: Stoppable): void;
   /** Stops waiting for more input; the next read returns 0. */
   stop(): void;
-  /** The input was stopped before its end, so that the last line may be incomplete. */
+  /** Whether the input was stopped before its end, in which case the last line may be incomplete. */
   readonly isStopped?: boolean;
 }
 
@@ -73,7 +73,7 @@ class PipeInput implements Input {
     return bytes >= 0 ? bytes : this.#wait(target, at);
   }
 
-  /** Returns -1 when there is no input for the moment. */
+  /** Returns -1 if no input is available yet. */
   #try(target: Buffer, at: number): number {
     if (this.isStopped) return 0;
     try {
@@ -86,7 +86,8 @@ class PipeInput implements Input {
 
   async #wait(target: Buffer, at: number): Promise<number> {
     const { clock, timers } = this.#runtime;
-    // A pipe holds 64 KiB, which a busy writer fills again within microseconds. A timer would wait for longer.
+    // A pipe holds 64 KiB, which a busy writer refills within microseconds. Poll briefly, because a timer would be
+    // slower.
     const hotUntilMs = clock.monotonicMs() + HOT_MS;
     let ms = SHORTEST_WAIT_MS;
     for (;;) {
@@ -156,7 +157,7 @@ class StreamInput implements Input {
   }
 
   stop(): void {
-    // An input that had ended before is complete.
+    // An input that has already ended is complete.
     this.isStopped ||= !this.#ended;
     this.#ended = true;
     this.#chunks.length = 0;
@@ -174,7 +175,7 @@ export function openInput(runtime: Runtime, stream: () => ReadStream): Input {
       const descriptor = openSync('/proc/self/fd/0', constants.O_RDONLY | constants.O_NONBLOCK);
       return new PipeInput(descriptor, runtime);
     } catch {
-      // Without /proc this is not Linux.
+      // There is no /proc, so fall back to the stream.
     }
   }
   return new StreamInput(stream());

@@ -1,6 +1,6 @@
 /**
- * The output of a command. stdout carries data only; all messages for people go to stderr. Text is collected and
- * written directly to the descriptor: Node's streams cost start-up time, and a short command does not need them.
+ * The output of a command. stdout carries only data, and all messages go to stderr. Text is buffered and written
+ * directly to the descriptor, because Node's streams cost start-up time that a short command does not need to spend.
  */
 import { writeSync } from 'node:fs';
 import { isTerminal } from '../runtime/terminal/is-terminal.ts';
@@ -14,18 +14,18 @@ export interface Output {
    * where `out` escapes nothing. Call it through `draw()`.
    */
   draw?(text: string): void;
-  /** Prints a message for people. */
+  /** Prints a message on stderr. */
   err(text: string): void;
-  /** Writes binary data at once, after the collected text. */
+  /** Flushes the buffered text, then writes binary data immediately. */
   bytes(data: Uint8Array, start: number, end: number): void;
   flush(): void;
   readonly outIsTerminal: boolean;
   readonly errIsTerminal: boolean;
   /** Whether colours may be used on stdout. */
   readonly colour: boolean;
-  /** Whether the reader of stdout has gone. The first call must come before anything is written. */
+  /** Returns whether the reader of stdout has closed the pipe. The first call must precede the first write. */
   isAbandoned(): boolean;
-  /** The descriptor, for callers that write so much that a thread pays. */
+  /** The file descriptor, for callers that write enough data to benefit from a thread. */
   readonly descriptor?: number;
 }
 
@@ -37,12 +37,12 @@ export function draw(output: Output, text: string): void {
 
 export const CLEAR_LINE = '\r\x1b[K';
 
-/** Overwrites a prompt or a spinner that may stand in the line on stderr. */
+/** Returns the sequence that erases a prompt or spinner from the current line of stderr. */
 export function lineStart({ errIsTerminal }: Pick<Output, 'errIsTerminal'>): string {
   return errIsTerminal ? CLEAR_LINE : '';
 }
 
-/** A closed pipe leads to this error of a write. */
+/** Returns whether a write failed because the pipe was closed. */
 export function isClosedPipe(error: unknown): boolean {
   const code = (error as NodeJS.ErrnoException | undefined)?.code;
   return code === 'EPIPE' || code === 'EOF';
@@ -52,8 +52,7 @@ const FLUSH_BYTES = 65536;
 const PAUSE = new Int32Array(new SharedArrayBuffer(4));
 
 /**
- * Writes all of the data. Waits when the descriptor is full for the moment, which happens when another program has made
- * it non-blocking.
+ * Writes all of the data. Waits while the descriptor is full, which can happen if another program made it non-blocking.
  */
 export function writeFully(descriptor: number, data: Uint8Array, start: number, end: number): void {
   let at = start;

@@ -1,15 +1,15 @@
 /**
- * Shows the progress of long work on stderr, only on a terminal and in default mode. The spinner (ora) is loaded only
- * after a moment, so that short commands do not pay for it.
+ * Shows a spinner on stderr during long operations, only on a terminal and in default mode. The spinner library (ora)
+ * is loaded after a delay, so that short commands do not pay for it.
  */
 import { printable } from '../base/printable.ts';
 import type { CommandContext } from './command.ts';
 
-const PATIENCE_MS = 400;
+const START_DELAY_MS = 400;
 const REFRESH_MS = 200;
 
 export interface Progress {
-  /** Removes the line. */
+  /** Stops the spinner and erases its line. */
   stop(): void;
 }
 
@@ -30,14 +30,14 @@ class Spinner implements Progress {
   constructor(context: CommandContext, text: () => string) {
     this.#context = context;
     this.#text = () => printable(text());
-    this.#timer = context.runtime.timers.after(PATIENCE_MS, () => void this.#start(), { unref: true });
+    this.#timer = context.runtime.timers.after(START_DELAY_MS, () => void this.#start(), { unref: true });
   }
 
   async #start(): Promise<void> {
     const { default: ora } = await import('ora');
     if (this.#stopped) return;
     const color = this.#context.env['NO_COLOR'] ? false : 'cyan';
-    // The spinner must not change stdin: Ctrl-C stays a signal, and the input may be data.
+    // Leave stdin alone: Ctrl-C must remain a signal, and the input may be data.
     const spinner = ora({ text: this.#text(), color, isEnabled: true, discardStdin: false }).start();
     this.#end = () => spinner.stop();
     const refresh = (): void => {
@@ -54,12 +54,12 @@ class Spinner implements Progress {
   }
 }
 
-/** `text` is called repeatedly. */
+/** Starts a spinner that calls `text` periodically for its label. */
 export function startProgress(context: CommandContext, text: () => string): Progress {
   return canSpin(context) ? new Spinner(context, text) : NONE;
 }
 
-/** Prints `1234567` as `1,234,567`. */
+/** Formats a count with a noun, such as `1 record` or `1,234,567 records`. */
 export function counted(count: number, what: string): string {
   return `${count.toLocaleString('en-US')} ${what}${count === 1 ? '' : 's'}`;
 }

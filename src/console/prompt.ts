@@ -7,7 +7,7 @@ export function canPrompt(context: CommandContext): boolean {
   return context.output.errIsTerminal && context.input().isTerminal;
 }
 
-/** Undefined when the input ends. A terminal delivers one line at a time, so that no later input is lost. */
+/** Returns undefined at the end of the input. A terminal delivers one line per read, so no later input is lost. */
 export async function readLine(context: CommandContext): Promise<string | undefined> {
   const input = context.input();
   const line = Buffer.alloc(LINE_BYTES);

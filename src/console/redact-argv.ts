@@ -1,6 +1,6 @@
 /**
- * Takes secrets out of the words of this process, which every user of the machine can read for as long as it runs. Until
- * then, some hundredths of a second, they are there: a file is the better place for them.
+ * Removes secrets from the command line of this process, which every user of the machine can read. The secrets are
+ * still visible for the first few hundredths of a second, so a file is the safer place for them.
  */
 import { nodeProcesses } from '../runtime/processes.ts';
 import { redactArguments } from './redact-secrets.ts';

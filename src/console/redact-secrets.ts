@@ -1,15 +1,15 @@
-/** Hides secrets in the arguments of a command, so that they do not appear on a screen or in the log of a script. */
+/** Redacts secrets in command arguments, so that they do not appear on screen or in the log of a script. */
 import { HIDDEN, isSecretKey } from '../config/keys/secret-keys.ts';
 
-/** In Kafka's tool, brackets hold a value with commas. */
+/** In Kafka's tool, brackets enclose a value that contains commas. */
 export const NOT_IN_BRACKETS = '(?=[^\\]]*(?:\\[|$))';
 export const COMMA = new RegExp(`,${NOT_IN_BRACKETS}`);
-/** Names of secrets in addition to those of a node's configuration. */
+/** Secret config names in addition to those of a node's configuration. */
 const SECRET = /^\s*scram|token/i;
 
 /** The value of this option is a secret. */
 const SECRET_OPTION = /^--?hmac$/;
-/** A mistyped mechanism is not recognised by its name, but its brackets still contain a secret. */
+/** A misspelled SCRAM mechanism is not recognised by name, but its value still contains a password. */
 const SECRET_VALUE = /password\s*=/i;
 
 function isSecret(key: string, value: string): boolean {
@@ -20,7 +20,7 @@ export function redactValue(key: string, value: string): string {
   return isSecret(key, value) ? HIDDEN : value;
 }
 
-/** The arguments of a command line, with secrets removed wherever they were placed by mistake. */
+/** Returns the arguments with secrets redacted, including secrets in the wrong position. */
 export function redactArguments(argv: readonly string[]): string[] {
   let before = '';
   return argv.map((word) => {
@@ -33,7 +33,7 @@ export function redactArguments(argv: readonly string[]): string[] {
   });
 }
 
-/** The text after a secret may belong to it, because a comma ends a value without brackets. */
+/** Redacts the first secret pair and drops everything after it, because an unbracketed secret may contain commas. */
 export function redactPairs(text: string): string {
   const pairs = text.split(COMMA);
   const secret = pairs.findIndex((pair) => {

@@ -1,12 +1,12 @@
-/** Words for a shell: read from a line with quotation marks, and quoted so that a shell reads them unchanged. */
+/** Splits command lines into shell words, and quotes words for a shell. */
 
-/** Splits at blanks; quotation marks keep blanks together. Nothing is replaced. */
+/** Splits a line at whitespace outside quotes. Nothing is expanded. */
 export function shellWords(line: string): string[] {
   const pieces = line.match(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g) ?? [];
   return pieces.map((piece) => piece.replace(/"([^"]*)"|'([^']*)'/g, (_, double, single) => double ?? single));
 }
 
-/** A word that means itself to every POSIX shell. */
+/** Quotes a word, if necessary, so that any POSIX shell reads it literally. */
 export function shellQuoted(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }

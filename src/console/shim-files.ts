@@ -1,5 +1,5 @@
 /**
- * Scripts with the names of Kafka's, which run kts in strict mode. They use only shell built-ins and absolute
+ * Generates scripts that are named like Kafka's and run kts in strict mode. They use only shell built-ins and absolute
  * paths, because programs call them over ssh with an empty PATH.
  */
 import { NODE_CLASS, PREFERRED_ELECTION_CLASS } from './java-classes.ts';
@@ -11,9 +11,9 @@ export interface ShimPaths {
   readonly node: string;
   /** The path of bin/kts.js. */
   readonly script: string;
-  /** A link to `node` whose name ends in `java`, because programs that look for a broker look for java. */
+  /** A link to `node` named `java`, because programs that look for a broker process search for that name. */
   readonly java: string;
-  /** Variables that the scripts set in addition to the mode. */
+  /** Environment variables that the scripts set in addition to KTS_STRICT. */
   readonly env: Readonly<Record<string, string>>;
 }
 
@@ -22,7 +22,7 @@ export interface ShimFile {
   readonly text: string;
 }
 
-/** Quotes a text for any POSIX shell. */
+/** Quotes a string for any POSIX shell. */
 export function quoted(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }
@@ -39,7 +39,7 @@ export function scriptHead(paths: ShimPaths): string {
   return `#!/bin/sh\n# kts in the place of Kafka's script, ${SHIM_MARK}: call that again rather than edit this.\n${lines.join('\n')}\nexport ${names}\n`;
 }
 
-/** Like Kafka's scripts: the folder beside that of the called script. */
+/** Sets `$here` to the directory of the running script, as Kafka's scripts do. */
 export const FOLDER = `here=\${0%/*}
 [ "$here" = "$0" ] && here=.
 `;
@@ -47,10 +47,7 @@ const LOG_DIR = `: "\${LOG_DIR:=$here/../logs}"
 export LOG_DIR
 `;
 
-/**
- * A script that runs a node, with the node's Java class and tool. `-daemon` as the first argument runs it in the
- * background.
- */
+/** Returns a script that starts a node. If its first argument is `-daemon`, the node runs in the background. */
 export function nodeScript(paths: ShimPaths, { className, tool }: { className: string; tool: string }): string {
   const node = `${quoted(paths.script)} ${className} "$@"`;
   return `${scriptHead(paths)}${FOLDER}${LOG_DIR}[ "$1" = -daemon ] && exec ${ktsCommand(paths)} ${tool} "$@"
@@ -80,7 +77,7 @@ exec ${ktsCommand(paths)} "$@"
 `;
 }
 
-/** Scripts of other versions of Kafka. */
+/** Scripts that only older versions of Kafka have. */
 export interface OtherScripts {
   /** The scripts by name, without `.sh`. */
   readonly scripts: ReadonlyMap<string, string>;
@@ -88,7 +85,7 @@ export interface OtherScripts {
   readonly nodes: ReadonlyMap<string, string>;
 }
 
-/** `tools` are the Kafka tools that kts has, by their names without `kafka-` and `.sh`. */
+/** Returns all scripts. `tools` holds the Kafka tools that kts implements, without `kafka-` and `.sh`. */
 export function shimFiles(tools: readonly string[], paths: ShimPaths, others: OtherScripts): ShimFile[] {
   const head = scriptHead(paths);
   const kts = ktsCommand(paths);
@@ -105,6 +102,6 @@ export function shimFiles(tools: readonly string[], paths: ShimPaths, others: Ot
       { name: `${name}.sh`, text },
       { name, text },
     ]);
-  // The script ignores its arguments, because -ml and similar options belong to Java's jps.
+  // The arguments follow `--`, because options such as -ml use the syntax of Java's jps.
   return [...files, { name: 'jps', text: `${head}exec ${kts} jps -- "$@"\n` }];
 }

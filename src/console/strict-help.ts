@@ -1,4 +1,4 @@
-/** The help page of strict mode, made from the option table. oclif draws the pages of default mode. */
+/** Builds the strict-mode help page from the option table. oclif renders the pages of default mode. */
 
 import type { OptionRow, ToolTable } from './options/table.ts';
 

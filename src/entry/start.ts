@@ -1,6 +1,7 @@
 /**
- * The command path: from the words of the command line to an exit code. Start-up is a feature, so this file imports only
- * what every command needs; the command's own file is loaded by name. The process itself belongs to bin/kts.js.
+ * The entry point of the command line: runs a command from its arguments and returns the exit code. To keep start-up
+ * fast, this file imports only what every command needs and loads the command itself by name. bin/kts.js manages the
+ * process.
  */
 import type { ReadStream, WriteStream } from 'node:tty';
 import { EXIT, KtsError } from '../base/kts-error.ts';
@@ -21,11 +22,11 @@ export interface StartIo {
   readonly onStop: (stop: (why: StopReason) => void) => () => void;
 }
 
-const HELP_WORDS = new Set(['--help', '-h', 'help', '-?']);
-const VERSION_WORDS = new Set(['--version', '-v', 'version']);
-/** Words with which secrets come. */
+const HELP_ARGUMENTS = new Set(['--help', '-h', 'help', '-?']);
+const VERSION_ARGUMENTS = new Set(['--version', '-v', 'version']);
+/** Matches arguments that may contain a secret. */
 const MAY_BE_SECRET = /=|hmac/;
-/** What a web page makes of two hyphens. */
+/** Matches the typographic dashes that web pages substitute for two hyphens. */
 const LONG_DASHES = /^[\u2010-\u2015\u2212]+/;
 
 async function allTables(): Promise<readonly ToolTable[]> {
@@ -37,15 +38,15 @@ async function unknownCommand(words: readonly string[]): Promise<KtsError> {
   const program = javaProgram(words[0] as string);
   if (program !== undefined) return new KtsError(program.why, { hint: program.instead, exitCode: EXIT.usage });
   const { suggestCommand } = await import('../console/errors/suggest-command.ts');
-  const meant = suggestCommand(await allTables(), words);
+  const suggestion = suggestCommand(await allTables(), words);
   return new KtsError(`there is no command '${words[0]}'`, {
-    hint: meant === undefined ? 'kts --help lists the commands' : `did you mean: ${meant}`,
+    hint: suggestion === undefined ? 'kts --help lists the commands' : `did you mean: ${suggestion}`,
     exitCode: EXIT.usage,
   });
 }
 
-/** The words behind `help`: a command, and perhaps one of its subcommands. */
-async function checkHelpWords([command, subcommand]: readonly string[]): Promise<void> {
+/** Validates the arguments of `help`: a command, optionally followed by one of its subcommands. */
+async function checkHelpArguments([command, subcommand]: readonly string[]): Promise<void> {
   if (command === undefined) return;
   const load = Object.hasOwn(COMMANDS, command) ? COMMANDS[command] : undefined;
   if (load === undefined) throw await unknownCommand([command]);
@@ -66,19 +67,19 @@ async function withoutCommand(
   context: CommandContext,
 ): Promise<number> {
   const word = typed?.replace(LONG_DASHES, '--');
-  if (word !== undefined && VERSION_WORDS.has(word)) {
+  if (word !== undefined && VERSION_ARGUMENTS.has(word)) {
     context.output.out(versionText());
     context.output.flush();
     return EXIT.ok;
   }
-  if (word !== undefined && !HELP_WORDS.has(word)) throw await unknownCommand([word, ...rest]);
-  await checkHelpWords(rest);
+  if (word !== undefined && !HELP_ARGUMENTS.has(word)) throw await unknownCommand([word, ...rest]);
+  await checkHelpArguments(rest);
   const { showHelp } = await import('../console/oclif/show-help.ts');
   await showHelp(context, rest.slice(0, 2), allTables);
   return EXIT.ok;
 }
 
-/** Serial consoles, and `docker exec -t` at first, tell that they are 0 columns wide. */
+/** Falls back to 80 by 24, because serial consoles, and initially `docker exec -t`, report a size of 0. */
 export function terminalOf(io: StartIo): Terminal {
   return {
     get columns() {
@@ -97,31 +98,33 @@ export function terminalOf(io: StartIo): Terminal {
   };
 }
 
-/** `kafka.Kafka` and the like: what runs Kafka's classes names them. */
-async function wordsOfClass(javaClass: string, behind: readonly string[]): Promise<readonly [string, ...string[]]> {
+/** Maps a Java class name such as `kafka.Kafka`, as passed to kafka-run-class.sh, to a command and its arguments. */
+async function commandOfClass(javaClass: string, remaining: readonly string[]): Promise<readonly [string, ...string[]]> {
   const { wordsOfOldClass, toolOfClass } = await import('../console/java-classes.ts');
   const tool = toolOfClass(javaClass);
   if (tool !== undefined && Object.hasOwn(COMMANDS, tool)) return [tool];
-  const old = wordsOfOldClass(javaClass, behind);
+  const old = wordsOfOldClass(javaClass, remaining);
   if (old !== undefined) return old;
   const { javaProgram } = await import('../console/java-programs.ts');
-  // A script or a file, not a class, or a program that has another answer.
+  // The name is a script or a file rather than a class, or a Java program that has its own explanation.
   const isOther = /\.(?:sh|bat|properties)$/.test(javaClass) || javaProgram(javaClass) !== undefined;
-  if (isOther) throw await unknownCommand([javaClass, ...behind]);
+  if (isOther) throw await unknownCommand([javaClass, ...remaining]);
   throw new KtsError(`Could not find or load main class ${javaClass}: kts has no such tool`, {
     hint: 'kts --help lists the commands',
   });
 }
 
-/** In the container image, a command of another image: a shell, a script of Kafka's, a test library's loop. */
-async function foreignCommand(typed: string | undefined, behind: readonly string[], env: NodeJS.ProcessEnv) {
+/**
+ * In the container image, runs commands meant for other images: a shell, a Kafka script or a test library's wait loop.
+ */
+async function foreignCommand(typed: string | undefined, remaining: readonly string[], env: NodeJS.ProcessEnv) {
   if (!env['KTS_CONTAINER'] || typed === undefined || Object.hasOwn(COMMANDS, typed)) return undefined;
-  if (HELP_WORDS.has(typed) || VERSION_WORDS.has(typed)) return undefined;
+  if (HELP_ARGUMENTS.has(typed) || VERSION_ARGUMENTS.has(typed)) return undefined;
   const { runForeign } = await import('../console/image/foreign-command.ts');
-  return runForeign(typed, behind, env);
+  return runForeign(typed, remaining, env);
 }
 
-/** Only where the words name no brokers: looking for the node takes a while. */
+/** Finds the node in this container. The lookup is slow, so it is skipped if the arguments name a server. */
 async function findLocalNode(
   argv: readonly string[],
   env: NodeJS.ProcessEnv,
@@ -139,7 +142,7 @@ function withProfileAfterCommand(argv: readonly string[]): readonly string[] {
   return length === 0 || command === undefined ? argv : [command, ...argv.slice(0, length), ...rest];
 }
 
-/** The exit code; rejects with what the executable prints as one line of cause and one of way out. */
+/** Resolves with the exit code. Rejects with an error whose message and hint the executable prints. */
 export async function start(argv: readonly string[], io: StartIo): Promise<number> {
   let input: Input | undefined;
   const context: CommandContext = {
@@ -159,11 +162,11 @@ export async function start(argv: readonly string[], io: StartIo): Promise<numbe
     const { redactArgv } = await import('../console/redact-argv.ts');
     redactArgv(argv);
   }
-  const [typed, ...behind] = withProfileAfterCommand(argv);
-  const ended = await foreignCommand(typed, behind, io.env);
+  const [typed, ...remaining] = withProfileAfterCommand(argv);
+  const ended = await foreignCommand(typed, remaining, io.env);
   if (ended !== undefined) return ended;
-  const [word, ...more] = typed?.includes('.') ? await wordsOfClass(typed, behind) : [typed];
-  const rest = [...more, ...behind];
+  const [word, ...more] = typed?.includes('.') ? await commandOfClass(typed, remaining) : [typed];
+  const rest = [...more, ...remaining];
   const load = word === undefined || !Object.hasOwn(COMMANDS, word) ? undefined : COMMANDS[word];
   try {
     if (load === undefined) return await withoutCommand(word, rest, context);

@@ -1,6 +1,6 @@
 /**
- * The pages of docs/reference/commands, made from the option tables. What stands between the two marks of a page is written by hand
- * and stays.
+ * Generates the pages in docs/reference/commands from the option tables. The notes between a page's two markers are
+ * preserved.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -19,7 +19,7 @@ const LIST = '## All commands\n';
 const WIDTH = 130;
 const TABLE_ROW = /^\|/;
 
-/** Remarks stand behind the commands, or above them where one would be too long. */
+/** Puts each description after its command, or above it if any line would be too long. */
 function exampleLines(examples: readonly Example[]): string {
   const longest = Math.max(...examples.map(({ line }) => line.length));
   const isShort = examples.every(({ what }) => longest + what.length + 5 <= 100);
@@ -27,7 +27,7 @@ function exampleLines(examples: readonly Example[]): string {
   return examples.map(({ line, what }) => `${line.padEnd(longest)}   # ${what}\n`).join('');
 }
 
-/** Breaks lines of text between words; tables stay as they are. */
+/** Wraps prose between words and leaves tables unchanged. */
 function wrapped(text: string): string {
   const wrap = (line: string): string => {
     if (line.length <= WIDTH || TABLE_ROW.test(line)) return line;
@@ -86,13 +86,13 @@ function listed(words: readonly string[]): string {
   return words.map((word) => `\`${word}\``).join(', ');
 }
 
-/** What a script that was written for Kafka meets; the tables know it, as the parsers do. */
-function asKafka(table: ToolTable): string {
+/** Describes the exit codes, and how the command behaves when it is called through Kafka's script name. */
+function scriptingSection(table: ToolTable): string {
   const codes = `Exit codes: ${table.exitCodes ?? EXIT_CODES}.`;
   if (classOfTool(table.name) === undefined) return `## In scripts\n\n${codes}\n`;
   const script = `kafka-${table.name}.sh`.replace('kafka-zookeeper', 'zookeeper');
   const rows = [...table.options, ...table.subcommands.filter((sub) => !sub.ktsOnly).flatMap((sub) => sub.options)];
-  // Some are own only behind a subcommand, where Kafka's tool takes them in front of it.
+  // Some options are ktsOnly only after a subcommand, because Kafka's tool accepts them before it.
   const known = new Set(rows.filter((row) => row.ktsOnly !== true).map((row) => row.names[0] as string));
   const own = [...new Set(rows.map((row) => row.names[0] as string))].filter((name) => !known.has(name));
   const subcommands = table.subcommands.filter((sub) => sub.ktsOnly).map((sub) => sub.name);
@@ -111,7 +111,7 @@ As \`${script}\` ([shims](shims.md)) it prints what Kafka's tool prints and ends
 
 const EXIT_CODES = '0 fine, 1 failed, 2 usage, 3 not found, 4 refused, 5 unreachable, 6 partly done';
 
-/** The part of an existing page that people write. */
+/** Returns the notes of an existing page. */
 export function notesOf(page: string): string {
   const at = page.indexOf(NOTES);
   const end = page.indexOf(NOTES_END);
@@ -136,10 +136,10 @@ ${examples}
 ${NOTES}
 ${notes === '' ? '' : `\n${notes}\n\n`}${NOTES_END}
 
-${wrapped(`${usageOf(table)}\n${asKafka(table)}`)}`;
+${wrapped(`${usageOf(table)}\n${scriptingSection(table)}`)}`;
 }
 
-/** The front page: written by hand down to the list of commands. */
+/** Returns the index page, whose text above the command list is preserved. */
 export function frontPage(): string {
   const [hand = ''] = existing(FRONT_PAGE).split(LIST);
   const rows = ALL_TABLES.map(({ name, summary }) => `| [${name}](commands/${name}.md) | ${cell(summary)} |\n`);

@@ -1,4 +1,4 @@
-/** Runs a command in this process, with its input and outputs in memory, from its words to its exit code. */
+/** Runs commands in this process with input and output in memory, and builds command contexts for unit tests. */
 import { KtsError } from '../../src/base/kts-error.ts';
 import { runCommand } from '../../src/commands/run-command.ts';
 import { COMMANDS } from '../../src/commands/table.ts';
@@ -69,7 +69,7 @@ class MemoryInput implements Input {
         this.#end = () => resolve(0);
       });
     }
-    // A terminal hands out one line at a time.
+    // A terminal delivers one line per read.
     const end = this.isTerminal ? this.#rest.indexOf(10) + 1 || this.#rest.length : this.#rest.length;
     const bytes = this.#rest.copy(target, at, 0, end);
     this.#rest = this.#rest.subarray(bytes);
@@ -98,29 +98,29 @@ export interface ToolOptions {
   readonly env?: NodeJS.ProcessEnv;
   /** Both outputs and the input are a terminal of this size. */
   readonly terminal?: { readonly columns: number; readonly rows: number; readonly colour?: boolean };
-  /** In the place of this machine's own. */
+  /** Replaces the real runtime. */
   readonly runtime?: Runtime;
-  /** Called with each piece of stdout. */
+  /** Called with each chunk of stdout. */
   readonly onOutput?: (text: string) => void;
   /** Receives the function that asks the command to stop. */
   readonly onStart?: (stop: (why: StopReason) => void) => void;
 }
 
-/** Into so many parts a wait is cut. */
+/** The number of steps into which each timeout is split. */
 const PARTS = 10;
 
 /**
- * The brokers of most tests live in this process, and get no further while it stands still. The patience of a command is cut into
- * parts, of which no more than one is over then.
+ * Most tests run their brokers in this process, so the brokers make no progress while the process is stalled. Splitting
+ * each timeout into steps means that a stall uses up only one step.
  */
-const PATIENT: Runtime = {
+const STALL_TOLERANT_RUNTIME: Runtime = {
   ...nodeRuntime,
   timers: {
     ...nodeRuntime.timers,
     after: (delayMs, run, options) => {
       let left = PARTS;
-      const wait = (): TimerHandle => nodeRuntime.timers.after(delayMs / PARTS, goOn, options);
-      const goOn = (): void => {
+      const wait = (): TimerHandle => nodeRuntime.timers.after(delayMs / PARTS, nextStep, options);
+      const nextStep = (): void => {
         left--;
         if (left > 0) part = wait();
         else run();
@@ -131,7 +131,7 @@ const PATIENT: Runtime = {
   },
 };
 
-/** A command says when a broker is slow. Those of tests are so now and then, on a busy machine. */
+/** Removes the warnings about slow brokers, which appear occasionally on a busy machine. */
 export function withoutDelays(errors: string): string {
   const rest = errors.replace(/^.*\bno answer for 0\.5 s\b.*\n/gm, '');
   return rest === errors ? errors : rest.replace(/^.* (?:works|is established) again\.?\n/gm, '');
@@ -180,7 +180,7 @@ export function commandContext(options: ContextOptions = {}): TestContext {
     mode: options.mode ?? 'default',
     env: options.env ?? {},
     output: options.output ?? new MemoryOutput({ terminal, onOutput: options.onOutput }),
-    runtime: { ...PATIENT, ...options.runtime, ...(files && { files: memoryFiles(files) }) },
+    runtime: { ...STALL_TOLERANT_RUNTIME, ...options.runtime, ...(files && { files: memoryFiles(files) }) },
     input: () => input,
     terminal: terminal && { ...terminal, onResize: () => () => undefined },
     onStop: (stop) => {
@@ -202,7 +202,7 @@ export async function runTool(argv: readonly string[], options: ToolOptions = {}
   try {
     exitCode = await runCommand((await load()).default, words, context);
   } catch (error) {
-    // What bin/kts.js prints.
+    // Print the error as bin/kts.js does.
     if (!(error instanceof KtsError)) throw error;
     output.err(`kts: ${error.message.replace(/\s*\n\s*/g, ' ')}\n`);
     if (error.hint) output.err(`     ${error.hint}\n`);

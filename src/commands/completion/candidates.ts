@@ -1,7 +1,6 @@
 /**
- * The completions at the cursor: commands, options, the values of options, topics and groups. Names are requested from
- * the brokers that the arguments (or the defaults) name, with a short timeout, because a slow completion is worse than
- * none.
+ * Computes the completions at the cursor: commands, options, option values, topics and groups. Names are fetched from
+ * the cluster with a short timeout, because a slow completion is worse than none.
  */
 
 import { ENTITY_TYPES, type EntityType } from '../../admin/config-entities.ts';
@@ -16,14 +15,14 @@ import type { OptionRow, ToolTable } from '../../console/options/table.ts';
 import { ParsedOptions, plainName } from '../../console/parser/parsed-options.ts';
 import { ALL_TABLES, tableOf } from '../all-options.ts';
 
-const PATIENCE_MS = 800;
+const TIMEOUT_MS = 800;
 
 export interface Candidate {
   readonly word: string;
   readonly what: string;
 }
 
-/** The shell itself completes files. */
+/** Tells the shell to complete file names itself. */
 export const FILES: Candidate = { word: ':file', what: '' };
 
 const VALUES: Readonly<Record<string, readonly string[]>> = {
@@ -48,7 +47,7 @@ const VALUES: Readonly<Record<string, readonly string[]>> = {
   output: ['table', 'json', 'yaml', 'csv', 'text'],
 };
 
-const OF_TOPICS: ReadonlySet<string> = new Set([
+const TOPIC_OPTIONS: ReadonlySet<string> = new Set([
   ...['topic', 'include', 'topic-list', 'topics-include'],
   ...['input-topic', 'input-topics', 'intermediate-topics'],
 ]);
@@ -64,7 +63,7 @@ const WORDS: Readonly<Record<string, readonly Candidate[]>> = {
   completion: ['bash', 'zsh', 'fish'].map((word) => ({ word, what: `the script for ${word}` })),
 };
 
-interface Situation {
+interface CompletionRequest {
   readonly context: CommandContext;
   readonly table: ToolTable;
   /** The arguments after the command's name, without the one at the cursor. */
@@ -76,14 +75,14 @@ function optionOf(rows: readonly OptionRow[], word: string): OptionRow | undefin
   return rows.find((row) => row.names.includes(word));
 }
 
-function rowsOf({ table, before }: Situation): readonly OptionRow[] {
+function rowsOf({ table, before }: CompletionRequest): readonly OptionRow[] {
   const sub = table.subcommands.find((command) => command.name === before[0]);
   return sub?.options ?? table.options;
 }
 
-function optionCandidates(situation: Situation): Candidate[] {
-  const given = new Set(situation.before.flatMap((word) => (word.startsWith('-') ? [word] : [])));
-  const open = rowsOf(situation).filter(
+function optionCandidates(request: CompletionRequest): Candidate[] {
+  const given = new Set(request.before.flatMap((word) => (word.startsWith('-') ? [word] : [])));
+  const open = rowsOf(request).filter(
     (row) =>
       row.replacedBy === undefined && !row.deprecated && (row.many || !row.names.some((name) => given.has(name))),
   );
@@ -91,69 +90,69 @@ function optionCandidates(situation: Situation): Candidate[] {
 }
 
 /** Returns the servers that the command would connect to with the arguments typed so far. */
-function bootstrapIn(situation: Situation): Promise<string> {
-  const { context, before } = situation;
+function bootstrapIn(request: CompletionRequest): Promise<string> {
+  const { context, before } = request;
   const given = new Map<string, string[]>();
   for (const name of ['bootstrap-server', 'profile', 'command-config']) {
     const at = before.lastIndexOf(`--${name}`);
     if (at >= 0) given.set(name, before.slice(at + 1, at + 2));
   }
-  const options = new ParsedOptions(rowsOf(situation), given, []);
+  const options = new ParsedOptions(rowsOf(request), given, []);
   return bootstrapOf({ ...context, mode: 'default', options }, options, '');
 }
 
-function profileNames({ context }: Situation): Candidate[] {
+function profileNames({ context }: CompletionRequest): Candidate[] {
   return Object.keys(readProfiles(context)?.profiles ?? {}).map((word) => ({ word, what: '' }));
 }
 
-async function ask(
-  situation: Situation,
-  question: (cluster: ClusterClient) => Promise<string[]>,
+async function fetchNames(
+  request: CompletionRequest,
+  query: (cluster: ClusterClient) => Promise<string[]>,
 ): Promise<Candidate[]> {
-  const bootstrapServers = await bootstrapIn(situation).catch(() => undefined);
+  const bootstrapServers = await bootstrapIn(request).catch(() => undefined);
   if (bootstrapServers === undefined) return [];
   const cluster = new ClusterClient({
-    runtime: situation.context.runtime,
+    runtime: request.context.runtime,
     settings: {
       clientId: 'completion',
       bootstrapServers,
-      bootstrapTimeoutMs: PATIENCE_MS,
-      apiTimeoutMs: PATIENCE_MS,
-      requestTimeoutMs: PATIENCE_MS,
-      connectTimeoutMs: PATIENCE_MS,
+      bootstrapTimeoutMs: TIMEOUT_MS,
+      apiTimeoutMs: TIMEOUT_MS,
+      requestTimeoutMs: TIMEOUT_MS,
+      connectTimeoutMs: TIMEOUT_MS,
     },
   });
   try {
     // The shell displays candidates itself and reads one per line, so names with control characters are left out.
-    return (await question(cluster))
+    return (await query(cluster))
       .filter((name) => printable(name) === name)
       .sort()
       .map((word) => ({ word, what: '' }));
   } catch {
-    // Without a broker there are no names. An error message would disturb typing.
+    // Offer no names if no broker responds. An error message would disrupt typing.
     return [];
   } finally {
     cluster.close();
   }
 }
 
-function topicNames(situation: Situation): Promise<Candidate[]> {
-  const internal = situation.current.startsWith('_');
-  return ask(situation, async (cluster) => {
+function topicNames(request: CompletionRequest): Promise<Candidate[]> {
+  const internal = request.current.startsWith('_');
+  return fetchNames(request, async (cluster) => {
     const topics = await listTopics(cluster);
     return topics.filter((topic) => internal || !topic.isInternal).map((topic) => topic.name);
   });
 }
 
-function groupNames(situation: Situation): Promise<Candidate[]> {
-  return ask(situation, async (cluster) => (await listGroups(cluster)).map((group) => group.id));
+function groupNames(request: CompletionRequest): Promise<Candidate[]> {
+  return fetchNames(request, async (cluster) => (await listGroups(cluster)).map((group) => group.id));
 }
 
-/** Names from the cluster, requested with a short timeout. */
-async function entityNames(situation: Situation): Promise<Candidate[]> {
-  const type = entityTypeIn(situation);
-  if (type === 'topics') return topicNames(situation);
-  return type === 'groups' ? groupNames(situation) : [];
+/** Returns the topic or group names, depending on the entity type typed so far. */
+async function entityNames(request: CompletionRequest): Promise<Candidate[]> {
+  const type = entityTypeIn(request);
+  if (type === 'topics') return topicNames(request);
+  return type === 'groups' ? groupNames(request) : [];
 }
 
 const TYPES_OF_OPTIONS: Readonly<Record<string, EntityType>> = {
@@ -170,54 +169,54 @@ const TYPES_OF_OPTIONS: Readonly<Record<string, EntityType>> = {
   '--broker-logger': 'broker-loggers',
 };
 
-/** The entity type that the arguments before the cursor name. */
-function entityTypeIn({ before }: Situation): EntityType {
+/** Returns the entity type that the arguments before the cursor select. */
+function entityTypeIn({ before }: CompletionRequest): EntityType {
   const named = before[before.indexOf('--entity-type') + 1];
   const type = ENTITY_TYPES.find((type) => before.includes('--entity-type') && type === named);
   const flag = before.find((word) => Object.hasOwn(TYPES_OF_OPTIONS, word));
   return type ?? (flag === undefined ? 'topics' : (TYPES_OF_OPTIONS[flag] as EntityType));
 }
 
-async function configKeys(situation: Situation, end: string): Promise<Candidate[]> {
+async function configKeys(request: CompletionRequest, end: string): Promise<Candidate[]> {
   const { knownKeys } = await import('../../admin/known-configs.ts');
-  const keys = await knownKeys(entityTypeIn(situation));
+  const keys = await knownKeys(entityTypeIn(request));
   return (keys ?? []).map((key) => ({ word: `${key}${end}`, what: '' }));
 }
 
-async function valueCandidates(situation: Situation, row: OptionRow): Promise<Candidate[]> {
+async function valueCandidates(request: CompletionRequest, row: OptionRow): Promise<Candidate[]> {
   const name = plainName(row.names[0] as string);
-  // A new topic must have another name than the existing ones.
-  if (OF_TOPICS.has(name)) return situation.before.includes('--create') ? [] : topicNames(situation);
-  if (name === 'profile' || name === 'to-profile') return profileNames(situation);
-  if (name === 'group') return groupNames(situation);
-  if (name === 'add-config') return configKeys(situation, '=');
-  if (name === 'delete-config' && situation.table.name === 'configs') return configKeys(situation, '');
-  if (name === 'entity-name') return entityNames(situation);
+  // Existing names are of no use when creating a topic.
+  if (TOPIC_OPTIONS.has(name)) return request.before.includes('--create') ? [] : topicNames(request);
+  if (name === 'profile' || name === 'to-profile') return profileNames(request);
+  if (name === 'group') return groupNames(request);
+  if (name === 'add-config') return configKeys(request, '=');
+  if (name === 'delete-config' && request.table.name === 'configs') return configKeys(request, '');
+  if (name === 'entity-name') return entityNames(request);
   if (row.type === 'file' || name === 'data-dir' || name === 'files') return [FILES];
   return (VALUES[name] ?? []).map((word) => ({ word, what: '' }));
 }
 
-async function wordCandidates(situation: Situation): Promise<Candidate[]> {
-  const { table, before } = situation;
-  const words = before.filter((word, i) => !word.startsWith('-') && !optionOf(rowsOf(situation), before[i - 1] ?? ''));
+async function wordCandidates(request: CompletionRequest): Promise<Candidate[]> {
+  const { table, before } = request;
+  const words = before.filter((word, i) => !word.startsWith('-') && !optionOf(rowsOf(request), before[i - 1] ?? ''));
   if (table.subcommands.length > 0 && words.length === 0) {
     return subcommandCandidates(table);
   }
-  if (table.name === 'profile' && words.length === 1) return profileNames(situation);
-  // Several topics may follow each other, for grep behind the pattern.
+  if (table.name === 'profile' && words.length === 1) return profileNames(request);
+  // These commands accept several topics. For grep, the topics follow the pattern.
   if (table.word?.name.endsWith('TOPIC…'))
-    return words.length < table.word.name.split(' ').length - 1 ? [] : topicNames(situation);
+    return words.length < table.word.name.split(' ').length - 1 ? [] : topicNames(request);
   if (table.word?.name === 'FILE…') return [FILES];
   if (words.length > 0) return [];
   const fixed = WORDS[table.name];
   if (fixed !== undefined) return [...fixed];
   if (['server-start', 'shims', 'dump-log'].includes(table.name)) return [FILES];
-  if (table.word?.name === 'GROUP') return groupNames(situation);
-  if (table.name === 'configs') return entityNames(situation);
-  return table.word?.name === 'TOPIC' && !before.includes('--create') ? topicNames(situation) : [];
+  if (table.word?.name === 'GROUP') return groupNames(request);
+  if (table.name === 'configs') return entityNames(request);
+  return table.word?.name === 'TOPIC' && !before.includes('--create') ? topicNames(request) : [];
 }
 
-/** `--topic=orders` as `--topic` and `orders`. */
+/** Splits `--topic=orders` into `--topic` and `orders`. */
 function optionAndValue(word: string): string[] {
   const [, option, value] = /^(-[^=]*)=(.*)$/s.exec(word) ?? [];
   return option === undefined || value === undefined ? [word] : [option, value];
@@ -230,22 +229,22 @@ export async function candidates(context: CommandContext, words: readonly string
   const table = tableOf(words[0] as string);
   if (table === undefined) return words[0] === 'help' ? starting(helpCandidates(words), current) : [];
   const before = words.slice(1, -1).flatMap(optionAndValue);
-  const situation: Situation = { context, table, before, current };
-  const previous = optionOf(rowsOf(situation), before.at(-1) ?? '');
-  if (previous?.arg === 'required') return starting(await valueCandidates(situation, previous), current);
+  const request: CompletionRequest = { context, table, before, current };
+  const previous = optionOf(rowsOf(request), before.at(-1) ?? '');
+  if (previous?.arg === 'required') return starting(await valueCandidates(request, previous), current);
   if (current.startsWith('-')) {
     const equals = current.indexOf('=');
-    const row = equals < 0 ? undefined : optionOf(rowsOf(situation), current.slice(0, equals));
-    if (row === undefined) return starting(optionCandidates(situation), current);
-    const values = await valueCandidates(situation, row);
+    const row = equals < 0 ? undefined : optionOf(rowsOf(request), current.slice(0, equals));
+    if (row === undefined) return starting(optionCandidates(request), current);
+    const values = await valueCandidates(request, row);
     return starting(
       values.filter((v) => v !== FILES).map((v) => ({ ...v, word: `${current.slice(0, equals + 1)}${v.word}` })),
       current,
     );
   }
-  const values = previous?.arg === 'optional' ? await valueCandidates(situation, previous) : [];
-  const found = starting([...values, ...(await wordCandidates(situation))], current);
-  return found.length > 0 || current !== '' ? found : optionCandidates(situation);
+  const values = previous?.arg === 'optional' ? await valueCandidates(request, previous) : [];
+  const found = starting([...values, ...(await wordCandidates(request))], current);
+  return found.length > 0 || current !== '' ? found : optionCandidates(request);
 }
 
 /** `help` takes a command and its subcommand. */

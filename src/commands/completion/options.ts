@@ -1,4 +1,4 @@
-/** `completion`: scripts for shells. kts's own. */
+/** The options of `completion`, which has no Kafka equivalent. */
 import { flag, HELP, tool, VERSION } from '../../console/options/table.ts';
 
 export const completionTable = tool({

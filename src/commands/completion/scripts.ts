@@ -1,5 +1,5 @@
 /**
- * The completion scripts for shells. All of them call kts for the candidates, which it prints in lines of a word, a tab
+ * The shell completion scripts. Each one calls kts for the candidates, which kts prints one per line as the word, a tab
  * and a description.
  */
 

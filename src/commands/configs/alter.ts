@@ -1,4 +1,4 @@
-/** `configs --alter`: the errors of a change, in the words of Kafka's tool and in ours. */
+/** `configs --alter`: applies a change and converts its errors to messages for both modes. */
 import type { AdminClient } from '../../admin/admin-client.ts';
 import {
   type AlterOptions,
@@ -16,7 +16,7 @@ import { CommandError, usageError } from '../../console/command-error.ts';
 import { MAX_ITERATIONS } from '../../security/sasl/scram.ts';
 import { noSuchBroker } from './describe.ts';
 
-function wrong(message: string, hint: string | undefined, strictText: string): CommandError {
+function invalidArgument(message: string, hint: string | undefined, strictText: string): CommandError {
   return new CommandError(message, {
     stage: 'usage',
     exitCode: EXIT.usage,
@@ -35,12 +35,12 @@ function unexpectedKeys({ type, operation, keys }: FaultOf<'unexpected keys'>): 
   const inSet = inSetOrder(keys, (key) => key);
   if (type === 'ips') {
     const text = `Only connection quota configs can be added for 'ips' using --bootstrap-server. Unexpected config names: ${inSet.join(', ')}`;
-    return wrong(`${keys.join(', ')}: ips have connection quotas only`, IP_QUOTAS.join(', '), text);
+    return invalidArgument(`${keys.join(', ')}: ips have connection quotas only`, IP_QUOTAS.join(', '), text);
   }
   const kind = type === 'clients' ? 'quota' : 'quota and SCRAM credential';
   const credentials = type === 'users' ? `; credentials: ${SCRAM_MECHANISMS.join(', ')}` : '';
   const verb = operation === 'set' ? 'added' : 'deleted';
-  return wrong(
+  return invalidArgument(
     `${keys.join(', ')}: ${type} have ${kind} only`,
     `quotas: ${QUOTAS.join(', ')}${credentials}`,
     `Only ${kind} configs can be ${verb} for '${type}' using --bootstrap-server. Unexpected config names: ${inSet.join(',')}`,
@@ -53,20 +53,20 @@ function credentialError({ mechanism, problem, iterations }: FaultOf<'credential
   switch (problem) {
     case 'no password': {
       const strictText = `Invalid credential property ${mechanism.replaceAll('-', '_')}=[hidden]`;
-      return wrong(`${mechanism} takes a password`, example, strictText);
+      return invalidArgument(`${mechanism} takes a password`, example, strictText);
     }
     case 'iterations are no number':
-      return wrong(`${mechanism}: the iterations are a number`, example, noNumber);
+      return invalidArgument(`${mechanism}: the iterations are a number`, example, noNumber);
     case 'too many iterations':
-      return wrong(`${mechanism} takes ${MAX_ITERATIONS} iterations at most`, example, noNumber);
+      return invalidArgument(`${mechanism} takes ${MAX_ITERATIONS} iterations at most`, example, noNumber);
     case 'too few iterations': {
       const strictText = `Iterations ${iterations} is less than the minimum ${MIN_ITERATIONS} required for ${mechanism}`;
-      return wrong(`${mechanism} takes ${MIN_ITERATIONS} iterations at least`, example, strictText);
+      return invalidArgument(`${mechanism} takes ${MIN_ITERATIONS} iterations at least`, example, strictText);
     }
   }
 }
 
-function faultError(fault: ConfigFault): Error {
+function validationError(fault: ConfigFault): Error {
   switch (fault.fault) {
     case 'unknown broker':
       return noSuchBroker(fault.id, fault.known);
@@ -84,17 +84,17 @@ function faultError(fault: ConfigFault): Error {
     case 'credential of all users': {
       const text =
         'The use of --entity-default or --user-defaults is not allowed with User SCRAM Credentials using --bootstrap-server.';
-      return wrong('credentials belong to one user', '--user NAME', text);
+      return invalidArgument('credentials belong to one user', '--user NAME', text);
     }
     case 'quotas beside credentials': {
       const text =
         "Cannot alter both quota and SCRAM credential configs simultaneously for 'users' using --bootstrap-server.";
-      return wrong('quotas and credentials are changed apart', 'call it twice', text);
+      return invalidArgument('quotas and credentials are changed apart', 'call it twice', text);
     }
     case 'quota is no number': {
       const { key, value } = fault;
       const strictText = `Cannot parse quota configuration value for ${key}: ${value}`;
-      return wrong(`${key} takes a number, not '${value}'`, undefined, strictText);
+      return invalidArgument(`${key} takes a number, not '${value}'`, undefined, strictText);
     }
     case 'quotas are not set': {
       const hint = 'kts configs --describe shows what is set';
@@ -117,5 +117,5 @@ export async function alter(
     throw usageError('a name for each type, please', 'one --entity-name or --entity-default each', text);
   }
   const fault = await alterEntityConfigs(client, entities, changes, options);
-  if (fault !== null) throw faultError(fault);
+  if (fault !== null) throw validationError(fault);
 }

@@ -19,11 +19,12 @@ function pairsOf(text: string): string[] {
   return parts;
 }
 
-/** The whole of `SCRAM-SHA-256=[…]`, up to the bracket behind which there is nothing, or the next pair. */
+/** Matches `SCRAM-SHA-256=[…]` up to the closing bracket that is followed by the next pair or the end of the text. */
 const SCRAM = /(?:^|,)\s*(SCRAM-SHA-\d+)\s*=\s*\[((?:(?!\]\s*(?:$|,\s*[\w.-]+\s*=)).)*)\]\s*/gis;
 
 /**
- * A password may have brackets. Kafka's tool takes them out without a word, and its user cannot log in with what was typed.
+ * Parses --add-config and preserves brackets inside SCRAM passwords. Kafka's tool silently removes them, after which
+ * the user cannot authenticate with the password that was typed.
  */
 export function addedConfigs(text: string): Map<string, string> {
   const credentials = new Map<string, string>();
@@ -31,14 +32,14 @@ export function addedConfigs(text: string): Map<string, string> {
     credentials.set(mechanism, value.trim());
     return '';
   });
-  // Without a comma in between, the second would pass for a part of the first one's password.
+  // Without a separating comma, the second credential would be read as part of the first password.
   const areJoined = [...credentials.values()].some((value) => /\]\W*SCRAM-SHA-\d+\s*=\s*\[/i.test(value));
   if (credentials.size === 0 || areJoined) return parsePairs(text);
   const others = rest.replace(/^\s*,/, '');
   return new Map([...(others.trim() === '' ? [] : parsePairs(others, text)), ...credentials]);
 }
 
-/** `whole` is what was typed: a secret may stand beside the text. */
+/** `whole` is the complete option value, which is checked for secrets before any of it is quoted in an error. */
 function parsePairs(text: string, whole = text): Map<string, string> {
   const pairs = pairsOf(text).map((pair) => pair.split(EQUALS));
   const wrong = pairs.find((pair) => pair.length !== 2);

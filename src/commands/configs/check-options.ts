@@ -1,4 +1,4 @@
-/** Checks which options of `configs` go together, in the same order as Kafka's tool. */
+/** Validates the option combinations of `configs` in the same order as Kafka's tool. */
 import { ENTITY_TYPES, type Entities } from '../../admin/config-entities.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import type { CommandContext } from '../../console/command.ts';
@@ -96,7 +96,8 @@ function isJavaInt(word: string): boolean {
 async function checkNames(options: ParsedOptions, { types, names }: Entities): Promise<void> {
   const [type] = types;
   const named = names.filter((name) => name !== '');
-  // Kafka's tool requires a single name only for the types that it checks itself. Of several topics it takes the first.
+  // Kafka's tool insists on a single name only for the types that it validates itself. Given several topics, it uses
+  // the first.
   const isSingle = type === 'brokers' || type === 'broker-loggers' || type === 'ips';
   if (isSingle && named.length > 0) options.value('entity-name');
   if (type === 'brokers' || type === 'broker-loggers') {
@@ -149,29 +150,29 @@ function checkAlter(options: ParsedOptions, { types, names }: Entities): void {
 }
 
 /**
- * Refuses names that Kafka's tool misunderstands: an empty name, such as that of a variable that is not set, means all;
- * of several names it uses the first; and it takes broker 01 for another broker than 1.
+ * Rejects names that Kafka's tool misinterprets. It treats an empty name (often an unset variable) as the default
+ * entity, uses only the first of several names, and treats broker 01 as different from broker 1.
  */
-function checkOwnNames(options: ParsedOptions, types: readonly string[], names: readonly string[]): void {
+function rejectAmbiguousNames(options: ParsedOptions, types: readonly string[], names: readonly string[]): void {
   const defaults = ['entity-default', 'client-defaults', 'user-defaults', 'broker-defaults', 'ip-defaults'];
   const meant = options.sequence.filter((option) => defaults.includes(option)).length;
   if (names.filter((name) => name === '').length > meant || options.words[0] === '') {
     throw usageError('the name is empty', 'leave it out, or say --entity-default, where all are meant');
   }
-  const twisted = types[0]?.startsWith('broker') ? names.find((name) => /^(?:\+|-?0\d)/.test(name)) : undefined;
-  if (twisted !== undefined) throw usageError(`'${twisted}' is no broker id`, 'write it as the node does');
+  const nonCanonical = types[0]?.startsWith('broker') ? names.find((name) => /^(?:\+|-?0\d)/.test(name)) : undefined;
+  if (nonCanonical !== undefined) throw usageError(`'${nonCanonical}' is no broker id`, 'write it as the node does');
   if (names.length > Math.max(types.length, 1)) {
     throw usageError('more names than types', 'call it once for each of them');
   }
 }
 
-/** In default mode an argument is the name, and the type is a topic unless another one is given. */
+/** In default mode a positional argument is the entity name, and the entity type defaults to topics. */
 function entitiesOf(context: CommandContext, options: ParsedOptions, action: ConfigsAction) {
   const types = entityTypes(options);
   const names = entityNames(options);
   if (context.mode === 'strict') return { types, names };
   const word = singleArgument(options, names.length > 0);
-  checkOwnNames(options, types, names);
+  rejectAmbiguousNames(options, types, names);
   if (names.length === 0 && types.length <= 1 && word !== undefined) {
     return { types: types.length === 0 ? ['topics'] : types, names: [word] };
   }

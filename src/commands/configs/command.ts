@@ -31,7 +31,7 @@ interface ConfigsResult {
 const PACKAGE = 'org.apache.kafka.common.';
 const FAILED = 'java.util.concurrent.ExecutionException: ';
 
-/** The first line of the stack trace that Kafka's tool prints; undefined where it prints only the message. */
+/** Returns the first line of the stack trace that Kafka's tool prints, or undefined if it prints only the message. */
 function traceOf(error: CommandError): string | undefined {
   const { cause } = error;
   if (cause instanceof KafkaError) return `${FAILED}${javaText(cause)}`;
@@ -47,13 +47,13 @@ function traceOf(error: CommandError): string | undefined {
   return withException(error);
 }
 
-async function tooLateFor(type: EntityType, keys: Iterable<string>): Promise<string | undefined> {
+async function staticKeyWarning(type: EntityType, keys: Iterable<string>): Promise<string | undefined> {
   const [startKey] = type === 'brokers' ? await startKeys(keys) : [];
   return startKey && `${startKey} is read when a node starts: change it in the node's file`;
 }
 
-/** The hint for a refused change. */
-async function refusalHint(
+/** Returns a hint for a change that the broker rejected. */
+async function rejectionHint(
   error: KafkaError,
   [type]: ConfigsTask['types'],
   changes: ConfigChanges | undefined,
@@ -61,8 +61,8 @@ async function refusalHint(
   if (type === undefined || changes === undefined) return undefined;
   if (error.code === ErrorCode.DUPLICATE_RESOURCE) return 'controllers take one credential at a time: call it for each';
   const keys = [...changes.set.keys(), ...changes.removed];
-  const tooLate = await tooLateFor(type, keys);
-  if (tooLate !== undefined) return tooLate;
+  const staticWarning = await staticKeyWarning(type, keys);
+  if (staticWarning !== undefined) return staticWarning;
   const unknown = await unknownKey(type, keys);
   if (unknown === undefined) return undefined;
   return unknown.near === undefined
@@ -70,8 +70,8 @@ async function refusalHint(
     : `did you mean ${unknown.near}?`;
 }
 
-/** Prints `user alice, all clients`, whereas Kafka's tool names only the first entity. */
-function whoseText(types: ConfigsTask['types'], names: ConfigsTask['names']): string {
+/** Describes the entities, such as `user alice, all clients`. Kafka's tool names only the first entity. */
+function entitiesText(types: ConfigsTask['types'], names: ConfigsTask['names']): string {
   return types.map((type, at) => (names[at] ? `${singular(type)} ${names[at]}` : `all ${type}`)).join(', ');
 }
 
@@ -122,27 +122,27 @@ export default class Configs extends Command<ConfigsResult> {
   }
 
   /**
-   * Warns of unknown names and of removed configs that were not set, since brokers accept both: an unknown name may
-   * belong to a plugin. They also accept `super.users`, which they read from their files alone.
+   * Warns about config names that brokers accept but ignore. Brokers accept an unknown name because it may belong to a
+   * plugin. They also accept keys such as `super.users`, which they read only from their properties file.
    */
   async #warnOfUnknown({ types }: ConfigsTask, { set, removed }: ConfigChanges): Promise<void> {
     const type = types[0] as EntityType;
-    const tooLate = await tooLateFor(type, set.keys());
-    if (tooLate !== undefined) this.context.output.err(`kts: ${tooLate}\n`);
-    const told = tooLate === undefined ? [] : await startKeys(set.keys());
+    const staticWarning = await staticKeyWarning(type, set.keys());
+    if (staticWarning !== undefined) this.context.output.err(`kts: ${staticWarning}\n`);
+    const staticKeys = staticWarning === undefined ? [] : await startKeys(set.keys());
     const unknown = await unknownKey(
       type,
-      [...set.keys(), ...removed].filter((name) => !told.includes(name)),
+      [...set.keys(), ...removed].filter((name) => !staticKeys.includes(name)),
     );
     if (unknown === undefined) return;
-    const meant = unknown.near === undefined ? '' : `; did you mean ${unknown.near}?`;
-    this.context.output.err(`kts: no ${singular(type)} has a config ${unknown.name}${meant}\n`);
+    const suggestion = unknown.near === undefined ? '' : `; did you mean ${unknown.near}?`;
+    this.context.output.err(`kts: no ${singular(type)} has a config ${unknown.name}${suggestion}\n`);
   }
 
-  /** The error of a broker, with a hint where one is known. */
+  /** Wraps a broker's error and adds a hint if one is known. */
   async #explained(error: KafkaError, { types }: ConfigsTask, changes?: ConfigChanges): Promise<Error> {
     const isMissing = error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    const hint = isMissing ? 'kts topics --list shows all that you may see' : await refusalHint(error, types, changes);
+    const hint = isMissing ? 'kts topics --list shows all that you may see' : await rejectionHint(error, types, changes);
     return new CommandError(error.message, {
       stage: 'run',
       exitCode: isMissing ? EXIT.notFound : EXIT.refused,
@@ -162,15 +162,15 @@ export default class Configs extends Command<ConfigsResult> {
 
   #renderChanged({ task, changes, dryRun }: NonNullable<ConfigsResult['changed']>): void {
     const { types, names } = this.strict ? { types: task.types.slice(0, 1), names: task.names } : task;
-    const whose = whoseText(types, names);
+    const target = entitiesText(types, names);
     if (!dryRun) {
       const isDefault = types.length === 1 && names[0] === '';
-      const done = isDefault ? `default config for ${types[0]} in the cluster` : `config for ${whose}`;
+      const done = isDefault ? `default config for ${types[0]} in the cluster` : `config for ${target}`;
       this.print(`Completed updating ${done}.`);
       return;
     }
-    for (const [key, value] of changes.set) this.print(`Would set ${key}=${redactValue(key, value)} for ${whose}.`);
-    for (const key of changes.removed) this.print(`Would remove ${key} from ${whose}.`);
+    for (const [key, value] of changes.set) this.print(`Would set ${key}=${redactValue(key, value)} for ${target}.`);
+    for (const key of changes.removed) this.print(`Would remove ${key} from ${target}.`);
   }
 
   override async show({ described, changed }: ConfigsResult): Promise<Shown> {

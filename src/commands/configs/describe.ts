@@ -1,4 +1,4 @@
-/** `configs --describe`: the requests for each type, and Kafka's output. */
+/** `configs --describe`: sends the requests for each entity type and formats the result like Kafka's tool. */
 
 import { type AdminClient, requireBrokers } from '../../admin/admin-client.ts';
 import { type Entities, type EntityType, isQuotaType, type ResourceEntityType } from '../../admin/config-entities.ts';
@@ -18,18 +18,18 @@ import { TOPIC_NAME_HINT, topicNameProblem } from '../../protocol/topic-name.ts'
 import { singular } from './entities.ts';
 
 export interface DescribeConfigsResult {
-  /** Whether configs without a value of their own are included. */
+  /** Whether configs that are not set on the entity are included. */
   readonly all: boolean;
   readonly entities: readonly EntityConfigs[];
   /** An entity that does not exist. Kafka's tool reports it and exits with success. */
   readonly missing?: { readonly type: ResourceEntityType; readonly name: string; readonly near: string | undefined };
   readonly quotas: readonly ClientQuotas[];
   readonly credentials: readonly UserScramCredentials[];
-  /** Thrown after everything before it was printed. */
+  /** An error to throw after the partial result has been printed. */
   readonly failure?: unknown;
 }
 
-/** What Kafka's client finds wrong with a topic's name before it sends a request. */
+/** Validates a topic name as Kafka's client does before it sends a request. */
 function checkTopicName(name: string): void {
   const problem = topicNameProblem(name);
   if (problem === null) return;
@@ -59,12 +59,12 @@ async function describeResources(
     if (type === 'topics') for (const name of names) checkTopicName(name);
     return { ...NOTHING, all, entities: await describeEntityConfigs(client, type, names, { all }) };
   } catch (failure) {
-    // Kafka's tool has printed the first heading by then.
+    // Kafka's tool has already printed the first heading at this point.
     return { ...NOTHING, all, entities: names.slice(0, 1).map((name) => ({ type, name, entries: [] })), failure };
   }
 }
 
-/** Kafka's tool waits a minute for a broker that does not exist. */
+/** Reports an unknown broker immediately. Kafka's tool waits a minute and then times out. */
 export function noSuchBroker(id: string, known: readonly string[]): Error {
   const hint = `there are: ${known.join(', ')}`;
   return new CommandError(`there is no broker ${id}`, {
@@ -90,7 +90,7 @@ export function describe(client: AdminClient, entities: Entities, all: boolean):
   return describeResources(client, type, entities.names[0], all);
 }
 
-// ---- Kafka's lines ----
+// ---- Kafka's output format ----
 
 export const SOURCE_NAMES: Readonly<Record<number, string>> = {
   [ConfigSource.unknown]: 'UNKNOWN',
@@ -117,18 +117,18 @@ function entityText({ type, name, entries }: EntityConfigs, all: boolean): strin
   return `${head}\n${entries.map(entryLine).join('')}`;
 }
 
-const QUOTA_WORDS: Readonly<Record<QuotaEntityType, string>> = {
+const QUOTA_LABELS: Readonly<Record<QuotaEntityType, string>> = {
   user: 'user-principal',
   'client-id': 'client-id',
   ip: 'ip',
 };
-const QUOTA_ORDER = Object.keys(QUOTA_WORDS) as readonly QuotaEntityType[];
+const QUOTA_ORDER = Object.keys(QUOTA_LABELS) as readonly QuotaEntityType[];
 
-/** `user-principal 'alice', the default client-id` */
+/** Formats a quota entity, such as `user-principal 'alice', the default client-id`. */
 export function quotaEntityText({ entity }: ClientQuotas): string {
   const parts = [...entity].sort((a, b) => QUOTA_ORDER.indexOf(a.type) - QUOTA_ORDER.indexOf(b.type));
   return parts
-    .map(({ type, name }) => (name === null ? `the default ${QUOTA_WORDS[type]}` : `${QUOTA_WORDS[type]} '${name}'`))
+    .map(({ type, name }) => (name === null ? `the default ${QUOTA_LABELS[type]}` : `${QUOTA_LABELS[type]} '${name}'`))
     .join(', ');
 }
 

@@ -1,4 +1,6 @@
-/** Reads the entities whose configs are meant: pairs of --entity-type and --entity-name, or options such as --topic. */
+/**
+ * Reads the selected entities from pairs of --entity-type and --entity-name, or from shorthand options such as --topic.
+ */
 import { ENTITY_TYPES, type EntityType } from '../../admin/config-entities.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 
@@ -24,17 +26,17 @@ function given(options: ParsedOptions, flags: typeof FLAGS): typeof FLAGS {
   return flags.filter(([option]) => options.has(option));
 }
 
-/** Whether options such as --topic are used, which give type and name together. */
+/** Returns whether any shorthand option, such as --topic, was given. */
 export function hasEntityFlags(options: ParsedOptions): boolean {
   return given(options, [...FLAGS, ...DEFAULTS]).length > 0;
 }
 
-/** The types as they were typed. The caller checks them. */
+/** Returns the entity types as typed. The caller validates them. */
 export function entityTypes(options: ParsedOptions): string[] {
   return [...options.values('entity-type'), ...given(options, [...FLAGS, ...DEFAULTS]).map(([, type]) => type)];
 }
 
-/** Names and defaults belong to the types in the order in which they were typed. */
+/** Returns the entity names in the same order as their types. The default entity has the empty name. */
 export function entityNames(options: ParsedOptions): string[] {
   const named = options.values('entity-name').values();
   const paired = options.sequence.flatMap((option) => {
@@ -52,7 +54,7 @@ export function isEntityType(word: string): word is EntityType {
   return (ENTITY_TYPES as readonly string[]).includes(word);
 }
 
-/** The singular of a type, formed like in Kafka's tool: `topic`. */
+/** Returns the singular of an entity type as Kafka's tool forms it, such as `topic`. */
 export function singular(type: EntityType): string {
   return type.slice(0, -1);
 }

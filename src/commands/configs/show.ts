@@ -7,7 +7,7 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import { type DescribeConfigsResult, quotaEntityText, SOURCE_NAMES } from './describe.ts';
 import { singular } from './entities.ts';
 
-/** A short word for the source of a value. */
+/** Short labels for the source of a value. */
 const FROM: Readonly<Record<number, string>> = {
   [ConfigSource.topic]: 'topic',
   [ConfigSource.dynamicBroker]: 'broker',

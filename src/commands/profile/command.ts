@@ -1,4 +1,4 @@
-/** `kts profile`: manages the named defaults of the user's configuration file. Other content of the file is kept. */
+/** `kts profile`: manages the profiles in the user's configuration file, and preserves the file's other content. */
 import { resolve } from 'node:path';
 import { nearestWord } from '../../base/nearest.ts';
 import { Command } from '../../console/command.ts';
@@ -22,7 +22,7 @@ type Action = (typeof ACTIONS)[number];
 interface ProfileResult {
   readonly action: Action;
   readonly file: ProfilesFile;
-  readonly said?: string;
+  readonly description?: string;
 }
 
 function clientConfigText(profile: Profile): string | null {
@@ -31,8 +31,8 @@ function clientConfigText(profile: Profile): string | null {
   return typeof config === 'string' ? config : `${Object.keys(config).length} properties`;
 }
 
-/** The properties that stand in a profile, without their secrets. */
-function shownConfig({ clientConfig }: Profile): Pick<Profile, 'clientConfig'> {
+/** Returns a profile's client properties with secrets redacted. */
+function redactedConfig({ clientConfig }: Profile): Pick<Profile, 'clientConfig'> {
   if (clientConfig === undefined || typeof clientConfig === 'string') return { clientConfig };
   const shown = Object.entries(clientConfig).map(([key, value]) => [key, redactValue(key, String(value))]);
   return { clientConfig: Object.fromEntries(shown) };
@@ -66,18 +66,18 @@ export default class ProfileCommand extends Command<ProfileResult> {
       throw usageError(`profile ${name} is not the active one`, hint);
     }
     if (active !== undefined && !this.options.has('dry-run')) this.#write(kept);
-    return { action: 'leave', file: kept, said: active === undefined ? 'change nothing' : `leave ${active}` };
+    return { action: 'leave', file: kept, description: active === undefined ? 'change nothing' : `leave ${active}` };
   }
 
-  #change(action: 'use' | 'set' | 'remove', name: string, file: ProfilesFile): { file: ProfilesFile; said: string } {
-    if (action === 'set') return { file: this.#set(name, file), said: `set profile ${name}` };
+  #change(action: 'use' | 'set' | 'remove', name: string, file: ProfilesFile): { file: ProfilesFile; description: string } {
+    if (action === 'set') return { file: this.#set(name, file), description: `set profile ${name}` };
     // Throws if the profile does not exist.
     profileNamed(this.context, name);
-    if (action === 'use') return { file: { ...file, active: name }, said: `use profile ${name}` };
+    if (action === 'use') return { file: { ...file, active: name }, description: `use profile ${name}` };
     const { [name]: _, ...profiles } = file.profiles;
     const { active, ...rest } = file;
     const kept = active === undefined || active === name ? rest : file;
-    return { file: { ...kept, profiles }, said: `remove profile ${name}` };
+    return { file: { ...kept, profiles }, description: `remove profile ${name}` };
   }
 
   /** Sets the given entries of a profile; an empty value removes an entry. The first profile becomes active at once. */
@@ -86,7 +86,7 @@ export default class ProfileCommand extends Command<ProfileResult> {
     const entries: [keyof Profile, string | undefined][] = [
       ['bootstrapServer', this.options.value('bootstrap-server')],
       ['topic', this.options.value('topic')],
-      // A profile means the same in every directory.
+      // Store an absolute path, so that the profile works from any directory.
       ['clientConfig', config && resolve(nodeProcesses.workingDirectory, config)],
     ];
     if (entries.every(([, value]) => value === undefined)) {
@@ -110,17 +110,17 @@ export default class ProfileCommand extends Command<ProfileResult> {
     if (path === undefined) throw usageError('there is no home directory to keep profiles in', 'set XDG_CONFIG_HOME');
     const { files } = this.context.runtime;
     files.makeDirectorySync(path.slice(0, path.lastIndexOf('/')));
-    // The properties of a profile may have passwords.
+    // A profile's client properties may contain passwords.
     writePrivateFile(files, path, `${JSON.stringify(file, null, 2)}\n`);
   }
 
-  render({ action, file, said }: ProfileResult): void {
+  render({ action, file, description }: ProfileResult): void {
     if (action === 'list') {
       for (const [name, profile] of Object.entries(file.profiles)) {
         const cells = [profile.bootstrapServer ?? '-', profile.topic ?? '-', clientConfigText(profile) ?? '-'];
         this.print([name === file.active ? '*' : ' ', name, ...cells].join('\t'));
       }
-    } else if (this.options.has('dry-run')) this.print(`Would ${said}.`);
+    } else if (this.options.has('dry-run')) this.print(`Would ${description}.`);
   }
 
   override async show({ action, file }: ProfileResult): Promise<Shown | undefined> {
@@ -129,7 +129,7 @@ export default class ProfileCommand extends Command<ProfileResult> {
       name,
       active: name === file.active,
       ...profile,
-      ...shownConfig(profile),
+      ...redactedConfig(profile),
     }));
     return {
       data: rows,

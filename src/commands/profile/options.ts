@@ -1,4 +1,4 @@
-/** `profile`: named sets of defaults. kts's own. */
+/** The options of `profile`, which has no Kafka equivalent. */
 import { DRY_RUN, HELP, OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
 
 const own = { ktsOnly: true } as const;

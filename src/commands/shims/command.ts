@@ -1,4 +1,4 @@
-/** `kts shims`: writes scripts with the names of Kafka's, for this kts and the Node that runs it. */
+/** `kts shims`: writes scripts named like Kafka's that run this installation of kts on this Node. */
 import { join, resolve } from 'node:path';
 import { EXIT } from '../../base/kts-error.ts';
 import { Command } from '../../console/command.ts';
@@ -12,7 +12,7 @@ import { ALL_TABLES } from '../all-options.ts';
 import { zookeeperScripts } from './zookeeper-scripts.ts';
 
 const EXECUTABLE = 0o755;
-/** Scripts of Kafka that do not run a Java class of their own. */
+/** Kafka scripts that do not run a Java class. */
 const WITHOUT_CLASS = ['server-stop'];
 
 export default class Shims extends Command<readonly string[]> {
@@ -25,7 +25,7 @@ export default class Shims extends Command<readonly string[]> {
     const directory = resolve(nodeProcesses.workingDirectory, word);
     const { node, script } = programPaths();
     const java = join(directory, '.kts', 'java');
-    // A script runs the kts that has written it, which may be the sources of a clone.
+    // The scripts must run the same kts that wrote them, which may be running from source.
     const fromSource = this.context.env['KTS_SOURCE'];
     const env: Record<string, string> = fromSource ? { KTS_SOURCE: fromSource } : {};
     const paths = { node, script, java, env };
@@ -34,7 +34,7 @@ export default class Shims extends Command<readonly string[]> {
       (name) => !others.scripts.has(name) && (classOfTool(name) !== undefined || WITHOUT_CLASS.includes(name)),
     );
     const files = shimFiles(tools, paths, others);
-    if (!this.options.has('force')) this.#refuseForeign(directory, files);
+    if (!this.options.has('force')) this.#checkNoForeignScripts(directory, files);
     const { runtime } = this.context;
     runtime.files.makeDirectorySync(directory);
     linkProgram(java, node);
@@ -42,10 +42,10 @@ export default class Shims extends Command<readonly string[]> {
   }
 
   /** Refuses to overwrite other scripts, which may be those of a real Kafka. */
-  #refuseForeign(directory: string, files: readonly ShimFile[]): void {
+  #checkNoForeignScripts(directory: string, files: readonly ShimFile[]): void {
     for (const { name } of files) {
-      const there = this.#textOf(join(directory, name));
-      if (there === undefined || there.includes(SHIM_MARK)) continue;
+      const existing = this.#textOf(join(directory, name));
+      if (existing === undefined || existing.includes(SHIM_MARK)) continue;
       throw new CommandError(`${join(directory, name)} is there already, and kts did not write it`, {
         stage: 'run',
         exitCode: EXIT.refused,
@@ -62,7 +62,7 @@ export default class Shims extends Command<readonly string[]> {
   #write(path: string, text: string): string {
     const { files } = this.context.runtime;
     if (this.#textOf(path) !== text) {
-      // A link is removed first, because writing through it would change another program.
+      // Remove the file first: if it is a link, writing through it would overwrite another program.
       files.removeSync(path);
       files.writeFileSync(path, text);
     }

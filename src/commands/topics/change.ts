@@ -1,4 +1,6 @@
-/** `topics --create`, `--alter` and `--delete`. Errors that Kafka's tool finds itself have its message. */
+/**
+ * `topics --create`, `--alter` and `--delete`. Client-side validation errors also carry the message of Kafka's tool.
+ */
 
 import { addPartitions } from '../../admin/topics.ts';
 import { EXIT } from '../../base/kts-error.ts';
@@ -15,12 +17,12 @@ import { TOPIC_NAME_HINT } from '../../protocol/topic-name.ts';
 export const COLLISION_WARNING =
   "WARNING: Due to limitations in metric names, topics with a period ('.') or underscore ('_') could collide. To avoid issues it is best to use either, but not both.";
 
-function wrong(message: string, strictText: string, hint: string): CommandError {
+function invalidArgument(message: string, strictText: string, hint: string): CommandError {
   return new CommandError(message, { stage: 'run', exitCode: EXIT.usage, strictText, hint });
 }
 
-/** The error of a broker, with a hint for common ones. */
-function refused(error: KafkaError, hints: Hints): CommandError {
+/** Wraps a broker's error and adds a hint for common error codes. */
+function brokerError(error: KafkaError, hints: Hints): CommandError {
   const hint = hints[error.code];
   return new CommandError(error.message, {
     stage: 'run',
@@ -34,17 +36,20 @@ type Hints = Readonly<Record<number, string>>;
 
 interface Changed {
   readonly context: CommandContext;
-  /** Such as `deleted`. */
+  /** The past participle for messages, such as `deleted`. */
   readonly what: string;
   readonly hints: Hints;
 }
 
-/** Of several topics each that was refused is named, because the others were changed. Kafka's tool tells the first reason. */
+/**
+ * Throws if any topic failed. Default mode lists every failed topic, because the others were changed. Kafka's tool
+ * reports only the first error.
+ */
 function checkOutcomes(outcomes: Outcomes, { context, what, hints }: Changed): void {
   const failed = [...outcomes].flatMap(([name, error]) => (error === null ? [] : [{ name, error }]));
   const [first] = failed;
   if (first === undefined) return;
-  if (context.mode === 'strict' || outcomes.size === 1) throw refused(first.error, hints);
+  if (context.mode === 'strict' || outcomes.size === 1) throw brokerError(first.error, hints);
   const lines = failed.map(({ name, error }) => `topic ${name} was not ${what}: ${error.message}`);
   const hint = hints[first.error.code] ?? 'kts topics --describe shows what there is now';
   throw partialFailure(context, lines, { of: outcomes.size, hint, cause: first.error });
@@ -57,18 +62,18 @@ function parseAssignment(text: string): number[][] {
     const brokers = part.split(':').map((word) => {
       const trimmed = word.trim();
       if (!/^[+-]?\d+$/.test(trimmed))
-        throw wrong(`'${trimmed}' is not a broker id`, `For input string: "${trimmed}"`, hint);
+        throw invalidArgument(`'${trimmed}' is not a broker id`, `For input string: "${trimmed}"`, hint);
       return Number(trimmed);
     });
     const twice = brokers.filter((broker, i) => brokers.indexOf(broker) !== i);
     if (twice.length > 0) {
       const list = [...new Set(twice)].join(',');
       const strict = `Partition replica lists may not contain duplicate entries: ${list}`;
-      throw wrong(`partition ${partition} names broker ${list} twice`, strict, hint);
+      throw invalidArgument(`partition ${partition} names broker ${list} twice`, strict, hint);
     }
     if (brokers.length !== (all[0] as string).split(':').length) {
       const strict = `Partition ${partition} has different replication factor: [${brokers.join(', ')}]`;
-      throw wrong('every partition needs the same number of brokers', strict, hint);
+      throw invalidArgument('every partition needs the same number of brokers', strict, hint);
     }
     return brokers;
   });
@@ -79,7 +84,7 @@ function parseConfigs(pairs: readonly string[]): Record<string, string> {
   for (const pair of pairs) {
     const [key = '', value = '', ...more] = pair.split('=').map((part) => part.trim());
     if (value === '' || more.length > 0) {
-      throw wrong(
+      throw invalidArgument(
         `--config takes one key=value, not '${pair}'`,
         'requirement failed: Invalid topic config: all configs to be added must be in the format "key=val".',
         'for several: --config retention.ms=60000 --config cleanup.policy=compact',
@@ -94,7 +99,7 @@ function newTopic(name: string, options: ParsedOptions): NewTopic {
   const partitions = options.integer('partitions');
   const replicationFactor = options.integer('replication-factor');
   if (partitions !== undefined && partitions < 1) {
-    throw wrong(
+    throw invalidArgument(
       '--partitions must be at least 1',
       'The partitions must be greater than 0',
       'for example --partitions 3',
@@ -102,13 +107,13 @@ function newTopic(name: string, options: ParsedOptions): NewTopic {
   }
   if (replicationFactor !== undefined && (replicationFactor < 1 || replicationFactor > 32767)) {
     const strict = 'The replication factor must be between 1 and 32767 inclusive';
-    throw wrong('--replication-factor must be between 1 and 32767', strict, 'at most the number of brokers');
+    throw invalidArgument('--replication-factor must be between 1 and 32767', strict, 'at most the number of brokers');
   }
   const configs = parseConfigs(options.values('config'));
   const assignment = options.value('replica-assignment');
   if (name === '') {
     const strict = "The given topic name '' cannot be represented in a request.";
-    throw wrong('a topic name cannot be empty', strict, 'kts topics --create NAME');
+    throw invalidArgument('a topic name cannot be empty', strict, 'kts topics --create NAME');
   }
   return {
     name,
@@ -138,7 +143,7 @@ export async function create(
   const error = outcomes.get(name) ?? null;
   if (error === null) return name;
   if (error.code === ErrorCode.TOPIC_ALREADY_EXISTS && options.has('if-not-exists')) return undefined;
-  throw refused(error, {
+  throw brokerError(error, {
     [ErrorCode.TOPIC_ALREADY_EXISTS]: '--if-not-exists makes this no error',
     [ErrorCode.INVALID_REPLICATION_FACTOR]:
       '--replication-factor can be at most the number of brokers that take new replicas',

@@ -1,4 +1,4 @@
-/** Checks which options of `topics` go together, in the same order as Kafka's tool. */
+/** Validates the option combinations of `topics` in the same order as Kafka's tool. */
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { defaultTopic } from '../../console/connection/profiles.ts';
@@ -8,11 +8,11 @@ import { singleArgument } from '../../console/parser/single-argument.ts';
 const ACTIONS = ['list', 'describe', 'create', 'alter', 'delete'] as const;
 export type TopicsAction = (typeof ACTIONS)[number];
 
-function not(used: string, other: string, own: string): never {
-  throw usageError(own, undefined, `Option "[${used}]" can't be used with option "[${other}]"`);
+function conflict(used: string, other: string, message: string): never {
+  throw usageError(message, undefined, `Option "[${used}]" can't be used with option "[${other}]"`);
 }
 
-/** `option` is valid only with these actions, and with none of the others. */
+/** Rejects `option` if it is combined with an action outside `actions`, or with any option in `others`. */
 function onlyWith(
   options: ParsedOptions,
   option: string,
@@ -21,17 +21,17 @@ function onlyWith(
 ): void {
   if (!options.has(option)) return;
   for (const other of [...ACTIONS.filter((action) => !actions.includes(action)), ...others]) {
-    if (options.has(other)) not(option, other, `--${option} does not go with --${other}`);
+    if (options.has(other)) conflict(option, other, `--${option} does not go with --${other}`);
   }
 }
 
-function required(name: string, own: string, hint: string): never {
-  throw usageError(own, hint, `Missing required argument "[${name}]"`);
+function required(name: string, message: string, hint: string): never {
+  throw usageError(message, hint, `Missing required argument "[${name}]"`);
 }
 
 /**
- * The topic from --topic, or in default mode from an argument; for creating and altering also from KTS_TOPIC or the
- * profile. Deleting always needs an explicit name, and a list or description without a name stays one of all topics.
+ * Returns the topic from --topic or, in default mode, from the positional argument. --create and --alter fall back to
+ * KTS_TOPIC and the profile. --delete always needs an explicit name, and --list and --describe default to all topics.
  */
 export function topicOf(context: CommandContext, options: ParsedOptions, action: TopicsAction): string | undefined {
   const named = options.value('topic');
@@ -85,7 +85,7 @@ export const FILTERS = [
   'unavailable-partitions',
 ] as const;
 
-/** Older versions altered configs with this command. This is the complete current command for that. */
+/** Older Kafka versions altered configs with `topics --alter`. Returns the equivalent `configs` command. */
 function configsCommand(context: CommandContext, options: ParsedOptions): string {
   const quoted = (word: string) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
   const pairs = options.values('config').map((pair) => {

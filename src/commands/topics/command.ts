@@ -74,13 +74,13 @@ export default class Topics extends Command<TopicsResult> {
     return this.options.has('dry-run');
   }
 
-  /** Only used in default mode: the strict one has refused missing names before. */
+  /** Prompts for the topic. Only default mode gets here, because strict mode has already rejected a missing name. */
   async #ask(cluster: ClusterClient, action: 'create' | 'alter' | 'delete'): Promise<string> {
     const { askForNewTopic, askForTopic } = await import('../../console/topics/ask.ts');
     const question = `which topic shall be ${action === 'alter' ? 'altered' : `${action}d`}?`;
     if (action === 'create') return askForNewTopic(this.context, question);
     const hint = `kts topics --${action} NAME`;
-    return askForTopic(this.context, cluster, { question, hint, isFinal: action === 'delete' });
+    return askForTopic(this.context, cluster, { question, hint, isIrreversible: action === 'delete' });
   }
 
   async #change(

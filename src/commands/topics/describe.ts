@@ -1,14 +1,6 @@
-/** `topics --describe`: the request, and Kafka's output. */
+/** `topics --describe`: fetches the topics and formats them like Kafka's tool. */
 import { isPlainName } from '../../admin/topic-pattern.ts';
-import {
-  hasOverrides,
-  inTrouble,
-  type PartitionProblem,
-  type PartitionStatus,
-  replicationFactor,
-  type TopicStatus,
-  withConfigs,
-} from '../../admin/topics.ts';
+import { hasOverrides, inTrouble, type PartitionProblem, type PartitionStatus, replicationFactor, type TopicStatus, withConfigs } from '../../admin/topics.ts';
 import { inJavaOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
@@ -24,18 +16,18 @@ import { FILTERS } from './check-options.ts';
 
 export interface DescribeResult {
   readonly topics: readonly TopicStatus[];
-  /** Whether the lines of topics and those of partitions are printed. */
+  /** Whether to print the topic lines and the partition lines. */
   readonly show: { readonly topics: boolean; readonly partitions: boolean };
 }
 
-const TROUBLES: Readonly<Record<(typeof FILTERS)[number], PartitionProblem>> = {
+const PARTITION_FILTERS: Readonly<Record<(typeof FILTERS)[number], PartitionProblem>> = {
   'under-replicated-partitions': 'under-replicated',
   'under-min-isr-partitions': 'under-min-isr',
   'at-min-isr-partitions': 'at-min-isr',
   'unavailable-partitions': 'unavailable',
 };
 
-/** The configs that are not defaults, in the order of Kafka's tool. */
+/** Returns the non-default configs in the order that Kafka's tool prints them. */
 export function overridesOf({ configs }: TopicStatus): ConfigEntry[] {
   return inJavaOrder(configs, ({ name }) => name).filter(({ source }) => source !== ConfigSource.default);
 }
@@ -98,7 +90,7 @@ export async function describe(
   const found = asJava ? inJavaOrder(sorted, ({ name }) => name) : sorted;
   const overrides = options.has('topics-with-overrides');
   const topics = overrides ? found.filter(hasOverrides) : found;
-  const unhealthy = FILTERS.filter((filter) => options.has(filter)).map((filter) => TROUBLES[filter]);
+  const unhealthy = FILTERS.filter((filter) => options.has(filter)).map((filter) => PARTITION_FILTERS[filter]);
   const show = { topics: unhealthy.length === 0, partitions: !overrides };
   return { topics: unhealthy.length === 0 ? topics : await inTrouble({ cluster }, topics, unhealthy), show };
 }

@@ -48,8 +48,8 @@ function configsText(topic: TopicStatus): string {
 }
 
 function topicSheet(topic: TopicStatus, show: DescribeResult['show']): Sheet {
-  const few = topic.partitions.filter((p) => p.isr.length < replicationFactor(p)).length;
-  const behind = few === 0 ? {} : { note: `${few} of these partitions lack replicas in sync` };
+  const underReplicated = topic.partitions.filter((p) => p.isr.length < replicationFactor(p)).length;
+  const isrNote = underReplicated === 0 ? {} : { note: `${underReplicated} of these partitions lack replicas in sync` };
   const [first] = topic.partitions;
   const factor = first === undefined ? 0 : replicationFactor(first);
   const overrides = configsText(topic);
@@ -70,7 +70,7 @@ function topicSheet(topic: TopicStatus, show: DescribeResult['show']): Sheet {
     detail,
     columns: elr ? columns : columns.slice(0, 4),
     rows: show.partitions ? rows.map((cells) => (elr ? cells : cells.slice(0, 4))) : [],
-    ...behind,
+    ...isrNote,
   };
 }
 

@@ -1,8 +1,8 @@
 /**
- * Explains the most puzzling failure of Kafka: the bootstrap address answers, and names an address that this machine
- * cannot reach. A client has to go on trying, but a person would wait in vain. So default mode observes the
- * connections. It ends the command with an explanation when an address that a broker names could not be reached for a
- * while, or at once when the given addresses use another protocol than Kafka's plain one.
+ * Explains a common Kafka pitfall: the bootstrap server responds, but advertises an address that this machine cannot
+ * reach. A client library keeps retrying, which leaves a user waiting in vain. Default mode therefore observes
+ * connection attempts. It aborts the command with an explanation once an advertised address has been unreachable for a
+ * while, or immediately if every bootstrap server speaks a different protocol than the client.
  */
 import { EXIT } from '../../base/kts-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -13,7 +13,7 @@ import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 
 /**
- * An unknown host name will hardly become known in a moment, whereas a broker that refuses connections may be starting.
+ * An unknown host name is unlikely to start resolving soon, whereas a broker that refuses connections may be starting.
  */
 const UNKNOWN_HOST_MS = 1_000;
 const REFUSED_MS = 5_000;
@@ -41,19 +41,19 @@ function explain(bootstrap: string, address: string, error: unknown): CommandErr
 
 const FILE = 'in the file of --command-config';
 
-const WAYS_OUT: Readonly<Record<string, string>> = {
+const PROTOCOL_HINTS: Readonly<Record<string, string>> = {
   HTTP: 'name the address of a broker',
   TLS: `set security.protocol=SSL (or SASL_SSL) and ssl.truststore.location ${FILE}`,
   SASL: `set security.protocol=SASL_PLAINTEXT (or SASL_SSL), sasl.mechanism and sasl.jaas.config ${FILE}`,
 };
 
 function explainProtocol(address: string, { speaks = '', reason, hint }: LinkError): CommandError {
-  const way = hint ?? WAYS_OUT[speaks];
+  const advice = hint ?? PROTOCOL_HINTS[speaks];
   const what = speaks === 'plaintext' ? 'is a plain listener' : 'is no plain listener of a broker';
   return new CommandError(`${address} ${what}: ${reason}`, {
     stage: 'run',
     exitCode: EXIT.unreachable,
-    ...(way === undefined ? {} : { hint: way }),
+    ...(advice === undefined ? {} : { hint: advice }),
   });
 }
 
@@ -62,12 +62,14 @@ export class AdvertisedListenerCheck {
   readonly #giveUp: (error: Error) => void;
   readonly #bootstrap: ReadonlySet<string>;
   /** The time of the first failed attempt, by address. */
-  readonly #since = new Map<string, number>();
-  /** Addresses that use another protocol than Kafka's plain one. */
-  readonly #foreign = new Set<string>();
-  #answeredAt: string | undefined;
-  /** An address that a broker names works, so that the others are not wrong, but their brokers are away. */
-  #isFine = false;
+  readonly #failingSinceMs = new Map<string, number>();
+  /** Addresses that speak a different protocol than the client. */
+  readonly #mismatched = new Set<string>();
+  #respondingBootstrap: string | undefined;
+  /**
+   * Whether any advertised address works. If one does, the other addresses are probably correct and their brokers down.
+   */
+  #hasWorkingAddress = false;
   cluster: ClusterClient | undefined;
 
   constructor(context: CommandContext, bootstrap: string, giveUp: (error: Error) => void) {
@@ -76,34 +78,34 @@ export class AdvertisedListenerCheck {
     this.#bootstrap = new Set(parseAddresses(bootstrap).map(addressText));
   }
 
-  heard({ address, error }: Attempt): void {
+  onAttempt({ address, error }: Attempt): void {
     const text = addressText(address);
     if (error === null) this.#reached(text);
-    else if (error instanceof LinkError && error.speaks !== undefined) this.#speaksOtherwise(text, error);
+    else if (error instanceof LinkError && error.speaks !== undefined) this.#onProtocolMismatch(text, error);
     else this.#failed(address, error);
   }
 
-  /** Waiting will not help with this address; another given address may work. */
-  #speaksOtherwise(text: string, error: LinkError): void {
-    this.#foreign.add(text);
-    if (this.#isFine || ![...this.#bootstrap].every((address) => this.#foreign.has(address))) return;
+  /** Retrying this address cannot help, but another bootstrap server may still work. */
+  #onProtocolMismatch(text: string, error: LinkError): void {
+    this.#mismatched.add(text);
+    if (this.#hasWorkingAddress || ![...this.#bootstrap].every((address) => this.#mismatched.has(address))) return;
     this.#giveUp(explainProtocol(text, error));
   }
 
   #reached(text: string): void {
-    if (this.#bootstrap.has(text)) this.#answeredAt ??= text;
-    else this.#isFine = true;
+    if (this.#bootstrap.has(text)) this.#respondingBootstrap ??= text;
+    else this.#hasWorkingAddress = true;
   }
 
   #failed(address: Address, error: unknown): void {
     const text = addressText(address);
     const now = this.#context.runtime.clock.monotonicMs();
-    const since = this.#since.get(text) ?? now;
-    this.#since.set(text, since);
-    if (this.#isFine || this.#answeredAt === undefined || this.#bootstrap.has(text)) return;
+    const since = this.#failingSinceMs.get(text) ?? now;
+    this.#failingSinceMs.set(text, since);
+    if (this.#hasWorkingAddress || this.#respondingBootstrap === undefined || this.#bootstrap.has(text)) return;
     const named = this.cluster?.metadata.brokers.map(addressText) ?? [];
     if (!named.includes(text) || named.some((other) => this.#bootstrap.has(other))) return;
-    const patience = isUnknownHost(error) ? UNKNOWN_HOST_MS : REFUSED_MS;
-    if (now - since >= patience) this.#giveUp(explain(this.#answeredAt, text, error));
+    const timeoutMs = isUnknownHost(error) ? UNKNOWN_HOST_MS : REFUSED_MS;
+    if (now - since >= timeoutMs) this.#giveUp(explain(this.#respondingBootstrap, text, error));
   }
 }

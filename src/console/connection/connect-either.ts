@@ -12,15 +12,15 @@ import { clientProperties } from './target.ts';
 const CONTROLLERS_HINT = '--bootstrap-controller HOST:PORT names one';
 
 /**
- * Only the active controller answers most requests: it is looked up, and the first connection closed. When there is
- * none, or the connection to it fails, the first one stays open.
+ * Returns a client for the active controller, which alone serves most requests, and closes `any`. Returns `any` itself
+ * if there is only one controller or none is active.
  */
 export async function activeController(context: CommandContext, any: ClusterClient): Promise<ClusterClient> {
   const { controllerId, nodes } = await describeCluster(any, { ofControllers: true });
   if (nodes.length === 1) return any;
   const active = nodes.find(({ id }) => id === controllerId);
   if (active === undefined) {
-    // Each tells its own configs and log levels all the same.
+    // Each controller still serves its own configs and log levels.
     any.metadata.learnControllers(nodes);
     return any;
   }
@@ -49,7 +49,7 @@ export async function connectEither(
   }
 }
 
-/** Connects to the active controller, which brokers know too. */
+/** Connects to the active controller. If only brokers were given, asks them for its address. */
 export async function connectController(context: CommandContext, options: ParsedOptions): Promise<ClusterClient> {
   const any = await connectEither(context, options, '');
   if (options.has('bootstrap-controller')) return any;

@@ -1,4 +1,4 @@
-/** Creates a client from the arguments of a command: the brokers, the properties, the timeouts. */
+/** Creates a client from a command's options: the bootstrap servers, the client properties and the timeouts. */
 
 import { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { ClientKind, ClientValues } from '../../client/config/client-config.ts';
@@ -9,25 +9,22 @@ import { AdvertisedListenerCheck } from './advertised-listener-check.ts';
 import { ConnectionWarnings } from './connection-warnings.ts';
 import { bootstrapOf, clientProperties, withProviders } from './target.ts';
 
-/**
- * How long the first connection may take while connections are refused, in default mode. People wait less patiently
- * than scripts.
- */
-const OWN_PATIENCE_MS = 1_500;
-const STRICT_PATIENCE_MS = 10_000;
-/** An address that has not answered for this long is reported, while the client goes on waiting. */
+/** How long default mode retries the first connection while it is refused. Interactive users expect a quick failure. */
+const DEFAULT_MODE_CONNECT_MS = 1_500;
+const STRICT_MODE_CONNECT_MS = 10_000;
+/** An address that has not responded for this long is reported, while the client keeps waiting. */
 const SLOW_MS = 500;
 const MEMBER_CHECK_MS = 2_000;
 
-/** Checked properties, and the connection settings that they give. */
+/** Validated client properties and the connection settings derived from them. */
 export interface CheckedProperties {
   readonly values: ClientValues;
   readonly settings: Partial<ClientSettings>;
 }
 
 /**
- * Checks properties like Kafka's client of that kind. Returns undefined when there are none, without loading the
- * checks. In default mode, keys without effect are reported once.
+ * Validates properties as Kafka's client of that kind does. If there are none, returns undefined without loading the
+ * validation code. Default mode warns about keys that have no effect.
  */
 export async function checkProperties(
   context: CommandContext,
@@ -42,7 +39,7 @@ export async function checkProperties(
     withLibrdkafkaKeys(await withProviders(context, properties), context.runtime.files),
   );
   const settings = clientSettings(values, context.env['KAFKA_OPTS']);
-  // A node's server.properties may stand for the client's, as add-controller wants it, and has few keys of clients.
+  // add-controller takes a node's server.properties as its client config, and most keys in it are not client keys.
   const isReported = context.mode === 'default' && !properties.has('process.roles');
   if (isReported) for (const line of clientReport(values)) context.output.err(`kts: ${line}\n`);
   return { values, settings };
@@ -53,38 +50,38 @@ export interface ConnectOptions {
   readonly clientId: string;
   readonly checked?: CheckedProperties | undefined;
   readonly settings?: Partial<ClientSettings>;
-  /** Reports no unreachable broker, because the caller expects that. */
+  /** Suppresses the warnings about unreachable brokers, for callers that expect them. */
   readonly isQuiet?: boolean;
 }
 
 export function connect(context: CommandContext, options: ConnectOptions): ClusterClient {
   const strict = context.mode === 'strict';
   const given = options.checked?.settings ?? {};
-  const patience = strict ? Math.min(given.apiTimeoutMs ?? STRICT_PATIENCE_MS, STRICT_PATIENCE_MS) : OWN_PATIENCE_MS;
-  const watch =
+  const timeoutMs = strict ? Math.min(given.apiTimeoutMs ?? STRICT_MODE_CONNECT_MS, STRICT_MODE_CONNECT_MS) : DEFAULT_MODE_CONNECT_MS;
+  const listenerCheck =
     context.giveUp === undefined ? undefined : new AdvertisedListenerCheck(context, options.bootstrap, context.giveUp);
-  const news = options.isQuiet ? undefined : new ConnectionWarnings(context, () => cluster.isClosed);
+  const warnings = options.isQuiet ? undefined : new ConnectionWarnings(context, () => cluster.isClosed);
   const cluster: ClusterClient = new ClusterClient({
     runtime: context.runtime,
     onAttempt: (attempt) => {
-      news?.heard(attempt);
-      watch?.heard(attempt);
+      warnings?.onAttempt(attempt);
+      listenerCheck?.onAttempt(attempt);
     },
     slowMs: SLOW_MS,
     memberCheckMs: MEMBER_CHECK_MS,
     settings: {
       clientId: options.clientId,
-      bootstrapTimeoutMs: patience,
+      bootstrapTimeoutMs: timeoutMs,
       ...given,
       ...options.settings,
       bootstrapServers: options.bootstrap,
     },
   });
-  if (watch !== undefined) watch.cluster = cluster;
+  if (listenerCheck !== undefined) listenerCheck.cluster = cluster;
   return cluster;
 }
 
-/** The client of an administrative command, from --bootstrap-server and --command-config. */
+/** Creates the client of an admin command from --bootstrap-server and --command-config. */
 export async function connectAdmin(
   context: CommandContext,
   options: ParsedOptions,

@@ -1,7 +1,4 @@
-/**
- * The defaults of default mode: first those of the environment, then the active profile of the user's configuration
- * file. Strict mode does not use them.
- */
+/** Reads the profiles in the user's configuration file, and selects one. Strict mode does not use profiles. */
 
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
@@ -22,7 +19,7 @@ export interface ProfilesFile {
 
 const known = new WeakMap<CommandContext, ProfilesFile | undefined>();
 
-/** Undefined for a user without a home directory. */
+/** Returns the path of the configuration file, or undefined if the user has no home directory. */
 export function profilesPath(env: NodeJS.ProcessEnv): string | undefined {
   const home = env['HOME'] || env['USERPROFILE'];
   const base = env['XDG_CONFIG_HOME'] || (home && `${home}/.config`);
@@ -56,7 +53,7 @@ function check(path: string, parsed: unknown): ProfilesFile {
   return { ...others, profiles: profiles as ProfilesFile['profiles'], ...(active ? { active: active as string } : {}) };
 }
 
-/** The content of the file; undefined when it does not exist. */
+/** Returns the validated content of the configuration file, or undefined if it does not exist. */
 export function readProfiles(context: CommandContext): ProfilesFile | undefined {
   if (known.has(context)) return known.get(context);
   const path = profilesPath(context.env);
@@ -66,7 +63,7 @@ export function readProfiles(context: CommandContext): ProfilesFile | undefined 
     try {
       parsed = JSON.parse(decodeText(context.runtime.files.readFileSync(path), 'utf8'));
     } catch (error) {
-      // Node repeats the text around some faults, and there may be a password.
+      // Some of Node's JSON errors quote the surrounding text, which may contain a password.
       const isRepeated = error instanceof SyntaxError && error.message.includes('is not valid JSON');
       throw new KtsError(`${path} cannot be read: ${isRepeated ? 'it is not JSON' : (error as Error).message}`, {
         hint: 'mend it, or remove it',

@@ -1,8 +1,8 @@
-/** The way out for a user who may not do what a command asks for. */
+/** Builds the hint for an authorization error: the command that grants the missing ACL. */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 
-/** What an ACL names, by the code of the refusal. */
+/** The ACL resource option for each authorization error code. */
 const RESOURCES: ReadonlyMap<number, string> = new Map([
   [ErrorCode.TOPIC_AUTHORIZATION_FAILED, '--topic TOPIC'],
   [ErrorCode.GROUP_AUTHORIZATION_FAILED, '--group GROUP'],
@@ -10,7 +10,7 @@ const RESOURCES: ReadonlyMap<number, string> = new Map([
   [ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, '--transactional-id ID'],
 ]);
 
-/** Undefined for errors that have another cause. */
+/** Returns undefined if `error` is not an authorization error. */
 export function aclHint(error: unknown): string | undefined {
   const resource = error instanceof KafkaError ? RESOURCES.get(error.code) : undefined;
   if (resource === undefined) return undefined;

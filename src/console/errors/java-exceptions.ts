@@ -1,14 +1,14 @@
-/** Prints exceptions like Java. */
+/** Formats errors the way Java prints its exceptions. */
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { AuthenticationError } from '../../protocol/authentication-error.ts';
 import { errorRow } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { CommandError } from '../command-error.ts';
 
-/** The class of the exception that Kafka's client would throw. */
+/** Returns the class of the exception that Kafka's client would throw. */
 export function javaClass(error: unknown): string {
   if (error instanceof AuthenticationError) return `org.apache.kafka.common.errors.${error.exception}`;
-  // The client names the unknown topic or address, whereas Java's producer reports a timeout.
+  // Our client reports the unknown topic or unreachable address, whereas Java's producer reports a timeout.
   const isTimeout =
     error instanceof UnreachableError ||
     (error instanceof KafkaError && /not present in metadata after \d+ ms/.test(error.message));
@@ -16,13 +16,15 @@ export function javaClass(error: unknown): string {
   return `org.apache.kafka.common.errors.${isTimeout ? 'TimeoutException' : errorRow((error as KafkaError).code).exception}`;
 }
 
-/** The form is `org.apache.kafka.common.errors.X: message`. */
+/** Formats an error as `org.apache.kafka.common.errors.X: message`. */
 export function javaText(error: unknown): string {
   if (!(error instanceof KafkaError)) return error instanceof Error ? error.message : String(error);
   return `${javaClass(error)}: ${error instanceof AuthenticationError ? error.kafkaMessage : error.message}`;
 }
 
-/** What Kafka's tools say of a request that came to nothing: the cause's class and words. Other failures in their own words. */
+/**
+ * Formats a failed request like Kafka's tools, with the exception class and message. Other failures keep their message.
+ */
 export function failureText({ cause, strictText }: Pick<CommandError, 'cause' | 'strictText'>): string {
   if (cause instanceof UnreachableError) {
     const text = `Timed out waiting for a node assignment. Call: ${cause.operation}`;

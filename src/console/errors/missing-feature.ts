@@ -1,10 +1,10 @@
-/** Brokers that lack a whole feature refuse single requests of it: this says what that means. */
+/** Explains the UNSUPPORTED_VERSION error that brokers return for a request whose feature they lack. */
 import { EXIT } from '../../base/kts-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { CommandError } from '../command-error.ts';
 
-/** Returns every other error as it is. */
+/** Returns any other error unchanged. */
 export function missingFeature(feature: string, error: unknown): unknown {
   if (!(error instanceof KafkaError) || error.code !== ErrorCode.UNSUPPORTED_VERSION) return error;
   return new CommandError(`these brokers have no ${feature}`, {

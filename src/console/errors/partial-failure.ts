@@ -1,12 +1,15 @@
-/** What a command of default mode could not do, beside what it could: a line each on stderr, and never with 0. */
+/**
+ * Reports an operation that failed for some of its items in default mode: one line on stderr each, and a non-zero exit
+ * code.
+ */
 import { EXIT } from '../../base/kts-error.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { aclHint } from './acl-hint.ts';
 
 /**
- * Returns the last line as the error, or undefined without lines. `of` is the number of things that were wanted in all,
- * `cause` an error of a broker that was behind it.
+ * Prints all lines but the last, and returns the last one as the error. Returns undefined if there are no lines. `of`
+ * is the total number of items, and `cause` is a broker error that explains the failure.
  */
 export function partialFailure(
   { output }: CommandContext,

@@ -1,13 +1,13 @@
 /**
- * The whole command that mistaken words probably mean: names of Kafka's scripts, verbs where kts has a noun, and actions
- * without their dashes. It is only said, never run.
+ * Suggests the command that a mistyped command line probably means. It recognises the names of Kafka's scripts, verbs
+ * in place of command names, and actions without their dashes. A suggestion is only printed, never run.
  */
 import { nearestWord } from '../../base/nearest.ts';
 import type { ToolTable } from '../options/table.ts';
 import { plainName } from '../parser/parsed-options.ts';
 import { shellQuoted } from '../shell-words.ts';
 
-/** What people call an action, by the name of the option. */
+/** Common synonyms for each action option. */
 const ACTIONS: Readonly<Record<string, readonly string[]>> = {
   list: ['ls', 'show', 'get'],
   describe: ['desc', 'show', 'get', 'info', 'status', 'lag'],
@@ -23,7 +23,7 @@ const ACTIONS: Readonly<Record<string, readonly string[]>> = {
   cancel: ['stop', 'abort'],
 };
 
-/** Commands by what people call them, with the words that they imply. */
+/** Common synonyms for commands, each with the arguments that it implies. */
 const COMMANDS: Readonly<Record<string, readonly [string, ...string[]]>> = {
   produce: ['console-producer'],
   producer: ['console-producer'],
@@ -66,7 +66,7 @@ function optionNamed(table: ToolTable, name: string): boolean {
   return table.options.some((row) => row.arg !== 'required' && plainName(row.names[0] as string) === name);
 }
 
-/** The option of the tool that a word without dashes means. */
+/** Returns the action option that a bare word refers to. */
 function actionOf(table: ToolTable, word: string): string | undefined {
   if (Object.hasOwn(ACTIONS, word) && optionNamed(table, word)) return word;
   return Object.keys(ACTIONS).find((name) => ACTIONS[name]?.includes(word) && optionNamed(table, name));
@@ -76,8 +76,8 @@ function line(words: readonly string[]): string {
   return `kts ${words.map(shellQuoted).join(' ')}`;
 }
 
-/** `create x` for `--create x`; and `--describe` for the subcommand `describe`. */
-function wordsWithAction(table: ToolTable, argv: readonly string[]): readonly string[] | undefined {
+/** Corrects `create x` to `--create x`, and `--describe` to the subcommand `describe`. */
+function withCorrectedAction(table: ToolTable, argv: readonly string[]): readonly string[] | undefined {
   const [first = '', ...rest] = argv;
   if (table.subcommands.length > 0) {
     const name = first.replace(/^--/, '');
@@ -91,9 +91,9 @@ function wordsWithAction(table: ToolTable, argv: readonly string[]): readonly st
   return first !== '' && !isGiven && optionNamed(table, 'describe') ? ['--describe', ...argv] : undefined;
 }
 
-/** `argv` are the words after the command's name. */
+/** Suggests a corrected command line. `argv` holds the arguments after the command name. */
 export function suggestArguments(table: ToolTable, argv: readonly string[]): string | undefined {
-  const words = wordsWithAction(table, argv);
+  const words = withCorrectedAction(table, argv);
   return words === undefined ? undefined : line([table.name, ...words]);
 }
 
@@ -115,7 +115,7 @@ function isAction(word: string): boolean {
   return Object.hasOwn(ACTIONS, word) || Object.values(ACTIONS).some((others) => others.includes(word));
 }
 
-/** What an action without a noun is about: `create topic x`, `list groups`, and topics where nothing is said. */
+/** Handles a leading verb, as in `create topic x` or `list groups`. Without a noun, topics are assumed. */
 function withNoun(tables: readonly ToolTable[], verb: string, rest: readonly string[]): readonly string[] | undefined {
   const [noun = '', ...more] = rest;
   const [named] = noun.startsWith('-') || noun === '' ? [] : (commandOf(tables, noun) ?? []);
@@ -127,7 +127,7 @@ function withNoun(tables: readonly ToolTable[], verb: string, rest: readonly str
   return ofTopics === undefined ? undefined : ['topics', `--${ofTopics}`, ...rest];
 }
 
-/** `typed` are all words after `kts`, where the first one is no command. */
+/** Suggests a command line. `typed` holds all arguments after `kts`, of which the first is not a command. */
 export function suggestCommand(tables: readonly ToolTable[], typed: readonly string[]): string | undefined {
   const [word = '', ...rest] = typed;
   const verb = word.toLowerCase();

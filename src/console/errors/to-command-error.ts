@@ -1,4 +1,4 @@
-/** Makes of any expected error one that has messages for both modes. Only what fails loads it. */
+/** Converts expected errors to CommandErrors, which have messages for both modes. It is loaded only after a failure. */
 import { AddressError } from '../../base/address-error.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
@@ -11,7 +11,7 @@ import type { ToolTable } from '../options/table.ts';
 import { OptionError, type OptionErrorKind } from '../parser/option-error.ts';
 import { optionNames } from '../parser/parsed-options.ts';
 
-/** The exceptions of joptsimple, which some tools print. */
+/** The joptsimple exception classes, which some tools print. */
 const JAVA_CLASS: Readonly<Record<OptionErrorKind, string>> = {
   unknown: 'joptsimple.UnrecognizedOptionException',
   'missing-argument': 'joptsimple.OptionMissingRequiredArgumentException',
@@ -22,7 +22,7 @@ const JAVA_CLASS: Readonly<Record<OptionErrorKind, string>> = {
   choice: '',
 };
 
-/** Our message for an error of the parser. */
+/** Builds the default-mode message for a parser error. */
 function describeOptionError(error: OptionError, table: ToolTable): CommandError {
   const help = `kts ${table.name} --help lists the options`;
   const say = (message: string, hint = help) =>
@@ -64,7 +64,7 @@ function describeOptionError(error: OptionError, table: ToolTable): CommandError
   }
 }
 
-/** Converts any error to one with messages for both modes. Errors that mean a bug are returned unchanged. */
+/** Converts an expected error to a CommandError. Returns undefined for an unexpected error, which indicates a bug. */
 export function toCommandError(error: unknown, table: ToolTable): CommandError | undefined {
   if (error instanceof CommandError) return error;
   if (error instanceof OptionError) return describeOptionError(error, table);

@@ -1,6 +1,6 @@
 /**
- * Parses CSV files as people have them: with or without quotation marks, and with empty rows. In half of the world
- * spreadsheets separate cells with semicolons, and copied cells have tabs.
+ * Parses CSV leniently: cells may be quoted or not, and rows may be empty. The separator may be a semicolon, which
+ * spreadsheets use in many locales, or a tab, which they use for copied cells.
  */
 
 export type Separator = ',' | ';' | '\t';
@@ -11,13 +11,13 @@ export interface CsvRow {
   readonly cells: readonly string[];
 }
 
-/** The first separator outside of quotation marks. */
+/** Returns the first separator outside quotes. */
 function separatorOf(text: string): Separator {
   for (const [found] of text.matchAll(/"[^"]*"|[,;\t]/g)) if (found.length === 1) return found as Separator;
   return ',';
 }
 
-/** Matches one cell and its end. A quotation mark within a word is an ordinary character. */
+/** Matches one cell and its terminator. A quote inside an unquoted cell is an ordinary character. */
 function cellPattern(separator: Separator): RegExp {
   const other = separator === '\t' ? '\\t' : separator;
   const blank = separator === '\t' ? ' ' : '[ \\t]';
@@ -25,8 +25,8 @@ function cellPattern(separator: Separator): RegExp {
 }
 
 /**
- * Removes blanks around cells, and leaves out empty rows. With `only` no other separator is recognised. Excel's first
- * line `sep=;` is supported.
+ * Trims cells and skips empty rows. If `only` is given, no other separator is recognised. Excel's `sep=;` header line
+ * is supported.
  */
 export function parseCsv(text: string, only?: Separator): CsvRow[] {
   const named = only === undefined ? /^sep=([,;\t])\r?\n/.exec(text) : null;
@@ -38,7 +38,7 @@ export function parseCsv(text: string, only?: Separator): CsvRow[] {
   let start = line;
   pattern.lastIndex = named?.[0].length ?? 0;
   while (pattern.lastIndex < text.length || cells.length > 0) {
-    // A cell without quotation marks is taken as it is.
+    // The pattern always matches, because any text is a valid unquoted cell.
     const [whole, quoted, plain = '', end] = pattern.exec(text) as RegExpExecArray;
     cells.push((quoted?.replaceAll('""', '"') ?? plain).trim());
     line += whole.split(/\r\n|\r|\n/).length - 1;

@@ -1,6 +1,6 @@
 /**
- * Reads JSON from a file, or in default mode from standard input (`-`). Errors have the message of Jackson, which
- * reads it in Kafka's tools, and in default mode ours, with the place.
+ * Parses and validates JSON input files. Strict mode reports errors with the messages of Jackson, the parser in Kafka's
+ * tools. Default mode reports the file name, the position and a hint.
  */
 import { EXIT } from '../../base/kts-error.ts';
 import type { CommandContext } from '../command.ts';
@@ -8,8 +8,8 @@ import { CommandError } from '../command-error.ts';
 import { MAX_JSON_DEPTH, positionOf, scanJson, TOO_DEEP } from './json-scanner.ts';
 
 /**
- * The error for invalid content of a file. For people it is an error of usage, whereas Kafka's tools report it as an
- * exception of the work.
+ * Creates the error for invalid file content. Default mode exits with the usage code, whereas Kafka's tools report a
+ * runtime exception.
  */
 export function fileError(message: string, strictText = message, hint?: string): CommandError {
   return new CommandError(message, {
@@ -20,12 +20,12 @@ export function fileError(message: string, strictText = message, hint?: string):
   });
 }
 
-/** `strictText` is the tool's message for any text that is not JSON. Without it Jackson's message is used. */
+/** `strictText` is the tool's message for invalid JSON. If it is absent, Jackson's message is used. */
 export function parseJson(context: CommandContext, text: string, path: string, strictText?: string): unknown {
   // Jackson stops after the first value, whatever follows it.
   const end = scanJson(text);
   const isEmpty = text.trim() === '';
-  // Jackson accepts blanks as a document without a value, but not an empty text.
+  // Jackson accepts whitespace as a document without a value, but rejects empty input.
   if (isEmpty && text !== '' && context.mode === 'strict') return undefined;
   if (typeof end === 'number') {
     const isWhole = context.mode === 'strict' || text.slice(end).trim() === '';
@@ -44,7 +44,9 @@ export function parseJson(context: CommandContext, text: string, path: string, s
 
 const BOTH_PLANS = 'Proposed partition reassignment configuration';
 
-/** The way out of a fault at `at`; undefined where the place says enough. */
+/**
+ * Returns a hint for common mistakes at the error position `at`, or undefined if the position is explanation enough.
+ */
 export function jsonHint(text: string, at: number): string | undefined {
   if (text.includes(BOTH_PLANS)) return `the plan is only what stands below '${BOTH_PLANS}'`;
   const found = text.charAt(at);
@@ -59,7 +61,7 @@ export function jsonHint(text: string, at: number): string | undefined {
 
 const sourceName = (path: string) => (path === '-' ? 'standard input' : path);
 
-/** Reads what a file says. Its errors begin with its name. */
+/** Runs `read`, and prefixes its errors with the file name. */
 export function inFile<T>(path: string, read: () => T): T {
   return within(sourceName(path), read);
 }
@@ -73,7 +75,7 @@ function within<T>(place: string, read: () => T): T {
   }
 }
 
-// ---- what is expected of a value ----
+// ---- type checks ----
 
 const INT32_MAX = 2_147_483_647;
 
@@ -123,7 +125,7 @@ function unquoted(value: unknown): string | undefined {
     : undefined;
 }
 
-/** Of 64 bits, as far as a number here is exact. */
+/** Accepts a 64-bit integer, to the precision of a JavaScript number. */
 export function asLong(value: unknown): number {
   if (typeof value !== 'number' || !Number.isInteger(value)) {
     throw wrongType(value, 'an integer', '`Long` value', unquoted(value));

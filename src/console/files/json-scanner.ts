@@ -1,12 +1,12 @@
 /**
- * Finds the place where a text is not valid JSON, and the message of Jackson, which reads JSON in Kafka's tools.
- * JavaScript's own error does not name the place. Jackson reads only the first value, and ignores what follows it,
- * unless it touches a number.
+ * Finds the position of the first JSON syntax error, and builds the message that Jackson (the parser in Kafka's tools)
+ * reports for it. JSON.parse does not reliably report the position. Jackson reads only the first value and ignores the
+ * rest of the text, unless the rest directly follows a number.
  */
 
-export interface JsonFault {
+export interface JsonSyntaxError {
   readonly at: number;
-  /** Jackson's message without the place. */
+  /** Jackson's message without the position. */
   readonly jacksonText: string;
 }
 
@@ -31,10 +31,10 @@ const END = 'Unexpected end-of-input';
 const BLANK = /[ \t\r\n]*/y;
 const PLAIN = /[^"\\\u0000-\u001f]*/y;
 const DIGITS = /\d*/y;
-/** The characters that Java accepts in names. */
+/** The characters that Java accepts in identifiers. */
 const WORD = /[\p{L}\p{N}\p{M}\p{Sc}\p{Pc}\ufeff]{0,256}/uy;
 
-class Fault extends Error {}
+class ScanError extends Error {}
 
 class JsonScan {
   readonly #text: string;
@@ -46,14 +46,14 @@ class JsonScan {
     this.#text = text;
   }
 
-  /** `behind` is the character before the value in its container. */
-  value(behind: 'nothing' | 'comma' | 'colon' = 'nothing'): void {
+  /** Scans one value. `preceding` is the punctuation before the value in its container. */
+  value(preceding: 'nothing' | 'comma' | 'colon' = 'nothing'): void {
     const found = this.#next();
     if (found === '{' || found === '[') this.#container(found);
     else if (found === '"') this.#string('value');
-    else if (found === undefined) this.#endOfValue(behind);
+    else if (found === undefined) this.#endOfValue(preceding);
     else if (found === '-' || found === '+' || /\d/.test(found)) this.#number(found);
-    else if (found === '}' || found === ']') this.#strayClose(found, behind);
+    else if (found === '}' || found === ']') this.#strayClose(found, preceding);
     else this.#word();
   }
 
@@ -66,10 +66,10 @@ class JsonScan {
       : { kind: 'Array', close: ']', start: this.at };
     if (this.#open.push(container) > MAX_JSON_DEPTH) this.#fail(TOO_DEEP);
     this.at++;
-    for (let behind: 'nothing' | 'comma' = 'nothing'; ; behind = 'comma') {
-      if (behind === 'nothing' && this.#next() === container.close) break;
-      if (isObject) this.#entry(behind);
-      else this.value(behind);
+    for (let preceding: 'nothing' | 'comma' = 'nothing'; ; preceding = 'comma') {
+      if (preceding === 'nothing' && this.#next() === container.close) break;
+      if (isObject) this.#entry(preceding);
+      else this.value(preceding);
       const found = this.#next();
       if (found === undefined) this.#unclosed();
       if (found !== ',') {
@@ -83,10 +83,10 @@ class JsonScan {
     this.#open.pop();
   }
 
-  #entry(behind: 'nothing' | 'comma'): void {
+  #entry(preceding: 'nothing' | 'comma'): void {
     const found = this.#next();
-    if (found === undefined && behind === 'nothing') this.#unclosed();
-    if (found === ']' && behind === 'nothing') this.#mismatch(found);
+    if (found === undefined && preceding === 'nothing') this.#unclosed();
+    if (found === ']' && preceding === 'nothing') this.#mismatch(found);
     if (found !== '"') this.#unexpected('was expecting double-quote to start field name');
     this.#string('name');
     if (this.#next() !== ':') this.#unexpected('was expecting a colon to separate field name and value');
@@ -94,10 +94,10 @@ class JsonScan {
     this.value('colon');
   }
 
-  #endOfValue(behind: 'nothing' | 'comma' | 'colon'): never {
+  #endOfValue(preceding: 'nothing' | 'comma' | 'colon'): never {
     const container = this.#open.at(-1);
     if (container === undefined) this.#fail(END);
-    if (behind === 'nothing') this.#unclosed();
+    if (preceding === 'nothing') this.#unclosed();
     this.#fail(`${END} within/between ${container.kind} entries`);
   }
 
@@ -106,12 +106,12 @@ class JsonScan {
     this.#fail(`${END}: expected close marker for ${kind} (start marker at ${this.#place(start)})`);
   }
 
-  #strayClose(found: '}' | ']', behind: 'nothing' | 'comma' | 'colon'): never {
+  #strayClose(found: '}' | ']', preceding: 'nothing' | 'comma' | 'colon'): never {
     if (this.#open.length === 0) {
       this.#fail(`Unexpected close marker '${found}': no open ${found === '}' ? 'Object' : 'Array'} to close`);
     }
-    if (behind === 'nothing') this.#mismatch(found);
-    this.#unexpected(behind === 'comma' && found === '}' ? 'expected a value' : `expected a valid value ${VALUES}`);
+    if (preceding === 'nothing') this.#mismatch(found);
+    this.#unexpected(preceding === 'comma' && found === '}' ? 'expected a value' : `expected a valid value ${VALUES}`);
   }
 
   #mismatch(found: '}' | ']'): never {
@@ -164,7 +164,7 @@ class JsonScan {
     if (this.#text[this.at] === '.') {
       this.at++;
       if (this.#skip(DIGITS) === 0) {
-        // At the end of the text the error is reported at the point itself.
+        // At the end of the text, Jackson reports the error at the decimal point itself.
         if (this.#text[this.at] === undefined) this.at--;
         this.#unexpectedInNumber('Decimal point not followed by a digit');
       }
@@ -177,8 +177,8 @@ class JsonScan {
         this.#unexpectedInNumber('Exponent indicator not followed by a digit');
       }
     }
-    const behind = this.#text[this.at];
-    if (this.#open.length === 0 && behind !== undefined && !/[ \t\r\n]/.test(behind)) {
+    const following = this.#text[this.at];
+    if (this.#open.length === 0 && following !== undefined && !/[ \t\r\n]/.test(following)) {
       this.#unexpected('Expected space separating root-level values');
     }
   }
@@ -213,7 +213,7 @@ class JsonScan {
 
   // ---- characters ----
 
-  /** The next character that is not blank. */
+  /** Skips whitespace and returns the next character. */
   #next(): string | undefined {
     this.#skip(BLANK);
     const found = this.#text[this.at];
@@ -250,7 +250,7 @@ class JsonScan {
 
   #fail(text: string): never {
     this.jacksonText = text;
-    throw new Fault(text);
+    throw new ScanError(text);
   }
 }
 
@@ -268,19 +268,19 @@ export function positionOf(text: string, at: number): { readonly line: number; r
 function described(character: string): string {
   const code = character.charCodeAt(0);
   if (code < 32) return `(CTRL-CHAR, code ${code})`;
-  // Java does not print half of a surrogate pair.
+  // Java prints an unpaired surrogate as a question mark.
   const shown = code >= 0xd800 && code <= 0xdfff ? '?' : character;
   return `'${shown}' (code ${code}${code > 255 ? ` / 0x${code.toString(16)}` : ''})`;
 }
 
-/** Returns the end of the first value, or its error. */
-export function scanJson(text: string): number | JsonFault {
+/** Returns the index after the first value, or the syntax error in it. */
+export function scanJson(text: string): number | JsonSyntaxError {
   const scan = new JsonScan(text);
   try {
     scan.value();
     return scan.at;
   } catch (error) {
-    if (error instanceof Fault) return { at: scan.at, jacksonText: scan.jacksonText };
+    if (error instanceof ScanError) return { at: scan.at, jacksonText: scan.jacksonText };
     throw error;
   }
 }

@@ -1,4 +1,4 @@
-/** Properties as the command line and files give them: `key=value`. */
+/** Reads `key=value` properties from files and command-line arguments. */
 import { EXIT } from '../../base/kts-error.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
@@ -18,7 +18,7 @@ export function parsePairs(words: readonly string[]): Map<string, string> {
   return pairs;
 }
 
-/** Reads a properties file, and warns of values that Java reads differently than intended. */
+/** Reads a properties file, and warns about values that Java parses differently than the author probably intended. */
 export async function readPropertiesFile(context: CommandContext, path: string): Promise<Map<string, string>> {
   const properties = await readProperties(context, path);
   await warnAboutLiterals(context, path, properties);
@@ -35,7 +35,7 @@ export async function warnAboutLiterals(
   for (const line of literalValues(properties)) output.err(`${start} ${path}: ${line}\n`);
 }
 
-/** Like readPropertiesFile, but the caller reports the errors. */
+/** Like readPropertiesFile, but without the warnings. */
 export async function readProperties(context: CommandContext, path: string): Promise<Map<string, string>> {
   const { parseProperties } = await import('../../config/sources/properties.ts');
   let content: Buffer;

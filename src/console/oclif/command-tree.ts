@@ -1,6 +1,6 @@
 /**
- * The commands of kts for oclif: one plugin that is made in memory from the option tables. oclif searches no folders or
- * manifests, and commands do not load this file when they run.
+ * Presents the commands to oclif as one plugin that is built in memory from the option tables, so oclif scans no
+ * folders or manifests. Only help loads this file.
  */
 
 import type { Interfaces } from '@oclif/core';

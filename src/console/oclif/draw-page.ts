@@ -1,6 +1,5 @@
 /**
- * Draws a help page with oclif. Loading oclif is slow, so that the build draws the pages for ordinary terminals in
- * advance.
+ * Renders a help page with oclif. Loading oclif is slow, so the build renders the pages for wide terminals in advance.
  */
 import type { ToolTable } from '../options/table.ts';
 import { loadCommandTree } from './command-tree.ts';
@@ -21,7 +20,7 @@ export async function drawPage(
   return page;
 }
 
-/** All pages of one width, which the build writes into pages.ts. */
+/** Renders every page at the standard width. The build writes the result into pages.ts. */
 export async function drawPages(tables: readonly ToolTable[]): Promise<Record<string, string>> {
   const pages: Record<string, string> = {};
   const commands = tables.flatMap(({ name, subcommands }) => [[name], ...subcommands.map((sub) => [name, sub.name])]);

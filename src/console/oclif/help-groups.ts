@@ -1,4 +1,4 @@
-/** The headings under which options are listed in help, by purpose. */
+/** The headings that group the options on help pages. */
 
 type Groups = readonly (readonly [title: string, options: readonly string[]])[];
 
@@ -133,7 +133,7 @@ const COMMON: Groups = [
 export const OLD_NAMES = 'Old names';
 export const OTHERS = 'Options';
 
-/** The headings in the order of the page. */
+/** Returns the headings in page order. */
 export function helpGroups(tool: string): readonly string[] {
   return [...(BY_TOOL[tool] ?? []).map(([title]) => title), OTHERS, ...COMMON.map(([title]) => title), OLD_NAMES];
 }

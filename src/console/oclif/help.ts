@@ -1,4 +1,4 @@
-/** oclif's help with our own texts and order: usage, examples, options by purpose. */
+/** Customises the headings and section order of oclif's help: usage, examples, then options grouped by purpose. */
 import type { Command, Config, Interfaces } from '@oclif/core';
 import { CommandHelp, Help } from '@oclif/core/help';
 import { KAFKA_VERSION, KTS_VERSION } from '../../base/versions.ts';
@@ -6,15 +6,15 @@ import { wrapWords } from '../show/wrap-words.ts';
 import { type Row, twoColumns, wrapCommand } from './lines.ts';
 import { CLOSING, MORE, OVERVIEW } from './overview.ts';
 
-/** oclif prints its headings in capitals. */
-function quiet(header: string): string {
+/** Converts one of oclif's upper-case headings to sentence case. */
+function sentenceCase(header: string): string {
   const words = header.replace(/ FLAGS$/, '').toLowerCase();
   return words.charAt(0).toUpperCase() + words.slice(1);
 }
 
 const OTHERS_COLUMNS = 84;
 const INDENT = 2;
-/** How much of the width options may take, and on the first page commands. */
+/** The maximum share of the width for option names, and for commands on the overview page. */
 const OPTIONS_SHARE = 0.45;
 const COMMANDS_SHARE = 0.6;
 
@@ -22,7 +22,7 @@ type Body = Parameters<CommandHelp['section']>[1];
 
 class ToolHelp extends CommandHelp {
   override section(header: string, body: Body): string {
-    return super.section(quiet(header), body);
+    return super.section(sentenceCase(header), body);
   }
 
   override renderList(rows: (string | undefined)[][]): string {
@@ -50,7 +50,7 @@ class ToolHelp extends CommandHelp {
     return super.usage().replaceAll('$ ', '');
   }
 
-  /** Each example has a line with the command, and its description below it. */
+  /** Prints each example as the command with its description below it. */
   protected override examples(examples: Command.Example[] | undefined): string | undefined {
     const rows = (examples ?? []).flatMap((example) =>
       typeof example === 'string'
@@ -85,14 +85,14 @@ export class KtsHelp extends Help {
   }
 
   override section(header: string, body: Body): string {
-    return super.section(quiet(header), body);
+    return super.section(sentenceCase(header), body);
   }
 
   override renderList(rows: (string | undefined)[][]): string {
     return twoColumns(rows as unknown as Row[], { columns: this.#columns - INDENT, share: COMMANDS_SHARE });
   }
 
-  /** Indented lines have their width already. */
+  /** Wraps all lines except indented ones, which have already been wrapped. */
   protected override log(...lines: string[]): void {
     const text = lines.join(' ').split('\n');
     const wrapped = text.flatMap((line) => (line.startsWith(' ') ? [line] : wrapWords(line, this.#columns)));
@@ -113,7 +113,7 @@ export class KtsHelp extends Help {
     this.log(`\n${MORE}\n${this.#others()}\n${CLOSING}`);
   }
 
-  /** What the lines above do not name. */
+  /** Lists the commands that the overview does not mention. */
   #others(): string {
     const above = OVERVIEW.flatMap(({ lines }) => lines.map(([line, what]) => `kts ${line} ${what};`)).join('');
     const names = this.config.commands

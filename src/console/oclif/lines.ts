@@ -1,8 +1,8 @@
-/** Text in the width of a terminal: lines end between words, and no word, name or option is cut. */
+/** Lays out help text for the terminal width. Lines break only between words. */
 import { displayWidth } from '../show/width.ts';
 import { longestWord, wrapWords } from '../show/wrap-words.ts';
 
-/** Words as a shell reads them, each option with what follows it, unless that is too long. */
+/** Splits a command into shell words, and keeps each option together with its value if they fit on a line. */
 function commandParts(command: string, columns: number): string[] {
   const words = command.match(/(?:'[^']*'|"[^"]*"|[^\s'"])+/g) ?? [];
   const parts: string[] = [];
@@ -15,12 +15,12 @@ function commandParts(command: string, columns: number): string[] {
 }
 
 const MORE_INDENT = '  ';
-const GOES_ON = ' \\';
+const CONTINUATION = ' \\';
 
-/** A command over several lines as a shell takes it. */
+/** Wraps a command with backslash continuations, so that it can still be pasted into a shell. */
 export function wrapCommand(command: string, columns: number): string[] {
   if (displayWidth(command) <= columns) return [command];
-  const room = columns - GOES_ON.length;
+  const room = columns - CONTINUATION.length;
   const [first = '', ...parts] = commandParts(command, room - MORE_INDENT.length);
   const lines = [first];
   for (const part of parts) {
@@ -28,27 +28,27 @@ export function wrapCommand(command: string, columns: number): string[] {
     if (displayWidth(longer) <= room) lines[lines.length - 1] = longer;
     else lines.push(MORE_INDENT + part);
   }
-  return lines.map((line, at) => (at === lines.length - 1 ? line : line + GOES_ON));
+  return lines.map((line, at) => (at === lines.length - 1 ? line : line + CONTINUATION));
 }
 
 export interface ColumnSettings {
   readonly columns: number;
-  /** What part of the width the left column may take. Longer words there have their text on the next line. */
+  /** The maximum share of the width for the left column. A longer entry has its description on the next line. */
   readonly share: number;
 }
 
 const GAP = 2;
-const UNDER = 4;
+const HANGING_INDENT = 4;
 
 export type Row = readonly [left: string, right: string | undefined];
 
 export function twoColumns(rows: readonly Row[], { columns, share }: ColumnSettings): string {
   const limit = Math.floor(columns * share);
   const lefts = rows.map(([left]) => displayWidth(left)).filter((width) => width <= limit);
-  const column = lefts.length === 0 ? UNDER : Math.max(...lefts) + GAP;
+  const column = lefts.length === 0 ? HANGING_INDENT : Math.max(...lefts) + GAP;
   const lines = rows.flatMap(([left, right = '']) => {
-    // A long name of a class, or a piece of JSON, gets the whole line.
-    const indent = longestWord(right) > columns - column ? UNDER : column;
+    // A description with a very long word, such as a class name or JSON, gets the full width.
+    const indent = longestWord(right) > columns - column ? HANGING_INDENT : column;
     const isBeside = indent === column && displayWidth(left) + GAP <= column;
     const [first = '', ...more] = wrapWords(right.trim(), columns - indent);
     const pad = ' '.repeat(indent);

@@ -1,8 +1,8 @@
-/** The first page of help: common tasks with their commands. It fits a terminal of 24 lines. */
+/** The overview page of help: common tasks and their commands. It fits a terminal with 24 lines. */
 
 export interface OverviewGroup {
   readonly title: string;
-  /** The arguments after `kts`, and their effect. */
+  /** Pairs of the arguments after `kts` and a description. */
   readonly lines: readonly (readonly [string, string])[];
 }
 
@@ -35,7 +35,7 @@ export const OVERVIEW: readonly OverviewGroup[] = [
   },
 ];
 
-/** In front of the commands that stand nowhere above. */
+/** Introduces the list of the remaining commands. */
 export const MORE = "Each takes the options of Kafka's tool; kts COMMAND --help lists them. More of them:";
 
 export const CLOSING = 'Exit codes: 0 fine, 1 failed, 2 usage, 3 not found, 4 refused, 5 unreachable, 6 partly.';

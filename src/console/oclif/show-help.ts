@@ -1,11 +1,11 @@
-/** Prints help in default mode: the first page, or the page of a command. */
+/** Prints help in default mode: the overview or the page of one command. */
 
 import type { CommandContext } from '../command.ts';
 import type { ToolTable } from '../options/table.ts';
 import { draw } from '../output.ts';
 import { PAGE_COLUMNS, PAGES, pageName } from './pages.ts';
 
-const LEAST_COLUMNS = 60;
+const MIN_COLUMNS = 60;
 
 /**
  * Prints the page of the command that `words` names, or the overview if `words` is empty. `loadTables` is called only
@@ -17,7 +17,7 @@ export async function showHelp(
   loadTables: () => Promise<readonly ToolTable[]>,
 ): Promise<void> {
   const available = output.outIsTerminal ? (terminal?.columns ?? PAGE_COLUMNS) : PAGE_COLUMNS;
-  const columns = Math.max(LEAST_COLUMNS, Math.min(PAGE_COLUMNS, available));
+  const columns = Math.max(MIN_COLUMNS, Math.min(PAGE_COLUMNS, available));
   let page = columns === PAGE_COLUMNS ? PAGES[pageName(words, output.colour)] : undefined;
   if (page === undefined) {
     const { drawPage } = await import('./draw-page.ts');

@@ -1,6 +1,6 @@
 /**
- * A tool as an oclif command: a class with flags, an argument and examples, made from its option table. Our own parser
- * parses the arguments, since oclif's cannot read Kafka's grammars.
+ * Builds an oclif command class, with flags, an argument and examples, from an option table. kts parses the arguments
+ * itself, because oclif's parser does not support the grammars of Kafka's tools.
  */
 import { Command as OclifCommand } from '@oclif/core/command';
 import * as Flags from '@oclif/core/flags';
@@ -10,12 +10,12 @@ import { helpGroupOf, helpGroups } from './help-groups.ts';
 
 export type RunTool = (name: string, argv: readonly string[]) => Promise<unknown>;
 
-/** oclif's `char` for an option of one letter. */
+/** Returns the single-letter name of an option, which oclif calls `char`. */
 function shortOf(row: OptionRow): string | undefined {
   return row.names.find((name) => /^-[a-zA-Z]$/.test(name))?.slice(1);
 }
 
-function helpWords(row: OptionRow): string {
+function describeOption(row: OptionRow): string {
   const instead = row.replacedBy === undefined ? '' : `; use ${row.replacedBy}`;
   const otherwise = !row.default || row.replacedBy !== undefined ? '' : ` (default: ${row.default})`;
   return `${row.help}${instead}${otherwise}`;
@@ -25,7 +25,7 @@ function flagOf(tool: string, row: OptionRow) {
   const name = plainName(row.names[0] as string);
   const char = shortOf(row);
   const common = {
-    description: helpWords(row),
+    description: describeOption(row),
     helpGroup: helpGroupOf(tool, name, row.replacedBy !== undefined),
     helpLabel: row.names.toReversed().join(', '),
     ...(char === undefined ? {} : { char: char as 'a' }),
@@ -72,7 +72,7 @@ export function toolCommand(table: ToolTable, run: RunTool, sub?: Subcommand): O
     static override readonly examples = examples;
 
     override run(): Promise<unknown> {
-      // Our own parser parses the arguments later. This keeps oclif from warning.
+      // kts parses the arguments later. Setting this suppresses oclif's warning about unparsed arguments.
       this.parsed = true;
       return run(table.name, [...before, ...this.argv]);
     }

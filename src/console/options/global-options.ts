@@ -19,7 +19,7 @@ export const ONE_BOOTSTRAP: Exclusive = {
   oneRequired: false,
 };
 
-/** A subcommand that connects to a cluster. */
+/** Adds the connection options to a subcommand. */
 export function withConnection(command: Omit<Subcommand, 'exclusive'>): Subcommand {
   const anywhere = CONNECTION.map((row) => ({ ...row, ktsOnly: true }));
   return { ...command, options: [...command.options, ...anywhere], exclusive: [] };

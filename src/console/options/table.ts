@@ -1,6 +1,7 @@
 /**
- * The option table: one row per option of a tool. Parsing, help, completion and the reference derive from it. Names, arity,
- * types and defaults are Kafka's facts; the words are ours. `ktsOnly` rows exist in default mode only.
+ * The option table of a command, with one row per option. Parsing, help, completion and the reference are derived from
+ * it. Names, arity, types and defaults match Kafka's tools; the descriptions are our own. `ktsOnly` rows exist only in
+ * default mode.
  */
 export type OptionType = 'string' | 'int16' | 'int32' | 'int64' | 'double' | 'boolean' | 'file';
 
@@ -12,14 +13,17 @@ export interface OptionRow {
   /** The placeholder of the value in help. */
   readonly metavar: string;
   readonly help: string;
-  /** Kafka's help calls the option required. The command decides when it really is. */
+  /** Whether Kafka's help marks the option as required. The command decides when it actually is. */
   readonly required: boolean;
-  /** The default as text, as the tool has it. */
+  /** The default value as text, as Kafka's tool defines it. */
   readonly default: string | undefined;
   /** The option that has replaced this one. */
   readonly replacedBy: string | undefined;
   readonly deprecated: boolean;
-  /** kts's own addition: unknown in strict mode. `wrapper`: taken by the script around Kafka's tool, so known in both. */
+  /**
+   * True for an option that kts adds, which strict mode rejects. `wrapper` marks an option of Kafka's shell script,
+   * which both modes accept.
+   */
   readonly ktsOnly: boolean | 'wrapper';
   /** The option may be given several times. */
   readonly many: boolean;
@@ -39,9 +43,9 @@ export interface Subcommand {
   readonly summary: string;
   readonly options: readonly OptionRow[];
   readonly exclusive: readonly Exclusive[];
-  /** Its arguments without dashes. With `isCommand`, all that stands behind the first one belongs to it. */
+  /** The positional argument. With `isCommand`, everything after the first positional argument is positional too. */
   readonly word?: { readonly name: string; readonly help: string; readonly isCommand?: boolean };
-  /** kts's own addition: unknown in strict mode. */
+  /** True for a subcommand that kts adds, which strict mode rejects. */
   readonly ktsOnly?: boolean;
 }
 
@@ -56,22 +60,22 @@ export interface ToolTable {
   readonly summary: string;
   readonly options: readonly OptionRow[];
   readonly subcommands: readonly Subcommand[];
-  /** Exclusive options among those that stand before a subcommand. */
+  /** Groups of mutually exclusive options among those that precede the subcommand. */
   readonly exclusive?: readonly Exclusive[];
-  /** The argument without dashes that default mode accepts. */
+  /** The positional argument that default mode accepts. */
   readonly word: { readonly name: string; readonly help: string } | undefined;
   readonly examples: readonly Example[];
-  /** Arguments without an option are a command of the tool's own, in both modes. */
+  /** Whether the positional arguments are a command for the tool to run, in both modes. */
   readonly takesCommand?: boolean;
-  /** Kafka's script works without any argument, whereas others print their usage then. */
+  /** Whether Kafka's script runs without arguments. Most print their usage instead. */
   readonly worksBare?: boolean;
-  /** Scripts call it, and people do not look for it: the first page of help leaves it out. */
+  /** Whether the help overview omits the command, because it is meant for scripts. */
   readonly hidden?: boolean;
-  /** What its exit codes mean, where they are not those of all commands. */
+  /** A description of the exit codes, if they differ from the common ones. */
   readonly exitCodes?: string;
-  /** The exit code of Kafka's tool after its help, where it differs from that of other tools with the same parser. */
+  /** The exit code of Kafka's tool after --help, if it differs from that of other tools with the same parser. */
   readonly strictHelpExit?: number;
-  /** Kafka's tool prints this behind its version. */
+  /** Text that Kafka's tool prints after its version. */
   readonly strictVersionNote?: string;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The grammar of argparse4j, as kafka-storage.sh uses it: a subcommand with its own options, short options that may be
- * joined, and unique prefixes of long options and subcommands. Anything else is an error. Some tools, such as
+ * Parses the argparse4j grammar, as used by kafka-storage.sh: a subcommand with its own options, short options that can
+ * be combined, and unique prefixes of long options and subcommands. Anything else is an error. Some tools, such as
  * kafka-producer-perf-test.sh, have no subcommands.
  */
 import type { OptionRow, OptionType, Subcommand, ToolTable } from '../options/table.ts';
@@ -23,12 +23,12 @@ function usage(message: string): OptionError {
   return new OptionError('usage', '', message);
 }
 
-/** The name of an option in argparse4j's errors, such as `--config/-c`. */
-function both(row: OptionRow): string {
+/** Returns the name of an option as argparse4j prints it in errors, such as `--config/-c`. */
+function displayName(row: OptionRow): string {
   return row.names.join('/');
 }
 
-/** The subcommand with this name or unique prefix. */
+/** Returns the subcommand with this name or unique prefix. */
 function findSubcommand(table: ToolTable, word: string): Subcommand {
   const exact = table.subcommands.find((command) => command.name === word);
   if (exact !== undefined) return exact;
@@ -61,7 +61,10 @@ class ArgparseParse {
   readonly #given = new Map<string, string[]>();
   readonly #command: Subcommand;
   readonly #isStrict: boolean;
-  /** Arguments without an option. Default mode accepts them in all tools without subcommands, the strict one in few. */
+  /**
+   * The positional arguments, or undefined if none are allowed. Default mode allows them in every tool without
+   * subcommands.
+   */
   readonly #words: string[] | undefined;
   #next: number;
 
@@ -120,24 +123,24 @@ class ArgparseParse {
       return;
     }
     const value = attached ?? this.#argv[this.#next];
-    // In default mode, what has a blank is a value: `--ssh '-p 2222'`.
+    // In default mode an argument that contains a space is a value, as in `--ssh '-p 2222'`.
     const isOption = value !== undefined && /^-(?!\d+$)./s.test(value) && (this.#isStrict || !/\s/.test(value));
     if (value === undefined || (attached === undefined && isOption)) {
-      throw usage(`argument ${both(row)}: expected one argument`);
+      throw usage(`argument ${displayName(row)}: expected one argument`);
     }
     if (attached === undefined) this.#next++;
     const javaType = JAVA_TYPES[row.type];
     if (javaType !== undefined && !(row.type === 'double' ? DOUBLE : INTEGER).test(value)) {
       const text = `could not convert '${value}' to ${javaType} (For input string: "${value}")`;
-      throw new OptionError('conversion', name, `argument ${both(row)}: ${text}`);
+      throw new OptionError('conversion', name, `argument ${displayName(row)}: ${text}`);
     }
-    // The last value counts, unless the option may be given several times.
+    // The last value wins, unless the option can be repeated.
     if (!row.many) values.length = 0;
     values.push(value);
     if (row.takesAll) this.#takeMore(values);
   }
 
-  /** The arguments up to the next option belong to this one. */
+  /** Consumes all arguments up to the next option. */
   #takeMore(values: string[]): void {
     for (let next = this.#argv[this.#next]; next !== undefined && !next.startsWith('-'); ) {
       values.push(next);
@@ -150,49 +153,52 @@ class ArgparseParse {
     for (const other of options) {
       if (other === row.names[0] || !this.#given.has(plainName(other))) continue;
       const otherRow = this.#rows.find((candidate) => candidate.names.includes(other)) as OptionRow;
-      throw usage(`argument ${both(row)}: not allowed with argument ${both(otherRow)}`);
+      throw usage(`argument ${displayName(row)}: not allowed with argument ${displayName(otherRow)}`);
     }
   }
 
   #check(): void {
     if (this.#given.has('help')) return;
-    // In a tool without subcommands default mode has defaults, and the command decides.
+    // In default mode, tools without subcommands have defaults for required options and validate them later.
     if (this.#words !== undefined && !this.#isStrict) return;
     for (const row of this.#rows) {
       if (row.required && !this.#given.has(plainName(row.names[0] as string))) {
-        throw usage(`argument ${both(row)} is required`);
+        throw usage(`argument ${displayName(row)} is required`);
       }
     }
     if (this.#isStrict) for (const group of this.#command.exclusive) this.#checkOneGiven(group);
   }
 
-  /** Default mode has a default instead of requiring one of the options. */
+  /** Requires one option of the group. Default mode skips this check, because it has a default. */
   #checkOneGiven({ options, oneRequired }: Subcommand['exclusive'][number]): void {
     if (!oneRequired || options.some((name) => this.#given.has(plainName(name)))) return;
     const rows = options.map((name) => this.#rows.find((row) => row.names.includes(name)) as OptionRow);
-    const names = rows.map(both).join(' ');
+    const names = rows.map(displayName).join(' ');
     throw usage(rows.length === 1 ? `argument ${names} is required` : `one of the arguments ${names} is required`);
   }
 }
 
-/** Options that end the parsing at once, wherever they stand. */
-const AT_ONCE = ['help', 'version'];
+/** Options that stop parsing immediately, in any position. */
+const STOP_OPTIONS = ['help', 'version'];
 
-/** The number of arguments before the subcommand, which belong to the tool. */
-function countInFront(table: ToolTable, argv: readonly string[]): number | ParsedOptions {
+/** Counts the arguments before the subcommand. Returns the final result instead if they include --help or --version. */
+function countLeadingArguments(table: ToolTable, argv: readonly string[]): number | ParsedOptions {
   let at = 0;
   for (let token = argv[0]; token?.startsWith('-'); token = argv[at]) {
     const [name = '', value] = token.split('=', 2);
     const row = findLong(table.options, name);
     if (row === undefined) throw usage(`unrecognized arguments: '${token}'`);
     const plain = plainName(row.names[0] as string);
-    if (AT_ONCE.includes(plain)) return new ParsedOptions(table.options, new Map([[plain, []]]), []);
+    if (STOP_OPTIONS.includes(plain)) return new ParsedOptions(table.options, new Map([[plain, []]]), []);
     at += row.arg === 'none' || value !== undefined ? 1 : 2;
   }
   return at;
 }
 
-/** Adds the tool's own options. Strict mode accepts them only before the subcommand, the own one anywhere. */
+/**
+ * Adds the tool-level options to a subcommand. Strict mode accepts them only before the subcommand, default mode
+ * anywhere.
+ */
 function withToolOptions(table: ToolTable, command: Subcommand): Subcommand {
   const known = new Set(command.options.map((row) => row.names[0]));
   return {
@@ -207,26 +213,26 @@ export function parseArgparse4j(table: ToolTable, argv: readonly string[], isStr
   if (table.subcommands.length === 0) return parseFlat(table, argv, isStrict);
   if (first === undefined) throw usage('too few arguments');
   if (first === '-h' || first === '--help') return new ParsedOptions(table.options, new Map([['help', []]]), []);
-  const at = countInFront(table, argv);
+  const at = countLeadingArguments(table, argv);
   if (typeof at !== 'number') return at;
   const word = argv[at];
   if (word === undefined) throw usage('too few arguments');
   const command = findSubcommand(table, word);
-  const behind = argv.slice(at + 1);
-  const misplaced = behind.find((token) => isStrict && token.startsWith('--') && isOfTool(table, command, token));
+  const remaining = argv.slice(at + 1);
+  const misplaced = remaining.find((token) => isStrict && token.startsWith('--') && isToolOption(table, command, token));
   if (misplaced !== undefined) throw usage(`unrecognized arguments: '${misplaced}'`);
-  const words = [word, ...argv.slice(0, at), ...behind];
+  const words = [word, ...argv.slice(0, at), ...remaining];
   return new ArgparseParse(withToolOptions(table, command), words, isStrict, command.word && []).run();
 }
 
-/** A tool without subcommands. Help ends the parsing at once, as a wrong value before it does. */
+/** Parses the arguments of a tool without subcommands. */
 function parseFlat(table: ToolTable, argv: readonly string[], isStrict: boolean): ParsedOptions {
   const rows = table.options.filter((row) => !isStrict || row.ktsOnly !== true);
   const command = { name: '', summary: table.summary, options: rows, exclusive: table.exclusive ?? [] };
   return new ArgparseParse(command, ['', ...argv], isStrict, isStrict && !table.takesCommand ? undefined : []).run();
 }
 
-function isOfTool(table: ToolTable, command: Subcommand, token: string): boolean {
+function isToolOption(table: ToolTable, command: Subcommand, token: string): boolean {
   const name = token.split('=', 1)[0] as string;
   return findLong(command.options, name) === undefined && findLong(table.options, name) !== undefined;
 }

@@ -1,7 +1,7 @@
 /**
- * The grammar of joptsimple without abbreviations, as Kafka's tools use it: `--opt value`, `--opt=value`, long options
- * with one dash (`-list`), options with an optional value, and `--` as the end of options. Other arguments are no
- * error.
+ * Parses the joptsimple grammar without abbreviations, as Kafka's tools use it: `--opt value`, `--opt=value`, long
+ * options with one dash (`-list`), options with an optional value, and `--` to end the options. Positional arguments
+ * are not an error.
  */
 import type { OptionRow } from '../options/table.ts';
 import { OptionError, rejectFalseFlag } from './option-error.ts';
@@ -12,8 +12,9 @@ function isOption(token: string): boolean {
 }
 
 /**
- * Whether a word is the value of an option that may stand alone. To an option with a number -1 is a value as well. Kafka's
- * tools pass over any other word behind it, and use the default; default mode takes the word, and refuses it later.
+ * Returns whether `word` is the value of the preceding option, whose value is optional. A numeric option accepts
+ * negative numbers such as -1. Kafka's tools ignore any other word after a numeric option and use the default; default
+ * mode takes the word as the value and rejects it later.
  */
 function canFollow({ type }: OptionRow, word: string, isStrict: boolean): boolean {
   const isNumber = /^[+-]?\d+$/.test(word);
@@ -55,22 +56,25 @@ class JoptsimpleParse {
     const attached = equals < 0 ? undefined : token.slice(equals + 1);
     const row = this.#byName.get(name);
     if (row === undefined) {
-      if (!token.startsWith('--') && this.#shortOnes(token.slice(1))) return;
-      // One dash begins a group of short options. The first letter is reported as unknown.
+      if (!token.startsWith('--') && this.#combinedShortOptions(token.slice(1))) return;
+      // A single dash starts a group of short options, so the first letter is reported as unknown.
       const unknown = token.startsWith('--') ? name : ([...name][0] ?? '');
       throw new OptionError('unknown', unknown, `${unknown} is not a recognized option`);
     }
     this.#take(row, name, attached);
   }
 
-  /** `-fn5` is -f and -n 5, and `-5` the number of -n, as in tail and grep. False when a letter is no option. */
-  #shortOnes(letters: string): boolean {
+  /**
+   * Parses combined short options as tail and grep do: `-fn5` is `-f -n 5`, and `-5` is `-n 5`. Returns false if a
+   * letter is not an option.
+   */
+  #combinedShortOptions(letters: string): boolean {
     const [first = '', ...rest] = /^\d+$/.test(letters) ? `n${letters}` : letters;
     const row = this.#byName.get(first);
     if (row === undefined || !row.names.includes(`-${first}`)) return false;
-    const behind = rest.join('');
-    if (row.arg !== 'none') this.#take(row, first, behind);
-    else if (behind === '' || this.#shortOnes(behind)) this.#take(row, first, '');
+    const remaining = rest.join('');
+    if (row.arg !== 'none') this.#take(row, first, remaining);
+    else if (remaining === '' || this.#combinedShortOptions(remaining)) this.#take(row, first, '');
     else return false;
     return true;
   }

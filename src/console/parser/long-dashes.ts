@@ -1,6 +1,6 @@
 /**
- * Web pages and word processors replace two hyphens by one long dash, and people copy commands from there. Where the
- * name of an option follows such a dash, it is read as that option.
+ * Web pages and word processors turn two hyphens into a typographic dash, and users copy commands from them. A dash
+ * that is followed by an option name is read as that option.
  */
 import type { CommandContext } from '../command.ts';
 import type { ToolTable } from '../options/table.ts';
@@ -9,7 +9,7 @@ import { optionNames } from './parsed-options.ts';
 
 const DASHES = /^[\u2010-\u2015\u2212]+(?=[a-zA-Z])/;
 
-/** The arguments with their long dashes replaced. The replacement is reported. */
+/** Replaces typographic dashes in the arguments, and reports the replacements on stderr. */
 export function withoutLongDashes(table: ToolTable, argv: readonly string[], { output }: CommandContext): string[] {
   const names = new Set(['help', 'version', ...optionNames(table)]);
   const read: string[] = [];

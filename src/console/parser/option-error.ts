@@ -1,4 +1,4 @@
-/** An error of a parser. The command converts it to the message and the exit code of its mode. */
+/** A parser error. The runner converts it to the message and exit code of the current mode. */
 export type OptionErrorKind =
   | 'unknown'
   | 'missing-argument'
@@ -21,7 +21,9 @@ export class OptionError extends Error {
   }
 }
 
-/** Kafka's parsers set a flag whatever stands behind it: with `--execute=false` they would execute. */
+/**
+ * Rejects `--flag=false` and similar. Kafka's parsers ignore the value of a flag, so `--execute=false` would execute.
+ */
 export function rejectFalseFlag(option: string, attached: string | undefined): void {
   if (attached === undefined || !/^(?:false|no|off|0)$/i.test(attached)) return;
   throw new OptionError('usage', option, `--${option}=${attached} would set --${option}: leave it out`);

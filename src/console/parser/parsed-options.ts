@@ -1,6 +1,6 @@
 /**
- * The arguments by option. As in joptsimple, values are converted when they are read: an invalid value of an option
- * that a command does not use is no error.
+ * The parsed arguments of a command. As in joptsimple, values are converted when they are read, so an invalid value of
+ * an option that the command does not use is not an error.
  */
 import type { OptionRow, ToolTable } from '../options/table.ts';
 import { OptionError } from './option-error.ts';
@@ -15,7 +15,7 @@ export function plainName(name: string): string {
   return name.replace(/^--?/, '');
 }
 
-/** The options of a tool and its subcommands, without dashes. */
+/** Returns the option names of a tool and its subcommands, without dashes. */
 export function optionNames(table: ToolTable): string[] {
   const rows = [...table.options, ...table.subcommands.flatMap((command) => command.options)];
   return rows.flatMap((row) => row.names.map(plainName));
@@ -62,7 +62,7 @@ export class ParsedOptions {
     return this.#given.get(name) ?? [];
   }
 
-  /** The single value; undefined when the option is missing or has none. */
+  /** Returns the value of an option, or undefined if there is none. Throws if the option was given several times. */
   value(name: string): string | undefined {
     const values = this.values(name);
     if (values.length > 1) {
@@ -75,7 +75,7 @@ export class ParsedOptions {
     return values[0];
   }
 
-  /** The value, or the default of the table. */
+  /** Returns the value of an option, or its default from the table. */
   valueOrDefault(name: string): string | undefined {
     return this.value(name) ?? this.#rows.get(name)?.default;
   }

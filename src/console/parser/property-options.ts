@@ -1,4 +1,4 @@
-/** `key=value` arguments of the command line, and the files that may complement them. */
+/** Collects properties from `key=value` options and from the corresponding file options. */
 
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
@@ -6,7 +6,10 @@ import { clientProperties } from '../connection/target.ts';
 import { parsePairs, readPropertiesFile } from '../files/properties-file.ts';
 import type { ParsedOptions } from './parsed-options.ts';
 
-/** An option and its old name must not be combined. The old name alone leads to the warning of Kafka's tool. */
+/**
+ * Returns the name under which a renamed option was given. The old name prints a deprecation warning, and using both
+ * names is an error.
+ */
 export function resolveRenamedOption(
   context: CommandContext,
   options: ParsedOptions,
@@ -27,7 +30,7 @@ export function resolveRenamedOption(
   return old;
 }
 
-/** The properties of a file, overridden by those of the command line. */
+/** Returns the properties from the file, overridden by those on the command line. */
 export async function gatherProperties(
   context: CommandContext,
   options: ParsedOptions,

@@ -1,6 +1,6 @@
 /**
- * Tables for a screen that is drawn again and again: each row is one line, whatever the width. The first column gives way
- * first, down to a least width; then the last columns are left out.
+ * Draws tables for a live screen, with exactly one line per row at any width. The first column shrinks down to a
+ * minimum width, and then the last columns are dropped.
  */
 
 import { cellText } from './cell-text.ts';
@@ -9,9 +9,9 @@ import type { Column, Sheet } from './shown.ts';
 import { displayWidth } from './width.ts';
 
 const GAP = 2;
-const LEAST_FIRST = 12;
+const MIN_FIRST_WIDTH = 12;
 
-/** Cut to the width, with a sign that something is missing. */
+/** Truncates text to `width` columns, ending with an ellipsis. */
 export function shortened(text: string, width: number): string {
   if (displayWidth(text) <= width) return text;
   let kept = '';
@@ -37,7 +37,7 @@ export function fitTable({ columns, rows }: Sheet, width: number, paint: Paint):
   const [first = 0, ...others] = natural;
   let count = others.length;
   const room = () => width - others.slice(0, count).reduce((sum, one) => sum + one + GAP, 0);
-  while (count > 0 && room() < Math.min(first, LEAST_FIRST)) count--;
+  while (count > 0 && room() < Math.min(first, MIN_FIRST_WIDTH)) count--;
   const widths = [Math.max(1, Math.min(first, room())), ...others.slice(0, count)];
   const line = (cells: readonly string[], markOf: (column: Column, at: number) => Parameters<Paint>[0] | undefined) =>
     widths

@@ -1,4 +1,4 @@
-/** The output format: that of --output, else a table on a terminal and Kafka's text everywhere else. */
+/** Selects the output format: the value of --output, or else a table on a terminal and Kafka's text otherwise. */
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';

@@ -1,4 +1,4 @@
-/** The length of the longest text. Math.max itself fails with more than some 100,000 arguments. */
+/** Returns the length of the longest string. Spreading into Math.max would fail above roughly 100,000 strings. */
 export function longest(texts: readonly string[]): number {
   return texts.reduce((width, text) => Math.max(width, text.length), 0);
 }

@@ -1,6 +1,6 @@
 /**
- * A table that is wider than the terminal. Text goes on below in its column, between words. A name that is too long for its
- * column stays in one piece, so that it can be copied, and the rest of its row follows on the next line.
+ * Draws a table that is wider than the terminal. Cells wrap between words within their column. A name that is too long
+ * for its column stays unbroken, so that it can be copied, and the rest of its row continues on the next line.
  */
 import type { Paint } from './paint.ts';
 import { displayWidth } from './width.ts';
@@ -16,13 +16,13 @@ export interface NarrowCell {
 
 export interface NarrowSettings {
   readonly paint: Paint;
-  /** The width of the terminal, and those of the columns. */
+  /** The width of the terminal. */
   readonly columns: number;
   readonly widths: readonly number[];
   readonly gap: number;
 }
 
-/** A line of a row, with what stands in it already. */
+/** One output line of a row, filled from left to right. */
 class Line {
   text = '';
   used = 0;
@@ -61,7 +61,7 @@ class RowLines {
     }
   }
 
-  /** Where it would begin in its column, or further to the left if it fits only there. */
+  /** Places an unbreakable cell at the start of its column, or further left if it would not fit there. */
   #putWhole(text: string, start: number, painted: string): void {
     const { columns } = this.#settings;
     const from = Math.max(0, Math.min(start, columns - displayWidth(text)));
@@ -82,7 +82,7 @@ function rowText(cells: readonly NarrowCell[], settings: NarrowSettings): string
   return row.lines.map(({ text }) => `${text.trimEnd()}\n`).join('');
 }
 
-/** Below each other, where the terminal is too narrow for columns at all. */
+/** Prints each cell on its own line, for terminals that are too narrow for columns. */
 export function listText(heads: readonly string[], rows: readonly (readonly NarrowCell[])[], paint: Paint): string {
   const width = Math.max(...heads.map(displayWidth));
   const line = ({ text, mark }: NarrowCell, at: number) => {

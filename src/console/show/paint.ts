@@ -1,4 +1,4 @@
-/** Colours on terminals that have them. chalk is loaded only then. */
+/** Applies colours on terminals that support them. chalk is loaded only in that case. */
 import type { Mark } from './shown.ts';
 
 export type Paint = (mark: Mark | 'head', text: string) => string;
@@ -8,7 +8,7 @@ const plain: Paint = (_, text) => text;
 export async function paints(colour: boolean): Promise<Paint> {
   if (!colour) return plain;
   const { Chalk } = await import('chalk');
-  // The caller has decided that there are colours. Every colour terminal has these sixteen.
+  // The caller has already decided to use colours. Every colour terminal supports the basic sixteen.
   const chalk = new Chalk({ level: 1 });
   const styles = {
     head: chalk.bold,

@@ -1,4 +1,4 @@
-/** Numbers for people who watch them: `12,345`, `3.5 min`, `+120/s`. */
+/** Formats numbers for display, such as `12,345`, `3.5 min` and `+120/s`. */
 
 const UNITS = [
   ['d', 86_400_000],
@@ -11,14 +11,14 @@ export function countText(count: number): string {
   return Math.round(count).toLocaleString('en-US');
 }
 
-/** With two digits that matter: `850 ms`, `4.2 s`, `12 min`. */
+/** Formats a duration with at least two significant digits: `850 ms`, `4.2 s`, `12 min`. */
 export function spanText(ms: number): string {
-  const [unit, size] = UNITS.find(([, least]) => ms >= least) ?? (['ms', 1] as const);
+  const [unit, size] = UNITS.find(([, minimum]) => ms >= minimum) ?? (['ms', 1] as const);
   const amount = ms / size;
   return `${amount < 10 && unit !== 'ms' ? amount.toFixed(1).replace(/\.0$/, '') : Math.round(amount)} ${unit}`;
 }
 
-/** Less than one in ten seconds is none. */
+/** Formats a rate of change. Less than one per ten seconds counts as steady. */
 export function growthText(perSecond: number): string {
   if (Math.abs(perSecond) < 0.1) return 'steady';
   const amount = Math.abs(perSecond) < 10 ? Math.abs(perSecond).toFixed(1) : countText(Math.abs(perSecond));

@@ -1,9 +1,9 @@
 /**
- * The result of a command in a form for all formats: the data for JSON and YAML, and sheets of cells for tables and
- * CSV. A command creates it only when one of these formats is requested.
+ * A format-independent result of a command: data for JSON and YAML, and sheets of cells for tables and CSV. A command
+ * builds it only when one of these formats is requested.
  */
 
-/** Null is a missing value. A list is joined only when it is drawn. */
+/** A cell of a sheet. Null is a missing value. Each format joins lists in its own way. */
 export type Cell = string | number | boolean | null | readonly (string | number)[];
 
 /** The style of a cell on terminals with colours. */
@@ -14,7 +14,7 @@ export interface Column {
   readonly head: string;
   /** The name in the first line of CSV. */
   readonly key: string;
-  /** Numbers are aligned to the right. */
+  /** Whether the column is right-aligned, as numbers are. */
   readonly right?: boolean;
   /** Formats the column's numbers in tables, such as `10.6 KiB`. CSV always holds the plain number. */
   readonly format?: (value: number) => string;
@@ -34,13 +34,13 @@ export interface Sheet {
 
 export interface Shown {
   readonly data: unknown;
-  /** Without sheets the command's own text is printed. */
+  /** The tables. If there are none, the command's text output is printed. */
   readonly sheets: readonly Sheet[];
-  /** A single sheet for CSV, where there are several tables. */
+  /** The sheet to print as CSV. Defaults to the first of `sheets`. */
   readonly csv?: Sheet;
   /** Printed instead of an empty table. */
   readonly empty?: string;
-  /** Thrown after the result was printed. */
+  /** An error to throw after the result has been printed. */
   readonly failure?: Error;
 }
 

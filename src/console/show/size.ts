@@ -1,4 +1,4 @@
-/** Bytes for people: `12.5 MiB`. */
+/** Formats byte counts for display, such as `12.5 MiB`. */
 
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'] as const;
 

@@ -9,19 +9,19 @@ import { longestWord } from './wrap-words.ts';
 const GAP = 2;
 const SEPARATOR = ' '.repeat(GAP);
 /** Columns do not become narrower than this. */
-const LEAST_WIDTH = 8;
+const MIN_WIDTH = 8;
 
-/** A cluster may have more partitions than a function takes arguments, such as Math.max. */
-function widest(texts: readonly (readonly string[])[], column: number, least: number): number {
-  return texts.reduce((width, row) => Math.max(width, displayWidth(row[column] as string)), least);
+/** Avoids spreading into Math.max, because a cluster may have more partitions than a call can take arguments. */
+function widest(texts: readonly (readonly string[])[], column: number, minimum: number): number {
+  return texts.reduce((width, row) => Math.max(width, displayWidth(row[column] as string)), minimum);
 }
 
-/** Numbers and the words of headings stay whole. */
-function leastWidths({ columns }: Sheet, texts: readonly (readonly string[])[]): number[] {
+/** Returns the minimum column widths, which keep numbers and heading words unbroken. */
+function minWidths({ columns }: Sheet, texts: readonly (readonly string[])[]): number[] {
   return columns.map(({ head, right }, at) => {
     const width = widest(texts, at, 0);
     const isNumber = right || texts.every((row) => /^[\d.-]+$/.test(row[at] as string));
-    return Math.max(longestWord(head), isNumber ? width : Math.min(width, LEAST_WIDTH));
+    return Math.max(longestWord(head), isNumber ? width : Math.min(width, MIN_WIDTH));
   });
 }
 
@@ -29,14 +29,14 @@ function total(widths: readonly number[]): number {
   return widths.reduce((sum, width) => sum + width + GAP, -GAP);
 }
 
-/** The widths with which the table fits; undefined where none do. The widest columns are reduced first. */
-function squeeze(natural: readonly number[], least: readonly number[], available: number): number[] | undefined {
-  if (total(least) > available) return undefined;
-  // A record may have millions of characters, which would be taken off one by one.
+/** Shrinks the widest columns first until the table fits. Returns undefined if it cannot fit. */
+function squeeze(natural: readonly number[], minimum: readonly number[], available: number): number[] | undefined {
+  if (total(minimum) > available) return undefined;
+  // Clamp first, because the loop shrinks by one column per step and a record may have millions of characters.
   const widths = natural.map((width) => Math.min(width, available));
   while (total(widths) > available) {
-    const open = widths.flatMap((width, at) => (width > (least[at] as number) ? [width] : []));
-    const at = widths.findIndex((width, i) => width === Math.max(...open) && width > (least[i] as number));
+    const open = widths.flatMap((width, at) => (width > (minimum[at] as number) ? [width] : []));
+    const at = widths.findIndex((width, i) => width === Math.max(...open) && width > (minimum[i] as number));
     widths[at] = (widths[at] as number) - 1;
   }
   return widths;
@@ -46,7 +46,7 @@ export interface TableOptions {
   readonly paint: Paint;
   /** The width of the terminal; undefined for no limit. */
   readonly columns: number | undefined;
-  /** The least widths, with which a table continues one that was drawn before. */
+  /** Minimum column widths, used to continue a table that was partly drawn earlier. */
   readonly widths?: readonly number[];
   readonly withoutHead?: boolean;
 }
@@ -66,7 +66,7 @@ function drawNarrow(
   natural: readonly number[],
   { paint, columns = 0, withoutHead = false }: TableOptions,
 ): DrawnTable {
-  const widths = squeeze(natural, leastWidths(sheet, texts), columns);
+  const widths = squeeze(natural, minWidths(sheet, texts), columns);
   const rows = texts.map((row, r) =>
     row.map((text, at) => {
       const mark = markOf(sheet, sheet.rows[r]?.[at] as Cell, at);

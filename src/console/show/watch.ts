@@ -1,7 +1,7 @@
 /**
- * `--watch`: repeats a command. On a terminal each result is drawn over the one before, cut to the screen, and redrawn
- * when the screen's size changes; elsewhere the results follow each other. When a broker is away for a while that is
- * reported, and the command continues. It ends with Ctrl-C, or when the state is reached for which a command waits.
+ * `--watch`: repeats a command. On a terminal each result replaces the previous one, is cut to the screen, and is
+ * redrawn when the terminal is resized. In a pipe the results are appended. Broker outages are reported without ending
+ * the watch. It ends on Ctrl-C, or when the state that the command waits for is reached.
  */
 import { stripVTControlCharacters } from 'node:util';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
@@ -16,14 +16,14 @@ import type { Format } from './shown.ts';
 import { displayWidth } from './width.ts';
 
 const DEFAULT_SECONDS = 2;
-const LEAST_SECONDS = 0.1;
+const MIN_SECONDS = 0.1;
 const HOME = '\u001b[H';
 const CLEAR = '\u001b[2J\u001b[H';
 const CLEAR_LINE = '\u001b[K';
 const CLEAR_BELOW = '\u001b[J';
 
-/** Collects the output of a command until it is complete. */
-class PictureOutput implements Output {
+/** Buffers the output of one repetition. */
+class FrameOutput implements Output {
   readonly #real: Output;
   text = '';
 
@@ -71,13 +71,16 @@ function secondsOf(options: ParsedOptions): number {
   const text = options.value('watch');
   if (text === undefined) return DEFAULT_SECONDS;
   const seconds = /^\d+(?:\.\d+)?s?$/.test(text) ? Number.parseFloat(text) : Number.NaN;
-  if (!(seconds >= LEAST_SECONDS && seconds <= 86_400)) {
+  if (!(seconds >= MIN_SECONDS && seconds <= 86_400)) {
     throw usageError(`--watch takes seconds, not '${text}'`, 'for example --watch 5');
   }
   return seconds;
 }
 
-/** Long lines take several rows. The lines that do not fit are counted. The last row is reserved for the cursor. */
+/**
+ * Cuts lines to the screen and says how many were omitted. Long lines take several rows, and the cursor needs the last
+ * row.
+ */
 function cutToScreen(lines: readonly string[], rows: number, columns: number): readonly string[] {
   const heights = lines.map((line) => Math.max(1, Math.ceil(displayWidth(stripVTControlCharacters(line)) / columns)));
   const available = Math.max(3, rows - 1);
@@ -91,7 +94,7 @@ function cutToScreen(lines: readonly string[], rows: number, columns: number): r
 }
 
 class Watch {
-  readonly #CommandOf: CommandClass;
+  readonly #commandClass: CommandClass;
   readonly #options: ParsedOptions;
   readonly #context: CommandContext;
   readonly #format: Format;
@@ -99,13 +102,13 @@ class Watch {
   readonly #end = new Cancellation();
   #wake: () => void = () => undefined;
   #stoppedBy: StopReason | undefined;
-  #picture = '';
+  #frame = '';
   #drawn = false;
-  /** Set after a result that will not change any more. */
+  /** Set once the result is final. */
   #exitCode: number | undefined;
 
-  constructor(CommandOf: CommandClass, options: ParsedOptions, context: CommandContext, format: Format) {
-    this.#CommandOf = CommandOf;
+  constructor(commandClass: CommandClass, options: ParsedOptions, context: CommandContext, format: Format) {
+    this.#commandClass = commandClass;
     this.#options = options;
     this.#context = { ...context, memory: new Map() };
     this.#format = format;
@@ -121,15 +124,15 @@ class Watch {
     const unsubscribe = this.#context.terminal?.onResize(() => {
       this.#drawn = false;
       this.#draw();
-      // The next result, which is requested at once, fits the new width.
+      // Fetch the next result immediately, so that it is laid out for the new width.
       this.#wake();
     });
     try {
       for (let first = true; this.#stoppedBy === undefined; first = false) {
-        // A broker that does not answer must not hold Ctrl-C.
-        const picture = await this.#end.race(this.#look(first));
-        if (picture === undefined || this.#stoppedBy !== undefined) break;
-        this.#picture = picture;
+        // An unresponsive broker must not delay Ctrl-C.
+        const frame = await this.#end.race(this.#runOnce(first));
+        if (frame === undefined || this.#stoppedBy !== undefined) break;
+        this.#frame = frame;
         this.#draw();
         if (this.#exitCode !== undefined) return this.#exitCode;
         await this.#wait();
@@ -143,15 +146,15 @@ class Watch {
     return this.#stoppedBy === 'SIGTERM' ? 143 : 130;
   }
 
-  async #look(first: boolean): Promise<string> {
-    const output = new PictureOutput(this.#context.output);
-    const command = new this.#CommandOf({ ...this.#context, output }, this.#options);
+  async #runOnce(first: boolean): Promise<string> {
+    const output = new FrameOutput(this.#context.output);
+    const command = new this.#commandClass({ ...this.#context, output }, this.#options);
     try {
       await printData(command, await command.run(), this.#format);
       if (command.isSettled) this.#exitCode = command.exitCode;
     } catch (error) {
       if (first || !(error instanceof KtsError) || error.exitCode === EXIT.usage) {
-        // What the command had found out before it failed.
+        // Print the partial output from before the failure.
         draw(this.#context.output, output.text);
         throw error;
       }
@@ -162,11 +165,11 @@ class Watch {
 
   #draw(): void {
     const { output, terminal } = this.#context;
-    if (!output.outIsTerminal) output.out(this.#picture);
+    if (!output.outIsTerminal) output.out(this.#frame);
     else {
       const time = new Date(this.#context.runtime.clock.nowMs()).toTimeString().slice(0, 8);
       const every = this.#seconds === 1 ? 'every second' : `every ${this.#seconds} seconds`;
-      const lines = [`${time}, ${every}; Ctrl-C ends it`, '', ...this.#picture.replace(/^\n|\n$/g, '').split('\n')];
+      const lines = [`${time}, ${every}; Ctrl-C ends it`, '', ...this.#frame.replace(/^\n|\n$/g, '').split('\n')];
       const shown = cutToScreen(lines, terminal?.rows ?? 24, terminal?.columns ?? 80);
       const text = shown.map((line) => `${line}${CLEAR_LINE}\n`).join('');
       draw(output, `${this.#drawn ? HOME : CLEAR}${text}${CLEAR_BELOW}`);
@@ -188,10 +191,10 @@ class Watch {
 }
 
 export function watch(
-  CommandOf: CommandClass,
+  commandClass: CommandClass,
   options: ParsedOptions,
   context: CommandContext,
   format: Format,
 ): Promise<number> {
-  return new Watch(CommandOf, options, context, format).run();
+  return new Watch(commandClass, options, context, format).run();
 }

@@ -1,4 +1,4 @@
-/** Measures how many columns of a terminal a text takes: wide characters take two, combining ones none. */
+/** Measures the terminal width of text. Wide characters take two columns and combining characters none. */
 
 const NON_ASCII = /[^\u0000-\u007e]/;
 const COMBINING = /\p{M}|\p{Cf}/u;

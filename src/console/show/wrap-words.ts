@@ -1,4 +1,4 @@
-/** Breaks text into lines between words. A word that is too long stays in one piece. */
+/** Wraps text between words. A word that is longer than a line is not broken. */
 import { displayWidth } from './width.ts';
 
 export function wrapWords(text: string, columns: number): string[] {
@@ -17,7 +17,7 @@ export function wrapWords(text: string, columns: number): string[] {
   return lines;
 }
 
-/** A record may have more words than a function takes arguments, such as Math.max. */
+/** Avoids spreading into Math.max, because a record may have more words than a call can take arguments. */
 export function longestWord(text: string): number {
   return text.split(/\s/).reduce((width, word) => Math.max(width, displayWidth(word)), 0);
 }

@@ -1,5 +1,5 @@
 /**
- * Prints plain data as YAML: lists, maps, texts, numbers, true, false and null. Texts that could be read as another
+ * Formats plain data as YAML: lists, maps, strings, numbers, booleans and null. Strings that could be read as another
  * type are quoted.
  */
 
@@ -27,7 +27,7 @@ function leaf(value: unknown): string {
   return typeof value === 'object' && value !== null ? '{}' : scalar(value);
 }
 
-/** Lists of plain values are printed on one line. */
+/** Lists of numbers are printed on one line. */
 function isShortList(value: unknown): value is readonly unknown[] {
   return Array.isArray(value) && value.every((entry) => typeof entry === 'number');
 }

@@ -1,6 +1,6 @@
 /**
- * Handles a missing topic name: on a terminal it asks for one and lists the topics, elsewhere it is an error that lists
- * them.
+ * Handles a missing topic name. On a terminal it lists the topics and prompts for one. Otherwise it fails with an error
+ * that lists them.
  */
 
 import { nearestWord } from '../../base/nearest.ts';
@@ -10,14 +10,14 @@ import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { canPrompt, readLine } from '../prompt.ts';
 
-/** The most names that are listed. The others are only counted. */
+/** The maximum number of names to list. The rest are only counted. */
 const LISTED = 20;
 
 interface Question {
   readonly question: string;
   readonly hint: string;
-  /** The beginning of a name is not enough: the answer cannot be taken back. */
-  readonly isFinal?: boolean;
+  /** Whether the action is irreversible, in which case a prefix of a name is not accepted. */
+  readonly isIrreversible?: boolean;
 }
 
 function listOf(names: readonly string[]): string {
@@ -33,19 +33,19 @@ async function namesOf(cluster: ClusterClient): Promise<string[]> {
     .sort();
 }
 
-/** The topic for an answer, which is a name or a number of the list that was shown. */
-function chosen(answer: string, names: readonly string[], isFinal: boolean): string | undefined {
+/** Resolves the user's reply, which is a name, a number from the list, or a unique prefix. */
+function chosen(answer: string, names: readonly string[], isIrreversible: boolean): string | undefined {
   if (names.includes(answer)) return answer;
   const number = /^\d+$/.test(answer) ? Number(answer) : 0;
   if (number >= 1) return names.slice(0, LISTED)[number - 1];
-  const beginning = answer === '' || isFinal ? [] : names.filter((name) => name.startsWith(answer));
+  const beginning = answer === '' || isIrreversible ? [] : names.filter((name) => name.startsWith(answer));
   return beginning.length === 1 ? beginning[0] : undefined;
 }
 
 export async function askForTopic(
   context: CommandContext,
   cluster: ClusterClient,
-  { question, hint, isFinal = false }: Question,
+  { question, hint, isIrreversible = false }: Question,
 ): Promise<string> {
   const names = await namesOf(cluster);
   if (names.length === 0) throw usageError('there is no topic yet', 'kts topics --create NAME makes one');
@@ -58,7 +58,7 @@ export async function askForTopic(
     err(`${question} `);
     const answer = await readLine(context);
     if (answer === undefined) throw usageError(question, hint);
-    const name = chosen(answer.trim(), names, isFinal);
+    const name = chosen(answer.trim(), names, isIrreversible);
     if (name !== undefined) return name;
     const near = nearestWord(answer.trim(), names);
     err(near === undefined ? 'a name or a number of the list, please\n' : `there is none; did you mean ${near}?\n`);
@@ -74,7 +74,7 @@ export async function askForNewTopic(context: CommandContext, question: string):
   return answer;
 }
 
-/** For a consumer: when there is only one topic, it is used without a question. */
+/** Chooses the topic for a consumer. If only one topic exists, it is used without a prompt. */
 export async function topicToRead(context: CommandContext, cluster: ClusterClient): Promise<string> {
   const names = await namesOf(cluster);
   const [only] = names;

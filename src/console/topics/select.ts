@@ -6,7 +6,7 @@ import { type ListedTopic, listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { CommandError } from '../command-error.ts';
 
-/** An invalid pattern is an error with a message for people. */
+/** Compiles a topic pattern, and throws a usage error if it is invalid. */
 export function patternOf(text: string): RegExp {
   try {
     return topicPattern(text);
@@ -29,8 +29,8 @@ export function matching(
   return matchingTopics(topics, pattern === undefined ? undefined : patternOf(pattern), { excludeInternal });
 }
 
-/** The regular expression for a pattern of a shell, or the name that is nearest. */
-function meantTopics(pattern: string, names: readonly string[]): string | undefined {
+/** Suggests the regex equivalent of a shell glob, or else the most similar topic name. */
+function suggestTopic(pattern: string, names: readonly string[]): string | undefined {
   const asRegex = /^[\w.*-]+$/.test(pattern) ? pattern.replace(/(?<!\.)\*/g, '.*') : pattern;
   if (asRegex === pattern) return nearestWord(pattern, names);
   const expression = topicPattern(asRegex);
@@ -38,7 +38,7 @@ function meantTopics(pattern: string, names: readonly string[]): string | undefi
 }
 
 export function noSuchTopic(pattern: string, names: Iterable<string>): CommandError {
-  const near = meantTopics(pattern, [...names]);
+  const near = suggestTopic(pattern, [...names]);
   return new CommandError(`there is no topic '${pattern}'`, {
     stage: 'run',
     exitCode: EXIT.notFound,
@@ -50,11 +50,11 @@ export function noSuchTopic(pattern: string, names: Iterable<string>): CommandEr
 interface SelectOptions {
   readonly ifExists: boolean;
   readonly excludeInternal: boolean;
-  /** A topic that exists is meant by its own name alone, which Kafka's tools do not heed. */
+  /** Whether the name of an existing topic matches only that topic. Kafka's tools always treat it as a regex. */
   readonly prefersExactNames?: boolean;
 }
 
-/** The matching names. No match is an error, unless --if-exists is given. */
+/** Returns the matching topic names. No match is an error, unless --if-exists is given. */
 export async function selectTopics(
   cluster: ClusterClient,
   pattern: string | undefined,

@@ -28,7 +28,7 @@ function watchOf(bootstrap: string, named: readonly string[], reachable: readonl
         ? Object.assign(new Error(code), { code })
         : new LinkError(`it speaks ${speaks}`, { speaks });
     const error = reachable.includes(text) ? null : failure;
-    watch.heard({ address: address(text), error });
+    watch.onAttempt({ address: address(text), error });
   };
 }
 

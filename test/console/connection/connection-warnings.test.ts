@@ -16,24 +16,24 @@ beforeEach(() => {
   isClosed = false;
 });
 
-function newsIn(mode: 'default' | 'strict'): ConnectionWarnings {
+function warningsIn(mode: 'default' | 'strict'): ConnectionWarnings {
   const context = commandContext({ mode, output, runtime: { timers: time } });
   return new ConnectionWarnings(context, () => isClosed);
 }
 
 it('names the address and the reason within a second, and tells when it works again', () => {
-  const news = newsIn('default');
-  news.heard({ address, error: refused });
+  const warnings = warningsIn('default');
+  warnings.onAttempt({ address, error: refused });
   time.advance(800);
   expect(output.errors).toBe('kts: queue:9092 cannot be reached: connection refused; trying again\n');
-  news.heard({ address, error: refused });
-  news.heard({ address, error: null });
+  warnings.onAttempt({ address, error: refused });
+  warnings.onAttempt({ address, error: null });
   time.advance(5_000);
   expect(output.errors.split('\n').slice(1)).toEqual(['kts: queue:9092 works again', '']);
 });
 
 it("writes as Kafka's log does in strict mode", () => {
-  newsIn('strict').heard({ address, error: refused });
+  warningsIn('strict').onAttempt({ address, error: refused });
   time.advance(800);
   expect(output.errors).toBe(
     'WARN Connection to node queue:9092 could not be established. Node may not be available. (connection refused)\n',
@@ -41,7 +41,7 @@ it("writes as Kafka's log does in strict mode", () => {
 });
 
 it.each([
-  ['it was over within a moment', (news: ConnectionWarnings) => news.heard({ address, error: null })],
+  ['it was over within a moment', (warnings: ConnectionWarnings) => warnings.onAttempt({ address, error: null })],
   [
     'the client was closed',
     () => {
@@ -49,9 +49,9 @@ it.each([
     },
   ],
 ])('says nothing when %s', (_, then) => {
-  const news = newsIn('default');
-  news.heard({ address, error: refused });
-  then(news);
+  const warnings = warningsIn('default');
+  warnings.onAttempt({ address, error: refused });
+  then(warnings);
   time.advance(5_000);
   expect(output.errors).toBe('');
 });
