@@ -64,7 +64,7 @@ function printLine(text) {
 
 function tooOld() {
   var running = process.version + ' (' + process.execPath + ')';
-  var get = 'get one from nodejs.org, or beside this package: npm install node@' + MIN_NODE_MAJOR;
+  var get = 'install it from nodejs.org, or next to this package with: npm install node@' + MIN_NODE_MAJOR;
   printLine('needs Node.js ' + MIN_NODE_MAJOR + ' or newer; this is ' + running + '; ' + get);
   process.exitCode = 1;
 }
@@ -296,7 +296,7 @@ function load() {
   }
   if (!fromSource && fs.existsSync(root + '/dist/start.js')) return import('../dist/start.js');
   if (fs.existsSync(root + '/src/entry/start.ts')) return import('../src/entry/start.ts');
-  return Promise.reject(new Error('this copy was not built; run: npm run build'));
+  return Promise.reject(new Error('this copy of kts has not been built; run: npm run build'));
 }
 
 if (Number(process.versions.node.split('.')[0]) < MIN_NODE_MAJOR) handOver();

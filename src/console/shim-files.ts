@@ -36,7 +36,7 @@ export function ktsCommand({ node, script }: ShimPaths): string {
 export function scriptHead(paths: ShimPaths): string {
   const lines = Object.entries({ KTS_STRICT: '1', ...paths.env }).map(([name, value]) => `${name}=${quoted(value)}`);
   const names = ['KTS_STRICT', ...Object.keys(paths.env)].join(' ');
-  return `#!/bin/sh\n# kts in the place of Kafka's script, ${SHIM_MARK}: call that again rather than edit this.\n${lines.join('\n')}\nexport ${names}\n`;
+  return `#!/bin/sh\n# Runs kts in place of Kafka's script. This file is ${SHIM_MARK}; run that again instead of editing it.\n${lines.join('\n')}\nexport ${names}\n`;
 }
 
 /** Sets `$here` to the directory of the running script, as Kafka's scripts do. */

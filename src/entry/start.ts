@@ -39,7 +39,7 @@ async function unknownCommand(words: readonly string[]): Promise<KtsError> {
   if (program !== undefined) return new KtsError(program.why, { hint: program.instead, exitCode: EXIT.usage });
   const { suggestCommand } = await import('../console/errors/suggest-command.ts');
   const suggestion = suggestCommand(await allTables(), words);
-  return new KtsError(`there is no command '${words[0]}'`, {
+  return new KtsError(`unknown command '${words[0]}'`, {
     hint: suggestion === undefined ? 'kts --help lists the commands' : `did you mean: ${suggestion}`,
     exitCode: EXIT.usage,
   });
@@ -55,8 +55,8 @@ async function checkHelpArguments([command, subcommand]: readonly string[]): Pro
   if (names.includes(subcommand)) return;
   const { nearestWord } = await import('../base/nearest.ts');
   const near = nearestWord(subcommand, names);
-  throw new KtsError(`${command} has no '${subcommand}'`, {
-    hint: near === undefined ? `kts help ${command} has all about it` : `did you mean: kts help ${command} ${near}`,
+  throw new KtsError(`unknown ${command} subcommand '${subcommand}'`, {
+    hint: near === undefined ? `kts help ${command} shows its usage` : `did you mean: kts help ${command} ${near}`,
     exitCode: EXIT.usage,
   });
 }

@@ -115,7 +115,7 @@ describe('exit codes and errors', () => {
     fs.copyFileSync(BIN, path.join(bare, 'kts.js'));
     fs.copyFileSync(path.join(directory, 'package.json'), path.join(directory, 'bare', 'package.json'));
     const result = await ended(launch([], {}, path.join(bare, 'kts.js')));
-    expect(result).toMatchObject({ code: 1, stderr: 'kts: this copy was not built; run: npm run build\n' });
+    expect(result).toMatchObject({ code: 1, stderr: 'kts: this copy of kts has not been built; run: npm run build\n' });
   });
 
   it('starts without a place for compiled code', async () => {

@@ -253,7 +253,7 @@ describe('a missing topic', () => {
     const byNumber = await ask('1\n');
     expect(byNumber.stderr).toMatch(/^ +1 {2}1st\n +2 {2}many\n +3 {2}orders\nwhich topic shall be read\? /);
     expect(byNumber.stdout).toContain('值1');
-    expect((await ask('ordrs\n1s\n')).stderr).toContain('there is none; did you mean orders?');
+    expect((await ask('ordrs\n1s\n')).stderr).toContain('no such topic; did you mean orders?');
     expect(await ask('')).toMatchObject({ exitCode: 2 });
     const created = await kts('topics --create', { terminal: TERMINAL, stdin: 'asked\n' });
     expect(created.stdout).toBe('Created topic asked.\n');
@@ -268,7 +268,7 @@ describe('a missing topic', () => {
     await kts('console-producer only', { ...alone, stdin: 'x\n' });
     const run = await kts('console-consumer --to now', alone);
     expect(run).toMatchObject({ stdout: 'x\n', exitCode: 0 });
-    expect(run.stderr).toContain('kts: reading only, the only topic there is\n');
+    expect(run.stderr).toContain('kts: reading only, the only topic in the cluster\n');
   });
 });
 
@@ -282,7 +282,7 @@ describe('--watch', () => {
         stop = stopIt;
       },
       onOutput: (text) => {
-        if (text.includes('Ctrl-C ends it') && ++pictures === 3) stop('SIGINT');
+        if (text.includes('Ctrl-C to exit') && ++pictures === 3) stop('SIGINT');
       },
     });
     const run = await watching;

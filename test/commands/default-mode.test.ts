@@ -147,7 +147,7 @@ describe('topics whose names look alike', () => {
   });
 });
 
-it("says nothing of a node's own keys in the file of --command-config", async () => {
+it("says nothing of a node's own keys in the --command-config file", async () => {
   const directory = mkdtempSync(join(tmpdir(), 'kts-client-'));
   try {
     const properties = { node: 'process.roles=broker\nnode.id=1\nlog.dirs=a\n', client: 'node.id=1\n' };

@@ -12,7 +12,8 @@ import { plainName } from '../../src/console/parser/parsed-options.ts';
 
 export const FOLDER = path.resolve(import.meta.dirname, '../../docs/reference/commands');
 export const FRONT_PAGE = path.resolve(FOLDER, '../commands.md');
-const NOTES = '<!-- notes: written by hand, kept when this page is written anew -->';
+const NOTES = '<!-- notes: kept when this page is regenerated -->';
+const NOTES_PATTERN = /<!-- notes: .*-->([\s\S]*)<!-- end of notes -->/;
 const NOTES_END = '<!-- end of notes -->';
 const LIST = '## All commands\n';
 
@@ -64,7 +65,7 @@ function optionsTable(tool: string, rows: readonly OptionRow[]): string {
         .join('')
     );
   });
-  return `\n| option | |\n|---|---|\n${bodies.join('')}`;
+  return `\n| Option | Description |\n|---|---|\n${bodies.join('')}`;
 }
 
 function usageOf(table: ToolTable): string {
@@ -94,28 +95,26 @@ function scriptingSection(table: ToolTable): string {
   const rows = [...table.options, ...table.subcommands.filter((sub) => !sub.ktsOnly).flatMap((sub) => sub.options)];
   // Some options are ktsOnly only after a subcommand, because Kafka's tool accepts them before it.
   const known = new Set(rows.filter((row) => row.ktsOnly !== true).map((row) => row.names[0] as string));
-  const own = [...new Set(rows.map((row) => row.names[0] as string))].filter((name) => !known.has(name));
+  const ktsOptions = [...new Set(rows.map((row) => row.names[0] as string))].filter((name) => !known.has(name));
   const subcommands = table.subcommands.filter((sub) => sub.ktsOnly).map((sub) => sub.name);
   const hasWord = table.word !== undefined && !table.takesCommand;
-  const unknown = [...own, ...subcommands, ...(hasWord ? [table.word?.name as string] : [])];
+  const unknown = [...ktsOptions, ...subcommands, ...(hasWord ? [table.word?.name as string] : [])];
   const isJoptsimple = table.parser === 'joptsimple';
   const help = isJoptsimple ? 'on stderr, with exit code 1' : `on stdout, with exit code ${table.strictHelpExit ?? 0}`;
-  const lacks = unknown.length === 0 ? '' : ` It does not know ${listed(unknown)}.`;
+  const lacks = unknown.length === 0 ? '' : ` Strict mode does not accept ${listed(unknown)}.`;
   return `## In scripts
 
 ${codes}
 
-As \`${script}\` ([shims](shims.md)) it prints what Kafka's tool prints and ends with 0 or 1; its help is ${help}.${lacks}
+When called as \`${script}\` (see [shims](shims.md)), the command runs in strict mode: it prints the same output as Kafka's tool and exits with 0 or 1. Its help is printed ${help}.${lacks}
 `;
 }
 
-const EXIT_CODES = '0 fine, 1 failed, 2 usage, 3 not found, 4 refused, 5 unreachable, 6 partly done';
+const EXIT_CODES = '0 success, 1 failure, 2 invalid usage, 3 not found, 4 rejected, 5 unreachable, 6 partial success';
 
 /** Returns the notes of an existing page. */
 export function notesOf(page: string): string {
-  const at = page.indexOf(NOTES);
-  const end = page.indexOf(NOTES_END);
-  return at < 0 || end < at ? '' : page.slice(at + NOTES.length, end).trim();
+  return NOTES_PATTERN.exec(page)?.[1]?.trim() ?? '';
 }
 
 export function pageFile(name: string): string {
@@ -141,7 +140,7 @@ ${wrapped(`${usageOf(table)}\n${scriptingSection(table)}`)}`;
 
 /** Returns the index page, whose text above the command list is preserved. */
 export function frontPage(): string {
-  const [hand = ''] = existing(FRONT_PAGE).split(LIST);
+  const [introduction = ''] = existing(FRONT_PAGE).split(LIST);
   const rows = ALL_TABLES.map(({ name, summary }) => `| [${name}](commands/${name}.md) | ${cell(summary)} |\n`);
-  return `${hand.trimEnd()}\n\n${LIST}\n| command | |\n|---|---|\n${rows.join('')}`;
+  return `${introduction.trimEnd()}\n\n${LIST}\n| Command | Description |\n|---|---|\n${rows.join('')}`;
 }

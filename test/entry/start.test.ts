@@ -8,10 +8,10 @@ const IO = { stdin, stdout, env: {}, onStop: () => () => undefined };
 
 describe('help', () => {
   it.each([
-    ['topisc', "there is no command 'topisc'", 'did you mean: kts topics'],
-    ['cluster nope', "cluster has no 'nope'", 'kts help cluster has all about it'],
+    ['topisc', "unknown command 'topisc'", 'did you mean: kts topics'],
+    ['cluster nope', "cluster has no 'nope'", 'kts help cluster shows its usage'],
     ['cluster stat', "cluster has no 'stat'", 'did you mean: kts help cluster start'],
-    ['topics orders', "topics has no 'orders'", 'kts help topics has all about it'],
+    ['topics orders', "topics has no 'orders'", 'kts help topics shows its usage'],
   ])('%s names the wrong word', async (words, message, hint) => {
     await expect(start(['help', ...words.split(' ')], IO)).rejects.toMatchObject({ message, hint, exitCode: 2 });
   });

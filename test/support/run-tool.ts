@@ -134,7 +134,7 @@ const STALL_TOLERANT_RUNTIME: Runtime = {
 /** Removes the warnings about slow brokers, which appear occasionally on a busy machine. */
 export function withoutDelays(errors: string): string {
   const rest = errors.replace(/^.*\bno answer for 0\.5 s\b.*\n/gm, '');
-  return rest === errors ? errors : rest.replace(/^.* (?:works|is established) again\.?\n/gm, '');
+  return rest === errors ? errors : rest.replace(/^.* (?:is reachable|is established) again\.?\n/gm, '');
 }
 
 export interface ContextOptions extends Omit<ToolOptions, 'runtime'> {
@@ -197,7 +197,7 @@ export async function runTool(argv: readonly string[], options: ToolOptions = {}
   const context = commandContext(options);
   const { output } = context;
   const load = COMMANDS[name];
-  if (load === undefined) throw new TypeError(`there is no command ${name}`);
+  if (load === undefined) throw new TypeError(`unknown command ${name}`);
   let exitCode: number;
   try {
     exitCode = await runCommand((await load()).default, words, context);

@@ -54,11 +54,11 @@ const TOPIC_OPTIONS: ReadonlySet<string> = new Set([
 
 const WORDS: Readonly<Record<string, readonly Candidate[]>> = {
   profile: [
-    { word: 'list', what: 'the profiles' },
-    { word: 'use', what: 'work with a profile' },
-    { word: 'leave', what: 'work without a profile again' },
-    { word: 'set', what: 'make or change a profile' },
-    { word: 'remove', what: 'take a profile away' },
+    { word: 'list', what: 'list the profiles' },
+    { word: 'use', what: 'activate a profile' },
+    { word: 'leave', what: 'deactivate the active profile' },
+    { word: 'set', what: 'create or change a profile' },
+    { word: 'remove', what: 'delete a profile' },
   ],
   completion: ['bash', 'zsh', 'fish'].map((word) => ({ word, what: `the script for ${word}` })),
 };

@@ -4,16 +4,16 @@ import { flag, HELP, tool, VERSION } from '../../console/options/table.ts';
 export const completionTable = tool({
   name: 'completion',
   parser: 'joptsimple',
-  summary: 'print the script that lets a shell complete commands, options, topics and groups',
+  summary: 'print a shell completion script for commands, options, topics and groups',
   word: { name: 'bash|zsh|fish', help: 'the shell' },
   options: [
-    flag('--candidates', 'print what may stand at the last of the words behind --', { ktsOnly: true }),
+    flag('--candidates', 'print the completions for the last argument after --; used by the scripts', { ktsOnly: true }),
     HELP,
     VERSION,
   ],
   examples: [
-    { what: 'bash: in ~/.bashrc', line: 'source <(kts completion bash)' },
-    { what: 'zsh: in ~/.zshrc, behind compinit', line: 'source <(kts completion zsh)' },
-    { what: 'fish', line: 'kts completion fish > ~/.config/fish/completions/kts.fish' },
+    { what: 'for bash, add this to ~/.bashrc', line: 'source <(kts completion bash)' },
+    { what: 'for zsh, add this to ~/.zshrc after compinit', line: 'source <(kts completion zsh)' },
+    { what: 'for fish, run this once', line: 'kts completion fish > ~/.config/fish/completions/kts.fish' },
   ],
 });

@@ -6,7 +6,7 @@
 const BASH = `# kts for bash: source <(kts completion bash)
 _kts() {
   local line word words=()
-  # Bash cuts words like localhost:9092 or a=b in pieces: a word that no blank stands before belongs to the one before it.
+  # Bash splits words such as localhost:9092 or a=b. Rejoin the parts that are not separated by whitespace.
   local rest="\${COMP_LINE:0:COMP_POINT}"
   local cur="\${rest##*[[:space:]]}"
   local skip="\${cur%"\${COMP_WORDS[COMP_CWORD]}"}"
@@ -28,7 +28,7 @@ _kts() {
     else
       line="\${line%%$'\\t'*}"
       line="\${line#"$skip"}"
-      # Any client may have given a group a name that a shell would run.
+      # Quote the name, because any client can create a group whose name is shell code.
       [[ $line == *[!a-zA-Z0-9_.:=,@%+/-]* ]] && printf -v line %q "$line"
       COMPREPLY+=("$line")
     fi

@@ -35,13 +35,13 @@ function unexpectedKeys({ type, operation, keys }: FaultOf<'unexpected keys'>): 
   const inSet = inSetOrder(keys, (key) => key);
   if (type === 'ips') {
     const text = `Only connection quota configs can be added for 'ips' using --bootstrap-server. Unexpected config names: ${inSet.join(', ')}`;
-    return invalidArgument(`${keys.join(', ')}: ips have connection quotas only`, IP_QUOTAS.join(', '), text);
+    return invalidArgument(`${keys.join(', ')}: only connection quotas can be set for ips`, IP_QUOTAS.join(', '), text);
   }
   const kind = type === 'clients' ? 'quota' : 'quota and SCRAM credential';
   const credentials = type === 'users' ? `; credentials: ${SCRAM_MECHANISMS.join(', ')}` : '';
   const verb = operation === 'set' ? 'added' : 'deleted';
   return invalidArgument(
-    `${keys.join(', ')}: ${type} have ${kind} only`,
+    `${keys.join(', ')}: only ${kind} configs can be set for ${type}`,
     `quotas: ${QUOTAS.join(', ')}${credentials}`,
     `Only ${kind} configs can be ${verb} for '${type}' using --bootstrap-server. Unexpected config names: ${inSet.join(',')}`,
   );
@@ -53,15 +53,15 @@ function credentialError({ mechanism, problem, iterations }: FaultOf<'credential
   switch (problem) {
     case 'no password': {
       const strictText = `Invalid credential property ${mechanism.replaceAll('-', '_')}=[hidden]`;
-      return invalidArgument(`${mechanism} takes a password`, example, strictText);
+      return invalidArgument(`${mechanism} requires a password`, example, strictText);
     }
     case 'iterations are no number':
-      return invalidArgument(`${mechanism}: the iterations are a number`, example, noNumber);
+      return invalidArgument(`${mechanism}: iterations must be a number`, example, noNumber);
     case 'too many iterations':
-      return invalidArgument(`${mechanism} takes ${MAX_ITERATIONS} iterations at most`, example, noNumber);
+      return invalidArgument(`${mechanism} allows at most ${MAX_ITERATIONS} iterations`, example, noNumber);
     case 'too few iterations': {
       const strictText = `Iterations ${iterations} is less than the minimum ${MIN_ITERATIONS} required for ${mechanism}`;
-      return invalidArgument(`${mechanism} takes ${MIN_ITERATIONS} iterations at least`, example, strictText);
+      return invalidArgument(`${mechanism} requires at least ${MIN_ITERATIONS} iterations`, example, strictText);
     }
   }
 }
@@ -84,17 +84,17 @@ function validationError(fault: ConfigFault): Error {
     case 'credential of all users': {
       const text =
         'The use of --entity-default or --user-defaults is not allowed with User SCRAM Credentials using --bootstrap-server.';
-      return invalidArgument('credentials belong to one user', '--user NAME', text);
+      return invalidArgument('SCRAM credentials cannot be set for the default user', 'pass --user NAME', text);
     }
     case 'quotas beside credentials': {
       const text =
         "Cannot alter both quota and SCRAM credential configs simultaneously for 'users' using --bootstrap-server.";
-      return invalidArgument('quotas and credentials are changed apart', 'call it twice', text);
+      return invalidArgument('quotas and SCRAM credentials cannot be changed together', 'use a separate command for each', text);
     }
     case 'quota is no number': {
       const { key, value } = fault;
       const strictText = `Cannot parse quota configuration value for ${key}: ${value}`;
-      return invalidArgument(`${key} takes a number, not '${value}'`, undefined, strictText);
+      return invalidArgument(`${key} must be a number, not '${value}'`, undefined, strictText);
     }
     case 'quotas are not set': {
       const hint = 'kts configs --describe shows what is set';
@@ -114,7 +114,7 @@ export async function alter(
 ): Promise<void> {
   if (entities.types.length !== entities.names.length) {
     const text = 'An entity name must be specified for every entity type';
-    throw usageError('a name for each type, please', 'one --entity-name or --entity-default each', text);
+    throw usageError('each entity type requires a name', 'add --entity-name or --entity-default after each --entity-type', text);
   }
   const fault = await alterEntityConfigs(client, entities, changes, options);
   if (fault !== null) throw validationError(fault);

@@ -45,7 +45,7 @@ function parsePairs(text: string, whole = text): Map<string, string> {
   const wrong = pairs.find((pair) => pair.length !== 2);
   if (wrong !== undefined) {
     throw usageError(
-      `--add-config takes key=value, not '${redactPairs(whole) === whole ? wrong.join('=') : HIDDEN}'`,
+      `--add-config expects key=value pairs, but got '${redactPairs(whole) === whole ? wrong.join('=') : HIDDEN}'`,
       'for example --add-config retention.ms=60000,cleanup.policy=[compact,delete]',
       'Invalid entity config: all configs to be added must be in the format "key=val" or  "key=[val1,val2]" to group values which contain commas.',
     );
@@ -61,14 +61,14 @@ export async function changesOf(context: CommandContext, options: ParsedOptions)
   for (const key of set.keys()) {
     if (/^[$\w.-]*$/.test(key)) continue;
     throw usageError(
-      `'${key}' cannot be the name of a config`,
-      "names have letters, digits, '.', '_', '-' and '$'",
+      `invalid config name '${key}'`,
+      "a name may contain letters, digits, '.', '_', '-' and '$'",
       `Invalid character found for config key: ${key}`,
     );
   }
   const removed = options.values('delete-config').flatMap((list) => list.split(',').filter((word) => word !== ''));
   if (context.mode === 'default' && set.size + removed.length === 0) {
-    throw usageError('what shall be changed?', 'no config is named');
+    throw usageError('no configs to change', 'pass --add-config KEY=VALUE or --delete-config KEY');
   }
   return { set, removed: removed.map((word) => word.trim()) };
 }

@@ -22,8 +22,8 @@ function actionOf(options: ParsedOptions): ConfigsAction {
   const isBoth = options.has('describe') && options.has('alter');
   if (isBoth || (!options.has('describe') && !options.has('alter'))) {
     throw usageError(
-      isBoth ? '--describe and --alter do not go together' : 'configs needs an action',
-      'one of --describe, --alter',
+      isBoth ? '--describe and --alter cannot be combined' : 'configs needs an action',
+      'use one of --describe, --alter',
       'Command must include exactly one action: --describe, --alter',
     );
   }
@@ -31,7 +31,7 @@ function actionOf(options: ParsedOptions): ConfigsAction {
   for (const other of ['add-config', 'delete-config']) {
     if (!options.has(other)) continue;
     const strictText = `Option "[describe]" can't be used with option "[${other}]"`;
-    throw usageError(`--${other} does not go with --describe`, 'use --alter', strictText);
+    throw usageError(`--${other} cannot be combined with --describe`, 'use --alter', strictText);
   }
   return 'describe';
 }
@@ -46,8 +46,8 @@ function badType(type: string): CommandError {
   const all = ENTITY_TYPES.join(', ');
   const inKafkasOrder = ['broker-loggers', ...ENTITY_TYPES.filter((other) => other !== 'broker-loggers')].join(', ');
   return usageError(
-    `'${type}' is no type of what has configs`,
-    near === undefined ? `one of ${all}` : `did you mean ${near}?`,
+    `unknown entity type '${type}'`,
+    near === undefined ? `use one of ${all}` : `did you mean ${near}?`,
     `Invalid entity type ${type}, the entity type must be one of ${inKafkasOrder} with a --bootstrap-server or --bootstrap-controller argument`,
   );
 }
@@ -60,17 +60,17 @@ function checkTypes(types: readonly string[]): void {
   const twice = repeated(types);
   if (twice.length > 0) {
     const text = `Duplicate entity type(s) specified: ${twice.join(',')}`;
-    throw usageError(`${twice.join(', ')} were asked for twice`, 'name each type once, and one of it', text);
+    throw usageError(`duplicate entity type: ${twice.join(', ')}`, 'pass each type once, with one name', text);
   }
   for (const type of types) if (!isEntityType(type)) throw badType(type);
   if (types.length === 0) {
     const hint = 'for example --topic NAME, or --entity-type brokers --entity-name 1';
-    throw usageError('the configs of what?', hint, 'At least one entity type must be specified');
+    throw usageError('missing entity type', hint, 'At least one entity type must be specified');
   }
   if (types.length > 1 && !(types.length === 2 && types.includes('users') && types.includes('clients'))) {
     throw usageError(
-      `${types.join(' and ')} do not go together`,
-      'only users and clients do',
+      `${types.join(' and ')} cannot be combined`,
+      'only users and clients can be combined',
       "Only 'users' and 'clients' entity types may be specified together",
     );
   }
@@ -80,11 +80,11 @@ function checkForms(options: ParsedOptions): void {
   const paired = ['entity-name', 'entity-type', 'entity-default'].some((name) => options.has(name));
   if (paired && hasEntityFlags(options)) {
     const text = '--entity-{type,name,default} should not be used in conjunction with specific entity flags';
-    throw usageError('--entity-… and the short options do not go together', '--topic NAME says both', text);
+    throw usageError('--entity-type, --entity-name and --entity-default cannot be combined with options such as --topic', '--topic NAME sets both the type and the name', text);
   }
   if (options.has('bootstrap-server') && options.has('bootstrap-controller')) {
     const text = 'Only one of --bootstrap-server or --bootstrap-controller can be specified';
-    throw usageError('brokers or controllers, not both', 'leave one of them out', text);
+    throw usageError('--bootstrap-server cannot be combined with --bootstrap-controller', 'pass only one of them', text);
   }
 }
 
@@ -104,13 +104,13 @@ async function checkNames(options: ParsedOptions, { types, names }: Entities): P
     const wrong = named.find((name) => !isJavaInt(name));
     if (wrong === undefined) return;
     const text = `The entity name for ${type} must be a valid integer broker id, but it is: ${wrong}`;
-    throw usageError(`'${wrong}' is no broker id`, 'a broker is named by its number', text);
+    throw usageError(`invalid broker id '${wrong}'`, 'a broker id is an integer', text);
   }
   if (type !== 'ips') return;
   for (const name of named) {
     if (await isResolvable(name)) continue;
     const text = `The entity name for ${type} must be a valid IP or resolvable host, but it is: ${name}`;
-    throw usageError(`'${name}' is neither an IP address nor a host that is known`, undefined, text);
+    throw usageError(`'${name}' is neither an IP address nor a resolvable host name`, undefined, text);
   }
 }
 
@@ -119,11 +119,11 @@ const WITH_DEFAULTS: readonly string[] = ['users', 'clients', 'brokers', 'ips'];
 function checkDescribe(options: ParsedOptions, { types, names }: Entities): void {
   if (!types.some((type) => WITH_DEFAULTS.includes(type)) && options.has('entity-default')) {
     const text = `--entity-default must not be specified with --describe of ${types.join(',')}`;
-    throw usageError(`${types.join(' and ')} have no defaults of their own`, 'leave --entity-default out', text);
+    throw usageError(`${types.join(' and ')} have no default entity`, 'remove --entity-default', text);
   }
   if (types.includes('broker-loggers') && !names.some((name) => name !== '')) {
     const text = `An entity name must be specified with --describe of ${types.join(',')}`;
-    throw usageError("whose log levels? they are each broker's own", '--broker-logger ID', text);
+    throw usageError('missing broker id: each broker has its own log levels', 'pass --broker-logger ID', text);
   }
 }
 
@@ -133,19 +133,19 @@ function checkAlter(options: ParsedOptions, { types, names }: Entities): void {
   if (types.some((type) => WITH_DEFAULTS.includes(type))) {
     if (names.length === 0) {
       const text = 'An entity-name or default entity must be specified with --alter of users, clients, brokers or ips';
-      throw usageError(`which of the ${types.join(' and ')}?`, `${hint}, or --entity-default for all`, text);
+      throw usageError(`missing entity name for ${types.join(' and ')}`, `${hint}, or --entity-default for all`, text);
     }
   } else if (!isNamed) {
     const text = `An entity name must be specified with --alter of ${types.join(',')}`;
-    throw usageError(`which of the ${types.join(' and ')}?`, hint, text);
+    throw usageError(`missing entity name for ${types.join(' and ')}`, hint, text);
   }
   if (options.has('add-config') && options.has('add-config-file')) {
     const text = 'Only one of --add-config or --add-config-file must be specified';
-    throw usageError('--add-config and --add-config-file do not go together', 'leave one of them out', text);
+    throw usageError('--add-config and --add-config-file cannot be combined', 'pass only one of them', text);
   }
   if (!CHANGES.some((name) => options.has(name))) {
     const text = 'At least one of --add-config, --add-config-file, or --delete-config must be specified with --alter';
-    throw usageError('what shall be changed?', '--add-config KEY=VALUE or --delete-config KEY', text);
+    throw usageError('no configs to change', 'pass --add-config KEY=VALUE or --delete-config KEY', text);
   }
 }
 
@@ -157,12 +157,12 @@ function rejectAmbiguousNames(options: ParsedOptions, types: readonly string[], 
   const defaults = ['entity-default', 'client-defaults', 'user-defaults', 'broker-defaults', 'ip-defaults'];
   const meant = options.sequence.filter((option) => defaults.includes(option)).length;
   if (names.filter((name) => name === '').length > meant || options.words[0] === '') {
-    throw usageError('the name is empty', 'leave it out, or say --entity-default, where all are meant');
+    throw usageError('the name is empty', 'omit the name to list all entities, or pass --entity-default for the defaults');
   }
   const nonCanonical = types[0]?.startsWith('broker') ? names.find((name) => /^(?:\+|-?0\d)/.test(name)) : undefined;
-  if (nonCanonical !== undefined) throw usageError(`'${nonCanonical}' is no broker id`, 'write it as the node does');
+  if (nonCanonical !== undefined) throw usageError(`invalid broker id '${nonCanonical}'`, 'omit leading zeros and plus signs');
   if (names.length > Math.max(types.length, 1)) {
-    throw usageError('more names than types', 'call it once for each of them');
+    throw usageError('more entity names than entity types', 'run the command once for each name');
   }
 }
 
@@ -185,7 +185,7 @@ function entitiesOf(context: CommandContext, options: ParsedOptions, action: Con
 export async function checkConfigsOptions(context: CommandContext, options: ParsedOptions): Promise<ConfigsTask> {
   const action = actionOf(options);
   if (options.has('dry-run') && action === 'describe') {
-    throw usageError('--dry-run goes with --alter', 'leave it out');
+    throw usageError('--dry-run requires --alter', 'remove --dry-run');
   }
   const found = entitiesOf(context, options, action);
   const twice = repeated(found.types);

@@ -49,7 +49,7 @@ function traceOf(error: CommandError): string | undefined {
 
 async function staticKeyWarning(type: EntityType, keys: Iterable<string>): Promise<string | undefined> {
   const [startKey] = type === 'brokers' ? await startKeys(keys) : [];
-  return startKey && `${startKey} is read when a node starts: change it in the node's file`;
+  return startKey && `${startKey} is read only at start-up; change it in the node's properties file`;
 }
 
 /** Returns a hint for a change that the broker rejected. */
@@ -59,14 +59,14 @@ async function rejectionHint(
   changes: ConfigChanges | undefined,
 ): Promise<string | undefined> {
   if (type === undefined || changes === undefined) return undefined;
-  if (error.code === ErrorCode.DUPLICATE_RESOURCE) return 'controllers take one credential at a time: call it for each';
+  if (error.code === ErrorCode.DUPLICATE_RESOURCE) return 'the controller accepts one credential per user and request; use a separate command for each';
   const keys = [...changes.set.keys(), ...changes.removed];
   const staticWarning = await staticKeyWarning(type, keys);
   if (staticWarning !== undefined) return staticWarning;
   const unknown = await unknownKey(type, keys);
   if (unknown === undefined) return undefined;
   return unknown.near === undefined
-    ? `kts configs --describe --entity-type ${type} --all lists what there is`
+    ? `kts configs --describe --entity-type ${type} --all lists the valid names`
     : `did you mean ${unknown.near}?`;
 }
 
@@ -117,7 +117,7 @@ export default class Configs extends Command<ConfigsResult> {
     throw new CommandError(`there is no ${singular(type)} '${name}'`, {
       stage: 'run',
       exitCode: EXIT.notFound,
-      hint: near === undefined ? `${what} shows what there is` : `did you mean ${near}?`,
+      hint: near === undefined ? `${what} lists the existing ones` : `did you mean ${near}?`,
     });
   }
 
@@ -136,13 +136,13 @@ export default class Configs extends Command<ConfigsResult> {
     );
     if (unknown === undefined) return;
     const suggestion = unknown.near === undefined ? '' : `; did you mean ${unknown.near}?`;
-    this.context.output.err(`kts: no ${singular(type)} has a config ${unknown.name}${suggestion}\n`);
+    this.context.output.err(`kts: unknown ${singular(type)} config ${unknown.name}${suggestion}\n`);
   }
 
   /** Wraps a broker's error and adds a hint if one is known. */
   async #explained(error: KafkaError, { types }: ConfigsTask, changes?: ConfigChanges): Promise<Error> {
     const isMissing = error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    const hint = isMissing ? 'kts topics --list shows all that you may see' : await rejectionHint(error, types, changes);
+    const hint = isMissing ? 'kts topics --list shows the topics that you can access' : await rejectionHint(error, types, changes);
     return new CommandError(error.message, {
       stage: 'run',
       exitCode: isMissing ? EXIT.notFound : EXIT.refused,

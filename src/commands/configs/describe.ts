@@ -33,7 +33,7 @@ export interface DescribeConfigsResult {
 function checkTopicName(name: string): void {
   const problem = topicNameProblem(name);
   if (problem === null) return;
-  throw usageError(`'${name}' cannot be a topic's name`, TOPIC_NAME_HINT, `Topic name is invalid: ${problem}`);
+  throw usageError(`invalid topic name '${name}'`, TOPIC_NAME_HINT, `Topic name is invalid: ${problem}`);
 }
 
 const NOTHING = { entities: [], quotas: [], credentials: [] } as const;
@@ -66,7 +66,7 @@ async function describeResources(
 
 /** Reports an unknown broker immediately. Kafka's tool waits a minute and then times out. */
 export function noSuchBroker(id: string, known: readonly string[]): Error {
-  const hint = `there are: ${known.join(', ')}`;
+  const hint = `available brokers: ${known.join(', ')}`;
   return new CommandError(`there is no broker ${id}`, {
     stage: 'run',
     exitCode: EXIT.notFound,
@@ -79,7 +79,7 @@ async function describeQuotas(client: AdminClient, entities: Entities, all: bool
   requireBrokers(client);
   if (entities.names.length > entities.types.length) {
     const text = 'More entity names specified than entity types';
-    throw usageError('more names than types', 'one --entity-name for each --entity-type', text);
+    throw usageError('more entity names than entity types', 'pass one --entity-name for each --entity-type', text);
   }
   return { ...NOTHING, all, ...(await describeEntityQuotas(client, entities)) };
 }

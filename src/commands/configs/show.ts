@@ -38,12 +38,12 @@ const fromMark = (cell: Cell): Mark | undefined => (cell === 'default' ? 'dim' :
 function entitySheet(entity: EntityConfigs): Sheet {
   return {
     title: title(entity),
-    ...(entity.entries.length === 0 ? { detail: 'nothing of its own' } : {}),
+    ...(entity.entries.length === 0 ? { detail: 'no overrides' } : {}),
     columns: [
       { head: 'CONFIG', key: 'config', mark: () => 'name' },
       { head: 'VALUE', key: 'value' },
-      { head: 'FROM', key: 'source', mark: fromMark },
-      { head: 'OTHERWISE', key: 'otherwise', mark: () => 'dim' },
+      { head: 'SOURCE', key: 'source', mark: fromMark },
+      { head: 'FALLBACK', key: 'otherwise', mark: () => 'dim' },
     ],
     rows: entity.entries.map((entry) => [entry.name, value(entry), FROM[entry.source] ?? 'unknown', otherwise(entry)]),
   };
@@ -75,7 +75,7 @@ function showQuotas({ quotas, credentials, failure }: DescribeConfigsResult): Sh
   }
   const sheet: Sheet = {
     columns: [
-      { head: 'WHOSE', key: 'entity', mark: () => 'name' },
+      { head: 'ENTITY', key: 'entity', mark: () => 'name' },
       { head: 'CONFIG', key: 'config' },
       { head: 'VALUE', key: 'value' },
     ],
@@ -90,7 +90,7 @@ function showQuotas({ quotas, credentials, failure }: DescribeConfigsResult): Sh
       held instanceof KafkaError ? { user, error: held.message } : { user, credentials: held },
     ),
   };
-  return { data, sheets: [sheet], empty: 'no quotas, and no credentials', ...failed(failure) };
+  return { data, sheets: [sheet], empty: 'no quotas or credentials', ...failed(failure) };
 }
 
 function failed(failure: unknown): Pick<Shown, 'failure'> {

@@ -105,7 +105,7 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
   async #ask(cluster: ClusterClient): Promise<string> {
     const { askForTopic } = await import('../../console/topics/ask.ts');
     const hint = 'kts console-producer TOPIC';
-    return askForTopic(this.context, cluster, { question: 'which topic shall the lines go to?', hint });
+    return askForTopic(this.context, cluster, { question: 'Topic to write to:', hint });
   }
 
   async #parser(pairs: string): Promise<LineParser | undefined> {

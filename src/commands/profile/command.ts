@@ -46,13 +46,13 @@ export default class ProfileCommand extends Command<ProfileResult> {
     const action = ACTIONS.find((known) => known === word);
     if (action === undefined) {
       const near = nearestWord(word, ACTIONS);
-      throw usageError(`profile knows no '${word}'`, near ? `did you mean ${near}?` : `one of ${ACTIONS.join(', ')}`);
+      throw usageError(`unknown profile action '${word}'`, near ? `did you mean ${near}?` : `use one of ${ACTIONS.join(', ')}`);
     }
     if (extra !== undefined) throw usageError(`unexpected argument '${extra}'`, 'kts profile --help');
     const file = readProfiles(this.context) ?? { profiles: {} };
     if (action === 'list') return { action, file };
     if (action === 'leave') return this.#leave(name, file);
-    if (name === undefined || name === '') throw usageError('which profile?', `kts profile ${action} NAME`);
+    if (name === undefined || name === '') throw usageError('missing profile name', `kts profile ${action} NAME`);
     const changed = this.#change(action, name, file);
     if (!this.options.has('dry-run')) this.#write(changed.file);
     return { action, ...changed };
@@ -90,7 +90,7 @@ export default class ProfileCommand extends Command<ProfileResult> {
       ['clientConfig', config && resolve(nodeProcesses.workingDirectory, config)],
     ];
     if (entries.every(([, value]) => value === undefined)) {
-      throw usageError(`what shall profile ${name} hold?`, '--bootstrap-server, --topic or --client-config');
+      throw usageError(`nothing to set in profile ${name}`, 'pass --bootstrap-server, --topic or --client-config');
     }
     const profile: Record<string, unknown> = { ...file.profiles[name] };
     for (const [key, value] of entries) {
@@ -107,7 +107,7 @@ export default class ProfileCommand extends Command<ProfileResult> {
 
   #write(file: ProfilesFile): void {
     const path = profilesPath(this.context.env);
-    if (path === undefined) throw usageError('there is no home directory to keep profiles in', 'set XDG_CONFIG_HOME');
+    if (path === undefined) throw usageError('cannot store profiles without a home directory', 'set XDG_CONFIG_HOME');
     const { files } = this.context.runtime;
     files.makeDirectorySync(path.slice(0, path.lastIndexOf('/')));
     // A profile's client properties may contain passwords.
@@ -133,7 +133,7 @@ export default class ProfileCommand extends Command<ProfileResult> {
     }));
     return {
       data: rows,
-      empty: 'no profiles yet; kts profile set NAME --bootstrap-server HOST:PORT makes one',
+      empty: 'no profiles; create one with: kts profile set NAME --bootstrap-server HOST:PORT',
       sheets: [
         {
           columns: [

@@ -6,12 +6,12 @@ const own = { ktsOnly: true } as const;
 export const profileTable = tool({
   name: 'profile',
   parser: 'joptsimple',
-  summary: 'name the clusters that you work with, and switch between them',
-  word: { name: 'list|use|leave|set|remove [NAME]', help: 'what to do with which profile' },
+  summary: 'save connection settings as named profiles, and switch between them',
+  word: { name: 'list|use|leave|set|remove [NAME]', help: 'the action and the profile name' },
   options: [
-    value('--bootstrap-server', 'HOST:PORT,…', 'set: the brokers to ask first', own),
-    value('--topic', 'NAME', 'set: the topic that is meant when none is named', own),
-    value('--client-config', 'FILE', 'set: properties for the client', { ktsOnly: true, type: 'file' }),
+    value('--bootstrap-server', 'HOST:PORT,…', "with set: the profile's brokers", own),
+    value('--topic', 'NAME', 'with set: the default topic', own),
+    value('--client-config', 'FILE', "with set: a client properties file, used only with the profile's brokers", { ktsOnly: true, type: 'file' }),
     DRY_RUN,
     OUTPUT,
     HELP,
@@ -19,12 +19,12 @@ export const profileTable = tool({
   ],
   examples: [
     {
-      what: 'a cluster with its usual topic',
+      what: 'save a cluster and a default topic',
       line: 'kts profile set test --bootstrap-server test:9092 --topic orders',
     },
-    { what: 'work with it from now on', line: 'kts profile use test' },
-    { what: 'and with none of them any more', line: 'kts profile leave' },
-    { what: 'what there is', line: 'kts profile list' },
-    { what: 'without its topic again', line: "kts profile set test --topic ''" },
+    { what: 'make it the active profile', line: 'kts profile use test' },
+    { what: 'deactivate the active profile', line: 'kts profile leave' },
+    { what: 'list the profiles', line: 'kts profile list' },
+    { what: 'remove the default topic from the profile', line: "kts profile set test --topic ''" },
   ],
 });

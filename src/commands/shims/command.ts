@@ -20,8 +20,8 @@ export default class Shims extends Command<readonly string[]> {
 
   async run(): Promise<readonly string[]> {
     const [word, extra] = this.options.words;
-    if (word === undefined) throw usageError('which directory?', 'for example: kts shims /opt/kafka/bin');
-    if (extra !== undefined) throw usageError(`unexpected argument '${extra}'`, 'name one directory');
+    if (word === undefined) throw usageError('missing directory', 'for example: kts shims /opt/kafka/bin');
+    if (extra !== undefined) throw usageError(`unexpected argument '${extra}'`, 'pass exactly one directory');
     const directory = resolve(nodeProcesses.workingDirectory, word);
     const { node, script } = programPaths();
     const java = join(directory, '.kts', 'java');
@@ -46,10 +46,10 @@ export default class Shims extends Command<readonly string[]> {
     for (const { name } of files) {
       const existing = this.#textOf(join(directory, name));
       if (existing === undefined || existing.includes(SHIM_MARK)) continue;
-      throw new CommandError(`${join(directory, name)} is there already, and kts did not write it`, {
+      throw new CommandError(`${join(directory, name)} already exists and was not written by kts`, {
         stage: 'run',
         exitCode: EXIT.refused,
-        hint: 'choose another directory, or replace what is there with --force',
+        hint: 'choose another directory, or pass --force to overwrite it',
       });
     }
   }

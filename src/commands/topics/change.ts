@@ -51,7 +51,7 @@ function checkOutcomes(outcomes: Outcomes, { context, what, hints }: Changed): v
   if (first === undefined) return;
   if (context.mode === 'strict' || outcomes.size === 1) throw brokerError(first.error, hints);
   const lines = failed.map(({ name, error }) => `topic ${name} was not ${what}: ${error.message}`);
-  const hint = hints[first.error.code] ?? 'kts topics --describe shows what there is now';
+  const hint = hints[first.error.code] ?? 'kts topics --describe shows the current state';
   throw partialFailure(context, lines, { of: outcomes.size, hint, cause: first.error });
 }
 
@@ -69,11 +69,11 @@ function parseAssignment(text: string): number[][] {
     if (twice.length > 0) {
       const list = [...new Set(twice)].join(',');
       const strict = `Partition replica lists may not contain duplicate entries: ${list}`;
-      throw invalidArgument(`partition ${partition} names broker ${list} twice`, strict, hint);
+      throw invalidArgument(`partition ${partition} lists broker ${list} more than once`, strict, hint);
     }
     if (brokers.length !== (all[0] as string).split(':').length) {
       const strict = `Partition ${partition} has different replication factor: [${brokers.join(', ')}]`;
-      throw invalidArgument('every partition needs the same number of brokers', strict, hint);
+      throw invalidArgument('every partition must have the same number of replicas', strict, hint);
     }
     return brokers;
   });
@@ -85,9 +85,9 @@ function parseConfigs(pairs: readonly string[]): Record<string, string> {
     const [key = '', value = '', ...more] = pair.split('=').map((part) => part.trim());
     if (value === '' || more.length > 0) {
       throw invalidArgument(
-        `--config takes one key=value, not '${pair}'`,
+        `--config expects one key=value pair, but got '${pair}'`,
         'requirement failed: Invalid topic config: all configs to be added must be in the format "key=val".',
-        'for several: --config retention.ms=60000 --config cleanup.policy=compact',
+        'repeat the option for several configs: --config retention.ms=60000 --config cleanup.policy=compact',
       );
     }
     configs[key] = value;
@@ -107,7 +107,7 @@ function newTopic(name: string, options: ParsedOptions): NewTopic {
   }
   if (replicationFactor !== undefined && (replicationFactor < 1 || replicationFactor > 32767)) {
     const strict = 'The replication factor must be between 1 and 32767 inclusive';
-    throw invalidArgument('--replication-factor must be between 1 and 32767', strict, 'at most the number of brokers');
+    throw invalidArgument('--replication-factor must be between 1 and 32767', strict, 'it cannot exceed the number of brokers');
   }
   const configs = parseConfigs(options.values('config'));
   const assignment = options.value('replica-assignment');
@@ -144,9 +144,9 @@ export async function create(
   if (error === null) return name;
   if (error.code === ErrorCode.TOPIC_ALREADY_EXISTS && options.has('if-not-exists')) return undefined;
   throw brokerError(error, {
-    [ErrorCode.TOPIC_ALREADY_EXISTS]: '--if-not-exists makes this no error',
+    [ErrorCode.TOPIC_ALREADY_EXISTS]: 'pass --if-not-exists to ignore this error',
     [ErrorCode.INVALID_REPLICATION_FACTOR]:
-      '--replication-factor can be at most the number of brokers that take new replicas',
+      '--replication-factor cannot exceed the number of brokers that accept new replicas',
     [ErrorCode.INVALID_CONFIG]: await configHint(topic),
     [ErrorCode.INVALID_TOPIC_EXCEPTION]: TOPIC_NAME_HINT,
   });
@@ -162,11 +162,11 @@ export async function alter(
   const text = options.value('replica-assignment');
   const assignment = text === undefined ? undefined : parseAssignment(text);
   const how = { count, assignment, validateOnly: options.has('dry-run') };
-  const hints = { [ErrorCode.INVALID_PARTITIONS]: 'partitions can only be added' };
+  const hints = { [ErrorCode.INVALID_PARTITIONS]: 'the partition count can only be increased' };
   checkOutcomes(await addPartitions({ cluster }, names, how), { context, what: 'altered', hints });
 }
 
 export async function remove(context: CommandContext, cluster: ClusterClient, names: readonly string[]): Promise<void> {
-  const hints = { [ErrorCode.TOPIC_DELETION_DISABLED]: 'see delete.topic.enable' };
+  const hints = { [ErrorCode.TOPIC_DELETION_DISABLED]: 'set delete.topic.enable=true on the cluster' };
   checkOutcomes(await deleteTopics(cluster, names), { context, what: 'deleted', hints });
 }

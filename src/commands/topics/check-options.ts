@@ -21,7 +21,7 @@ function onlyWith(
 ): void {
   if (!options.has(option)) return;
   for (const other of [...ACTIONS.filter((action) => !actions.includes(action)), ...others]) {
-    if (options.has(other)) conflict(option, other, `--${option} does not go with --${other}`);
+    if (options.has(other)) conflict(option, other, `--${option} cannot be combined with --${other}`);
   }
 }
 
@@ -45,8 +45,8 @@ export function checkTopicsOptions(context: CommandContext, options: ParsedOptio
   const [action] = actions;
   if (action === undefined || actions.length > 1) {
     throw usageError(
-      action === undefined ? 'topics needs an action' : `--${actions.join(' and --')} do not go together`,
-      'one of --list, --describe, --create, --alter, --delete',
+      action === undefined ? 'topics needs an action' : `--${actions.join(' and --')} cannot be combined`,
+      'use one of --list, --describe, --create, --alter, --delete',
       'Command must include exactly one action: --list, --describe, --create, --alter or --delete',
     );
   }
@@ -57,7 +57,7 @@ export function checkTopicsOptions(context: CommandContext, options: ParsedOptio
   }
   const changes = action === 'create' || action === 'alter' || action === 'delete';
   // Default mode asks for the topic later, once it can list the existing ones.
-  if (changes && context.mode === 'strict' && !options.has('topic')) required('topic', 'which topic?', '--topic NAME');
+  if (changes && context.mode === 'strict' && !options.has('topic')) required('topic', 'missing topic name', '--topic NAME');
   if (action === 'alter') checkAlter(context, options);
   onlyWith(options, 'config', ['create', 'alter']);
   onlyWith(options, 'delete-config', ['alter']);
@@ -105,14 +105,14 @@ function configsCommand(context: CommandContext, options: ParsedOptions): string
 function checkAlter(context: CommandContext, options: ParsedOptions): void {
   if (options.has('config')) {
     throw usageError(
-      'topics --alter changes the number of partitions only',
+      'topics --alter can only change the partition count; use kts configs to change configs',
       configsCommand(context, options),
       'Option combination "[[config], [bootstrap-server]]" can\'t be used with option "[alter]" (To alter topic configurations, the kafka-configs tool can be used.)',
     );
   }
   if (options.has('delete-config') && !options.has('partitions')) {
     const text = 'Missing required argument "[partitions]"';
-    throw usageError('topics --alter changes the number of partitions only', configsCommand(context, options), text);
+    throw usageError('topics --alter can only change the partition count; use kts configs to change configs', configsCommand(context, options), text);
   }
   if (options.has('replication-factor') && context.mode === 'default') {
     throw usageError(
@@ -121,6 +121,6 @@ function checkAlter(context: CommandContext, options: ParsedOptions): void {
     );
   }
   if (!options.has('partitions')) {
-    required('partitions', 'how many partitions shall there be?', 'kts topics --alter NAME --partitions N');
+    required('partitions', '--alter requires --partitions', 'kts topics --alter NAME --partitions N');
   }
 }

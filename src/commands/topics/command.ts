@@ -77,7 +77,7 @@ export default class Topics extends Command<TopicsResult> {
   /** Prompts for the topic. Only default mode gets here, because strict mode has already rejected a missing name. */
   async #ask(cluster: ClusterClient, action: 'create' | 'alter' | 'delete'): Promise<string> {
     const { askForNewTopic, askForTopic } = await import('../../console/topics/ask.ts');
-    const question = `which topic shall be ${action === 'alter' ? 'altered' : `${action}d`}?`;
+    const question = `Topic to ${action}:`;
     if (action === 'create') return askForNewTopic(this.context, question);
     const hint = `kts topics --${action} NAME`;
     return askForTopic(this.context, cluster, { question, hint, isIrreversible: action === 'delete' });

@@ -25,7 +25,7 @@ export function showList(rows: readonly ListedRow[]): Shown {
     columns: ['topic', 'topic_id', 'partitions', 'replication_factor', 'internal'].map((key) => ({ head: key, key })),
     rows: rows.map((row) => [row.name, row.id, row.partitions, row.replicationFactor, row.internal]),
   };
-  return { data: rows, sheets: [sheet], csv, empty: 'no topics yet; kts topics --create NAME makes one' };
+  return { data: rows, sheets: [sheet], csv, empty: 'no topics; create one with: kts topics --create NAME' };
 }
 
 const noLeader = (cell: Cell): Mark | undefined => (cell === 'none' ? 'bad' : undefined);
@@ -49,7 +49,7 @@ function configsText(topic: TopicStatus): string {
 
 function topicSheet(topic: TopicStatus, show: DescribeResult['show']): Sheet {
   const underReplicated = topic.partitions.filter((p) => p.isr.length < replicationFactor(p)).length;
-  const isrNote = underReplicated === 0 ? {} : { note: `${underReplicated} of these partitions lack replicas in sync` };
+  const isrNote = underReplicated === 0 ? {} : { note: `${underReplicated} of these partitions are under-replicated` };
   const [first] = topic.partitions;
   const factor = first === undefined ? 0 : replicationFactor(first);
   const overrides = configsText(topic);
@@ -122,7 +122,7 @@ export function showDescribed({ topics, show }: DescribeResult): Shown {
     data: kept.map((topic) => topicData(topic, show)),
     sheets: kept.map((topic) => topicSheet(topic, show)),
     csv,
-    empty: show.topics ? 'no topics yet; kts topics --create NAME makes one' : 'no such partitions',
+    empty: show.topics ? 'no topics; create one with: kts topics --create NAME' : 'no such partitions',
   };
 }
 

@@ -27,29 +27,29 @@ function explain(bootstrap: string, address: string, error: unknown): CommandErr
   const local = /^(?:localhost|127\.|\[::1\])/.test(address);
   const why = reasonOf(error);
   return new CommandError(
-    `${bootstrap} answers, but says that clients shall use ${address}, which cannot be reached from here: ${why}`,
+    `${bootstrap} responds, but advertises the address ${address}, which cannot be reached from here: ${why}`,
     {
       stage: 'run',
       exitCode: EXIT.unreachable,
       hint: local
-        ? `advertised.listeners of the broker names its own machine: it must be an address that clients reach too`
-        : `set advertised.listeners of the broker to an address that is reachable from here, or let this machine know ${address}`,
+        ? `the broker advertises a loopback address; set its advertised.listeners to an address that clients can reach`
+        : `set the broker's advertised.listeners to an address that is reachable from here, or make ${address} reachable`,
       cause: error,
     },
   );
 }
 
-const FILE = 'in the file of --command-config';
+const FILE = 'in the --command-config file';
 
 const PROTOCOL_HINTS: Readonly<Record<string, string>> = {
-  HTTP: 'name the address of a broker',
+  HTTP: 'pass the address of a Kafka listener',
   TLS: `set security.protocol=SSL (or SASL_SSL) and ssl.truststore.location ${FILE}`,
   SASL: `set security.protocol=SASL_PLAINTEXT (or SASL_SSL), sasl.mechanism and sasl.jaas.config ${FILE}`,
 };
 
 function explainProtocol(address: string, { speaks = '', reason, hint }: LinkError): CommandError {
   const advice = hint ?? PROTOCOL_HINTS[speaks];
-  const what = speaks === 'plaintext' ? 'is a plain listener' : 'is no plain listener of a broker';
+  const what = speaks === 'plaintext' ? 'is a plain listener' : 'is not a plaintext Kafka listener';
   return new CommandError(`${address} ${what}: ${reason}`, {
     stage: 'run',
     exitCode: EXIT.unreachable,

@@ -9,7 +9,7 @@ import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { checkProperties, connect, connectAdmin } from './connect.ts';
 import { clientProperties } from './target.ts';
 
-const CONTROLLERS_HINT = '--bootstrap-controller HOST:PORT names one';
+const CONTROLLERS_HINT = 'pass it with --bootstrap-controller HOST:PORT';
 
 /**
  * Returns a client for the active controller, which alone serves most requests, and closes `any`. Returns `any` itself
@@ -56,7 +56,7 @@ export async function connectController(context: CommandContext, options: Parsed
   try {
     const { leaderId, nodes } = await describeQuorum(any);
     const endpoint = nodes.find(({ nodeId }) => nodeId === leaderId)?.listeners[0];
-    if (endpoint === undefined) throw usageError('the brokers do not tell where the controllers are', CONTROLLERS_HINT);
+    if (endpoint === undefined) throw usageError('the brokers did not report the address of the active controller', CONTROLLERS_HINT);
     const { settings } = any;
     return connect(context, { bootstrap: addressText(endpoint), clientId: settings.clientId, settings });
   } finally {

@@ -32,7 +32,7 @@ export class ConnectionWarnings {
       this.#failing.set(text, undefined);
       const why = reasonOf(error);
       this.#warn(
-        isTokenFailure(error) ? `${why}; trying again` : `${text} cannot be reached: ${why}; trying again`,
+        isTokenFailure(error) ? `${why}; retrying` : `${text} cannot be reached: ${why}; retrying`,
         `Connection to node ${text} could not be established. Node may not be available. (${why})`,
       );
     };
@@ -42,7 +42,7 @@ export class ConnectionWarnings {
   #recovered(text: string): void {
     const timer = this.#failing.get(text);
     this.#failing.delete(text);
-    if (timer === undefined) this.#warn(`${text} works again`, `Connection to node ${text} is established again.`);
+    if (timer === undefined) this.#warn(`${text} is reachable again`, `Connection to node ${text} is established again.`);
     else timer.cancel();
   }
 

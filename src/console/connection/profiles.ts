@@ -33,21 +33,21 @@ function isMap(value: unknown): value is Record<string, unknown> {
 function check(path: string, parsed: unknown): ProfilesFile {
   const wrong = (what: string) =>
     new KtsError(`${path}: ${what}`, {
-      hint: 'it holds { "active": NAME, "profiles": { NAME: { "bootstrapServer", "topic", "clientConfig" } } }',
+      hint: 'expected { "active": NAME, "profiles": { NAME: { "bootstrapServer", "topic", "clientConfig" } } }',
       exitCode: EXIT.usage,
     });
-  if (!isMap(parsed)) throw wrong('this is no object');
+  if (!isMap(parsed)) throw wrong('the content is not a JSON object');
   const { active, profiles = {}, ...others } = parsed;
-  if (active !== undefined && active !== null && typeof active !== 'string') throw wrong('"active" is no text');
-  if (!isMap(profiles)) throw wrong('"profiles" is no object');
+  if (active !== undefined && active !== null && typeof active !== 'string') throw wrong('"active" must be a string');
+  if (!isMap(profiles)) throw wrong('"profiles" must be an object');
   for (const [name, profile] of Object.entries(profiles)) {
-    if (!isMap(profile)) throw wrong(`profile ${name} is no object`);
+    if (!isMap(profile)) throw wrong(`profile ${name} must be an object`);
     for (const key of ['bootstrapServer', 'topic']) {
-      if (profile[key] !== undefined && typeof profile[key] !== 'string') throw wrong(`"${key}" of ${name} is no text`);
+      if (profile[key] !== undefined && typeof profile[key] !== 'string') throw wrong(`"${key}" of profile ${name} must be a string`);
     }
     const config = profile['clientConfig'];
     if (config !== undefined && typeof config !== 'string' && !isMap(config)) {
-      throw wrong(`"clientConfig" of ${name} is neither a file nor an object`);
+      throw wrong(`"clientConfig" of profile ${name} must be a path or an object`);
     }
   }
   return { ...others, profiles: profiles as ProfilesFile['profiles'], ...(active ? { active: active as string } : {}) };
@@ -66,7 +66,7 @@ export function readProfiles(context: CommandContext): ProfilesFile | undefined 
       // Some of Node's JSON errors quote the surrounding text, which may contain a password.
       const isRepeated = error instanceof SyntaxError && error.message.includes('is not valid JSON');
       throw new KtsError(`${path} cannot be read: ${isRepeated ? 'it is not JSON' : (error as Error).message}`, {
-        hint: 'mend it, or remove it',
+        hint: 'fix or delete the file',
         exitCode: EXIT.usage,
         cause: error,
       });

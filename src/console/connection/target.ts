@@ -5,7 +5,7 @@
  *   1. --bootstrap-server
  *   2. bootstrap.servers in --command-property
  *   3. the profile that --profile names
- *   4. bootstrap.servers in the file of --command-config
+ *   4. bootstrap.servers in the --command-config file
  *   5. KTS_BOOTSTRAP_SERVER
  *   6. the profile that KTS_PROFILE names, or else the active profile
  *   7. the node in this container, or else localhost:9092

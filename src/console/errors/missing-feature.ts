@@ -7,10 +7,10 @@ import { CommandError } from '../command-error.ts';
 /** Returns any other error unchanged. */
 export function missingFeature(feature: string, error: unknown): unknown {
   if (!(error instanceof KafkaError) || error.code !== ErrorCode.UNSUPPORTED_VERSION) return error;
-  return new CommandError(`these brokers have no ${feature}`, {
+  return new CommandError(`these brokers do not support ${feature}`, {
     stage: 'run',
     exitCode: EXIT.refused,
-    hint: 'they are too old, or it is turned off: kts features describe shows the levels, kts features upgrade raises them',
+    hint: 'the brokers are too old or the feature is disabled; see kts features describe and kts features upgrade',
     strictText: error.message,
     cause: error,
   });

@@ -44,23 +44,23 @@ function describeOptionError(error: OptionError, table: ToolTable): CommandError
       return say(`unknown option ${typed}`, near === undefined ? help : `did you mean --${near}?`);
     }
     case 'missing-argument':
-      return say(`--${error.option} needs a value`);
+      return say(`--${error.option} requires a value`);
     case 'multiple':
-      return say(`--${error.option} was given more than once`, 'give it once');
+      return say(`--${error.option} was given more than once`, 'pass it only once');
     case 'conversion': {
       const value = /'(.*)'/s.exec(error.message)?.[1] ?? '';
-      return say(`--${error.option} takes a number, not '${value}'`);
+      return say(`--${error.option} must be a number, not '${value}'`);
     }
     case 'choice': {
       const names = table.subcommands.map((command) => command.name);
       const near = nearestWord(error.option, names);
-      return say(`${table.name} has no '${error.option}'`, near === undefined ? help : `did you mean ${near}?`);
+      return say(`unknown ${table.name} subcommand '${error.option}'`, near === undefined ? help : `did you mean ${near}?`);
     }
     case 'unavailable':
-      return say(`--${error.option} does not go with these options`);
+      return say(`--${error.option} cannot be used with the other options given`);
     case 'usage':
       if (error.message !== 'too few arguments' || table.subcommands.length === 0) return say(error.message);
-      return say(`${table.name} needs a subcommand`, `one of ${table.subcommands.map(({ name }) => name).join(', ')}`);
+      return say(`${table.name} needs a subcommand`, `use one of ${table.subcommands.map(({ name }) => name).join(', ')}`);
   }
 }
 

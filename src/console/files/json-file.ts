@@ -48,15 +48,15 @@ const BOTH_PLANS = 'Proposed partition reassignment configuration';
  * Returns a hint for common mistakes at the error position `at`, or undefined if the position is explanation enough.
  */
 export function jsonHint(text: string, at: number): string | undefined {
-  if (text.includes(BOTH_PLANS)) return `the plan is only what stands below '${BOTH_PLANS}'`;
+  if (text.includes(BOTH_PLANS)) return `keep only the JSON below the line '${BOTH_PLANS}'`;
   const found = text.charAt(at);
-  if (/[“”„‟«»]/.test(found)) return `${found} comes from a word processor; JSON has plain quotation marks: "`;
-  if (found === "'") return 'JSON has double quotation marks: "';
+  if (/[“”„‟«»]/.test(found)) return `${found} is a typographic quote; JSON requires straight double quotes (")`;
+  if (found === "'") return 'JSON requires double quotes (")';
   if (/[}\]]/.test(found) && text.slice(0, at).trimEnd().endsWith(','))
-    return `there is a comma too many before the ${found}`;
-  if (/[/#]/.test(found)) return 'JSON has no comments';
-  if (found === '`') return 'lines of ``` do not belong to it';
-  return text.trim() !== '' && text.slice(at).trim() === '' ? 'its end is missing' : undefined;
+    return `remove the trailing comma before the ${found}`;
+  if (/[/#]/.test(found)) return 'JSON does not allow comments';
+  if (found === '`') return 'remove the Markdown code fences (```)';
+  return text.trim() !== '' && text.slice(at).trim() === '' ? 'the file is truncated' : undefined;
 }
 
 const sourceName = (path: string) => (path === '-' ? 'standard input' : path);
@@ -121,7 +121,7 @@ export function asInteger(value: unknown): number {
 
 function unquoted(value: unknown): string | undefined {
   return typeof value === 'string' && /^-?\d{1,20}$/.test(value)
-    ? `write it without quotation marks: ${value}`
+    ? `remove the quotes: ${value}`
     : undefined;
 }
 

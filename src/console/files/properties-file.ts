@@ -50,7 +50,7 @@ export async function readProperties(context: CommandContext, path: string): Pro
         stage: 'start',
         strictText: path,
         exception: 'java.nio.file.NoSuchFileException',
-        hint: 'name a file of key=value lines',
+        hint: 'pass a properties file with key=value lines',
         ...(absent ? { exitCode: EXIT.notFound } : {}),
         cause: error,
       },

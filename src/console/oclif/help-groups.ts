@@ -4,11 +4,11 @@ type Groups = readonly (readonly [title: string, options: readonly string[]])[];
 
 const BY_TOOL: Readonly<Record<string, Groups>> = {
   topics: [
-    ['What to do', ['create', 'list', 'describe', 'alter', 'delete', 'dry-run', 'force']],
-    ['Which topics', ['topic', 'topic-id', 'exclude-internal', 'if-exists', 'if-not-exists']],
-    ['How a topic shall be', ['partitions', 'replication-factor', 'replica-assignment', 'config', 'delete-config']],
+    ['Actions', ['create', 'list', 'describe', 'alter', 'delete', 'dry-run', 'force']],
+    ['Topic selection', ['topic', 'topic-id', 'exclude-internal', 'if-exists', 'if-not-exists']],
+    ['Topic settings', ['partitions', 'replication-factor', 'replica-assignment', 'config', 'delete-config']],
     [
-      'Describe only',
+      'Describe filters',
       [
         'under-replicated-partitions',
         'unavailable-partitions',
@@ -19,10 +19,10 @@ const BY_TOOL: Readonly<Record<string, Groups>> = {
     ],
   ],
   'console-consumer': [
-    ['What to read', ['topic', 'include', 'partition', 'group', 'grep', 'isolation-level']],
-    ['From where to where', ['from-beginning', 'from', 'to', 'offset', 'max-messages', 'timeout-ms']],
+    ['Source', ['topic', 'include', 'partition', 'group', 'grep', 'isolation-level']],
+    ['Range', ['from-beginning', 'from', 'to', 'offset', 'max-messages', 'timeout-ms']],
     [
-      'How records look',
+      'Record format',
       [
         'output',
         'raw-csv',
@@ -37,10 +37,10 @@ const BY_TOOL: Readonly<Record<string, Groups>> = {
     ],
   ],
   'console-producer': [
-    ['Where to and what', ['topic', 'reader-property', 'reader-config', 'line-reader']],
-    ['How it is sent', ['compression-codec', 'request-required-acks', 'sync', 'batch-size', 'timeout', 'dry-run']],
+    ['Topic and input', ['topic', 'reader-property', 'reader-config', 'line-reader']],
+    ['Delivery', ['compression-codec', 'request-required-acks', 'sync', 'batch-size', 'timeout', 'dry-run']],
     [
-      'Patience and memory',
+      'Timeouts and buffers',
       [
         'message-send-max-retries',
         'retry-backoff-ms',
@@ -53,17 +53,17 @@ const BY_TOOL: Readonly<Record<string, Groups>> = {
     ],
   ],
   'reassign-partitions': [
-    ['What to do', ['generate', 'execute', 'verify', 'cancel', 'list', 'dry-run']],
+    ['Actions', ['generate', 'execute', 'verify', 'cancel', 'list', 'dry-run']],
     ['Generate', ['topics-to-move-json-file', 'broker-list', 'disable-rack-aware']],
-    ['The plan', ['reassignment-json-file', 'additional', 'disallow-replication-factor-change', 'timeout']],
+    ['Plan', ['reassignment-json-file', 'additional', 'disallow-replication-factor-change', 'timeout']],
     ['Throttles', ['throttle', 'replica-alter-log-dirs-throttle', 'preserve-throttles']],
   ],
   'consumer-groups': [
-    ['What to do', ['list', 'describe', 'reset-offsets', 'delete', 'delete-offsets', 'validate-regex']],
-    ['Which groups and topics', ['group', 'all-groups', 'topic', 'all-topics', 'state', 'type']],
+    ['Actions', ['list', 'describe', 'reset-offsets', 'delete', 'delete-offsets', 'validate-regex']],
+    ['Group and topic selection', ['group', 'all-groups', 'topic', 'all-topics', 'state', 'type']],
     ['Describe', ['offsets', 'members', 'verbose']],
     [
-      'Reset to',
+      'Offset reset',
       [
         'to-earliest',
         'to-latest',
@@ -80,9 +80,9 @@ const BY_TOOL: Readonly<Record<string, Groups>> = {
     ],
   ],
   configs: [
-    ['What to do', ['describe', 'all', 'alter', 'add-config', 'add-config-file', 'delete-config', 'dry-run']],
+    ['Actions', ['describe', 'all', 'alter', 'add-config', 'add-config-file', 'delete-config', 'dry-run']],
     [
-      'Of what',
+      'Entity',
       [
         'topic',
         'broker',
@@ -103,18 +103,18 @@ const BY_TOOL: Readonly<Record<string, Groups>> = {
     ],
   ],
   acls: [
-    ['What to do', ['list', 'add', 'remove', 'force', 'dry-run']],
-    ['For whom', ['allow-principal', 'allow-host', 'deny-principal', 'deny-host', 'principal']],
+    ['Actions', ['list', 'add', 'remove', 'force', 'dry-run']],
+    ['Principals and hosts', ['allow-principal', 'allow-host', 'deny-principal', 'deny-host', 'principal']],
     [
-      'On what',
+      'Resources',
       ['topic', 'group', 'cluster', 'transactional-id', 'delegation-token', 'user-principal', 'resource-pattern-type'],
     ],
-    ['To do what', ['operation', 'producer', 'consumer', 'idempotent']],
+    ['Operations', ['operation', 'producer', 'consumer', 'idempotent']],
   ],
 };
 
 const COMMON: Groups = [
-  ['How it looks', ['output', 'raw-csv', 'watch']],
+  ['Output', ['output', 'raw-csv', 'watch']],
   [
     'Connection',
     [
@@ -130,7 +130,7 @@ const COMMON: Groups = [
   ['Help', ['help', 'version']],
 ];
 
-export const OLD_NAMES = 'Old names';
+export const OLD_NAMES = 'Deprecated';
 export const OTHERS = 'Options';
 
 /** Returns the headings in page order. */

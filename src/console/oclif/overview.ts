@@ -10,32 +10,31 @@ export const OVERVIEW: readonly OverviewGroup[] = [
   {
     title: 'Run a broker',
     lines: [
-      ['server-start [server.properties]', 'also kts ready, kts server-stop'],
-      ['storage format|info|random-uuid …', 'make directories ready; also kts dump-log'],
-      ['cluster start|status|stop', 'several nodes here; init h1 h2 h3: on hosts'],
+      ['server-start [FILE]', 'start a broker; kts server-stop stops it'],
+      ['cluster start|status|stop', 'run several nodes; kts storage formats their data'],
     ],
   },
   {
-    title: 'Topics, records, groups',
+    title: 'Topics and records',
     lines: [
-      ['topics --create orders --partitions 3', 'also --list, --describe, --alter, --delete'],
-      ['console-producer orders < FILE', 'also kts get-offsets, kts delete-records'],
-      ["tail -f 'orders-*'", 'also kts grep, kts console-consumer'],
-      ['copy orders orders-copy', 'also kts export, kts import'],
-      ['consumer-groups --describe [billing]', 'also kts lag --watch, kts top'],
+      ['topics --create orders', 'create a topic; also --list, --describe, --delete'],
+      ['console-producer orders', 'send lines from stdin; kts console-consumer reads them'],
+      ['tail -f orders', 'follow new records; kts grep searches them'],
+      ['copy orders backup', 'copy a topic; kts export and kts import use files'],
     ],
   },
   {
-    title: 'The cluster at work',
+    title: 'Operate a cluster',
     lines: [
-      ['configs --describe --topic orders', 'also --alter; kts acls: who may do what'],
-      ['reassign-partitions --generate orders', 'then --execute, --verify; --list, --cancel'],
-      ['profile set test --topic orders', 'clusters by name; kts completion, kts shims'],
+      ['consumer-groups --list', 'manage consumer groups; kts lag shows their lag'],
+      ['configs --describe orders', 'show or change configs; kts acls manages permissions'],
+      ['top', 'watch topics, groups and brokers live'],
+      ['profile set NAME …', "save a cluster's address and credentials"],
     ],
   },
 ];
 
 /** Introduces the list of the remaining commands. */
-export const MORE = "Each takes the options of Kafka's tool; kts COMMAND --help lists them. More of them:";
+export const MORE = "Commands take the same options as Kafka's scripts; see kts COMMAND --help. Others:";
 
-export const CLOSING = 'Exit codes: 0 fine, 1 failed, 2 usage, 3 not found, 4 refused, 5 unreachable, 6 partly.';
+export const CLOSING = 'Exit codes: 0 ok, 1 failed, 2 usage, 3 not found, 4 rejected, 5 unreachable, 6 partial.';

@@ -11,7 +11,7 @@ import {
   type Subcommand,
 } from './table.ts';
 
-export const SHORT_HELP = flag('--help', 'print this page', { short: '-h' });
+export const SHORT_HELP = flag('--help', 'show this help', { short: '-h' });
 const CONNECTION: readonly OptionRow[] = [BROKERS, CONTROLLERS, COMMAND_CONFIG];
 export const IN_FRONT: readonly OptionRow[] = [SHORT_HELP, ...CONNECTION];
 export const ONE_BOOTSTRAP: Exclusive = {

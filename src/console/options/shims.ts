@@ -4,12 +4,12 @@ import { flag, HELP, tool, VERSION } from './table.ts';
 export const shimsTable = tool({
   name: 'shims',
   parser: 'joptsimple',
-  summary: 'write kafka-topics.sh and all the other scripts, so that what was written for Kafka runs unchanged',
-  word: { name: 'DIRECTORY', help: 'where the scripts go; made when it is not there' },
-  options: [flag('--force', 'replace scripts that kts did not write', { ktsOnly: 'wrapper' }), HELP, VERSION],
+  summary: "install kafka-topics.sh and Kafka's other scripts, so that existing scripts run unchanged",
+  word: { name: 'DIRECTORY', help: 'the directory for the scripts; created if necessary' },
+  options: [flag('--force', 'overwrite files that kts did not write', { ktsOnly: 'wrapper' }), HELP, VERSION],
   examples: [
-    { what: 'beside the config folder, as Kafka has it', line: 'kts shims /opt/kafka/bin' },
-    { what: 'for this user', line: 'kts shims ~/.local/bin' },
+    { what: "install next to the config directory, as in Kafka's layout", line: 'kts shims /opt/kafka/bin' },
+    { what: 'install for the current user', line: 'kts shims ~/.local/bin' },
   ],
 });
 

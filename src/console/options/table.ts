@@ -134,7 +134,7 @@ interface ToolOptions extends Omit<ToolTable, 'subcommands' | 'word' | 'options'
 const PROFILE = value('--profile', 'NAME', 'use this profile instead of the active one; see kts profile', {
   ktsOnly: true,
 });
-const RAW_CSV = flag('--raw-csv', "with --output csv: do not prefix cells that look like formulas with '", {
+const RAW_CSV = flag('--raw-csv', 'do not protect CSV cells against being read as spreadsheet formulas', {
   ktsOnly: true,
 });
 
@@ -153,22 +153,22 @@ export function tool(table: ToolOptions): ToolTable {
   return { ...table, options, subcommands, word: table.word };
 }
 
-export const BOOTSTRAP = value('--bootstrap-server', 'HOST:PORT,…', 'the brokers to ask first', { required: true });
+export const BOOTSTRAP = value('--bootstrap-server', 'HOST:PORT,…', 'the brokers to connect to', { required: true });
 /** For tools that can connect to brokers or controllers. */
-export const BROKERS = value('--bootstrap-server', 'HOST:PORT,…', 'the brokers to ask first');
-export const CONTROLLERS = value('--bootstrap-controller', 'HOST:PORT,…', 'the controllers to ask instead');
-export const COMMAND_CONFIG = value('--command-config', 'FILE', 'properties for the client', { type: 'file' });
-export const HELP = flag('--help', 'print this page');
-export const VERSION = flag('--version', 'print the version');
+export const BROKERS = value('--bootstrap-server', 'HOST:PORT,…', 'the brokers to connect to');
+export const CONTROLLERS = value('--bootstrap-controller', 'HOST:PORT,…', 'the controllers to connect to, instead of brokers');
+export const COMMAND_CONFIG = value('--command-config', 'FILE', 'a client properties file, for example with TLS or SASL settings', { type: 'file' });
+export const HELP = flag('--help', 'show this help');
+export const VERSION = flag('--version', 'show the version');
 export const OUTPUT = value(
   '--output',
   'FORMAT',
-  'table, json, yaml, csv or text (default: a table on a terminal, else text)',
+  'table, json, yaml, csv or text (default: table on a terminal, otherwise text)',
   {
     ktsOnly: true,
   },
 );
-export const WATCH = maybe('--watch', 'SECONDS', 'ask again every so many seconds (2 without a number)', {
+export const WATCH = maybe('--watch', 'SECONDS', 'repeat the command at this interval (default: 2)', {
   ktsOnly: true,
 });
-export const DRY_RUN = flag('--dry-run', 'only tell what would be done', { ktsOnly: true });
+export const DRY_RUN = flag('--dry-run', 'show what would change, without changing anything', { ktsOnly: true });

@@ -21,6 +21,6 @@ export function withoutLongDashes(table: ToolTable, argv: readonly string[], { o
     read.push(meant);
     return meant;
   });
-  if (read.length > 0) output.err(`kts: long dashes are read as hyphens: ${read.join(' ')}\n`);
+  if (read.length > 0) output.err(`kts: treating typographic dashes as hyphens: ${read.join(' ')}\n`);
   return words;
 }

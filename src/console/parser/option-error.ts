@@ -26,5 +26,5 @@ export class OptionError extends Error {
  */
 export function rejectFalseFlag(option: string, attached: string | undefined): void {
   if (attached === undefined || !/^(?:false|no|off|0)$/i.test(attached)) return;
-  throw new OptionError('usage', option, `--${option}=${attached} would set --${option}: leave it out`);
+  throw new OptionError('usage', option, `--${option}=${attached} would enable --${option}; omit the option instead`);
 }

@@ -20,7 +20,7 @@ export function resolveRenamedOption(
     const other = names.first === now ? old : now;
     throw usageError(
       `--${old} is the old name of --${now}`,
-      `give --${now} only`,
+      `use only --${now}`,
       `Options --${names.first} and --${other} cannot be specified together.`,
     );
   }

@@ -11,6 +11,6 @@ export function singleArgument({ words }: ParsedOptions, isNamed: boolean): stri
   if (extra === undefined) return words[0];
   throw usageError(
     `unexpected argument '${extra}'`,
-    'leave no blanks behind commas, and give one name: as an argument or with an option',
+    'remove spaces after commas, and pass the name only once, either as an argument or with an option',
   );
 }

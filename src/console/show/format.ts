@@ -9,5 +9,5 @@ export function formatOf(context: CommandContext, options: ParsedOptions, known:
   if (word === undefined) return context.output.outIsTerminal ? 'table' : 'text';
   const found = known.find((format) => format === word.toLowerCase());
   if (found !== undefined) return found;
-  throw usageError(`--output knows no '${word}'`, `one of ${known.join(', ')}`);
+  throw usageError(`unknown output format '${word}'`, `use one of ${known.join(', ')}`);
 }

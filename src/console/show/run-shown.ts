@@ -18,7 +18,7 @@ export async function runShown(
     const isReadOnly =
       commandClass.isReadOnly || ['list', 'describe', 'verify', 'clients'].some((action) => options.has(action));
     if (!isReadOnly && options.subcommand === undefined) {
-      throw usageError('--watch goes with what only looks, as --list', 'leave it out');
+      throw usageError('--watch requires a read-only action such as --list or --describe', 'remove --watch');
     }
     const { watch } = await import('./watch.ts');
     return watch(commandClass, options, context, format);

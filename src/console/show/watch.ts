@@ -72,7 +72,7 @@ function secondsOf(options: ParsedOptions): number {
   if (text === undefined) return DEFAULT_SECONDS;
   const seconds = /^\d+(?:\.\d+)?s?$/.test(text) ? Number.parseFloat(text) : Number.NaN;
   if (!(seconds >= MIN_SECONDS && seconds <= 86_400)) {
-    throw usageError(`--watch takes seconds, not '${text}'`, 'for example --watch 5');
+    throw usageError(`--watch must be a number of seconds, not '${text}'`, 'for example --watch 5');
   }
   return seconds;
 }
@@ -90,7 +90,7 @@ function cutToScreen(lines: readonly string[], rows: number, columns: number): r
     used += heights[i] as number;
     return used > available - 1;
   });
-  return [...lines.slice(0, kept), `… ${lines.length - kept} lines more`];
+  return [...lines.slice(0, kept), `… ${lines.length - kept} more lines`];
 }
 
 class Watch {
@@ -169,7 +169,7 @@ class Watch {
     else {
       const time = new Date(this.#context.runtime.clock.nowMs()).toTimeString().slice(0, 8);
       const every = this.#seconds === 1 ? 'every second' : `every ${this.#seconds} seconds`;
-      const lines = [`${time}, ${every}; Ctrl-C ends it`, '', ...this.#frame.replace(/^\n|\n$/g, '').split('\n')];
+      const lines = [`${time}, ${every}; press Ctrl-C to exit`, '', ...this.#frame.replace(/^\n|\n$/g, '').split('\n')];
       const shown = cutToScreen(lines, terminal?.rows ?? 24, terminal?.columns ?? 80);
       const text = shown.map((line) => `${line}${CLEAR_LINE}\n`).join('');
       draw(output, `${this.#drawn ? HOME : CLEAR}${text}${CLEAR_BELOW}`);

@@ -13,7 +13,10 @@ import { canPrompt, readLine } from '../prompt.ts';
 /** The maximum number of names to list. The rest are only counted. */
 const LISTED = 20;
 
+const MISSING_TOPIC = 'missing topic name';
+
 interface Question {
+  /** The prompt on a terminal, such as `Topic to read:`. */
   readonly question: string;
   readonly hint: string;
   /** Whether the action is irreversible, in which case a prefix of a name is not accepted. */
@@ -48,8 +51,8 @@ export async function askForTopic(
   { question, hint, isIrreversible = false }: Question,
 ): Promise<string> {
   const names = await namesOf(cluster);
-  if (names.length === 0) throw usageError('there is no topic yet', 'kts topics --create NAME makes one');
-  if (!canPrompt(context)) throw usageError(question, `${hint}; there are: ${listOf(names)}`);
+  if (names.length === 0) throw usageError('the cluster has no topics', 'create one with: kts topics --create NAME');
+  if (!canPrompt(context)) throw usageError(MISSING_TOPIC, `${hint}; available topics: ${listOf(names)}`);
   const err = (text: string) => context.output.err(text);
   const width = String(Math.min(names.length, LISTED)).length;
   for (const [i, name] of names.slice(0, LISTED).entries()) err(`${String(i + 1).padStart(width + 2)}  ${name}\n`);
@@ -57,20 +60,20 @@ export async function askForTopic(
   for (;;) {
     err(`${question} `);
     const answer = await readLine(context);
-    if (answer === undefined) throw usageError(question, hint);
+    if (answer === undefined) throw usageError(MISSING_TOPIC, hint);
     const name = chosen(answer.trim(), names, isIrreversible);
     if (name !== undefined) return name;
     const near = nearestWord(answer.trim(), names);
-    err(near === undefined ? 'a name or a number of the list, please\n' : `there is none; did you mean ${near}?\n`);
+    err(near === undefined ? 'enter a topic name or a number from the list\n' : `no such topic; did you mean ${near}?\n`);
   }
 }
 
 export async function askForNewTopic(context: CommandContext, question: string): Promise<string> {
   const hint = 'kts topics --create NAME';
-  if (!canPrompt(context)) throw usageError(question, hint);
+  if (!canPrompt(context)) throw usageError(MISSING_TOPIC, hint);
   context.output.err(`${question} `);
   const answer = (await readLine(context))?.trim();
-  if (!answer) throw usageError(question, hint);
+  if (!answer) throw usageError(MISSING_TOPIC, hint);
   return answer;
 }
 
@@ -79,8 +82,8 @@ export async function topicToRead(context: CommandContext, cluster: ClusterClien
   const names = await namesOf(cluster);
   const [only] = names;
   if (only !== undefined && names.length === 1) {
-    context.output.err(`kts: reading ${only}, the only topic there is\n`);
+    context.output.err(`kts: reading ${only}, the only topic in the cluster\n`);
     return only;
   }
-  return askForTopic(context, cluster, { question: 'which topic shall be read?', hint: 'kts console-consumer TOPIC' });
+  return askForTopic(context, cluster, { question: 'Topic to read:', hint: 'kts console-consumer TOPIC' });
 }

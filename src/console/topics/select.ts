@@ -15,7 +15,7 @@ export function patternOf(text: string): RegExp {
       stage: 'run',
       exitCode: EXIT.usage,
       strictText: `${text} is an invalid regex.`,
-      hint: 'a name, or a regular expression for whole names',
+      hint: 'pass a topic name, or a regular expression that matches whole names',
       cause: error,
     });
   }
@@ -43,7 +43,7 @@ export function noSuchTopic(pattern: string, names: Iterable<string>): CommandEr
     stage: 'run',
     exitCode: EXIT.notFound,
     strictText: `Topic '${pattern}' does not exist as expected`,
-    hint: near === undefined ? 'kts topics --list shows all that you may see' : `did you mean ${near}?`,
+    hint: near === undefined ? 'kts topics --list shows the topics that you can access' : `did you mean ${near}?`,
   });
 }
 

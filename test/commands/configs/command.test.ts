@@ -90,11 +90,11 @@ describe('the words', () => {
     ['configs --alter --user alice --add-config SCRAM-SHA-256=[iterations=99999999999,password=x]', 2, '16384'],
     ['configs --alter --broker 1 --add-config node.id=2', 4, "change it in the node's file"],
     ['configs --alter orders --add-config flush.ms=1, flush.messages=2', 2, "unexpected argument 'flush.messages=2'"],
-    ['configs --alter --topic orders --add-config flush.ms=1, flush.messages=2', 2, 'no blanks behind commas'],
+    ['configs --alter --topic orders --add-config flush.ms=1, flush.messages=2', 2, 'remove spaces after commas'],
     ['configs --alter --broker 1 orders --delete-config flush.ms', 2, "unexpected argument 'orders'"],
-    ['configs --alter --broker 01 --add-config log.cleaner.threads=2', 2, 'write it as the node does'],
-    ['configs --alter orders --delete-config ,', 2, 'no config is named'],
-    ['configs --describe --entity-type brokers --entity-name 1 --entity-name 2', 2, 'call it once for each'],
+    ['configs --alter --broker 01 --add-config log.cleaner.threads=2', 2, 'omit leading zeros'],
+    ['configs --alter orders --delete-config ,', 2, 'no configs to change'],
+    ['configs --describe --entity-type brokers --entity-name 1 --entity-name 2', 2, 'run the command once for each'],
     ['configs --alter --broker-logger 1 --add-config no.such=DEBUG', 3, 'kts configs --describe --broker-logger 1'],
   ])('%s ends with %i and a way out', async (line, exitCode, hint) => {
     const run = await kts(line);
@@ -119,7 +119,7 @@ describe('the words', () => {
     expect(run.stdout).toBe('Completed updating config for broker 1.\n');
     expect(run.stderr).toContain('did you mean log.cleaner.threads?');
     const late = await kts('configs --alter --broker 1 --add-config super.users=User:eve');
-    expect(late.stderr).toBe("kts: super.users is read when a node starts: change it in the node's file\n");
+    expect(late.stderr).toBe("kts: super.users is read only at start-up; change it in the node's properties file\n");
     const both = await kts('configs --alter --broker 1 --add-config super.users=User:eve,log.cleaner.treads=2');
     expect(both.stderr).toBe(late.stderr + run.stderr);
     await kts('configs --alter --broker 1 --delete-config super.users');

@@ -90,7 +90,7 @@ describe('plans', () => {
     [
       '{"partitions":[{"topic":"orders","partition":"0"}]}',
       2,
-      'standard input: "partition": a number of 32 bits is expected, not "0"\n     write it without quotation marks: 0',
+      'standard input: "partition": a number of 32 bits is expected, not "0"\n     remove the quotes: 0',
     ],
     ['{"partitions":[{"topic":"orders","partition":3000000000,"replicas":[1]}]}', 2, 'a number of 32 bits is expected'],
     ['{"partitions":[]}', 2, 'the plan has no partitions'],

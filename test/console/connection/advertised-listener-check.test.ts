@@ -40,7 +40,7 @@ describe('an address that a broker names', () => {
     expect(given).toEqual([]);
     connect('inside:2', 1_000);
     expect(given[0]?.message).toBe(
-      '127.0.0.1:1 answers, but says that clients shall use inside:2, which cannot be reached from here: unknown host',
+      '127.0.0.1:1 responds, but advertises the address inside:2, which cannot be reached from here: unknown host',
     );
     expect(given[0]).toMatchObject({ exitCode: 5, hint: expect.stringContaining('advertised.listeners') });
   });
@@ -74,7 +74,7 @@ describe('an address where something else is spoken', () => {
     const connect = watchOf('a:1', [], [], '');
     connect('a:1', 0, 'TLS');
     expect(given[0]).toMatchObject({
-      message: 'a:1 is no plain listener of a broker: it speaks TLS',
+      message: 'a:1 is not a plaintext Kafka listener: it speaks TLS',
       exitCode: 5,
       hint: expect.stringContaining('security.protocol=SSL'),
     });

@@ -21,15 +21,15 @@ function warningsIn(mode: 'default' | 'strict'): ConnectionWarnings {
   return new ConnectionWarnings(context, () => isClosed);
 }
 
-it('names the address and the reason within a second, and tells when it works again', () => {
+it('names the address and the reason within a second, and tells when it is reachable again', () => {
   const warnings = warningsIn('default');
   warnings.onAttempt({ address, error: refused });
   time.advance(800);
-  expect(output.errors).toBe('kts: queue:9092 cannot be reached: connection refused; trying again\n');
+  expect(output.errors).toBe('kts: queue:9092 cannot be reached: connection refused; retrying\n');
   warnings.onAttempt({ address, error: refused });
   warnings.onAttempt({ address, error: null });
   time.advance(5_000);
-  expect(output.errors.split('\n').slice(1)).toEqual(['kts: queue:9092 works again', '']);
+  expect(output.errors.split('\n').slice(1)).toEqual(['kts: queue:9092 is reachable again', '']);
 });
 
 it("writes as Kafka's log does in strict mode", () => {

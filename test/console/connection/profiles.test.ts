@@ -86,10 +86,10 @@ describe('profiles', () => {
 
   it.each([
     ['profile use nope', 3, "there is no profile 'nope'", 'kts profile set'],
-    ['profile frob', 2, "profile knows no 'frob'", 'list'],
-    ['profile lst', 2, "profile knows no 'lst'", 'did you mean list?'],
-    ['profile use', 2, 'which profile?', 'kts profile use NAME'],
-    ['profile set x', 2, 'what shall profile x hold?', '--bootstrap-server'],
+    ['profile frob', 2, "unknown profile action 'frob'", 'list'],
+    ['profile lst', 2, "unknown profile action 'lst'", 'did you mean list?'],
+    ['profile use', 2, 'missing profile name', 'kts profile use NAME'],
+    ['profile set x', 2, 'nothing to set in profile x', '--bootstrap-server'],
   ])('%s', async (line, exitCode, cause, wayOut) => {
     const run = await kts(line);
     expect(run).toMatchObject({ exitCode, stdout: '' });

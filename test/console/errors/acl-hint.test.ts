@@ -41,7 +41,7 @@ it('counts more than a look at what was not done', () => {
 
 it('a feature may be turned off, in the brokers of kts as in those of Kafka', () => {
   expect(missingFeature('share groups', new KafkaError(ErrorCode.UNSUPPORTED_VERSION, 'not here'))).toMatchObject({
-    message: 'these brokers have no share groups',
+    message: 'these brokers do not support share groups',
     hint: expect.stringContaining('kts features upgrade'),
   });
 });

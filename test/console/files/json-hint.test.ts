@@ -10,15 +10,15 @@ Proposed partition reassignment configuration
 `;
 
 it.each([
-  [GENERATED, "the plan is only what stands below 'Proposed partition reassignment configuration'"],
-  ['{“partitions”: []}', '“ comes from a word processor; JSON has plain quotation marks: "'],
-  ["{'partitions': []}", 'JSON has double quotation marks: "'],
-  ['{"partitions": [1, 2,\n]}', 'there is a comma too many before the ]'],
-  ['{"partitions": [],}', 'there is a comma too many before the }'],
-  ['// moves\n{"partitions": []}', 'JSON has no comments'],
-  ['# moves\n{"partitions": []}', 'JSON has no comments'],
-  ['```json\n{}\n```', 'lines of ``` do not belong to it'],
-  ['{"partitions": [', 'its end is missing'],
+  [GENERATED, "keep only the JSON below the line 'Proposed partition reassignment configuration'"],
+  ['{“partitions”: []}', '“ is a typographic quote; JSON requires straight double quotes (")'],
+  ["{'partitions': []}", 'JSON requires double quotes (")'],
+  ['{"partitions": [1, 2,\n]}', 'remove the trailing comma before the ]'],
+  ['{"partitions": [],}', 'remove the trailing comma before the }'],
+  ['// moves\n{"partitions": []}', 'JSON does not allow comments'],
+  ['# moves\n{"partitions": []}', 'JSON does not allow comments'],
+  ['```json\n{}\n```', 'remove the Markdown code fences (```)'],
+  ['{"partitions": [', 'the file is truncated'],
   ['{"partitions": [1 2]}', undefined],
   ['', undefined],
 ])('%j', (text, hint) => {

@@ -87,7 +87,7 @@ describe('the page of a command', () => {
 
   it('groups options by what they are for', async () => {
     const page = await pageOf('consumer-groups');
-    for (const group of helpGroups('consumer-groups').filter((title) => title !== OTHERS && title !== 'Old names')) {
+    for (const group of helpGroups('consumer-groups').filter((title) => title !== OTHERS && title !== 'Deprecated')) {
       expect(page).toMatch(new RegExp(`^${group}$`, 'im'));
     }
     expect(page).not.toMatch(/^Options$/m);

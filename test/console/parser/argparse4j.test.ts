@@ -26,7 +26,7 @@ describe('parseArgparse4j', () => {
 
   it('refuses a no that would be a yes, except in strict mode', () => {
     const argv = ['format', '-t', 'i', '-c', 'f', '--standalone=false'];
-    expect(() => storage(...argv)).toThrow('--standalone=false would set --standalone: leave it out');
+    expect(() => storage(...argv)).toThrow('--standalone=false would enable --standalone; omit the option instead');
     expect(parseArgparse4j(storageTable, argv, true).has('standalone')).toBe(true);
   });
 

@@ -23,7 +23,7 @@ describe('parseJoptsimple', () => {
   });
 
   it('refuses a no that would be a yes, which strict mode takes for one as Kafka does', () => {
-    expect(() => topics('--delete=false')).toThrow('--delete=false would set --delete: leave it out');
+    expect(() => topics('--delete=false')).toThrow('--delete=false would enable --delete; omit the option instead');
     expect(topics('--delete=true').has('delete')).toBe(true);
     expect(parseJoptsimple(topicsTable.options, ['--delete=false'], true).has('delete')).toBe(true);
   });

@@ -21,7 +21,7 @@ describe('a long dash', () => {
     ['–zookeeper z:1 –help', '--zookeeper z:1 --help'],
   ])('is read as hyphens in front of an option: %s', (typed, meant) => {
     expect(read(topicsTable, typed)).toBe(meant);
-    expect(output.errors).toMatch(/^kts: long dashes are read as hyphens: --/);
+    expect(output.errors).toMatch(/^kts: treating typographic dashes as hyphens: --/);
   });
 
   it('stands for one hyphen before one letter', () => {
