@@ -48,7 +48,11 @@ async function translateLegacyOptions(
 }
 
 /** Parses the arguments, and accepts options of older Kafka versions that still have an equivalent. */
-async function parseArguments(table: ToolTable, argv: readonly string[], context: CommandContext): Promise<ParsedArguments> {
+async function parseArguments(
+  table: ToolTable,
+  argv: readonly string[],
+  context: CommandContext,
+): Promise<ParsedArguments> {
   try {
     return { options: await parse(table, argv, context) };
   } catch (error) {
@@ -115,7 +119,11 @@ async function withPlainDashes(table: ToolTable, argv: readonly string[], contex
   return withoutLongDashes(table, argv, context);
 }
 
-async function runParsed(commandClass: CommandClass, typed: readonly string[], context: CommandContext): Promise<number> {
+async function runParsed(
+  commandClass: CommandClass,
+  typed: readonly string[],
+  context: CommandContext,
+): Promise<number> {
   const table = commandClass.table;
   const argv = LONG_DASH.test(typed.join(' ')) ? await withPlainDashes(table, typed, context) : typed;
   if (argv.length === 0 && context.mode === 'strict' && !table.worksBare) {
@@ -144,7 +152,8 @@ async function runWithOptions(
   options: ParsedOptions,
   context: CommandContext,
 ): Promise<number> {
-  const isShown = commandClass.isReadOnly || options.has('output') || options.has('watch') || context.output.outIsTerminal;
+  const isShown =
+    commandClass.isReadOnly || options.has('output') || options.has('watch') || context.output.outIsTerminal;
   if (context.mode === 'default' && isShown) {
     const { runShown } = await import('../console/show/run-shown.ts');
     return runShown(commandClass, options, context);
@@ -181,7 +190,8 @@ async function withSuggestion(
   const page = `kts ${table.name} --help`;
   const subcommand = table.subcommands.find(({ name }) => name === argv[0])?.name;
   const subcommandHint = known.hint?.replace(page, `kts ${table.name} ${subcommand} --help`);
-  const hint = suggestion === undefined ? (subcommand === undefined ? undefined : subcommandHint) : `did you mean: ${suggestion}`;
+  const hint =
+    suggestion === undefined ? (subcommand === undefined ? undefined : subcommandHint) : `did you mean: ${suggestion}`;
   if (hint === undefined) return known;
   return new CommandError(known.message, { stage: 'usage', exitCode: known.exitCode, hint, cause: error });
 }

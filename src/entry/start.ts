@@ -99,7 +99,10 @@ export function terminalOf(io: StartIo): Terminal {
 }
 
 /** Maps a Java class name such as `kafka.Kafka`, as passed to kafka-run-class.sh, to a command and its arguments. */
-async function commandOfClass(javaClass: string, remaining: readonly string[]): Promise<readonly [string, ...string[]]> {
+async function commandOfClass(
+  javaClass: string,
+  remaining: readonly string[],
+): Promise<readonly [string, ...string[]]> {
   const { wordsOfOldClass, toolOfClass } = await import('../console/java-classes.ts');
   const tool = toolOfClass(javaClass);
   if (tool !== undefined && Object.hasOwn(COMMANDS, tool)) return [tool];

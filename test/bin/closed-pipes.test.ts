@@ -1,4 +1,6 @@
-/** A reader that has seen enough: the commands end quietly, with 0 in default mode and 141 in the strict one. */
+/**
+ * When the reader of stdout exits early, commands exit silently: with 0 in default mode and with 141 in strict mode.
+ */
 import { spawn } from 'node:child_process';
 import path from 'node:path';
 import process from 'node:process';
@@ -23,7 +25,7 @@ afterAll(async () => {
   await broker?.stop();
 });
 
-/** `kts WORDS | reader`, as a shell runs it. */
+/** Runs `kts ARGUMENTS | reader` in a shell. */
 function piped(words: readonly string[], reader: string, env: Record<string, string> = {}) {
   const environment = {
     PATH: process.env['PATH'],
@@ -57,14 +59,14 @@ describe.skipIf(process.platform === 'win32')('a closed pipe', () => {
     expect(await piped(line.split(' '), reader)).toBe('exit 0\n');
   });
 
-  it('lets a consumer leave its group, so that the next one need not wait for the end of its session', async () => {
+  it("lets a consumer leave its group, so that the next consumer does not wait for the session timeout", async () => {
     await piped(['console-consumer', 'orders', '--from-beginning', '--group', 'readers'], 'head -n 1');
     const env = { KTS_BOOTSTRAP_SERVER: broker.bootstrapServers };
     const { stdout } = await runTool(['consumer-groups', '--describe', '--state', '--group', 'readers'], { env });
     expect(stdout).toMatch(/^readers .* Empty +0$/m);
   });
 
-  it('is a signal to scripts', async () => {
+  it("exits with 141 in strict mode", async () => {
     const words = ['console-consumer', '--bootstrap-server', broker.bootstrapServers, '--topic', 'orders'];
     expect(await piped([...words, '--from-beginning'], 'head -n 1', { KTS_STRICT: '1' })).toBe('exit 141\n');
   });

@@ -1,4 +1,4 @@
-/** The ends of the process, on a copy of bin/kts.js beside a start that does what each case needs. */
+/** Process handling in bin/kts.js, tested on a copy with a stub `start` function for each case. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -32,7 +32,7 @@ export async function start(argv, io) {
   }
   return 0;
 }`;
-/** Makes the running Node look like an old one, until it has handed over. */
+/** Makes the running Node report an old version until it has handed over to the pinned Node. */
 const PRETEND_OLD = `
 if (!process.env.KTS_HANDED_OVER || process.env.ALWAYS_OLD)
   Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '20.1.0' } });
@@ -89,27 +89,27 @@ function readyOf(child: ChildProcess): Promise<void> {
 const run = (args: readonly string[], env?: Record<string, string>) => ended(launch(args, env));
 
 describe('exit codes and errors', () => {
-  it('keeps the code that start resolves with, and waits for the output', async () => {
+  it("exits with the code that start resolves with, after flushing the output", async () => {
     expect((await run(['code', '6'])).code).toBe(6);
     const big = await run(['big']);
     expect([big.code, big.stdout.length]).toEqual([7, 3_000_000]);
   });
 
-  it('prints an error for people as one line and its way out', async () => {
+  it("prints an expected error as one line followed by its hint", async () => {
     expect(await run(['known'])).toMatchObject({ code: 3, stdout: '', stderr: 'kts: no such topic\n     create it\n' });
   });
 
-  it('prints what nobody caught as one line, the stack on demand', async () => {
+  it("prints an uncaught error as one line, or with its stack on request", async () => {
     expect(await run(['later'])).toMatchObject({ code: 1, stderr: 'kts: from a callback\n' });
     expect(await run(['rejected'])).toMatchObject({ code: 1, stderr: 'kts: nobody waited\n' });
     expect((await run(['later'], { KTS_STACK: '1' })).stderr).toMatch(/^Error: from a callback\n\s+at /);
   });
 
-  it("keeps Node's own notes to itself", async () => {
+  it("hides Node's warnings", async () => {
     expect(await run(['warn'])).toMatchObject({ code: 0, stderr: '' });
   });
 
-  it('says how to build a copy that was not', async () => {
+  it("explains how to build a copy that has not been built", async () => {
     const bare = path.join(directory, 'bare', 'bin');
     fs.mkdirSync(bare, { recursive: true });
     fs.copyFileSync(BIN, path.join(bare, 'kts.js'));
@@ -118,20 +118,20 @@ describe('exit codes and errors', () => {
     expect(result).toMatchObject({ code: 1, stderr: 'kts: this copy of kts has not been built; run: npm run build\n' });
   });
 
-  it('starts without a place for compiled code', async () => {
+  it("starts without a directory for the compile cache", async () => {
     expect((await run(['code', '0'], { XDG_CACHE_HOME: '/dev/null/none' })).code).toBe(0);
   });
 });
 
-describe.skipIf(process.platform === 'win32')('the closed pipe and signals', () => {
-  it('ends quietly when the reader goes away', async () => {
+describe.skipIf(process.platform === 'win32')("closed pipes and signals", () => {
+  it("exits silently when the reader closes the pipe", async () => {
     const child = launch(['endless']);
     const result = ended(child);
     child.stdout?.once('data', () => child.stdout?.destroy());
     expect(await result).toMatchObject({ code: 0, signal: null, stderr: '' });
   });
 
-  it('a command that does not listen ends with 128 and the number', async () => {
+  it("exits with 128 plus the signal number if the command has no stop handler", async () => {
     for (const [signal, code] of [['SIGINT', 130] as const, ['SIGTERM', 143] as const]) {
       const child = launch(['hang']);
       const result = ended(child);
@@ -141,19 +141,19 @@ describe.skipIf(process.platform === 'win32')('the closed pipe and signals', () 
     }
   });
 
-  it('a signal that arrives twice is answered once', async () => {
+  it("handles a signal that arrives twice only once", async () => {
     const child = launch(['serve']);
     const result = ended(child);
     await readyOf(child);
     child.kill('SIGINT');
     child.kill('SIGTERM');
-    // The kernel may deliver the two in either order.
+    // The kernel may deliver the two signals in either order.
     const { code, stdout, stderr } = await result;
     expect([code, stderr]).toEqual([0, '']);
     expect(stdout).toMatch(/^ready\nstopping SIG(?:INT|TERM)\n$/);
   });
 
-  it('a later signal ends what does not come to its end', async () => {
+  it("exits on a later signal if the command does not stop", async () => {
     const child = launch(['deaf']);
     const result = ended(child);
     await readyOf(child);
@@ -167,13 +167,13 @@ describe.skipIf(process.platform === 'win32')('a Node that is too old', () => {
   const old = () => ({ NODE_OPTIONS: `--require ${path.join(directory, 'old.cjs')}` });
   const pinned = () => path.join(directory, 'node_modules', 'node', 'bin');
 
-  it('names the version that is needed when there is no pinned one', async () => {
+  it("reports the required version if there is no pinned Node", async () => {
     const result = await run(['code', '0'], old());
     expect(result.code).toBe(1);
     expect(result.stderr).toMatch(/^kts: needs Node\.js 24 or newer; this is v.*\n$/);
   });
 
-  it('hands over to the pinned one: words, streams, exit code, signal', async () => {
+  it("passes arguments, streams, exit code and signals to and from the pinned Node", async () => {
     fs.mkdirSync(pinned(), { recursive: true });
     fs.symlinkSync(process.execPath, path.join(pinned(), 'node'));
     expect(await run(['node', 'a b'], old())).toMatchObject({ code: 5, stdout: 'a b' });
@@ -185,21 +185,21 @@ describe.skipIf(process.platform === 'win32')('a Node that is too old', () => {
     expect(await result).toMatchObject({ code: 0, stdout: 'ready\nstopping SIGTERM\n' });
   });
 
-  it('killed after it has handed over, takes the pinned one with it', async () => {
+  it("kills the pinned Node if the launcher is killed", async () => {
     const child = launch(['hang'], old());
     const result = ended(child);
     await readyOf(child);
     child.kill('SIGKILL');
-    // The streams, which both have open, close with the last of the two.
+    // Both processes hold the streams, so the streams close only when both have exited.
     expect(await result).toEqual({ code: null, signal: 'SIGKILL', stdout: 'ready\n', stderr: '' });
   });
 
-  it('leaves nothing of it in the environment, so that programs which the command starts can hand over too', async () => {
+  it("clears the hand-over variable, so that child programs can hand over too", async () => {
     const direct = await run(['environment'], { NODE_OPTIONS: '' });
     expect(await run(['environment'], old())).toEqual(direct);
   });
 
-  it('does not hand over for ever', async () => {
+  it("hands over only once", async () => {
     const result = await run(['code', '0'], { ...old(), ALWAYS_OLD: '1' });
     expect(result.code).toBe(1);
     expect(result.stderr).toMatch(/^kts: needs Node\.js 24/);

@@ -1,4 +1,4 @@
-/** The set-up of a clone, with a stand-in for npm and for the build that count how often they ran. */
+/** The setup script of a clone, with stubs for npm and the build that count their calls. */
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -63,8 +63,8 @@ function setUp(words: readonly string[] = [], env: Record<string, string> = {}) 
   );
 }
 
-describe.skipIf(process.platform === 'win32')('the set-up', () => {
-  it('installs with the development packages and builds, once for two that start together', async () => {
+describe.skipIf(process.platform === 'win32')("the setup script", () => {
+  it("installs the development packages and builds only once if two runs start together", async () => {
     const results = await Promise.all([setUp([], { NODE_ENV: 'production' }), setUp()]);
     expect(results.map((result) => result.code)).toEqual([0, 0]);
     expect(linesOf('npm.log')).toHaveLength(1);
@@ -73,7 +73,7 @@ describe.skipIf(process.platform === 'win32')('the set-up', () => {
     expect(fs.readdirSync(root).filter((name) => name.startsWith('.setup-lock'))).toEqual([]);
   });
 
-  it('does nothing when nothing has changed, and only what a change needs', async () => {
+  it("repeats only the steps whose inputs have changed", async () => {
     await setUp();
     expect((await setUp()).stderr).toBe('');
     expect((await setUp(['built'])).code).toBe(0);
@@ -86,27 +86,27 @@ describe.skipIf(process.platform === 'win32')('the set-up', () => {
     expect([linesOf('npm.log').length, linesOf('build.log').length]).toEqual([2, 2]);
   });
 
-  it('takes over the lock of a set-up that was killed', async () => {
+  it("takes over the lock of a run that was killed", async () => {
     fs.mkdirSync(at('.setup-lock'));
     fs.writeFileSync(at('.setup-lock/owner'), `${os.hostname()} 999999999 1`);
     expect((await setUp()).code).toBe(0);
     expect(linesOf('build.log')).toEqual(['built']);
   });
 
-  it('goes on with the Node of the machine where the pinned one does not run', async () => {
+  it("falls back to the system's Node if the pinned Node does not run", async () => {
     fs.writeFileSync(at('no-pinned'), '');
     expect((await setUp()).code).toBe(0);
     expect(fs.existsSync(at('node_modules/.bin/node'))).toBe(false);
   });
 
-  it('says in one line that the installation failed', async () => {
+  it("reports a failed installation in one line", async () => {
     fs.writeFileSync(at('npm-fails'), '');
     const result = await setUp();
     expect(result.code).toBe(1);
     expect(result.stderr).toContain('kts: npm ci failed');
   });
 
-  it('starts the node with its words and keeps its exit code', async () => {
+  it("starts the node with the given arguments and returns its exit code", async () => {
     expect(await setUp(['start', '--override', 'a=b'])).toMatchObject({
       code: 4,
       stdout: 'kts server-start --override a=b\n',

@@ -1,4 +1,4 @@
-/** Default mode, against the embedded broker: the tour, words for people, exit codes that tell failures apart. */
+/** Default mode against the embedded broker: the basic workflow, error messages and distinct exit codes. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,8 +21,8 @@ afterAll(async () => {
 
 const kts = (line: string, options: ToolOptions = {}) => runTool(line.split(' '), { env, ...options });
 
-describe('the tour', () => {
-  it('creates, produces, consumes, and shows the group', async () => {
+describe("the basic workflow", () => {
+  it("creates a topic, produces, consumes and describes the group", async () => {
     expect(await kts('topics --create orders --partitions 3')).toMatchObject({
       stdout: 'Created topic orders.\n',
       exitCode: 0,
@@ -61,7 +61,7 @@ describe('the tour', () => {
     expect(read.stdout).toBe(`${lines}\n`);
   });
 
-  it('prints records once and in order through batches of every size', async () => {
+  it("prints records once and in order for every batch size", async () => {
     await kts('topics --create many');
     const lines = Array.from({ length: 30_000 }, (_, i) => `${i}${'x'.repeat(i % 90)}`).join('\n');
     await kts('console-producer many --batch-size 1000 --max-memory-bytes 20000', { stdin: lines });
@@ -78,7 +78,7 @@ describe('a failure', () => {
     ['topics --frob', 2, 'unknown option --frob', 'kts topics --help'],
     ['topics --lst', 2, 'unknown option --lst', 'did you mean --list?'],
     ['topics', 2, 'topics needs an action', '--create'],
-    ['topics --create x --partitions many', 2, "--partitions takes a number, not 'many'", 'kts topics --help'],
+    ['topics --create x --partitions many', 2, "--partitions must be a number, not 'many'", 'kts topics --help'],
     ['console-consumer nope --from-beginning', 3, "there is no topic 'nope'", ''],
     ['console-consumer orders! --from-beginning', 3, "there is no topic 'orders!'", 'did you mean orders?'],
     ['console-consumer orders --partition 9 --offset 0', 3, 'orders has no partition 9', '0 to 2'],
@@ -95,18 +95,18 @@ describe('a failure', () => {
     expect(more.join('')).toBe('');
   });
 
-  it('names the address where nobody listens', async () => {
+  it("names the unreachable address", async () => {
     const run = await kts('topics --list --bootstrap-server 127.0.0.1:1');
     expect(run).toMatchObject({ stdout: '', exitCode: 5 });
     expect(run.stderr).toMatch(/no broker answers at 127\.0\.0\.1:1: connection refused/);
   });
 
-  it('names the property of the formatter that was meant', async () => {
+  it("suggests the correct formatter property for a misspelled one", async () => {
     const words = '--from-beginning --timeout-ms 1 --formatter-property print.keys=true';
     expect((await kts(`console-consumer orders ${words}`)).stderr).toContain('did you mean print.key?');
   });
 
-  it('says how many records were not delivered', async () => {
+  it("reports how many records were not delivered", async () => {
     await kts('topics --create small --config max.message.bytes=200');
     const stdin = `short\n${'x'.repeat(500)}\nalso short\n`;
     const run = await kts('console-producer small', { stdin });
@@ -117,8 +117,8 @@ describe('a failure', () => {
   });
 });
 
-describe('topics whose names look alike', () => {
-  it('are not deleted with the one that is named, nor told of with it', async () => {
+describe("topics with similar names", () => {
+  it("are not matched by the exact name of another topic", async () => {
     for (const name of ['v1.a', 'v1-a', 'v1-b']) await kts(`topics --create ${name}`);
     expect((await kts('get-offsets v1.a')).stdout).toBe('v1.a:0:0\n');
     expect((await kts('topics --delete v1.a,v1-b --dry-run')).stdout).toBe(
@@ -126,19 +126,19 @@ describe('topics whose names look alike', () => {
     );
     expect(await kts('topics --delete v1.a')).toMatchObject({ exitCode: 0 });
     expect((await kts('topics --list')).stdout).toContain('v1-a\n');
-    // No topic has this name, so that it is an expression.
+    // No topic has this name, so it is treated as a regex.
     expect((await kts('topics --delete v1.a --dry-run')).stdout).toBe('Would delete topic v1-a.\n');
   });
 
-  it('are not meant by the beginning of a name where one is deleted', async () => {
+  it("cannot be selected by a prefix at the delete prompt", async () => {
     const terminal = { columns: 80, rows: 24 };
     const asked = await kts('topics --delete', { terminal, stdin: 'v1-\n99\nv1-b\n' });
-    expect(asked.stderr.match(/which topic/g)).toHaveLength(3);
+    expect(asked.stderr.match(/Topic to delete/g)).toHaveLength(3);
     expect((await kts('topics --list')).stdout).toContain('v1-a\n');
     expect((await kts('topics --list')).stdout).not.toContain('v1-b');
   });
 
-  it('are named each that was not changed', async () => {
+  it("are each reported if they could not be changed", async () => {
     await kts('topics --create v1-c --partitions 3');
     const run = await kts('topics --alter v1-. --partitions 2');
     expect(run).toMatchObject({ exitCode: 6, stderr: expect.stringContaining('topic v1-c was not altered: ') });
@@ -147,7 +147,7 @@ describe('topics whose names look alike', () => {
   });
 });
 
-it("says nothing of a node's own keys in the --command-config file", async () => {
+it("does not warn about node keys in the --command-config file", async () => {
   const directory = mkdtempSync(join(tmpdir(), 'kts-client-'));
   try {
     const properties = { node: 'process.roles=broker\nnode.id=1\nlog.dirs=a\n', client: 'node.id=1\n' };
@@ -161,7 +161,7 @@ it("says nothing of a node's own keys in the --command-config file", async () =>
 });
 
 describe('ready', () => {
-  it('prints nothing when a broker answers', async () => {
+  it("prints nothing when a broker responds", async () => {
     expect(await kts('ready --timeout 5s')).toEqual({
       stdout: '',
       stdoutBytes: Buffer.alloc(0),
@@ -170,17 +170,17 @@ describe('ready', () => {
     });
   });
 
-  it('gives up in time', async () => {
+  it("fails when the timeout expires", async () => {
     const run = await kts('ready --timeout 300ms --bootstrap-server 127.0.0.1:1');
     expect(run.exitCode).toBe(5);
   });
 
-  it('says what a bare number means', async () => {
+  it("explains the unit of a bare number", async () => {
     const run = await kts('ready --timeout 5 --bootstrap-server 127.0.0.1:1');
     expect(run).toMatchObject({ exitCode: 5, stderr: expect.stringContaining('--timeout 5 is 5 ms; 5s are seconds') });
   });
 
-  it('waits for as many brokers as are wanted', async () => {
+  it("waits for the requested number of brokers", async () => {
     expect(await kts('ready --timeout 5s --brokers 1')).toMatchObject({ stderr: '', exitCode: 0 });
     const run = await kts('ready --timeout 300ms --brokers 2');
     expect(run.exitCode).toBe(5);
@@ -189,22 +189,22 @@ describe('ready', () => {
 });
 
 describe('Ctrl-C', () => {
-  it('ends a consumer that waits, with its totals', async () => {
+  it("stops a waiting consumer, which prints its total", async () => {
     let stop: (why: 'SIGINT') => void = () => undefined;
     const running = kts('console-consumer orders', {
       onStart: (stopIt) => {
         stop = stopIt;
       },
     });
-    // Again and again, since the command may not listen yet.
+    // Repeat the signal, because the command may not have registered its handler yet.
     const pressing = setInterval(() => stop('SIGINT'), 300);
     expect(await running).toMatchObject({ stderr: 'Processed a total of 0 messages\n', exitCode: 130 });
     clearInterval(pressing);
   });
 });
 
-describe('a group of the library', () => {
-  it('shares out the partitions, and shares them again when a member leaves', async () => {
+describe("a consumer group of the client library", () => {
+  it("assigns the partitions, and reassigns them when a member leaves", async () => {
     await kts('topics --create shared --partitions 4');
     await using client = connect({ bootstrapServers: broker.bootstrapServers });
     const settings = { groupId: 'team', offsetReset: 'earliest', heartbeatIntervalMs: 100 } as const;

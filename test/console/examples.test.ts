@@ -1,4 +1,4 @@
-/** The examples in help and in the reference are commands that their tools understand. */
+/** Every example in help and in the reference is accepted by its command's parser. */
 import { describe, expect, it } from 'vitest';
 import { ALL_TABLES, tableOf } from '../../src/commands/all-options.ts';
 import type { ToolTable } from '../../src/console/options/table.ts';
@@ -6,7 +6,7 @@ import { parseArgparse4j } from '../../src/console/parser/argparse4j.ts';
 import { parseJoptsimple } from '../../src/console/parser/joptsimple.ts';
 import { shellWords } from '../../src/console/shell-words.ts';
 
-/** The words of each `kts` in a line, without what the shell takes for itself. */
+/** Returns the arguments of each `kts` command in a line, without the shell's own syntax. */
 function commandsIn(line: string): string[][] {
   return line.split(/;|\||&&|<\(|\)/).flatMap((part) => {
     const words = shellWords(part.replace(/\s[<>]\s*\S+/g, ''));

@@ -1,4 +1,4 @@
-/** The option tables hold Kafka's facts: names, arity, types, defaults, and which option took another's place. */
+/** The option tables match Kafka's tools in names, arity, types, defaults and replacements. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { ALL_TABLES } from '../../src/commands/all-options.ts';
@@ -21,7 +21,7 @@ interface RecordedTool {
 
 const FACTS = new URL('../fixtures/transcripts/options.json', import.meta.url);
 const recorded = (JSON.parse(readFileSync(FACTS, 'utf8')) as { tools: Record<string, RecordedTool> }).tools;
-/** Every tool that Kafka has too, so that a new command is held to Kafka's options without being named here. */
+/** All tools that Kafka also has, so that a new command is checked without being listed here. */
 const TABLES = ALL_TABLES.filter(({ name }) => name in recorded);
 
 function ourFacts(rows: readonly OptionRow[]) {
@@ -44,7 +44,7 @@ function theirFacts(options: readonly RecordedOption[]) {
       names: option.names,
       arg: option.arg,
       number: option.type?.startsWith('int') ?? false,
-      // The random name of one run.
+      // This default is random in each run.
       default: option.default?.startsWith('perf-consumer-') ? undefined : option.default,
       deprecated: option.deprecated,
       replacedBy: option.replacedBy,
@@ -63,7 +63,7 @@ describe('option tables', () => {
     }
   });
 
-  it('explain every option in our own words', () => {
+  it("describe every option", () => {
     for (const table of TABLES) {
       const rows = [...table.options, ...table.subcommands.flatMap((command) => command.options)];
       for (const row of rows) expect(row.help, `${table.name} ${row.names[0]}`).toMatch(/\w/);

@@ -1,4 +1,4 @@
-/** What other users of the machine see of a command whose words have a secret. */
+/** What other users of the machine can see of a command line that contains a secret. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
@@ -18,8 +18,8 @@ it.each([
   expect(redactArguments(typed.split(' ')).join(' ')).toBe(shown);
 });
 
-it.skipIf(process.platform === 'win32')('has no secret, and the command is found all the same', async () => {
-  // A broker that never answers, so that the command goes on.
+it.skipIf(process.platform === 'win32')("contains no secret, and still identifies the command", async () => {
+  // A broker that never responds keeps the command running.
   const silent = createServer().listen(0, '127.0.0.1');
   await once(silent, 'listening');
   const broker = `127.0.0.1:${(silent.address() as AddressInfo).port}`;

@@ -1,4 +1,7 @@
-/** The reference of commands says what the option tables say: `npx vitest run test/console/reference.test.ts -u` writes it. */
+/**
+ * The command reference matches the option tables. Regenerate it with `npx vitest run test/console/reference.test.ts
+ * -u`.
+ */
 import fs from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { ALL_TABLES } from '../../src/commands/all-options.ts';
@@ -9,16 +12,16 @@ describe('docs/reference/commands', () => {
     await expect(referencePage(table)).toMatchFileSnapshot(pageFile(name));
   });
 
-  it('has no page of a command that is gone', () => {
+  it("has no page for a removed command", () => {
     const names = ALL_TABLES.map(({ name }) => `${name}.md`);
     expect(fs.readdirSync(FOLDER).filter((file) => !names.includes(file))).toEqual([]);
   });
 
-  it('begins with a page that lists them all', async () => {
+  it("has an index page that lists all commands", async () => {
     await expect(frontPage()).toMatchFileSnapshot(FRONT_PAGE);
   });
 
-  it('keeps what is written by hand', () => {
+  it("preserves the notes of a page", () => {
     const [table] = ALL_TABLES;
     const page = referencePage(table as (typeof ALL_TABLES)[0]);
     expect(notesOf(page)).toBe(notesOf(fs.readFileSync(pageFile('topics'), 'utf8')));

@@ -18,7 +18,10 @@ export default class Completion extends Command<string> {
     const script = shell === undefined || !Object.hasOwn(SCRIPTS, shell) ? undefined : SCRIPTS[shell];
     if (script !== undefined) return script;
     const known = Object.keys(SCRIPTS).join(', ');
-    throw usageError(shell === undefined ? 'missing shell name' : `unsupported shell '${shell}'`, `use one of ${known}`);
+    throw usageError(
+      shell === undefined ? 'missing shell name' : `unsupported shell '${shell}'`,
+      `use one of ${known}`,
+    );
   }
 
   render(text: string): void {

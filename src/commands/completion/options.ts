@@ -7,7 +7,9 @@ export const completionTable = tool({
   summary: 'print a shell completion script for commands, options, topics and groups',
   word: { name: 'bash|zsh|fish', help: 'the shell' },
   options: [
-    flag('--candidates', 'print the completions for the last argument after --; used by the scripts', { ktsOnly: true }),
+    flag('--candidates', 'print the completions for the last argument after --; used by the scripts', {
+      ktsOnly: true,
+    }),
     HELP,
     VERSION,
   ],

@@ -89,7 +89,11 @@ function validationError(fault: ConfigFault): Error {
     case 'quotas beside credentials': {
       const text =
         "Cannot alter both quota and SCRAM credential configs simultaneously for 'users' using --bootstrap-server.";
-      return invalidArgument('quotas and SCRAM credentials cannot be changed together', 'use a separate command for each', text);
+      return invalidArgument(
+        'quotas and SCRAM credentials cannot be changed together',
+        'use a separate command for each',
+        text,
+      );
     }
     case 'quota is no number': {
       const { key, value } = fault;
@@ -114,7 +118,11 @@ export async function alter(
 ): Promise<void> {
   if (entities.types.length !== entities.names.length) {
     const text = 'An entity name must be specified for every entity type';
-    throw usageError('each entity type requires a name', 'add --entity-name or --entity-default after each --entity-type', text);
+    throw usageError(
+      'each entity type requires a name',
+      'add --entity-name or --entity-default after each --entity-type',
+      text,
+    );
   }
   const fault = await alterEntityConfigs(client, entities, changes, options);
   if (fault !== null) throw validationError(fault);

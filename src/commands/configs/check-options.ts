@@ -80,11 +80,19 @@ function checkForms(options: ParsedOptions): void {
   const paired = ['entity-name', 'entity-type', 'entity-default'].some((name) => options.has(name));
   if (paired && hasEntityFlags(options)) {
     const text = '--entity-{type,name,default} should not be used in conjunction with specific entity flags';
-    throw usageError('--entity-type, --entity-name and --entity-default cannot be combined with options such as --topic', '--topic NAME sets both the type and the name', text);
+    throw usageError(
+      '--entity-type, --entity-name and --entity-default cannot be combined with options such as --topic',
+      '--topic NAME sets both the type and the name',
+      text,
+    );
   }
   if (options.has('bootstrap-server') && options.has('bootstrap-controller')) {
     const text = 'Only one of --bootstrap-server or --bootstrap-controller can be specified';
-    throw usageError('--bootstrap-server cannot be combined with --bootstrap-controller', 'pass only one of them', text);
+    throw usageError(
+      '--bootstrap-server cannot be combined with --bootstrap-controller',
+      'pass only one of them',
+      text,
+    );
   }
 }
 
@@ -157,10 +165,14 @@ function rejectAmbiguousNames(options: ParsedOptions, types: readonly string[], 
   const defaults = ['entity-default', 'client-defaults', 'user-defaults', 'broker-defaults', 'ip-defaults'];
   const meant = options.sequence.filter((option) => defaults.includes(option)).length;
   if (names.filter((name) => name === '').length > meant || options.words[0] === '') {
-    throw usageError('the name is empty', 'omit the name to list all entities, or pass --entity-default for the defaults');
+    throw usageError(
+      'the name is empty',
+      'omit the name to list all entities, or pass --entity-default for the defaults',
+    );
   }
   const nonCanonical = types[0]?.startsWith('broker') ? names.find((name) => /^(?:\+|-?0\d)/.test(name)) : undefined;
-  if (nonCanonical !== undefined) throw usageError(`invalid broker id '${nonCanonical}'`, 'omit leading zeros and plus signs');
+  if (nonCanonical !== undefined)
+    throw usageError(`invalid broker id '${nonCanonical}'`, 'omit leading zeros and plus signs');
   if (names.length > Math.max(types.length, 1)) {
     throw usageError('more entity names than entity types', 'run the command once for each name');
   }

@@ -59,7 +59,8 @@ async function rejectionHint(
   changes: ConfigChanges | undefined,
 ): Promise<string | undefined> {
   if (type === undefined || changes === undefined) return undefined;
-  if (error.code === ErrorCode.DUPLICATE_RESOURCE) return 'the controller accepts one credential per user and request; use a separate command for each';
+  if (error.code === ErrorCode.DUPLICATE_RESOURCE)
+    return 'the controller accepts one credential per user and request; use a separate command for each';
   const keys = [...changes.set.keys(), ...changes.removed];
   const staticWarning = await staticKeyWarning(type, keys);
   if (staticWarning !== undefined) return staticWarning;
@@ -142,7 +143,9 @@ export default class Configs extends Command<ConfigsResult> {
   /** Wraps a broker's error and adds a hint if one is known. */
   async #explained(error: KafkaError, { types }: ConfigsTask, changes?: ConfigChanges): Promise<Error> {
     const isMissing = error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    const hint = isMissing ? 'kts topics --list shows the topics that you can access' : await rejectionHint(error, types, changes);
+    const hint = isMissing
+      ? 'kts topics --list shows the topics that you can access'
+      : await rejectionHint(error, types, changes);
     return new CommandError(error.message, {
       stage: 'run',
       exitCode: isMissing ? EXIT.notFound : EXIT.refused,

@@ -22,9 +22,14 @@ export const configsTable = tool({
     flag('--describe', 'show the configs that are set'),
     flag('--alter', 'set and remove configs'),
     flag('--all', 'with --describe, include defaults and inherited values'),
-    value('--add-config', 'KEY=VALUE,…', 'configs to set; put a value that contains commas in brackets: k1=v1,k2=[v2,v3]', {
-      many: true,
-    }),
+    value(
+      '--add-config',
+      'KEY=VALUE,…',
+      'configs to set; put a value that contains commas in brackets: k1=v1,k2=[v2,v3]',
+      {
+        many: true,
+      },
+    ),
     value('--add-config-file', 'FILE', 'a properties file of configs to set'),
     value('--delete-config', 'KEY,…', 'configs to remove', { many: true }),
     value('--topic', 'NAME', 'a topic', { many: true }),

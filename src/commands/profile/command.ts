@@ -46,7 +46,10 @@ export default class ProfileCommand extends Command<ProfileResult> {
     const action = ACTIONS.find((known) => known === word);
     if (action === undefined) {
       const near = nearestWord(word, ACTIONS);
-      throw usageError(`unknown profile action '${word}'`, near ? `did you mean ${near}?` : `use one of ${ACTIONS.join(', ')}`);
+      throw usageError(
+        `unknown profile action '${word}'`,
+        near ? `did you mean ${near}?` : `use one of ${ACTIONS.join(', ')}`,
+      );
     }
     if (extra !== undefined) throw usageError(`unexpected argument '${extra}'`, 'kts profile --help');
     const file = readProfiles(this.context) ?? { profiles: {} };
@@ -69,7 +72,11 @@ export default class ProfileCommand extends Command<ProfileResult> {
     return { action: 'leave', file: kept, description: active === undefined ? 'change nothing' : `leave ${active}` };
   }
 
-  #change(action: 'use' | 'set' | 'remove', name: string, file: ProfilesFile): { file: ProfilesFile; description: string } {
+  #change(
+    action: 'use' | 'set' | 'remove',
+    name: string,
+    file: ProfilesFile,
+  ): { file: ProfilesFile; description: string } {
     if (action === 'set') return { file: this.#set(name, file), description: `set profile ${name}` };
     // Throws if the profile does not exist.
     profileNamed(this.context, name);

@@ -11,7 +11,10 @@ export const profileTable = tool({
   options: [
     value('--bootstrap-server', 'HOST:PORT,…', "with set: the profile's brokers", own),
     value('--topic', 'NAME', 'with set: the default topic', own),
-    value('--client-config', 'FILE', "with set: a client properties file, used only with the profile's brokers", { ktsOnly: true, type: 'file' }),
+    value('--client-config', 'FILE', "with set: a client properties file, used only with the profile's brokers", {
+      ktsOnly: true,
+      type: 'file',
+    }),
     DRY_RUN,
     OUTPUT,
     HELP,

@@ -107,7 +107,11 @@ function newTopic(name: string, options: ParsedOptions): NewTopic {
   }
   if (replicationFactor !== undefined && (replicationFactor < 1 || replicationFactor > 32767)) {
     const strict = 'The replication factor must be between 1 and 32767 inclusive';
-    throw invalidArgument('--replication-factor must be between 1 and 32767', strict, 'it cannot exceed the number of brokers');
+    throw invalidArgument(
+      '--replication-factor must be between 1 and 32767',
+      strict,
+      'it cannot exceed the number of brokers',
+    );
   }
   const configs = parseConfigs(options.values('config'));
   const assignment = options.value('replica-assignment');

@@ -57,7 +57,8 @@ export function checkTopicsOptions(context: CommandContext, options: ParsedOptio
   }
   const changes = action === 'create' || action === 'alter' || action === 'delete';
   // Default mode asks for the topic later, once it can list the existing ones.
-  if (changes && context.mode === 'strict' && !options.has('topic')) required('topic', 'missing topic name', '--topic NAME');
+  if (changes && context.mode === 'strict' && !options.has('topic'))
+    required('topic', 'missing topic name', '--topic NAME');
   if (action === 'alter') checkAlter(context, options);
   onlyWith(options, 'config', ['create', 'alter']);
   onlyWith(options, 'delete-config', ['alter']);
@@ -112,7 +113,11 @@ function checkAlter(context: CommandContext, options: ParsedOptions): void {
   }
   if (options.has('delete-config') && !options.has('partitions')) {
     const text = 'Missing required argument "[partitions]"';
-    throw usageError('topics --alter can only change the partition count; use kts configs to change configs', configsCommand(context, options), text);
+    throw usageError(
+      'topics --alter can only change the partition count; use kts configs to change configs',
+      configsCommand(context, options),
+      text,
+    );
   }
   if (options.has('replication-factor') && context.mode === 'default') {
     throw usageError(

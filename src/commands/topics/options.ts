@@ -26,8 +26,14 @@ export const topicsTable = tool({
     value('--topic', 'NAME', 'the topic name; except with --create, a regex that matches whole names'),
     value('--topic-id', 'ID', 'describe the topic with this id'),
     value('--partitions', 'N', "the number of partitions (default: the broker's num.partitions)", { type: 'int32' }),
-    value('--replication-factor', 'N', "replicas per partition (default: the broker's default.replication.factor)", { type: 'int32' }),
-    value('--replica-assignment', 'LIST', 'the broker ids of each partition: 1:2,2:3 puts partition 0 on brokers 1 and 2'),
+    value('--replication-factor', 'N', "replicas per partition (default: the broker's default.replication.factor)", {
+      type: 'int32',
+    }),
+    value(
+      '--replica-assignment',
+      'LIST',
+      'the broker ids of each partition: 1:2,2:3 puts partition 0 on brokers 1 and 2',
+    ),
     value('--config', 'KEY=VALUE', 'a config for the new topic; may be repeated', { many: true }),
     value('--delete-config', 'KEY', 'no longer has any effect', { deprecated: true, many: true }),
     flag('--if-exists', 'do not fail if the topic does not exist'),
@@ -38,7 +44,9 @@ export const topicsTable = tool({
     flag('--under-min-isr-partitions', 'only partitions with fewer in-sync replicas than min.insync.replicas'),
     flag('--at-min-isr-partitions', 'only partitions with exactly min.insync.replicas in-sync replicas'),
     flag('--topics-with-overrides', 'only topics with config overrides'),
-    value('--partition-size-limit-per-response', 'N', 'the maximum number of partitions per describe response', { type: 'int32' }),
+    value('--partition-size-limit-per-response', 'N', 'the maximum number of partitions per describe response', {
+      type: 'int32',
+    }),
     OUTPUT,
     WATCH,
     DRY_RUN,

@@ -49,7 +49,7 @@ const PROTOCOL_HINTS: Readonly<Record<string, string>> = {
 
 function explainProtocol(address: string, { speaks = '', reason, hint }: LinkError): CommandError {
   const advice = hint ?? PROTOCOL_HINTS[speaks];
-  const what = speaks === 'plaintext' ? 'is a plain listener' : 'is not a plaintext Kafka listener';
+  const what = speaks === 'plaintext' ? 'is a plaintext listener' : 'is not a plaintext Kafka listener';
   return new CommandError(`${address} ${what}: ${reason}`, {
     stage: 'run',
     exitCode: EXIT.unreachable,

@@ -56,7 +56,8 @@ export async function connectController(context: CommandContext, options: Parsed
   try {
     const { leaderId, nodes } = await describeQuorum(any);
     const endpoint = nodes.find(({ nodeId }) => nodeId === leaderId)?.listeners[0];
-    if (endpoint === undefined) throw usageError('the brokers did not report the address of the active controller', CONTROLLERS_HINT);
+    if (endpoint === undefined)
+      throw usageError('the brokers did not report the address of the active controller', CONTROLLERS_HINT);
     const { settings } = any;
     return connect(context, { bootstrap: addressText(endpoint), clientId: settings.clientId, settings });
   } finally {

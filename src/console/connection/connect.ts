@@ -57,7 +57,9 @@ export interface ConnectOptions {
 export function connect(context: CommandContext, options: ConnectOptions): ClusterClient {
   const strict = context.mode === 'strict';
   const given = options.checked?.settings ?? {};
-  const timeoutMs = strict ? Math.min(given.apiTimeoutMs ?? STRICT_MODE_CONNECT_MS, STRICT_MODE_CONNECT_MS) : DEFAULT_MODE_CONNECT_MS;
+  const timeoutMs = strict
+    ? Math.min(given.apiTimeoutMs ?? STRICT_MODE_CONNECT_MS, STRICT_MODE_CONNECT_MS)
+    : DEFAULT_MODE_CONNECT_MS;
   const listenerCheck =
     context.giveUp === undefined ? undefined : new AdvertisedListenerCheck(context, options.bootstrap, context.giveUp);
   const warnings = options.isQuiet ? undefined : new ConnectionWarnings(context, () => cluster.isClosed);

@@ -42,7 +42,8 @@ export class ConnectionWarnings {
   #recovered(text: string): void {
     const timer = this.#failing.get(text);
     this.#failing.delete(text);
-    if (timer === undefined) this.#warn(`${text} is reachable again`, `Connection to node ${text} is established again.`);
+    if (timer === undefined)
+      this.#warn(`${text} is reachable again`, `Connection to node ${text} is established again.`);
     else timer.cancel();
   }
 

@@ -43,7 +43,8 @@ function check(path: string, parsed: unknown): ProfilesFile {
   for (const [name, profile] of Object.entries(profiles)) {
     if (!isMap(profile)) throw wrong(`profile ${name} must be an object`);
     for (const key of ['bootstrapServer', 'topic']) {
-      if (profile[key] !== undefined && typeof profile[key] !== 'string') throw wrong(`"${key}" of profile ${name} must be a string`);
+      if (profile[key] !== undefined && typeof profile[key] !== 'string')
+        throw wrong(`"${key}" of profile ${name} must be a string`);
     }
     const config = profile['clientConfig'];
     if (config !== undefined && typeof config !== 'string' && !isMap(config)) {

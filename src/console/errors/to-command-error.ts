@@ -54,13 +54,19 @@ function describeOptionError(error: OptionError, table: ToolTable): CommandError
     case 'choice': {
       const names = table.subcommands.map((command) => command.name);
       const near = nearestWord(error.option, names);
-      return say(`unknown ${table.name} subcommand '${error.option}'`, near === undefined ? help : `did you mean ${near}?`);
+      return say(
+        `unknown ${table.name} subcommand '${error.option}'`,
+        near === undefined ? help : `did you mean ${near}?`,
+      );
     }
     case 'unavailable':
       return say(`--${error.option} cannot be used with the other options given`);
     case 'usage':
       if (error.message !== 'too few arguments' || table.subcommands.length === 0) return say(error.message);
-      return say(`${table.name} needs a subcommand`, `use one of ${table.subcommands.map(({ name }) => name).join(', ')}`);
+      return say(
+        `${table.name} needs a subcommand`,
+        `use one of ${table.subcommands.map(({ name }) => name).join(', ')}`,
+      );
   }
 }
 

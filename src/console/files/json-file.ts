@@ -120,9 +120,7 @@ export function asInteger(value: unknown): number {
 }
 
 function unquoted(value: unknown): string | undefined {
-  return typeof value === 'string' && /^-?\d{1,20}$/.test(value)
-    ? `remove the quotes: ${value}`
-    : undefined;
+  return typeof value === 'string' && /^-?\d{1,20}$/.test(value) ? `remove the quotes: ${value}` : undefined;
 }
 
 /** Accepts a 64-bit integer, to the precision of a JavaScript number. */

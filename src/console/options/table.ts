@@ -156,8 +156,17 @@ export function tool(table: ToolOptions): ToolTable {
 export const BOOTSTRAP = value('--bootstrap-server', 'HOST:PORT,…', 'the brokers to connect to', { required: true });
 /** For tools that can connect to brokers or controllers. */
 export const BROKERS = value('--bootstrap-server', 'HOST:PORT,…', 'the brokers to connect to');
-export const CONTROLLERS = value('--bootstrap-controller', 'HOST:PORT,…', 'the controllers to connect to, instead of brokers');
-export const COMMAND_CONFIG = value('--command-config', 'FILE', 'a client properties file, for example with TLS or SASL settings', { type: 'file' });
+export const CONTROLLERS = value(
+  '--bootstrap-controller',
+  'HOST:PORT,…',
+  'the controllers to connect to, instead of brokers',
+);
+export const COMMAND_CONFIG = value(
+  '--command-config',
+  'FILE',
+  'a client properties file, for example with TLS or SASL settings',
+  { type: 'file' },
+);
 export const HELP = flag('--help', 'show this help');
 export const VERSION = flag('--version', 'show the version');
 export const OUTPUT = value(

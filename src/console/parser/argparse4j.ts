@@ -219,7 +219,9 @@ export function parseArgparse4j(table: ToolTable, argv: readonly string[], isStr
   if (word === undefined) throw usage('too few arguments');
   const command = findSubcommand(table, word);
   const remaining = argv.slice(at + 1);
-  const misplaced = remaining.find((token) => isStrict && token.startsWith('--') && isToolOption(table, command, token));
+  const misplaced = remaining.find(
+    (token) => isStrict && token.startsWith('--') && isToolOption(table, command, token),
+  );
   if (misplaced !== undefined) throw usage(`unrecognized arguments: '${misplaced}'`);
   const words = [word, ...argv.slice(0, at), ...remaining];
   return new ArgparseParse(withToolOptions(table, command), words, isStrict, command.word && []).run();

@@ -64,7 +64,9 @@ export async function askForTopic(
     const name = chosen(answer.trim(), names, isIrreversible);
     if (name !== undefined) return name;
     const near = nearestWord(answer.trim(), names);
-    err(near === undefined ? 'enter a topic name or a number from the list\n' : `no such topic; did you mean ${near}?\n`);
+    err(
+      near === undefined ? 'enter a topic name or a number from the list\n' : `no such topic; did you mean ${near}?\n`,
+    );
   }
 }
 

@@ -1,4 +1,4 @@
-/** `kts configs` against the embedded broker: default mode, what Kafka says of a whole broker, secrets, controllers. */
+/** `kts configs` against the embedded broker: default mode, a broker's full config list, secrets and controllers. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -42,8 +42,8 @@ afterAll(async () => {
   if (scratch !== undefined) rmSync(scratch, { recursive: true, force: true });
 });
 
-describe('the words', () => {
-  it('name a topic, from --alter to --describe', async () => {
+describe("the arguments", () => {
+  it("select a topic for --alter and --describe", async () => {
     const altered = await kts('configs --alter orders --add-config retention.ms=60000,cleanup.policy=[compact,delete]');
     expect(altered).toMatchObject({ stdout: 'Completed updating config for topic orders.\n', stderr: '', exitCode: 0 });
     const [described] = await json('configs --describe orders');
@@ -54,7 +54,7 @@ describe('the words', () => {
     expect((await kts('configs --describe orders')).stdout).toBe('Dynamic configs for topic orders are:\n');
   });
 
-  it('name what --entity-type says, and all topics when nothing is said', async () => {
+  it("select an entity of --entity-type, and default to all topics", async () => {
     expect((await kts('configs --describe --entity-type brokers 1')).stdout).toBe(
       'Dynamic configs for broker 1 are:\n',
     );
@@ -63,7 +63,7 @@ describe('the words', () => {
     expect((await kts('configs --alter --delete-config flush.ms', { env: topic })).exitCode).toBe(0);
   });
 
-  it('take a properties file', async () => {
+  it("accept a properties file", async () => {
     const file = join(scratch, 'add.properties');
     writeFileSync(file, 'flush.ms=7\n# a remark\nflush.messages=8\n');
     await kts(`configs --alter orders --add-config-file ${file}`);
@@ -96,7 +96,7 @@ describe('the words', () => {
     ['configs --alter orders --delete-config ,', 2, 'no configs to change'],
     ['configs --describe --entity-type brokers --entity-name 1 --entity-name 2', 2, 'run the command once for each'],
     ['configs --alter --broker-logger 1 --add-config no.such=DEBUG', 3, 'kts configs --describe --broker-logger 1'],
-  ])('%s ends with %i and a way out', async (line, exitCode, hint) => {
+  ])("%s exits with %i and prints a hint", async (line, exitCode, hint) => {
     const run = await kts(line);
     expect(run).toMatchObject({ exitCode, stdout: '' });
     expect(run.stderr).toContain(hint);
@@ -106,7 +106,7 @@ describe('the words', () => {
     ['--entity-type', 'brokers', '--entity-name', ''],
     ['--broker', ''],
     ['--entity-type', 'brokers', ''],
-  ])('with an empty name do not mean all: %s %s %s %s', async (...words) => {
+  ])("reject an empty name instead of selecting all entities: %s %s %s %s", async (...words) => {
     const alter = ['configs', '--alter', ...words, '--add-config', 'log.cleaner.threads=2'];
     const run = await runTool(alter, { env });
     expect(run).toMatchObject({ exitCode: 2, stdout: '' });
@@ -114,7 +114,7 @@ describe('the words', () => {
     expect((await kts('configs --describe --broker-defaults')).stdout).not.toContain('log.cleaner.threads');
   });
 
-  it('that brokers take without knowing them are told', async () => {
+  it("cause a warning for unknown config names that brokers accept", async () => {
     const run = await kts('configs --alter --broker 1 --add-config log.cleaner.treads=2');
     expect(run.stdout).toBe('Completed updating config for broker 1.\n');
     expect(run.stderr).toContain('did you mean log.cleaner.threads?');
@@ -130,7 +130,7 @@ describe('the words', () => {
 });
 
 describe('quotas', () => {
-  it('are set, shown and removed for client ids and addresses, each as Kafka says it', async () => {
+  it("are set, described and removed for client ids and IP addresses, with Kafka's output", async () => {
     const lines = [
       'configs --alter --client app --add-config producer_byte_rate=1024,request_percentage=12.5',
       'configs --describe --client app',
@@ -156,7 +156,7 @@ describe('quotas', () => {
 
 describe('strict mode', () => {
   it.each(['--describe --entity-type brokers', '--alter --add-config a=b --entity-type ips'])(
-    'takes one name for %s',
+    "accepts only one name for %s",
     async (words) => {
       const names = '--entity-name 1 --entity-name 2';
       const run = await strict(`configs --bootstrap-server ${broker.bootstrapServers} ${words} ${names}`);
@@ -167,7 +167,7 @@ describe('strict mode', () => {
 });
 
 describe('--dry-run', () => {
-  it('changes nothing, and is checked by the broker', async () => {
+  it("changes nothing, but is validated by the broker", async () => {
     const run = await kts('configs --alter orders --add-config flush.ms=5 --delete-config retention.ms --dry-run');
     expect(run.stdout).toBe('Would set flush.ms=5 for topic orders.\nWould remove retention.ms from topic orders.\n');
     expect((await kts('configs --describe orders')).stdout).toBe('Dynamic configs for topic orders are:\n');
@@ -176,11 +176,11 @@ describe('--dry-run', () => {
   });
 });
 
-describe('forms', () => {
-  it('are tables on a terminal, with what it would be otherwise', async () => {
+describe("output formats", () => {
+  it("include a table on a terminal, with the fallback value", async () => {
     await kts('configs --alter --broker-defaults --add-config message.max.bytes=2000000');
     const { stdout } = await kts('configs --describe --broker-defaults', { terminal: TERMINAL });
-    expect(stdout).toMatch(/^all brokers\nCONFIG +VALUE +FROM +OTHERWISE\nmessage\.max\.bytes +2000000 +all brokers/);
+    expect(stdout).toMatch(/^all brokers\nCONFIG +VALUE +SOURCE +FALLBACK\nmessage\.max\.bytes +2000000 +all brokers/);
     const csv = (await kts('configs --describe --broker-defaults --output csv')).stdout;
     expect(csv).toMatch(
       /^type,name,config,value,source,sensitive\nbroker,,message\.max\.bytes,2000000,DYNAMIC_DEFAULT/,
@@ -190,7 +190,7 @@ describe('forms', () => {
 });
 
 describe('secrets', () => {
-  it('are not said again', async () => {
+  it("are never echoed", async () => {
     const words = '--alter --user alice --add-config a=1,SCRAM-SHA-256=[iterations=8192,password=hush]';
     const refused = words.replace('a=1,', '').replace('8192', '99999');
     const failed = await strict(`configs --bootstrap-server ${broker.bootstrapServers} ${refused}`);
@@ -202,7 +202,7 @@ describe('secrets', () => {
       await strict(`configs --bootstrap-server ${broker.bootstrapServers} ${words.replace('password=hush', 'hush')}`),
       await kts(`configs ${words.replace('a=1,', '')} --dry-run`),
       await kts('configs --alter --broker 1 --dry-run --add-config ssl.key.password=hush'),
-      // What stands behind a comma is still the secret, and a mistyped or misplaced one is no less one.
+      // Text after a comma is still part of the secret, and misspelled or misplaced secrets are redacted too.
       await kts('configs --alter --broker 1 --add-config listener.name.plaintext.ssl.key.password=a,hush'),
       await strict(`configs --bootstrap-server nonsense --alter --broker 1 --add-config ssl.key.password=a,hush=1`),
       await strict(`configs --bootstrap-server nonsense --alter --broker 1 --add-config SHA=[password=hush]`),
@@ -213,7 +213,7 @@ describe('secrets', () => {
 });
 
 describe('controllers', () => {
-  it('answer for configs, and for nothing else', async () => {
+  it("serve configs and nothing else", async () => {
     const alter = `configs --bootstrap-controller ${controller} --alter --topic orders --add-config flush.ms=9`;
     expect((await strict(alter)).stdout).toBe('Completed updating config for topic orders.\n');
     const all = await strict(`configs --bootstrap-controller ${controller} --describe --topic orders --all`);
@@ -231,17 +231,17 @@ describe('controllers', () => {
   });
 });
 
-describe('the recorded configs of a whole broker', () => {
-  /** Its file's values are each broker's own. */
+describe("the recorded config list of a Kafka broker", () => {
+  /** Values from the properties file differ between brokers. */
   const comparable = (lines: readonly string[]) =>
     lines.filter(
       (line) => line.startsWith('  ') && !/STATIC_BROKER_CONFIG|DYNAMIC_|delegation\.token\.secret/.test(line),
     );
   const name = (line: string) => line.slice(0, line.indexOf('='));
 
-  it('are those that we show', async () => {
+  it("matches the list of a kts broker", async () => {
     const whole = readTranscript('configs').find(({ id }) => id === 'describe-broker-all')?.stdout ?? [];
-    // The recorded broker had an authorizer, and this is a key of that.
+    // This key appears only because the recorded broker had an authorizer.
     const recorded = whole.filter((line) => !line.startsWith('  super.users='));
     const { stdout } = await strict(
       `configs --bootstrap-server ${broker.bootstrapServers} --describe --broker 1 --all`,
@@ -252,18 +252,18 @@ describe('the recorded configs of a whole broker', () => {
     );
     const theirs = new Set(comparable(recorded));
     const others = comparable(ours).filter((line) => !theirs.has(line));
-    // What the recorded broker's file says and ours does not.
+    // Keys that only the recorded broker's properties file sets.
     expect(others.filter((line) => comparable(recorded).some((other) => name(other) === name(line)))).toEqual([]);
   });
 });
 
-describe('the Tab key', () => {
+describe("shell completion", () => {
   const complete = async (line: string) => {
     const context = { env, mode: 'default', runtime: nodeRuntime } as unknown as Parameters<typeof candidates>[0];
     return (await candidates(context, line.split(' '))).map(({ word }) => word);
   };
 
-  it('knows types, names and keys', async () => {
+  it("offers entity types, entity names and config keys", async () => {
     expect(await complete('configs --describe --entity-type b')).toEqual(['brokers', 'broker-loggers']);
     expect(await complete('configs --describe --topic o')).toEqual(['orders']);
     expect(await complete('configs --describe o')).toEqual(['orders']);

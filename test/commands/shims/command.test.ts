@@ -1,4 +1,4 @@
-/** The scripts that are written in the place of Kafka's; the tutorials run them. */
+/** `kts shims`, which writes replacements for Kafka's scripts. The tutorial tests run the scripts. */
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -22,7 +22,7 @@ function writeShims(...words: readonly string[]) {
 }
 
 describe.skipIf(process.platform === 'win32')('kts shims', () => {
-  it('says what it wrote, and the second time changes nothing', () => {
+  it("lists the files that it wrote, and changes nothing on a second run", () => {
     const directory = path.join(root, "a user's", 'bin');
     const first = writeShims(directory);
     const written = first.stdout.trim().split('\n');
@@ -41,7 +41,7 @@ describe.skipIf(process.platform === 'win32')('kts shims', () => {
     expect(unknown.status).toBe(1);
   });
 
-  it("leaves somebody else's scripts alone unless it is told", () => {
+  it("overwrites other scripts only with --force", () => {
     const file = path.join(root, 'kafka-topics.sh');
     fs.writeFileSync(file, '#!/bin/sh\n');
     const refused = writeShims(root);

@@ -1,4 +1,4 @@
-/** `topics --describe` while partitions are on their way to other brokers, and where there is no topic. */
+/** `topics --describe` during a reassignment, and for topics that do not exist. */
 import { expect, it } from 'vitest';
 import { describe, describeText } from '../../../src/commands/topics/describe.ts';
 import { topicsTable } from '../../../src/commands/topics/options.ts';
@@ -14,7 +14,7 @@ async function described(cluster: AdminCluster, words: readonly string[], asJava
   return describeText(await cluster.until(describe(cluster.admin.cluster, undefined, options, { asJava })));
 }
 
-it('tells of replicas that come and go, which no partition lacks yet', async () => {
+it("shows adding and removing replicas without counting the partition as under-replicated", async () => {
   const cluster = new AdminCluster();
   cluster.place('a', [
     { replicas: [2, 3, 1], isr: [1] },
@@ -31,13 +31,13 @@ it('tells of replicas that come and go, which no partition lacks yet', async () 
   ]);
 });
 
-it('counts a partition without a leader to those with too few replicas in sync', async () => {
+it("counts a leaderless partition as under min ISR", async () => {
   const cluster = new AdminCluster();
   cluster.place('a', [{ replicas: [1] }, { replicas: [3], leader: -1 }]);
   expect((await described(cluster, ['--under-min-isr-partitions'])).match(/Partition: \d/g)).toEqual(['Partition: 1']);
 });
 
-it('finds nothing wrong with an id that is gone where --if-exists allows it', async () => {
+it("ignores an unknown topic id with --if-exists", async () => {
   const cluster = new AdminCluster();
   const topic = { errorCode: ErrorCode.UNKNOWN_TOPIC_ID, name: null, topicId: ID, partitions: [] };
   cluster.answers.set('Metadata', () => ({ brokers: [], clusterId: 'fake', controllerId: 1, topics: [topic] }));
@@ -45,7 +45,7 @@ it('finds nothing wrong with an id that is gone where --if-exists allows it', as
   expect(await described(cluster, ['--topic-id', ID, '--if-exists'])).toBe('');
 });
 
-it('has the topics in the order of their names, and for scripts in that of Java', async () => {
+it("sorts topics by name, and in Java's order in strict mode", async () => {
   const cluster = new AdminCluster();
   for (const name of ['wide', 'rv', 'tt', 'rt-a-1', 'aa']) cluster.place(name, [{ replicas: [1] }]);
   const names = (text: string) => text.match(/(?<=^Topic: )\S+/gm);

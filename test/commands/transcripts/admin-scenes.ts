@@ -1,32 +1,32 @@
-/** The scenes of the tools that change a cluster's settings: configs and ACLs. */
+/** Scenes for the tools that change cluster settings: configs and ACLs. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runTool } from '../../support/run-tool.ts';
 import type { TranscriptCase } from '../../support/transcripts.ts';
 import type { Scene } from './scenes.ts';
-import { own, type World } from './world.ts';
+import { runKts, type World } from './world.ts';
 
-const MOST_TRIES = 100;
-const BETWEEN_TRIES_MS = 500;
+const MAX_ATTEMPTS = 100;
+const RETRY_DELAY_MS = 500;
 
-/** What they find: a broker with these topics, the internal one of the groups, and no group. */
+/** Leaves the broker with only these topics and __consumer_offsets, and with no groups. */
 async function stage(world: World, topics: readonly string[]): Promise<void> {
   const { bootstrap } = world;
-  await own(bootstrap, ['topics', '--delete', '--if-exists', '--topic', '(?!__consumer_offsets$).*']);
-  for (const topic of topics) await own(bootstrap, ['topics', '--create', topic]);
+  await runKts(bootstrap, ['topics', '--delete', '--if-exists', '--topic', '(?!__consumer_offsets$).*']);
+  for (const topic of topics) await runKts(bootstrap, ['topics', '--create', topic]);
   await runTool(['consumer-groups', '--describe', '--group', 'nobody', '--bootstrap-server', bootstrap]);
-  // A member that has just left may still count, and its group cannot be deleted then.
-  for (let tries = 0; tries < MOST_TRIES; tries++) {
+  // A member that has just left may still be counted, and until then its group cannot be deleted.
+  for (let tries = 0; tries < MAX_ATTEMPTS; tries++) {
     await runTool(['consumer-groups', '--delete', '--all-groups', '--bootstrap-server', bootstrap]);
     const { stdout } = await runTool(['consumer-groups', '--list', '--bootstrap-server', bootstrap], {
       mode: 'strict',
     });
     if (stdout.trim() === '') return;
-    await sleep(BETWEEN_TRIES_MS);
+    await sleep(RETRY_DELAY_MS);
   }
 }
 
-/** Where nobody keeps rules: an address of its own in the recorded runs. */
-function withNobody(test: TranscriptCase, world: World): TranscriptCase {
+/** Substitutes an address for the broker without an authorizer, if this world has no such broker. */
+function withoutAuthorizer(test: TranscriptCase, world: World): TranscriptCase {
   if (world.values['NO_AUTHORIZER'] !== undefined) return test;
   return { ...test, argv: test.argv.map((word) => (word === '<NO_AUTHORIZER>' ? world.bootstrap : word)) };
 }
@@ -40,7 +40,7 @@ export function adminScenes(casesOf: (file: string) => readonly TranscriptCase[]
       prepare: (world) => stage(world, ['d1', 'd2']),
     },
     {
-      title: 'replicas in sync, by configs',
+      title: 'min.insync.replicas',
       file: 'extra-2',
       cases: casesOf('extra-2').filter(({ argv }) => argv[0] !== 'metadata-shell'),
       prepare: (world) => stage(world, ['mi', '__mine']),
@@ -49,7 +49,7 @@ export function adminScenes(casesOf: (file: string) => readonly TranscriptCase[]
       title: 'acls',
       file: 'acls',
       cases: casesOf('acls'),
-      adapt: withNobody,
+      adapt: withoutAuthorizer,
     },
   ];
 }

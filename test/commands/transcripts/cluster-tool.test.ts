@@ -8,7 +8,7 @@ import { freePort } from '../../support/free-port.ts';
 import { readTranscript, type Substitutions } from '../../support/transcripts.ts';
 import { replay } from './replay.ts';
 
-/** Differs on purpose. */
+/** The reason for most of the intentional differences. */
 const ONE_LINE = 'one line, not wrapped at 80 columns';
 const DIFFERENT: Readonly<Record<string, string>> = {
   'cluster-id-missing-bootstrap': ONE_LINE,
@@ -16,10 +16,10 @@ const DIFFERENT: Readonly<Record<string, string>> = {
   'unregister-bad': ONE_LINE,
   'cluster-unregister-controller-no-id': ONE_LINE,
   'cluster-api-versions-no-address': ONE_LINE,
-  'cluster-api-versions-controller': "two APIs that Kafka's controller names and does not answer are not named",
+  'cluster-api-versions-controller': "omits two APIs that Kafka's controller advertises but does not serve",
   'unknown-command': ONE_LINE,
-  'config-and-command-config': 'not a second time, as the head of a stack trace',
-  help: 'the page in our own words',
+  'config-and-command-config': 'the message is not repeated at the top of a stack trace',
+  help: 'the help text differs',
 };
 
 let broker: Broker;

@@ -1,12 +1,12 @@
-/** The scene of the tool that reads a node's files: those of the recorded runs, made from what the runs printed of them. */
+/** The scene for dump-log. Its input files are rebuilt from the output of the recorded runs. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { substitute, type TranscriptCase } from '../../support/transcripts.ts';
-import { printedLog } from './rebuild-log.ts';
+import { rebuildLog } from './rebuild-log.ts';
 import type { Scene } from './scenes.ts';
 import type { World } from './world.ts';
 
-/** Numbers and names of the sizes that the recorded ones had. */
+/** Placeholder values with the same lengths as the recorded values. */
 const RECORDED = {
   TS: '1700000000000',
   PID: '7',
@@ -15,9 +15,9 @@ const RECORDED = {
   UUID: 'AAAAAAAAAAEAAAAAAAAAAg',
   CONTROLLER_PORT: '9093',
 };
-/** Where a log is printed whole. */
+/** The runs that print a complete log. */
 const WHOLE = ['print-data-log', 'offsets-decoder', 'metadata-decoder', 'bootstrap-checkpoint'];
-/** Indexes of a running broker are made of zeros until there is something to say. */
+/** The index sizes. A running broker's indexes contain only zeros until they get their first entry. */
 const INDEXES = { index: 80, timeindex: 120 };
 
 function inThisWorld(test: TranscriptCase, { scratch }: World): TranscriptCase {
@@ -38,7 +38,7 @@ export function dumpLogScene(cases: readonly TranscriptCase[]): Scene {
         const { argv, stdout } = inThisWorld(cases.find((test) => test.id === id) as TranscriptCase, world);
         const path = argv[2] as string;
         mkdirSync(dirname(path), { recursive: true });
-        writeFileSync(path, printedLog(stdout));
+        writeFileSync(path, rebuildLog(stdout));
         if (id !== 'print-data-log') continue;
         for (const [suffix, size] of Object.entries(INDEXES)) {
           writeFileSync(path.replace(/log$/, suffix), Buffer.alloc(size));

@@ -1,10 +1,10 @@
-/** The scenes of the tools that measure brokers, and of those that verify them. */
+/** Scenes for the performance and verification tools. */
 import type { TranscriptCase } from '../../support/transcripts.ts';
 import type { Scene } from './scenes.ts';
 import { beginAt, prepareShareGroups } from './tool-scenes.ts';
-import { own, type World } from './world.ts';
+import { runKts, type World } from './world.ts';
 
-/** By the names of their scripts. */
+/** The tools by their script names. */
 export const PERF_TOOLS = [
   'producer-perf-test',
   'consumer-perf-test',
@@ -17,21 +17,21 @@ export const PERF_TOOLS = [
 ] as const;
 
 async function preparePerf({ bootstrap }: World): Promise<void> {
-  await own(bootstrap, ['topics', '--create', 'perf1', '--if-not-exists']);
+  await runKts(bootstrap, ['topics', '--create', 'perf1', '--if-not-exists']);
 }
 
 async function prepareRecords(world: World): Promise<void> {
   await preparePerf(world);
-  await own(world.bootstrap, ['producer-perf-test', 'perf1', '--num-records', '300']);
+  await runKts(world.bootstrap, ['producer-perf-test', 'perf1', '--num-records', '300']);
 }
 
-/** Three seconds without a record tell no more than a moment. */
+/** Shortens a three-second wait for records, which does not affect the result. */
 function withShortWait(test: TranscriptCase): TranscriptCase {
   const shorter = (text: string) => text.replace(/\b3000\b/, '300');
   return { ...test, argv: test.argv.map(shorter), stdout: test.stdout.map(shorter) };
 }
 
-/** argparse4j breaks an error into lines of 75 columns, also behind a hyphen, and stretches them with blanks. */
+/** Unwraps an argparse4j error, which is wrapped at 75 columns (also after hyphens) and justified with spaces. */
 function onOneLine(test: TranscriptCase): TranscriptCase {
   const at = test.stderr.findIndex((line) => /^[\w-]+: +error:/.test(line));
   if (at < 0) return test;
@@ -39,12 +39,12 @@ function onOneLine(test: TranscriptCase): TranscriptCase {
   return { ...test, stderr: [...test.stderr.slice(0, at), text.replace(/ +/g, ' ')] };
 }
 
-/** The recorded run made the topic. */
+/** The recorded run created the topic itself. */
 async function prepareNumbers({ bootstrap }: World): Promise<void> {
-  await own(bootstrap, ['topics', '--delete', '--if-exists', '--topic', 'vp']);
+  await runKts(bootstrap, ['topics', '--delete', '--if-exists', '--topic', 'vp']);
 }
 
-/** argparse4j guesses what was meant by an unknown option; kts does so in default mode. */
+/** Removes argparse4j's suggestion for an unknown option. kts makes suggestions only in default mode. */
 function withAnyGuess(test: TranscriptCase): TranscriptCase {
   const guess = test.stderr.indexOf('Did you mean:');
   return guess < 0 ? test : { ...test, stderr: test.stderr.slice(0, guess - 1) };
@@ -67,7 +67,7 @@ export function perfScenes(casesOf: (file: string) => readonly TranscriptCase[])
       adapt: withShortWait,
     },
     {
-      title: 'the tools that verify, and e2e-latency',
+      title: 'verifiable clients and e2e-latency',
       file: 'other-tools',
       cases: casesOf('other-tools').filter(({ argv }) => /^(?:verifiable-|e2e)/.test(argv[0] as string)),
       prepare: prepareNumbers,

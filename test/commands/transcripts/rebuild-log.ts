@@ -1,6 +1,6 @@
 /**
- * Logs made anew from what Kafka's dump-log printed of them: each record is encoded from its JSON by the schema that it
- * names. The sizes and positions in the same lines tell whether that gave the same bytes.
+ * Rebuilds logs from the output of Kafka's dump-log, by encoding each record's JSON with the schema that it names. The
+ * sizes and positions in the same output show whether the result has the original bytes.
  */
 import { buildBatch, type RecordInput } from '../../../src/protocol/batch/batch-builder.ts';
 import { encodeMessage } from '../../../src/protocol/codec.ts';
@@ -42,7 +42,7 @@ function structOf(struct: StructSpec, json: Json): Json {
   );
 }
 
-/** The subscription or assignment of a member. */
+/** Encodes the subscription or assignment of a group member. */
 function ofConsumer(json: Json): Buffer {
   const message: Message = 'topics' in json ? consumerProtocolSubscription : consumerProtocolAssignment;
   return Buffer.concat([int16(CONSUMER_PROTOCOL_VERSION), encoded(message, CONSUMER_PROTOCOL_VERSION, json)]);
@@ -95,8 +95,8 @@ function recordOf(line: string): RecordInput {
   };
 }
 
-/** Of the lines of one file, with nothing but numbers and names in them. */
-export function printedLog(lines: readonly string[]): Buffer {
+/** Rebuilds one log file from its printed lines, in which all placeholders must already be substituted. */
+export function rebuildLog(lines: readonly string[]): Buffer {
   const batches: { head: string; records: RecordInput[] }[] = [];
   for (const line of lines) {
     if (line.startsWith('baseOffset: ')) batches.push({ head: line, records: [] });

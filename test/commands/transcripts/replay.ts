@@ -1,4 +1,4 @@
-/** Replays a recorded run of Kafka's tool against a broker, in strict mode, and says where they differ. */
+/** Replays a recorded run of a Kafka tool in strict mode, and reports where the results differ. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { StopReason } from '../../../src/console/command.ts';
@@ -13,9 +13,9 @@ import {
   type TranscriptCase,
 } from '../../support/transcripts.ts';
 
-/** After so much silence consumers end that wait for seconds in the recorded runs: a moment of it tells no less. */
-export const SILENCE_MS = 700;
-const PATIENCE_MS = 10_000;
+/** Replaces the consumer timeouts of several seconds in the recorded runs. A shorter wait gives the same result. */
+export const SHORT_TIMEOUT_MS = 700;
+const RETRY_TIMEOUT_MS = 10_000;
 
 export interface ReplayDifference {
   readonly exitCode?: { readonly expected: number; readonly actual: number };
@@ -23,20 +23,25 @@ export interface ReplayDifference {
   readonly stderr?: Difference;
 }
 
-/** Lines that Kafka's tool writes through its log; it lands on stderr in an installation, and is compared apart. */
+/**
+ * Matches lines that Kafka's tool writes through its logger. They go to stderr in an installation and are compared
+ * separately.
+ */
 const LOG_LINE = /^(?:ERROR|WARN) /;
 
 function stderrDifference(test: TranscriptCase, actual: string, values: Substitutions): Difference | undefined {
   const expected = expectedErrors(test.stderr);
   const usageOnly = expected.length === 0 && test.stderr.some((line) => /^<(?:USAGE|DESCRIPTION)/.test(line));
-  // stdout has the error already; what stderr adds is its stack trace.
+  // The error is already on stdout, and stderr adds only its stack trace.
   const saidOnStdout = test.stdout.some((line) => /^(?:Error: |Error while )/.test(line));
   if (usageOnly || saidOnStdout) return undefined;
   const lines = linesOf(actual).filter((line) => test.log.length === 0 || !LOG_LINE.test(line));
-  return compareLines(expected.map(inOneOrder), lines.map(inOneOrder), values, true);
+  return compareLines(expected.map(normalizeOrder), lines.map(normalizeOrder), values, true);
 }
 
-/** The run as it is here. One that was ended from outside is ended once all of its output is there. */
+/**
+ * Runs the recorded command with kts. A run that was stopped by a signal is stopped once all its output has arrived.
+ */
 export function play(test: TranscriptCase, values: Substitutions, options: ToolOptions = {}): Promise<ToolRun> {
   for (const [name, content] of test.files) {
     const path = substitute(name, values);
@@ -65,14 +70,14 @@ export function play(test: TranscriptCase, values: Substitutions, options: ToolO
   });
 }
 
-/** Names in quotation marks come in no order, nor do the operations of a resource. */
-function inOneOrder(line: string): string {
+/** Sorts the parts of a line whose order is undefined, such as quoted names and the operations of a resource. */
+function normalizeOrder(line: string): string {
   const sorted = line.replace(/(?<=supports operations )\[(.*)\]/, (_, names: string) =>
     names.split(', ').sort().join(),
   );
-  // Groups that rules are about come in no order either, and the first rule of each stands behind a blank.
+  // The order of ACL entries is undefined too, and the first entry of each resource has a leading space.
   if (/^ ?\t\(principal=/.test(line)) return line.trim();
-  // Nor do the partitions of a log directory.
+  // The order of the partitions in a log directory is also undefined.
   const partitions = /(?<="partitions":\[\{)[^\]]*(?=\}\])/g;
   const listed = sorted.replace(partitions, (list) => list.split('},{').sort().join('},{'));
   return listed.replace(
@@ -81,33 +86,33 @@ function inOneOrder(line: string): string {
   );
 }
 
-/** Where a stack trace stands on stdout, what comes before it is all that we print. */
+/** Drops a stack trace from stdout, because kts prints only the text before it. */
 function withoutTrace(lines: readonly string[]): readonly string[] {
   const trace = lines.findIndex((line) => line.startsWith('\t<STACK>'));
   return trace < 0 ? lines : lines.slice(0, trace - 1);
 }
 
-/** What a node says while it runs. */
+/** Matches the log lines of a running node. */
 const NODE_LOG = /^\[\d{4}-\d\d-\d\d [\d:,]+\] (?:INFO|WARN) /;
 
 export async function replay(test: TranscriptCase, values: Substitutions): Promise<ReplayDifference | undefined> {
   const found = difference(test, await play(test, values), values);
-  const at = test.argv.indexOf(String(SILENCE_MS));
+  const at = test.argv.indexOf(String(SHORT_TIMEOUT_MS));
   const lacks = found?.stdout !== undefined && found.stdout.actual.length < found.stdout.expected.length;
   if (test.argv[at - 1] !== '--timeout-ms' || !lacks) return found;
-  // On a busy machine the silence may be over before the first record comes: then the tool is asked again, with patience.
-  const patient = { ...test, argv: test.argv.with(at, String(PATIENCE_MS)) };
-  return difference(test, await play(patient, values), values);
+  // On a busy machine the timeout may expire before the first record arrives, so retry with a long timeout.
+  const retried = { ...test, argv: test.argv.with(at, String(RETRY_TIMEOUT_MS)) };
+  return difference(test, await play(retried, values), values);
 }
 
 export function difference(test: TranscriptCase, run: ToolRun, values: Substitutions): ReplayDifference | undefined {
   const printed = linesOf(run.stdout).filter((line) => !NODE_LOG.test(line));
   const isHelp = test.stdout.length > 0 && test.stdout.every((line) => /^<(?:USAGE|HELP|DESCRIPTION)/.test(line));
-  // Help is in our own words, where Kafka's is.
+  // Help text differs from Kafka's, so only its stream is compared.
   const stdout =
     isHelp && printed.length > 0
       ? undefined
-      : compareLines(withoutTrace(test.stdout).map(inOneOrder), printed.map(inOneOrder), values, true);
+      : compareLines(withoutTrace(test.stdout).map(normalizeOrder), printed.map(normalizeOrder), values, true);
   const stderr = stderrDifference(test, run.stderr, values);
   const exitCode = run.exitCode === test.exitCode ? undefined : { expected: test.exitCode, actual: run.exitCode };
   if (stdout === undefined && stderr === undefined && exitCode === undefined) return undefined;

@@ -1,17 +1,17 @@
 /**
- * `npm run transcripts`: all recorded runs of Kafka's tools that kts has, played in both modes; how many agree in the strict one,
- * each difference with its reason, and what default mode makes of those that fail.
+ * `npm run transcripts`: replays all recorded runs of Kafka's tools in both modes. It reports how many match in strict
+ * mode, each difference with its reason, and what default mode prints for the runs that fail.
  */
 import type { StopReason } from '../../../src/console/command.ts';
 import type { ToolRun } from '../../support/run-tool.ts';
 import type { TranscriptCase } from '../../support/transcripts.ts';
-import { DIFFERENT, DIFFERENT_BY_BROKER, EITHER, ELSEWHERE } from './known-differences.ts';
+import { DIFFERENT, DIFFERENT_BY_BROKER, TIMING_DEPENDENT, ELSEWHERE } from './known-differences.ts';
 import { difference, play } from './replay.ts';
 import { isPlayed, reasonIn, recordedIn, SCENES, type Scene } from './scenes.ts';
 import { embeddedWorld, type World } from './world.ts';
 
-/** What runs longer than this in default mode would run until somebody stops it. */
-const OWN_LIMIT_MS = 3_000;
+/** A command that runs longer than this in default mode is assumed to run until it is stopped. */
+const DEFAULT_MODE_LIMIT_MS = 3_000;
 const TERMINAL = 'in a terminal: test/e2e/conformance/terminal.test.ts';
 const NEEDS: Readonly<Record<string, string>> = {
   configs: 'quotas and credentials',
@@ -23,13 +23,13 @@ const NEEDS: Readonly<Record<string, string>> = {
 };
 const ELSEWHERE_PLAYED = 'against Apache Kafka, test/e2e/conformance/transcripts.test.ts';
 
-const MEANT = { ...DIFFERENT, ...DIFFERENT_BY_BROKER, ...EITHER };
+const INTENTIONAL = { ...DIFFERENT, ...DIFFERENT_BY_BROKER, ...TIMING_DEPENDENT };
 
 interface Row {
   readonly file: string;
   readonly test: TranscriptCase;
   strict: 'same' | 'different' | 'unexpected';
-  own?: ToolRun | 'runs on';
+  defaultRun?: ToolRun | 'runs on';
 }
 
 type Play = (scene: Scene, test: TranscriptCase, world: World) => Promise<void>;
@@ -54,20 +54,20 @@ const keyOf = (scene: Scene, { id }: TranscriptCase) => `${scene.file} ${id}`;
 
 await playAll(async (scene, test, world) => {
   const found = difference(test, await play(test, world.values), world.values);
-  const isMeant = reasonIn(MEANT, scene.file, test.id) !== undefined;
-  const strict = found === undefined ? 'same' : isMeant ? 'different' : 'unexpected';
+  const isIntentional = reasonIn(INTENTIONAL, scene.file, test.id) !== undefined;
+  const strict = found === undefined ? 'same' : isIntentional ? 'different' : 'unexpected';
   rows.set(keyOf(scene, test), { file: scene.file, test, strict });
 });
 
 await playAll(async (scene, test, world) => {
   const row = rows.get(keyOf(scene, test));
-  // Without a file default mode starts a broker to try things with.
+  // Without a file, default mode would start a trial broker.
   if (row === undefined || (scene.file === 'server-start' && test.argv.length === 1)) return;
   let stop: (why: StopReason) => void = () => undefined;
   const timer = setTimeout(() => {
-    row.own = 'runs on';
+    row.defaultRun = 'runs on';
     stop('SIGTERM');
-  }, OWN_LIMIT_MS);
+  }, DEFAULT_MODE_LIMIT_MS);
   const run = await play({ ...test, end: undefined }, world.values, {
     mode: 'default',
     env: { KTS_BOOTSTRAP_SERVER: 'localhost:1' },
@@ -76,7 +76,7 @@ await playAll(async (scene, test, world) => {
     },
   });
   clearTimeout(timer);
-  row.own ??= run;
+  row.defaultRun ??= run;
 });
 
 const print = (line = '') => process.stdout.write(`${line}\n`);
@@ -88,16 +88,16 @@ function firstError(test: TranscriptCase): string {
   return lines.find((line) => line !== '' && !line.startsWith('<') && !line.startsWith('WARN')) ?? '';
 }
 
-function ownText(own: Row['own']): string {
-  if (own === undefined) return '| starts a broker to try things with |';
-  if (own === 'runs on') return '| works, until it is stopped |';
-  const says = own.stderr.trim() === '' ? (own.exitCode === 0 ? '(works)' : '') : own.stderr.trim();
-  return `${own.exitCode} | ${cut(says.replace(/\s*\n\s*/g, ' / '))} |`;
+function defaultRunText(defaultRun: Row['defaultRun']): string {
+  if (defaultRun === undefined) return '| starts a trial broker |';
+  if (defaultRun === 'runs on') return '| works, until it is stopped |';
+  const says = defaultRun.stderr.trim() === '' ? (defaultRun.exitCode === 0 ? '(works)' : '') : defaultRun.stderr.trim();
+  return `${defaultRun.exitCode} | ${cut(says.replace(/\s*\n\s*/g, ' / '))} |`;
 }
 
 const left: string[] = [];
 let same = 0;
-print('| file | recorded | same | different, meant | different | elsewhere |');
+print('| file | recorded | same | intentionally different | different | elsewhere |');
 print('|---|---|---|---|---|---|');
 for (const file of new Set(SCENES.map((scene) => scene.file))) {
   const recorded = recordedIn(file);
@@ -125,18 +125,18 @@ print(
 
 print('\n## Different on purpose\n');
 for (const { file, test, strict } of rows.values()) {
-  if (strict === 'different') print(`- ${named(file, test.id)}: ${reasonIn(MEANT, file, test.id)}`);
+  if (strict === 'different') print(`- ${named(file, test.id)}: ${reasonIn(INTENTIONAL, file, test.id)}`);
 }
-for (const { file, test } of unexpected) print(`- NOT MEANT: ${named(file, test.id)}`);
+for (const { file, test } of unexpected) print(`- UNEXPECTED: ${named(file, test.id)}`);
 print('\n## Played elsewhere\n');
 for (const line of left) print(line);
 
-print("\n## The failures, in Kafka's mode and in our own\n");
-print('| run | Kafka and strict: code | its first line | own: code | what it says |');
+print("\n## Failures in strict mode and in default mode\n");
+print('| run | Kafka and strict: code | its first line | default mode: code | its message |');
 print('|---|---|---|---|---|');
-for (const { file, test, own } of rows.values()) {
+for (const { file, test, defaultRun } of rows.values()) {
   const fails = test.exitCode !== 0 || test.stdout.some((line) => /^(?:Error|\* Group)/.test(line));
   if (!fails || test.end !== undefined) continue;
-  print(`| ${named(file, test.id)} | ${test.exitCode} | ${cut(firstError(test))} | ${ownText(own)}`);
+  print(`| ${named(file, test.id)} | ${test.exitCode} | ${cut(firstError(test))} | ${defaultRunText(defaultRun)}`);
 }
 process.exitCode = unexpected.length === 0 ? 0 : 1;

@@ -1,6 +1,7 @@
 /**
- * The recorded runs of Kafka's tools as scenes: runs that share a broker's state, in their order, with what has to be there
- * before them. They are played in strict mode against kts (npm test) and against Apache Kafka (conformance).
+ * Groups the recorded runs of Kafka's tools into scenes. A scene is a sequence of runs that share broker state,
+ * together with its setup. Scenes are replayed in strict mode against kts (npm test) and against Apache Kafka
+ * (conformance tests).
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,25 +13,25 @@ import { clusterScenes } from './cluster-scenes.ts';
 import { dumpLogScene } from './file-scenes.ts';
 import { ELSEWHERE } from './known-differences.ts';
 import { PERF_TOOLS, perfScenes } from './perf-scenes.ts';
-import { SILENCE_MS } from './replay.ts';
+import { SHORT_TIMEOUT_MS } from './replay.ts';
 import { shellScenes } from './shell-scenes.ts';
-import { SHORT_TOOLS, toolScenes } from './tool-scenes.ts';
-import { own, type World } from './world.ts';
+import { SMALL_TOOLS, toolScenes } from './tool-scenes.ts';
+import { runKts, type World } from './world.ts';
 
 export interface Scene {
   readonly title: string;
   /** The name of the file of recorded runs. */
   readonly file: string;
   readonly cases: readonly TranscriptCase[];
-  /** Needs no broker: against Apache Kafka it would say nothing new. */
+  /** The scene needs no broker, so replaying it against Apache Kafka would add nothing. */
   readonly isLocal?: boolean;
-  /** Each waits for a while, and none minds the others. */
+  /** The runs are slow and independent, so they run concurrently. */
   readonly isConcurrent?: boolean;
   readonly prepare?: (world: World) => Promise<void>;
-  /** Right before a run. Gives back what is to be cleared away behind the scene. */
+  /** Runs immediately before each recorded run. */
   readonly before?: (world: World, test: TranscriptCase) => Promise<void>;
   readonly after?: () => Promise<void>;
-  /** The run as it is to be in this world. */
+  /** Adapts a recorded run to this world. */
   readonly adapt?: (test: TranscriptCase, world: World) => Promise<TranscriptCase> | TranscriptCase;
 }
 
@@ -39,45 +40,45 @@ const TOOLS = new Set([
   ...['configs', 'acls'],
   ...['leader-election', 'reassign-partitions'],
   ...['get-offsets', 'broker-api-versions', 'metadata-quorum', 'features', 'dump-log', 'metadata-shell'],
-  ...SHORT_TOOLS,
+  ...SMALL_TOOLS,
   ...PERF_TOOLS,
 ]);
 
-/** Those that are played in a scene. */
+/** Returns the runs of a file that are replayed in scenes. */
 function casesOf(file: string): TranscriptCase[] {
   return recordedIn(file).filter(({ id, isTerminal }) => !isTerminal && reasonIn(ELSEWHERE, file, id) === undefined);
 }
 
-/** All runs in a file of tools that we have. */
+/** Returns all runs in a file whose tools kts implements. */
 export function recordedIn(file: string): TranscriptCase[] {
   return readTranscript(file).filter(({ argv }) => TOOLS.has(argv[0] as string));
 }
 
-/** A table of reasons is by run, or by file and run. */
+/** Looks up a run in a table whose keys are `RUN` or `FILE RUN`. */
 export function reasonIn(table: Readonly<Record<string, string>>, file: string, id: string): string | undefined {
   return table[`${file} ${id}`] ?? table[id];
 }
 
-/** Whether the run can be played against this kind of broker. */
+/** Returns whether the run can be replayed against this kind of broker. */
 export function isPlayed({ argv }: TranscriptCase, { isKafka }: Pick<World, 'isKafka'>): boolean {
-  // There is one broker of Kafka.
+  // The Kafka world has only one broker, which has an authorizer.
   return !isKafka || !argv.includes('<NO_AUTHORIZER>');
 }
 
 async function deleteEverything(world: World): Promise<void> {
   const exclude = ['--if-exists', '--topic', '(?!__consumer_offsets$).*'];
-  await own(world.bootstrap, ['topics', '--delete', ...exclude]);
+  await runKts(world.bootstrap, ['topics', '--delete', ...exclude]);
 }
 
-/** A topic's id stands in no recorded run: here is the one of this world. */
+/** Substitutes the actual topic id, which the recordings do not contain. */
 async function withTopicId(test: TranscriptCase, world: World): Promise<TranscriptCase> {
   if (!test.id.endsWith('topic-id') || !test.argv.includes('<TOPIC_ID>')) return test;
-  const list = JSON.parse(await own(world.bootstrap, ['topics', '--list', '--output', 'json']));
+  const list = JSON.parse(await runKts(world.bootstrap, ['topics', '--list', '--output', 'json']));
   const { id } = list.find(({ name }: { name: string }) => name === 'payments');
   return { ...test, argv: test.argv.map((word) => (word === '<TOPIC_ID>' ? id : word)) };
 }
 
-/** Waits for a minute in Kafka, for ten seconds in ours. */
+/** The run that waits a minute in Kafka and ten seconds in kts. */
 const SLOW = 'bootstrap-url';
 
 const topics: Scene = {
@@ -87,9 +88,9 @@ const topics: Scene = {
   adapt: withTopicId,
 };
 
-/** What Kafka refuses and we do goes where nobody counts. */
-function withoutTraces(test: TranscriptCase): TranscriptCase {
-  if (test.id !== 'legacy-broker-list') return withoutSilence(test);
+/** Redirects a run that Kafka rejects but kts accepts to a topic that no other run checks. */
+function withoutSideEffects(test: TranscriptCase): TranscriptCase {
+  if (test.id !== 'legacy-broker-list') return withShortTimeouts(test);
   return { ...test, argv: test.argv.map((word) => (word === 'p-plain' ? 'p-other' : word)) };
 }
 
@@ -97,17 +98,17 @@ const producer: Scene = {
   title: 'console-producer',
   file: 'console-producer',
   cases: casesOf('console-producer'),
-  adapt: withoutTraces,
+  adapt: withoutSideEffects,
   prepare: async (world) => {
     await deleteEverything(world);
-    for (const topic of ['p-plain', 'p-kv', 'p-hdr']) await own(world.bootstrap, ['topics', '--create', topic]);
-    await own(world.bootstrap, ['topics', '--create', 'empty', '--config', 'max.message.bytes=100']);
+    for (const topic of ['p-plain', 'p-kv', 'p-hdr']) await runKts(world.bootstrap, ['topics', '--create', topic]);
+    await runKts(world.bootstrap, ['topics', '--create', 'empty', '--config', 'max.message.bytes=100']);
   },
 };
 
 // ---- consumer-groups ----
 
-/** Who reads while the groups are looked at. */
+/** The function that stops each running consumer, by client id. */
 const readers = new Map<string, () => Promise<void>>();
 
 async function startReader(
@@ -145,20 +146,20 @@ async function stopReaders(...clientIds: readonly string[]): Promise<void> {
   }
 }
 
-async function untilDescribed(world: World, group: string, isThere: (text: string) => boolean): Promise<void> {
+async function untilDescribed(world: World, group: string, isReady: (text: string) => boolean): Promise<void> {
   for (;;) {
     const { stdout } = await runTool(
       ['consumer-groups', '--describe', '--group', group, '--bootstrap-server', world.bootstrap],
       { mode: 'strict' },
     );
-    if (isThere(stdout)) return;
+    if (isReady(stdout)) return;
   }
 }
 
-/** g1 with ten records, g2 with six and four; two members of `act`, and where it can be one of `act-new`. */
+/** Creates g1 with ten records and g2 with six and four, and starts two members of `act` and one of `act-new`. */
 async function startGroups(world: World): Promise<void> {
-  await own(world.bootstrap, ['topics', '--create', 'g1']);
-  await own(world.bootstrap, ['topics', '--create', 'g2', '--partitions', '2']);
+  await runKts(world.bootstrap, ['topics', '--create', 'g1']);
+  await runKts(world.bootstrap, ['topics', '--create', 'g2', '--partitions', '2']);
   await using client = connect({ bootstrapServers: world.bootstrap });
   const shares: readonly (readonly [string, number, number])[] = [
     ['g1', 0, 10],
@@ -173,7 +174,7 @@ async function startGroups(world: World): Promise<void> {
   await startReader(world, 'act', 'cl2', 'g2');
   if (world.newGroupMember === undefined) await startReader(world, 'act-new', 'new1', 'g1', 'consumer');
   else readers.set('new1', await world.newGroupMember('act-new', 'g1', 'new1'));
-  // Members come in the order of their ids, which are drawn.
+  // Members are listed in the order of their random ids.
   const inAnyOrder = [/^act +g2 +0 +6 +6 +0 +cl/m, /^act +g2 +1 +4 +4 +0 +cl/m, / cl1-/, / cl2-/];
   await untilDescribed(world, 'act', (text) => inAnyOrder.every((part) => part.test(text)));
   await untilDescribed(world, 'act-new', (text) => / 10 +10 +0 .*new1/.test(text));
@@ -192,7 +193,7 @@ async function stageGroups(world: World, test: TranscriptCase): Promise<void> {
     await untilDescribed(world, 'nocommit', (text) => text.includes('console-consumer'));
   } else if (test.id === 'describe-empty-without-offsets') await stopReaders('console-consumer');
   else if (test.id === 'describe-before-reset') {
-    await own(bootstrap, [
+    await runKts(bootstrap, [
       ...['console-consumer', '--include', 'g[12]', '--from-beginning', '--group', 'rg', '--max-messages', '20'],
     ]);
   }
@@ -204,16 +205,16 @@ const groups: Scene = {
   cases: casesOf('consumer-groups'),
   prepare: async (world) => {
     await deleteEverything(world);
-    await own(world.bootstrap, ['consumer-groups', '--delete', '--all-groups']);
+    await runKts(world.bootstrap, ['consumer-groups', '--delete', '--all-groups']);
   },
   before: stageGroups,
   after: () => stopReaders(...readers.keys()),
 };
 
-// ---- what works on files ----
+// ---- tools that work on files ----
 
 async function prepareStorage({ scratch, values }: World): Promise<void> {
-  // What the recorded runs found there: a file where a directory should be, and a directory of another cluster.
+  // Recreate the state of the recorded runs: a file in place of a directory, and a directory of another cluster.
   const directory = join(scratch, 'st');
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, 'afile'), '');
@@ -226,7 +227,7 @@ async function prepareStorage({ scratch, values }: World): Promise<void> {
   if (run.exitCode !== 0) throw new Error(run.stderr);
 }
 
-/** The salt is a new one each time. */
+/** Ignores the SCRAM salt, which is random. */
 function withAnySalt(test: TranscriptCase): TranscriptCase {
   return { ...test, stdout: test.stdout.map((line) => line.replace(/=\[(?:-?\d+, )+-?\d+\]/g, '=<BYTES>')) };
 }
@@ -240,7 +241,7 @@ const storage: Scene = {
   adapt: withAnySalt,
 };
 
-/** What Kafka logs goes to stdout there: the last error with its exception, not what caused that. */
+/** Expects Kafka's final logged error and its exception on stdout, without the causes. */
 function withLogOnStdout(test: TranscriptCase): TranscriptCase {
   const last = test.log.findLastIndex((line) => line.startsWith('ERROR Exiting'));
   const logged = last < 0 ? [] : test.log.slice(last, last + 2);
@@ -260,11 +261,11 @@ const serverStart: Scene = {
 async function prepareConsumer(world: World): Promise<void> {
   const { bootstrap } = world;
   await deleteEverything(world);
-  for (const topic of ['c1', 'empty']) await own(bootstrap, ['topics', '--create', topic]);
-  await own(bootstrap, ['topics', '--create', 'c3', '--partitions', '3']);
+  for (const topic of ['c1', 'empty']) await runKts(bootstrap, ['topics', '--create', topic]);
+  await runKts(bootstrap, ['topics', '--create', 'c3', '--partitions', '3']);
   const produce = (topic: string, properties: string, stdin: string) => {
     const reader = properties.split(' ').flatMap((name) => ['--reader-property', name]);
-    return own(bootstrap, ['console-producer', topic, ...reader], stdin);
+    return runKts(bootstrap, ['console-producer', topic, ...reader], stdin);
   };
   const marked = 'parse.key=true parse.headers=true null.marker=NIL';
   await produce('c1', marked, 'h:1\tk1\tv1\nh:2,g:x\tk2\tv2\n');
@@ -275,11 +276,11 @@ async function prepareConsumer(world: World): Promise<void> {
   await produce('c3', 'parse.key=true', keyed);
 }
 
-/** Consumers wait for a moment instead of seconds; and what we do not refuse must come to an end. */
-function withoutSilence(test: TranscriptCase): TranscriptCase {
+/** Shortens long consumer timeouts, and adds one to a run that Kafka rejects but kts would run forever. */
+function withShortTimeouts(test: TranscriptCase): TranscriptCase {
   if (test.id === 'legacy-new-consumer') return { ...test, argv: [...test.argv, '--timeout-ms', '100'] };
   const isLong = (i: number) => test.argv[i - 1] === '--timeout-ms' && Number(test.argv[i]) >= 2000;
-  return { ...test, argv: test.argv.map((word, i) => (isLong(i) ? String(SILENCE_MS) : word)) };
+  return { ...test, argv: test.argv.map((word, i) => (isLong(i) ? String(SHORT_TIMEOUT_MS) : word)) };
 }
 
 const consumer: Scene = {
@@ -287,12 +288,12 @@ const consumer: Scene = {
   file: 'console-consumer',
   cases: casesOf('console-consumer'),
   prepare: prepareConsumer,
-  adapt: withoutSilence,
+  adapt: withShortTimeouts,
 };
 
-// ---- the rest ----
+// ---- other scenes ----
 
-/** A consumer that gave up soon may have had no time to join its made-up group, which is listed at the end. */
+/** The last run lists a consumer's generated group, which a consumer with a short timeout may not have joined yet. */
 async function untilGroupIsMade({ values }: World, { id }: TranscriptCase): Promise<void> {
   const server = ['--bootstrap-server', values['NO_AUTO'] ?? ''];
   const words = ['console-consumer', '--topic', 'nowhere', '--from-beginning', '--timeout-ms', '5000'];
@@ -308,16 +309,16 @@ const extra: Scene = {
   cases: casesOf('extra'),
   prepare: async (world) => {
     await deleteEverything(world);
-    await own(world.bootstrap, ['topics', '--create', 'd1']);
+    await runKts(world.bootstrap, ['topics', '--create', 'd1']);
     const noAuto = world.values['NO_AUTO'];
-    if (noAuto !== undefined) await own(noAuto, ['topics', '--create', 'keep']);
+    if (noAuto !== undefined) await runKts(noAuto, ['topics', '--create', 'keep']);
   },
   before: untilGroupIsMade,
-  adapt: withoutSilence,
+  adapt: withShortTimeouts,
 };
 
 const unreachable: Scene = {
-  title: 'nobody answers',
+  title: 'unreachable brokers',
   file: 'unreachable',
   isLocal: true,
   isConcurrent: true,
@@ -325,11 +326,11 @@ const unreachable: Scene = {
 };
 
 const slow: Scene = {
-  title: 'a wait of a minute',
+  title: 'a long timeout',
   file: 'topics',
   isLocal: true,
   cases: casesOf('topics').filter(({ id }) => id === SLOW),
-  // Somebody's broker may listen where the recorded run found nobody.
+  // A real broker may be listening on the address that was unreachable in the recorded run.
   adapt: (test) => ({ ...test, argv: test.argv.map((word) => word.replace('localhost:9092', '<UNREACHABLE>')) }),
 };
 

@@ -1,4 +1,4 @@
-/** The scene of the metadata shell: a log with what its recorded runs show. */
+/** Scenes for the metadata shell, with a log that contains what the recorded runs show. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { METADATA_VERSIONS } from '../../../src/metadata/features.ts';

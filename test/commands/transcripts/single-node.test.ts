@@ -1,7 +1,7 @@
-/** The recorded runs of Kafka's tools, played in strict mode against the embedded broker. */
+/** Replays the recorded runs of Kafka's tools in strict mode against the embedded broker. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { TranscriptCase } from '../../support/transcripts.ts';
-import { DIFFERENT, DIFFERENT_BY_BROKER, EITHER } from './known-differences.ts';
+import { DIFFERENT, DIFFERENT_BY_BROKER, TIMING_DEPENDENT } from './known-differences.ts';
 import { replay } from './replay.ts';
 import { isPlayed, reasonIn, SCENES } from './scenes.ts';
 import { embeddedWorld, type World } from './world.ts';
@@ -23,10 +23,10 @@ describe.each(SCENES)('$title', (scene) => {
   const play = async (test: TranscriptCase) => {
     await scene.before?.(world, test);
     const difference = await replay((await scene.adapt?.(test, world)) ?? test, world.values);
-    if (reasonIn(EITHER, scene.file, test.id) !== undefined) return;
-    // A difference that is meant is still one.
-    const isMeant = reasonIn({ ...DIFFERENT, ...DIFFERENT_BY_BROKER }, scene.file, test.id) !== undefined;
-    if (isMeant) expect(difference).toBeDefined();
+    if (reasonIn(TIMING_DEPENDENT, scene.file, test.id) !== undefined) return;
+    // An intentional difference must still occur.
+    const isIntentional = reasonIn({ ...DIFFERENT, ...DIFFERENT_BY_BROKER }, scene.file, test.id) !== undefined;
+    if (isIntentional) expect(difference).toBeDefined();
     else expect(difference).toBeUndefined();
   };
   const run = scene.isConcurrent ? it.concurrent : it;

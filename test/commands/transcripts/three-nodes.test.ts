@@ -1,6 +1,6 @@
 /**
- * The recorded runs against three nodes, in strict mode, against three real processes: all nodes up, node 3 killed,
- * node 3 back. Played are the tools that look at replicas and move them.
+ * Replays the recorded three-node runs in strict mode against three real processes: with all nodes up, with node 3
+ * killed, and with node 3 restarted. Covers the tools that inspect and move replicas.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,14 +16,14 @@ import { replay } from './replay.ts';
 
 const TOOLS = new Set(['topics', 'leader-election', 'reassign-partitions']);
 
-/** Not played, with the reason. */
+/** Runs that are not replayed, with the reason. */
 const ELSEWHERE: Readonly<Record<string, string>> = {
-  'reassign-legacy-zookeeper': "Kafka's line and a hint behind it: test/console/parser/legacy-options.test.ts",
-  'back-election-all': 'which partitions need it is a matter of the run: below',
-  'back-describe-rf3': 'where the partition that was added went, and in which order replicas came back, is chance',
-  'back-describe-after-election': 'the order in which replicas came back is chance',
-  'down-under-replicated': 'where the replicas of a topic went is chance',
-  'down-bootstrap-dead-node': 'no group made the internal topic here',
+  'reassign-legacy-zookeeper': "Kafka's message followed by a hint: test/console/parser/legacy-options.test.ts",
+  'back-election-all': 'which partitions need an election depends on the run; tested below',
+  'back-describe-rf3': 'the placement of the added partition and the ISR order are random',
+  'back-describe-after-election': 'the ISR order is random',
+  'down-under-replicated': 'replica placement is random',
+  'down-bootstrap-dead-node': 'no group has created __consumer_offsets here',
 };
 
 let cluster: TestCluster;
@@ -51,35 +51,35 @@ afterAll(async () => {
   if (scratch !== undefined) rmSync(scratch, { recursive: true, force: true });
 });
 
-/** One of our commands in default mode. */
-async function ask(...words: string[]): Promise<string> {
+/** Runs a command in default mode. */
+async function runKts(...words: string[]): Promise<string> {
   const run = await runTool([...words, '--bootstrap-server', cluster.node(1).brokerAddress]);
   if (run.exitCode !== 0) throw new Error(`${words.join(' ')}: ${run.stderr}`);
   return run.stdout;
 }
 
-async function until(isSo: () => Promise<boolean>): Promise<void> {
-  while (!(await isSo())) await sleep(50);
+async function until(condition: () => Promise<boolean>): Promise<void> {
+  while (!(await condition())) await sleep(50);
 }
 
-/** What the recorded runs waited for. */
+/** Recreates the state that each recorded run waited for. */
 async function stage({ id, argv }: TranscriptCase): Promise<void> {
   const node = cluster.node(3);
-  const noneMoves = async () => (await ask('reassign-partitions', '--list')).startsWith('No partition');
+  const noneMoves = async () => (await runKts('reassign-partitions', '--list')).startsWith('No partition');
   if (id === 'down-describe-rf3') {
     await node.kill();
-    const isLeft = async () => !/Isr: [\d,]*3/.test(await ask('topics', '--describe', '--topic', 'r3|r1|m3'));
+    const isLeft = async () => !/Isr: [\d,]*3/.test(await runKts('topics', '--describe', '--topic', 'r3|r1|m3'));
     await until(isLeft);
   } else if (id === 'back-unavailable') {
     node.start();
     await node.untilReady();
-    await until(async () => (await ask('topics', '--describe', '--under-replicated-partitions')) === '');
+    await until(async () => (await runKts('topics', '--describe', '--under-replicated-partitions')) === '');
   } else if (argv[0] === 'reassign-partitions' || argv.includes('--describe')) await until(noneMoves);
 }
 
 const TRACE = /^\t|^Caused by: |^ at \[Source|^(?:[a-z]+\.)+[A-Z]\w+(?:Exception|Error): /;
 
-/** One line of cause instead of stack traces, which this tool prints on stdout. */
+/** Removes the stack traces that this tool prints on stdout, where kts prints one line. */
 function withoutTraces(test: TranscriptCase): TranscriptCase {
   const failed = test.stdout.findIndex((line) => line.startsWith('Error: '));
   const said = failed < 0 ? test.stdout : test.stdout.slice(0, failed + 1);
@@ -91,7 +91,7 @@ function withoutTraces(test: TranscriptCase): TranscriptCase {
   };
 }
 
-/** A proposal is a matter of chance: its form is what counts. */
+/** Checks only the form of a proposed plan, because its content is random. */
 function withProposal(test: TranscriptCase): TranscriptCase {
   return { ...test, stdout: test.stdout.map((line) => (line === '<JSON>' ? '<PLAN>' : line)) };
 }
@@ -106,16 +106,16 @@ describe('three nodes', () => {
     expect(await replay(withProposal(withoutTraces(test)), values)).toBeUndefined();
   });
 
-  it('gives every partition its preferred leader', async () => {
-    await ask('leader-election', '--all-topic-partitions');
-    expect(await ask('leader-election', '--all-topic-partitions')).toBe('');
-    expect(await ask('topics', '--describe', '--topic', 'r3')).toMatch(/Partition: 2\tLeader: 3/);
+  it("elects the preferred leader of every partition", async () => {
+    await runKts('leader-election', '--all-topic-partitions');
+    expect(await runKts('leader-election', '--all-topic-partitions')).toBe('');
+    expect(await runKts('topics', '--describe', '--topic', 'r3')).toMatch(/Partition: 2\tLeader: 3/);
   });
 
   it('replaces a dead broker under a throttle, in default mode', async () => {
-    await ask('topics', '--create', '--topic', 'left', '--replica-assignment', '1:3');
+    await runKts('topics', '--create', '--topic', 'left', '--replica-assignment', '1:3');
     await cluster.node(3).kill();
-    await until(async () => !/Isr: [\d,]*3/.test(await ask('topics', '--describe', '--topic', 'left')));
+    await until(async () => !/Isr: [\d,]*3/.test(await runKts('topics', '--describe', '--topic', 'left')));
     const server = ['--bootstrap-server', cluster.node(1).brokerAddress];
     const stdin = JSON.stringify({ partitions: [{ topic: 'left', partition: 0, replicas: [1, 2] }] });
     const plan = ['--reassignment-json-file', '-', ...server];
@@ -127,13 +127,13 @@ describe('three nodes', () => {
     expect(JSON.parse((await look()).stdout)).toMatchObject({ throttles: 'cleared' });
   });
 
-  it('lets a controller go, as a voter and from the list', async () => {
-    const replicas = (await ask('metadata-quorum', 'describe', '--replication')).split('\n');
+  it("removes a controller from the voters and unregisters it", async () => {
+    const replicas = (await runKts('metadata-quorum', 'describe', '--replication')).split('\n');
     const [id = '', directoryId = ''] = replicas.find((line) => line.startsWith('3'))?.split(/\s+/) ?? [];
     const words = ['remove-controller', '-i', id, '-d', directoryId, '--unregister'];
     const removed = `Removed KRaft controller 3 with directory id ${directoryId}\n`;
-    expect(await ask('metadata-quorum', ...words)).toBe(`${removed}Unregistered KRaft controller 3\n`);
-    // It is no voter any more.
+    expect(await runKts('metadata-quorum', ...words)).toBe(`${removed}Unregistered KRaft controller 3\n`);
+    // The controller is no longer a voter.
     const tool = ['metadata-quorum', '--bootstrap-server', cluster.node(1).brokerAddress];
     const again = await runTool([...tool, ...words], { mode: 'strict' });
     expect(again).toMatchObject({ exitCode: 1, stdout: '' });

@@ -1,11 +1,14 @@
-/** The scenes of Kafka's shorter tools: records, directories, groups of every kind, transactions, subscriptions, tokens. */
+/**
+ * Scenes for the smaller admin tools: records, log directories, groups of every type, transactions, client metrics and
+ * tokens.
+ */
 import type { TranscriptCase } from '../../support/transcripts.ts';
 import { prepareOffsets } from './cluster-scenes.ts';
 import type { Scene } from './scenes.ts';
-import { own, type World } from './world.ts';
+import { runKts, type World } from './world.ts';
 
-/** By the names of their scripts. */
-export const SHORT_TOOLS = [
+/** The tools by their script names. */
+export const SMALL_TOOLS = [
   'delete-records',
   'log-dirs',
   'groups',
@@ -18,25 +21,25 @@ export const SHORT_TOOLS = [
   'replica-verification',
 ] as const;
 
-/** How large a log is depends on its batches. */
+/** Ignores the directory path and the log sizes, which depend on batching. */
 function withAnyDirectory(test: TranscriptCase): TranscriptCase {
   const stdout = test.stdout.map((line) => line.replace('<DATA>/a1', '<LOG_DIR>').replace(/"size":\d+/g, '"size":<N>'));
   return { ...test, stdout };
 }
 
-/** One group of consumers, which has read d1 and is gone. */
+/** Creates one consumer group that has read d1 and has no members left. */
 async function prepareGroup(world: World): Promise<void> {
   await prepareOffsets(world);
-  await own(world.bootstrap, ['consumer-groups', '--delete', '--all-groups']);
-  await own(world.bootstrap, ['console-consumer', 'd1', '--from-beginning', '--max-messages', '1', '--group', 'dg']);
+  await runKts(world.bootstrap, ['consumer-groups', '--delete', '--all-groups']);
+  await runKts(world.bootstrap, ['console-consumer', 'd1', '--from-beginning', '--max-messages', '1', '--group', 'dg']);
 }
 
 // ---- transactions ----
 
 async function prepareProducer({ bootstrap }: World): Promise<void> {
-  await own(bootstrap, ['topics', '--delete', '--if-exists', '--topic', 'd1']);
-  await own(bootstrap, ['topics', '--create', 'd1']);
-  await own(bootstrap, ['console-producer', 'd1'], 'value\n'.repeat(10));
+  await runKts(bootstrap, ['topics', '--delete', '--if-exists', '--topic', 'd1']);
+  await runKts(bootstrap, ['topics', '--create', 'd1']);
+  await runKts(bootstrap, ['console-producer', 'd1'], 'value\n'.repeat(10));
 }
 
 let stopProducer: (() => Promise<void>) | undefined;
@@ -44,10 +47,10 @@ let stopProducer: (() => Promise<void>) | undefined;
 async function stageTransaction(world: World, { id }: TranscriptCase): Promise<void> {
   if (id !== 'list') return;
   stopProducer = await world.openTransaction('tx1', 'd1');
-  for (;;) if ((await own(world.bootstrap, ['transactions', 'list'])).includes('Ongoing')) return;
+  for (;;) if ((await runKts(world.bootstrap, ['transactions', 'list'])).includes('Ongoing')) return;
 }
 
-/** The recorded transaction had ended once; how many records a producer has sent by now is a matter of time. */
+/** The recorded transaction had already been aborted once, and the number of records sent so far depends on timing. */
 function withAnyProducer(test: TranscriptCase): TranscriptCase {
   const stdout = test.stdout.map((line) =>
     line
@@ -58,39 +61,39 @@ function withAnyProducer(test: TranscriptCase): TranscriptCase {
   return { ...test, stdout };
 }
 
-// ---- subscriptions to the metrics of clients ----
+// ---- client metrics subscriptions ----
 
 async function prepareSubscription({ bootstrap }: World): Promise<void> {
   const words = ['client-metrics', '--list', '--output', 'json'];
-  const there: readonly { readonly name: string }[] = JSON.parse(await own(bootstrap, words));
-  for (const { name } of there) await own(bootstrap, ['client-metrics', '--delete', name]);
-  await own(bootstrap, ['client-metrics', '--alter', 'cm', '--interval', '1000']);
+  const there: readonly { readonly name: string }[] = JSON.parse(await runKts(bootstrap, words));
+  for (const { name } of there) await runKts(bootstrap, ['client-metrics', '--delete', name]);
+  await runKts(bootstrap, ['client-metrics', '--alter', 'cm', '--interval', '1000']);
 }
 
 // ---- share groups ----
 
-/** d1 begins at offset 5; a group of consumers is there, and no share group. */
+/** Leaves d1 starting at offset 5, with one consumer group and no share group. */
 export async function prepareShareGroups(world: World): Promise<void> {
   await prepareGroup(world);
-  await own(world.bootstrap, ['delete-records', 'd1:0:5']);
-  await own(world.bootstrap, ['share-groups', '--delete', '--all-groups']);
+  await runKts(world.bootstrap, ['delete-records', 'd1:0:5']);
+  await runKts(world.bootstrap, ['share-groups', '--delete', '--all-groups']);
 }
 
-/** A reset makes a group as well as a first member does. */
+/** Creates the share group by resetting its offsets, which needs no member. */
 export async function beginAt({ bootstrap }: World, offset: number): Promise<void> {
   const to = ['--topic', 'd1', '--to-offset', String(offset), '--execute'];
-  await own(bootstrap, ['share-groups', '--reset-offsets', 'sg1', ...to]);
+  await runKts(bootstrap, ['share-groups', '--reset-offsets', 'sg1', ...to]);
 }
 
-/** The recorded group had read nothing. */
+/** The recorded group had no offsets yet. */
 function withOffsets(test: TranscriptCase): TranscriptCase {
   return { ...test, stdout: test.stdout.map((line) => line.replace(/^(sg1 +d1 +0 +)- +-$/, '$15 5')) };
 }
 
 async function prepareTwenty(world: World): Promise<void> {
   await prepareGroup(world);
-  await own(world.bootstrap, ['console-producer', 'd1'], 'value\n'.repeat(10));
-  await own(world.bootstrap, ['share-groups', '--delete', '--all-groups']);
+  await runKts(world.bootstrap, ['console-producer', 'd1'], 'value\n'.repeat(10));
+  await runKts(world.bootstrap, ['share-groups', '--delete', '--all-groups']);
   await beginAt(world, 4);
 }
 

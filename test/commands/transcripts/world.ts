@@ -1,4 +1,4 @@
-/** What the scenes of recorded runs are played in: a broker, a scratch directory, and the means to set the stage. */
+/** The environment in which scenes are replayed: a broker, a scratch directory and setup helpers. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,26 +15,26 @@ export interface World extends AsyncDisposable {
   readonly bootstrap: string;
   readonly values: Substitutions;
   readonly scratch: string;
-  /** The broker is Apache Kafka's. */
+  /** Whether the broker is Apache Kafka. */
   readonly isKafka: boolean;
-  /** Starts a producer that does not end its transaction, and resolves with what stops the producer. */
+  /** Starts a producer that leaves its transaction open. Resolves with a function that stops the producer. */
   openTransaction(transactionalId: string, topic: string): Promise<() => Promise<void>>;
-  /** A member of such a group that reads the topic, and how it ends. */
+  /** Starts a group member that uses the consumer protocol. Resolves with a function that stops it. */
   newGroupMember?(group: string, topic: string, clientId: string): Promise<() => Promise<void>>;
 }
 
-/** The runs' clients do not log in, and may do everything. */
+/** The recorded clients do not authenticate, and have all permissions. */
 export const AUTHORIZER = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:ANONYMOUS',
 };
 
-/** Addresses on which nobody listens, and somebody may. */
+/** Returns free addresses for runs that start a node. */
 export async function freshAddresses(): Promise<Substitutions> {
   return { FRESH: `localhost:${await freePort()}`, FRESH_CONTROLLER: `localhost:${await freePort()}` };
 }
 
-/** What is the same for every broker. `named`: addresses by the names of the placeholders. */
+/** Returns the placeholder values common to all worlds, plus the addresses in `named`. */
 export function worldValues(bootstrap: string, named: Substitutions, scratch: string): Substitutions {
   return {
     BOOTSTRAP: bootstrap,
@@ -52,7 +52,10 @@ export function scratchDirectory(): string {
   return mkdtempSync(join(tmpdir(), 'kts-transcripts-'));
 }
 
-/** Two embedded brokers: one with an authorizer, and one without that neither makes topics by itself nor deletes any. */
+/**
+ * Starts two embedded brokers: one with an authorizer, and one without an authorizer, automatic topic creation or topic
+ * deletion.
+ */
 export async function embeddedWorld(): Promise<World> {
   const scratch = scratchDirectory();
   const start = (name: string, properties: Readonly<Record<string, string>>): Promise<EmbeddedNode> =>
@@ -62,7 +65,7 @@ export async function embeddedWorld(): Promise<World> {
       controllerPort: 0,
       overrides: new Map(Object.entries({ 'group.initial.rebalance.delay.ms': '0', ...properties })),
       runtime: nodeRuntime,
-      // Silent, but with levels that can be changed.
+      // Prints nothing, but has levels that can be changed.
       logger: createLogger({ name: 'kafka.server.KafkaApis', nowMs: () => 0, write: () => undefined }),
       hostname: 'localhost',
       onFatal: (cause) => {
@@ -97,8 +100,8 @@ async function openTransaction(bootstrap: string, transactionalId: string, topic
   return () => client.close();
 }
 
-/** One of our commands in default mode, which must succeed. */
-export async function own(bootstrap: string, words: readonly string[], stdin = ''): Promise<string> {
+/** Runs a command in default mode, and throws if it fails. */
+export async function runKts(bootstrap: string, words: readonly string[], stdin = ''): Promise<string> {
   const run = await runTool([...words, '--bootstrap-server', bootstrap], { stdin });
   if (run.exitCode !== 0) throw new Error(`${words.join(' ')}: ${run.stderr}`);
   return run.stdout;

@@ -1,4 +1,4 @@
-/** What commands print when a node with TLS and users does not let them in: the cause and the way out, and no secret. */
+/** What commands print when a node with TLS and SASL rejects them: the cause and a hint, but no secret. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -47,12 +47,12 @@ async function list(listener: string, properties: Record<string, string>, mode: 
   const run = await runTool(['topics', '--bootstrap-server', address, '--command-config', file, '--list'], { mode });
   const text = `${run.stdout}${run.stderr}`;
   expect(text).not.toMatch(new RegExp(`alice-secret|bob-secret|${PASSWORD}`));
-  // A busy machine answers late, and the command tells of that.
-  const late = /^kts: ADDRESS (?:cannot be reached: no answer for .*|works again)\n/gm;
+  // A busy machine may respond late, which causes a warning.
+  const late = /^kts: ADDRESS (?:cannot be reached: no answer for .*|is reachable again)\n/gm;
   return { exitCode: run.exitCode, text: text.replaceAll(address, 'ADDRESS').replace(late, '') };
 }
 
-it('nothing, with the right password and the right authority', async () => {
+it("nothing, with the correct password and CA", async () => {
   expect(await list('USERS', { ...user('alice-secret'), ...TRUST })).toEqual({ exitCode: 0, text: '\n' });
 });
 
@@ -86,7 +86,7 @@ it.each([
   expect(run).toMatchObject({ exitCode, text: expect.stringContaining(reason) });
 });
 
-it("Kafka's words in strict mode", async () => {
+it("Kafka's message in strict mode", async () => {
   const failed = 'Error while executing topic command : ';
   expect((await list('USERS', { ...user('bob-secret'), ...TRUST }, 'strict')).text).toBe(
     `${failed}Authentication failed: Invalid username or password\n`,

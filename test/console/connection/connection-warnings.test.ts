@@ -1,4 +1,4 @@
-/** The lines on stderr about addresses that cannot be reached: one when it begins, one when it is over. */
+/** The warnings on stderr when an address becomes unreachable and when it recovers. */
 import { beforeEach, expect, it } from 'vitest';
 import { ConnectionWarnings } from '../../../src/console/connection/connection-warnings.ts';
 import { ManualTime } from '../../support/manual-time.ts';
@@ -21,7 +21,7 @@ function warningsIn(mode: 'default' | 'strict'): ConnectionWarnings {
   return new ConnectionWarnings(context, () => isClosed);
 }
 
-it('names the address and the reason within a second, and tells when it is reachable again', () => {
+it("reports the address and the reason within a second, and reports the recovery", () => {
   const warnings = warningsIn('default');
   warnings.onAttempt({ address, error: refused });
   time.advance(800);
@@ -32,7 +32,7 @@ it('names the address and the reason within a second, and tells when it is reach
   expect(output.errors.split('\n').slice(1)).toEqual(['kts: queue:9092 is reachable again', '']);
 });
 
-it("writes as Kafka's log does in strict mode", () => {
+it("uses the format of Kafka's log in strict mode", () => {
   warningsIn('strict').onAttempt({ address, error: refused });
   time.advance(800);
   expect(output.errors).toBe(
@@ -48,7 +48,7 @@ it.each([
       isClosed = true;
     },
   ],
-])('says nothing when %s', (_, then) => {
+])("prints nothing when %s", (_, then) => {
   const warnings = warningsIn('default');
   warnings.onAttempt({ address, error: refused });
   then(warnings);

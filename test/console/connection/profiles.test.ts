@@ -1,4 +1,4 @@
-/** Where a command gets what its words do not say: flag, environment, profile, and in which order. */
+/** Managing profiles, and the precedence of options, environment variables and profiles. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -50,7 +50,7 @@ describe('profiles', () => {
     });
   });
 
-  it('are left, and kept: none is active until one is used', async () => {
+  it("can be deactivated without being deleted", async () => {
     await kts('profile set a --topic t');
     expect((await kts('profile leave --dry-run')).stdout).toBe('Would leave a.\n');
     expect((await kts('profile leave b')).stderr).toContain('profile b is not the active one');
@@ -66,7 +66,7 @@ describe('profiles', () => {
     expect((await kts('profile list')).stdout).toContain('a\t');
   });
 
-  it('leave everything else in the file as it is', async () => {
+  it("preserve the other content of the file", async () => {
     const path = join(home, '.config/kts/config.json');
     mkdirSync(join(home, '.config/kts'), { recursive: true });
     writeFileSync(path, '{"note":"ours","active":"a","profiles":{"a":{"topic":"t"}}}');
@@ -76,7 +76,7 @@ describe('profiles', () => {
     expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual({ note: 'ours', profiles });
   });
 
-  it('an active one that is gone does not mean the cluster of this machine', async () => {
+  it("do not fall back to localhost if the active profile is missing", async () => {
     mkdirSync(join(home, '.config/kts'), { recursive: true });
     writeFileSync(join(home, '.config/kts/config.json'), '{"active":"prod","profiles":{}}');
     await expect(bootstrapOf(context(), noOptions, '')).rejects.toThrow("the active profile 'prod' does not exist");
@@ -98,7 +98,7 @@ describe('profiles', () => {
   });
 
   it.each(['{', '[]', '{"profiles":{"a":1}}', '{"profiles":{"a":{"topic":1}}}', '{"active":1}'])(
-    'a file that holds %s is named, not passed over',
+    "report a file that contains %s as invalid",
     async (text) => {
       mkdirSync(join(home, '.config/kts'), { recursive: true });
       writeFileSync(join(home, '.config/kts/config.json'), text);
@@ -112,7 +112,7 @@ describe('precedence', () => {
     await kts('profile set a --bootstrap-server profile:1 --topic of-profile');
   });
 
-  it('of the brokers: flag, environment, profile, localhost', async () => {
+  it("of the servers: option, environment, profile, localhost", async () => {
     const env = { KTS_BOOTSTRAP_SERVER: 'env:1' };
     expect(await bootstrapOf(context(env), withOption, '')).toBe('flag:1');
     expect(await bootstrapOf(context(env), noOptions, '')).toBe('env:1');
@@ -125,15 +125,15 @@ describe('precedence', () => {
     expect(defaultTopic(context())).toBe('of-profile');
   });
 
-  it('knows neither in strict mode', async () => {
+  it("ignores the environment and profiles in strict mode", async () => {
     await expect(
       bootstrapOf(context({ KTS_BOOTSTRAP_SERVER: 'env:1' }, 'strict'), noOptions, 'missing'),
     ).rejects.toThrow();
   });
 });
 
-describe('the configuration of clients', () => {
-  it('is a file or an object, and a named file wins', async () => {
+describe("the client properties of a profile", () => {
+  it("are a file or an object, and --command-config overrides them", async () => {
     const write = (config: unknown) => {
       mkdirSync(join(home, '.config/kts'), { recursive: true });
       const file = { active: 'a', profiles: { a: { clientConfig: config } } };
@@ -149,8 +149,8 @@ describe('the configuration of clients', () => {
   });
 });
 
-describe('the file', () => {
-  it('follows XDG_CONFIG_HOME, and is nowhere without a home', () => {
+describe("the configuration file", () => {
+  it("follows XDG_CONFIG_HOME, and has no path without a home directory", () => {
     expect(profilesPath({ XDG_CONFIG_HOME: '/x', HOME: '/h' })).toBe('/x/kts/config.json');
     expect(profilesPath({ HOME: '/h' })).toBe('/h/.config/kts/config.json');
     expect(profilesPath({})).toBeUndefined();

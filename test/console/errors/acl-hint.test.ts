@@ -1,4 +1,4 @@
-/** Who may not do something, or whose brokers lack a feature, is told the way out. */
+/** Authorization errors and missing broker features come with a hint. */
 import { expect, it } from 'vitest';
 import { tableOf } from '../../../src/commands/all-options.ts';
 import { CommandError } from '../../../src/console/command-error.ts';
@@ -15,22 +15,22 @@ it.each([
   ['GROUP_AUTHORIZATION_FAILED', 'group'],
   ['CLUSTER_AUTHORIZATION_FAILED', 'cluster'],
   ['TRANSACTIONAL_ID_AUTHORIZATION_FAILED', 'transactional-id'],
-] as const)('%s names a command that kts has', (name, option) => {
+] as const)("%s suggests an existing kts command", (name, option) => {
   const [, words = ''] = aclHint(new KafkaError(ErrorCode[name], ''))?.split('kts acls ') ?? [];
   expect(parseJoptsimple(tableOf('acls')?.options ?? [], words.split(' ')).has(option)).toBe(true);
 });
 
-it('is silent about other errors', () => {
+it("gives no hint for other errors", () => {
   expect(aclHint(new KafkaError(ErrorCode.INVALID_TOPIC_EXCEPTION, ''))).toBeUndefined();
 });
 
-it('is told also where a command has its own words for the refusal', () => {
+it("is added even if the command has its own message for the error", () => {
   const cause = new KafkaError(ErrorCode.GROUP_AUTHORIZATION_FAILED, '');
   expect(new CommandError('no offsets', { stage: 'run', cause }).hint).toContain('kts acls --add');
   expect(new CommandError('no offsets', { stage: 'run', cause, hint: 'see the log' }).hint).toBe('see the log');
 });
 
-it('counts more than a look at what was not done', () => {
+it("takes precedence over the general hint of a partial failure", () => {
   const context = commandContext();
   const hintFor = (code: number) =>
     partialFailure(context, ['g was not deleted'], { of: 1, hint: 'see the group', cause: new KafkaError(code, '') })
@@ -39,7 +39,7 @@ it('counts more than a look at what was not done', () => {
   expect(hintFor(ErrorCode.NON_EMPTY_GROUP)).toBe('see the group');
 });
 
-it('a feature may be turned off, in the brokers of kts as in those of Kafka', () => {
+it("explains that a missing feature may be disabled", () => {
   expect(missingFeature('share groups', new KafkaError(ErrorCode.UNSUPPORTED_VERSION, 'not here'))).toMatchObject({
     message: 'these brokers do not support share groups',
     hint: expect.stringContaining('kts features upgrade'),

@@ -1,4 +1,4 @@
-/** What mistaken words mean: each hint is a command that can be typed as it stands. */
+/** Suggestions for mistyped command lines. Each suggestion can be run as printed. */
 import { describe, expect, it } from 'vitest';
 import { ALL_TABLES, tableOf } from '../../../src/commands/all-options.ts';
 import { suggestCommand } from '../../../src/console/errors/suggest-command.ts';
@@ -33,18 +33,18 @@ describe('a command that does not exist', () => {
     expect(tableOf(meant.split(' ')[1] as string)).toBeDefined();
   });
 
-  it('keeps words together that a shell would take apart', () => {
+  it("quotes arguments for the shell", () => {
     expect(suggestCommand(ALL_TABLES, ['produce', 'a topic', '$HOME'])).toBe("kts console-producer 'a topic' '$HOME'");
   });
 
-  it('is left alone where nothing is near', () => {
+  it("gets no suggestion if nothing is similar", () => {
     expect(suggestCommand(ALL_TABLES, ['xyzzy'])).toBeUndefined();
     expect(suggestCommand(ALL_TABLES, ['--constructor'])).toBeUndefined();
     expect(suggestCommand(ALL_TABLES, ['constructor'])).toBeUndefined();
   });
 });
 
-describe('an action that was typed in another form', () => {
+describe("an action in the wrong form", () => {
   it.each([
     ['topics create x --partitions 3', 'kts topics --create x --partitions 3'],
     ['topics ls', 'kts topics --list'],
@@ -61,7 +61,7 @@ describe('an action that was typed in another form', () => {
     });
   });
 
-  it('leaves the hint of a mistake that is another one', async () => {
+  it("keeps the hint of an unrelated error", async () => {
     expect((await runTool(['topics', '--lst'])).stderr).toContain('did you mean --list?');
     expect((await runTool(['topics'])).stderr).toContain('one of --list');
     expect((await runTool(['storage', 'format'])).stderr).toContain('kts storage format --help lists the options');

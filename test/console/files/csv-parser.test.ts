@@ -1,11 +1,11 @@
-/** CSV as programs and spreadsheets write it. */
+/** Parsing CSV as programs and spreadsheets write it. */
 import { describe, expect, it } from 'vitest';
 import { parseCsv } from '../../../src/console/files/csv-parser.ts';
 import { csvLine } from '../../../src/console/show/csv.ts';
 
 const cells = (text: string, only?: ',') => parseCsv(text, only).map((row) => row.cells);
 
-describe('rows of cells', () => {
+describe("CSV rows", () => {
   it.each([
     ['plain', 'a,0,3\nb,1,0\n'],
     ['all in quotation marks', '"a","0","3"\r\n"b","1","0"\r\n'],
@@ -23,24 +23,24 @@ describe('rows of cells', () => {
     ]);
   });
 
-  it('come back as they were written', () => {
+  it("survive a round trip", () => {
     const row = ['a "b"', 'x,y;z', 'one\ntwo', '', 'ü'];
     expect(cells(`${csvLine(row)}end,,,,\n`)).toEqual([row, ['end', '', '', '', '']]);
   });
 
-  it('know the line in which they begin', () => {
+  it("record the line on which they start", () => {
     expect(parseCsv('\n"a\nb",1\n\nc,2').map((row) => row.line)).toEqual([2, 5]);
   });
 
-  it('are cut at commas alone where nothing else counts', () => {
+  it("are split only at commas if that is the only allowed separator", () => {
     expect(cells('a;0;5\n"b;c",1\n', ',')).toEqual([['a;0;5'], ['b;c', '1']]);
   });
 
-  it.each(['"open,1', 'a "b" c,1', '"a"b,1'])('keep quotation marks that enclose no cell: %s', (line) => {
+  it.each(['"open,1', 'a "b" c,1', '"a"b,1'])("keep quotes that do not enclose a cell: %s", (line) => {
     expect(cells(line)).toEqual([[line.slice(0, -2), '1']]);
   });
 
-  it.each(['', '\n', ' \r\n,\n'])('are none in %j', (text) => {
+  it.each(['', '\n', ' \r\n,\n'])("are absent in %j", (text) => {
     expect(cells(text)).toEqual([]);
   });
 });

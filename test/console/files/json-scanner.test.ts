@@ -1,4 +1,4 @@
-/** Where a text stops being JSON: JavaScript's own reader agrees, and Jackson's words are those that were recorded. */
+/** The scanner rejects the same texts as JSON.parse, with the messages recorded from Jackson. */
 import { describe, expect, it } from 'vitest';
 import { scanJson } from '../../../src/console/files/json-scanner.ts';
 
@@ -8,7 +8,7 @@ const PLAN =
 const place = (line: number, column: number) =>
   `[Source: REDACTED (\`StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION\` disabled); line: ${line}, column: ${column}]`;
 
-describe('what is wrong', () => {
+describe("a syntax error", () => {
   it.each([
     [
       'x',
@@ -62,13 +62,13 @@ describe('what is wrong', () => {
     expect(scanJson(text)).toEqual({ at, jacksonText });
   });
 
-  it('is not what stands behind the first value', () => {
+  it("is not reported for text after the first value", () => {
     expect(scanJson('[1] more')).toBe(3);
     expect(scanJson(PLAN)).toBe(PLAN.length);
   });
 
-  it('is found wherever JavaScript finds it', () => {
-    // Every cut, and every character in another one's place.
+  it("is found wherever JSON.parse finds one", () => {
+    // Try every truncation, and replace every character with each of several others.
     const texts = [...PLAN].flatMap((_, at) => [
       PLAN.slice(0, at),
       ...['"', ',', '}', ']', '0', 'n', '\\', '\n'].map((c) => PLAN.slice(0, at) + c + PLAN.slice(at + 1)),

@@ -1,4 +1,4 @@
-/** Help in narrow terminals: lines fit, and what people copy is whole. */
+/** Help in narrow terminals: lines fit, and commands and options can still be copied. */
 import { describe, expect, it } from 'vitest';
 import { ALL_TABLES } from '../../../src/commands/all-options.ts';
 import { drawPage } from '../../../src/console/oclif/draw-page.ts';
@@ -7,12 +7,12 @@ import { displayWidth } from '../../../src/console/show/width.ts';
 import { wrapWords } from '../../../src/console/show/wrap-words.ts';
 
 describe('lines', () => {
-  it('end between words, and keep a word that is too long', () => {
+  it("break between words, and leave an overlong word unbroken", () => {
     expect(wrapWords('one two three', 7)).toEqual(['one two', 'three']);
     expect(wrapWords('a console-consumer b', 6)).toEqual(['a', 'console-consumer', 'b']);
   });
 
-  it('of a command go on as a shell takes them', () => {
+  it("of a command are continued with backslashes", () => {
     expect(wrapCommand('kts topics --create x --partitions 3', 26)).toEqual([
       'kts topics --create x \\',
       '  --partitions 3',
@@ -21,7 +21,7 @@ describe('lines', () => {
     expect(wrapCommand('kts topics --list', 26)).toEqual(['kts topics --list']);
   });
 
-  it('have the text beneath what is too long for its column', () => {
+  it("put the description below an entry that is too wide for its column", () => {
     const rows = [
       ['-a', 'first'],
       ['--a-long-one', 'second'],
@@ -34,7 +34,7 @@ describe('lines', () => {
 describe.each([60, 80])('%d columns', (columns) => {
   const pages = ALL_TABLES.flatMap(({ name, subcommands }) => [[name], ...subcommands.map((sub) => [name, sub.name])]);
 
-  it('have every page of help, with its options in one piece', async () => {
+  it("fit every help page without breaking an option", async () => {
     for (const words of [[], ...pages]) {
       const page = await drawPage(ALL_TABLES, words, { columns, colour: false });
       const long = page.split('\n').filter((line) => displayWidth(line) > columns && line.trim().includes(' '));

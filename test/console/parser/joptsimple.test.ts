@@ -1,4 +1,4 @@
-/** joptsimple's grammar: what Kafka's tools take, and their words for what they do not. */
+/** The joptsimple grammar: what Kafka's tools accept, and their error messages. */
 import { describe, expect, it } from 'vitest';
 import { consoleProducerTable } from '../../../src/commands/console-producer/options.ts';
 import { consumerGroupsTable } from '../../../src/commands/consumer-groups/options.ts';
@@ -9,7 +9,7 @@ import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 const topics = (...argv: string[]) => parseJoptsimple(topicsTable.options, argv);
 
 describe('parseJoptsimple', () => {
-  it('takes values behind a blank and behind =', () => {
+  it("accepts a value after a space or an equals sign", () => {
     expect(topics('--topic', 'a').value('topic')).toBe('a');
     expect(topics('--topic=a=b').value('topic')).toBe('a=b');
     expect(topics('--topic=', 'b').value('topic')).toBe('');
@@ -17,43 +17,43 @@ describe('parseJoptsimple', () => {
     expect(topics('--partitions', '-5').integer('partitions')).toBe(-5);
   });
 
-  it('takes long options with one dash', () => {
+  it("accepts long options with one dash", () => {
     expect(topics('-list').has('list')).toBe(true);
     expect(topics('-topic', 'a').value('topic')).toBe('a');
   });
 
-  it('refuses a no that would be a yes, which strict mode takes for one as Kafka does', () => {
+  it("rejects --flag=false, which strict mode treats as set, like Kafka", () => {
     expect(() => topics('--delete=false')).toThrow('--delete=false would enable --delete; omit the option instead');
     expect(topics('--delete=true').has('delete')).toBe(true);
     expect(parseJoptsimple(topicsTable.options, ['--delete=false'], true).has('delete')).toBe(true);
   });
 
-  it('keeps stray words, and everything behind --', () => {
+  it("keeps positional arguments and everything after --", () => {
     expect(topics('a', '--list', '-', 'b', '--', '--topic').words).toEqual(['a', '-', 'b', '--topic']);
   });
 
-  it('knows no abbreviations and no unknown options', () => {
+  it("rejects abbreviations and unknown options", () => {
     expect(() => topics('--boot', 'x')).toThrow('boot is not a recognized option');
     expect(() => topics('-l')).toThrow('l is not a recognized option');
     expect(() => topics('-xyz')).toThrow('x is not a recognized option');
   });
 
-  it('misses the value of the last option', () => {
+  it("reports a missing value for the last option", () => {
     expect(() => topics('--bootstrap-server')).toThrow('Option bootstrap-server requires an argument');
   });
 
-  it('finds fault with a repeated or wrong value only when it is read', () => {
+  it("reports a repeated or invalid value only when it is read", () => {
     const parsed = topics('--topic', 'a', '--topic', 'b', '--partitions', 'many');
     expect(() => parsed.value('topic')).toThrow('Found multiple arguments for option topic');
     expect(() => parsed.integer('partitions')).toThrow("Cannot parse argument 'many' of option partitions");
     expect(topics('--config', 'a=1', '--config', 'b=2').values('config')).toEqual(['a=1', 'b=2']);
   });
 
-  it.each(['2147483648', '1.5', '', ' 1', '0x10'])('%j is no int32', (text) => {
+  it.each(['2147483648', '1.5', '', ' 1', '0x10'])("rejects %j as an int32", (text) => {
     expect(() => topics(`--partitions`, text).integer('partitions')).toThrow('Cannot parse');
   });
 
-  it('lets an optional value be left out', () => {
+  it("allows an optional value to be omitted", () => {
     const rows = consoleProducerTable.options;
     const codec = (...argv: string[]) => parseJoptsimple(rows, argv);
     expect(codec('--compression-codec').value('compression-codec')).toBeUndefined();
@@ -62,7 +62,7 @@ describe('parseJoptsimple', () => {
     expect(codec('--compression-codec', '').value('compression-codec')).toBe('');
   });
 
-  it('passes over what is no number, as Kafka does; default mode refuses it', () => {
+  it("ignores a non-numeric optional value in strict mode, and rejects it in default mode", () => {
     const words = ['--create', '--max-life-time-period', '1h'];
     const strict = parseJoptsimple(delegationTokensTable.options, words, true);
     expect(strict.integer('max-life-time-period')).toBeUndefined();
@@ -70,7 +70,7 @@ describe('parseJoptsimple', () => {
     expect(() => own.integer('max-life-time-period')).toThrow("Cannot parse argument '1h'");
   });
 
-  it('refuses options that depend on another', () => {
+  it("rejects an option without the option that it depends on", () => {
     expect(() => parseJoptsimple(consumerGroupsTable.options, ['--list', '--verbose', '--members'])).toThrow(
       'Option(s) [members, verbose] are unavailable given other options on the command line',
     );

@@ -1,4 +1,4 @@
-/** Commands that were copied from a web page, which has made one long dash of two hyphens. */
+/** Commands copied from web pages, which turn two hyphens into a typographic dash. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { storageTable } from '../../../src/commands/storage/options.ts';
 import { topicsTable } from '../../../src/commands/topics/options.ts';
@@ -14,26 +14,26 @@ beforeEach(() => {
 const read = (table: ToolTable, line: string) =>
   withoutLongDashes(table, line.split(' '), commandContext({ output })).join(' ');
 
-describe('a long dash', () => {
+describe("a typographic dash", () => {
   it.each([
     ['–list —bootstrap-server a:1', '--list --bootstrap-server a:1'],
     ['−−create ―topic=x', '--create --topic=x'],
     ['–zookeeper z:1 –help', '--zookeeper z:1 --help'],
-  ])('is read as hyphens in front of an option: %s', (typed, meant) => {
+  ])("is read as hyphens before an option name: %s", (typed, meant) => {
     expect(read(topicsTable, typed)).toBe(meant);
     expect(output.errors).toMatch(/^kts: treating typographic dashes as hyphens: --/);
   });
 
-  it('stands for one hyphen before one letter', () => {
+  it("is read as one hyphen before a single letter", () => {
     expect(read(storageTable, 'info –c server.properties')).toBe('info -c server.properties');
   });
 
-  it('stays where no option stands behind it', () => {
+  it("is left unchanged if no option name follows", () => {
     expect(read(topicsTable, '--config x=–list – –quality')).toBe('--config x=–list – –quality');
     expect(output.errors).toBe('');
   });
 
-  it.each(['default', 'strict'] as const)('is no obstacle for a tool (%s)', async (mode) => {
+  it.each(['default', 'strict'] as const)("is accepted by a command (%s)", async (mode) => {
     const run = await runTool(['storage', 'random-uuid', '–help'], { mode });
     expect(run).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('--help') });
   });

@@ -162,7 +162,7 @@ describe.runIf(HAS_TMUX)('in a terminal', () => {
       const one = terminal(
         'kts topics --describe orders >/dev/null; kts console-consumer --from-beginning --max-messages 1',
       );
-      await one.until(/which topic shall be read/);
+      await one.until(/Topic to read:/);
       one.keys('orders', 'Enter');
       expect(await one.until('[exit')).toMatch(/hello\nProcessed a total of 1 messages\n\[exit 0\]$/);
     });

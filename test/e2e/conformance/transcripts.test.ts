@@ -6,7 +6,7 @@ import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { DIFFERENT, EITHER } from '../../commands/transcripts/known-differences.ts';
+import { DIFFERENT, TIMING_DEPENDENT } from '../../commands/transcripts/known-differences.ts';
 import { replay } from '../../commands/transcripts/replay.ts';
 import { reasonIn, SCENES } from '../../commands/transcripts/scenes.ts';
 import {
@@ -101,10 +101,10 @@ describe.runIf(KAFKA_JARS !== undefined)('the recorded runs, with Apache Kafka a
     it.each(scene.cases.filter(isPlayable).map((test) => [test.id, test] as const))('%s', async (_, test) => {
       await scene.before?.(world, test);
       const adapted = (await scene.adapt?.(test, world)) ?? test;
-      const isMeant = reasonIn(DIFFERENT, scene.file, test.id) !== undefined;
-      const difference = isMeant ? await replay(adapted, world.values) : await replayed(adapted, world);
-      if (reasonIn(EITHER, scene.file, test.id) !== undefined) return;
-      if (isMeant) expect(difference).toBeDefined();
+      const isIntentional = reasonIn(DIFFERENT, scene.file, test.id) !== undefined;
+      const difference = isIntentional ? await replay(adapted, world.values) : await replayed(adapted, world);
+      if (reasonIn(TIMING_DEPENDENT, scene.file, test.id) !== undefined) return;
+      if (isIntentional) expect(difference).toBeDefined();
       else expect(difference).toBeUndefined();
     });
   });
