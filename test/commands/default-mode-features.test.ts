@@ -266,7 +266,7 @@ describe('a missing topic', () => {
   it("is not prompted for if only one topic exists", async () => {
     await using other = await startBroker();
     const alone = { env: { KTS_BOOTSTRAP_SERVER: other.bootstrapServers } };
-    expect((await kts('console-consumer --to now', alone)).stderr).toContain('there is no topic yet');
+    expect((await kts('console-consumer --to now', alone)).stderr).toContain('the cluster has no topics');
     await kts('topics --create only', alone);
     await kts('console-producer only', { ...alone, stdin: 'x\n' });
     const run = await kts('console-consumer --to now', alone);
@@ -306,7 +306,7 @@ describe('--watch', () => {
 
   it("requires a read-only action and a number of seconds", async () => {
     expect((await kts('topics --delete orders --watch')).exitCode).toBe(2);
-    expect((await kts('topics --list --watch soon')).stderr).toContain('--watch takes seconds');
+    expect((await kts('topics --list --watch soon')).stderr).toContain('--watch must be a number of seconds');
   });
 });
 

@@ -8,7 +8,7 @@ export const shimsTable = tool({
   word: { name: 'DIRECTORY', help: 'the directory for the scripts; created if necessary' },
   options: [flag('--force', 'overwrite files that kts did not write', { ktsOnly: 'wrapper' }), HELP, VERSION],
   examples: [
-    { what: "install next to the config directory, as in Kafka's layout", line: 'kts shims /opt/kafka/bin' },
+    { what: "install into a Kafka-style directory layout", line: 'kts shims /opt/kafka/bin' },
     { what: 'install for the current user', line: 'kts shims ~/.local/bin' },
   ],
 });

@@ -46,7 +46,7 @@ describe.skipIf(process.platform === 'win32')('kts shims', () => {
     fs.writeFileSync(file, '#!/bin/sh\n');
     const refused = writeShims(root);
     expect(refused).toMatchObject({ status: 4, stdout: '' });
-    expect(refused.stderr).toContain(`${file} is there already`);
+    expect(refused.stderr).toContain(`${file} already exists`);
     expect(fs.readdirSync(root)).toEqual(['kafka-topics.sh']);
     expect(writeShims('--force', root).status).toBe(0);
     expect(fs.readFileSync(file, 'utf8')).toContain('KTS_STRICT');

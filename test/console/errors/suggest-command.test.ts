@@ -66,7 +66,7 @@ describe("an action in the wrong form", () => {
     expect((await runTool(['topics'])).stderr).toContain('one of --list');
     expect((await runTool(['storage', 'format'])).stderr).toContain('kts storage format --help lists the options');
     expect((await runTool(['features'])).stderr).toBe(
-      'kts: features needs a subcommand\n     one of describe, upgrade, downgrade, disable, version-mapping, feature-dependencies\n',
+      'kts: features needs a subcommand\n     use one of describe, upgrade, downgrade, disable, version-mapping, feature-dependencies\n',
     );
   });
 });
