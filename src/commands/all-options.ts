@@ -1,7 +1,6 @@
 /** All option tables, for help and completion, which need them without running a command. */
 
 import { readyTable, serverStartTable, serverStopTable } from '../console/options/server.ts';
-import { jpsTable, shimsTable } from '../console/options/shims.ts';
 import type { ToolTable } from '../console/options/table.ts';
 import { aclsTable } from './acls/options.ts';
 import { brokerApiVersionsTable } from './broker-api-versions/options.ts';
@@ -26,6 +25,7 @@ import { getOffsetsTable } from './get-offsets/options.ts';
 import { grepTable } from './grep/options.ts';
 import { groupsTable } from './groups/options.ts';
 import { importTable } from './import/options.ts';
+import { jpsTable } from './jps/options.ts';
 import { lagTable } from './lag/options.ts';
 import { leaderElectionTable } from './leader-election/options.ts';
 import { logDirsTable } from './log-dirs/options.ts';
@@ -37,6 +37,7 @@ import { reassignPartitionsTable } from './reassign-partitions/options.ts';
 import { replicaVerificationTable } from './replica-verification/options.ts';
 import { shareConsumerPerfTestTable } from './share-consumer-perf-test/options.ts';
 import { shareGroupsTable } from './share-groups/options.ts';
+import { shimsTable } from './shims/options.ts';
 import { storageTable } from './storage/options.ts';
 import { streamsApplicationResetTable } from './streams-application-reset/options.ts';
 import { streamsGroupsTable } from './streams-groups/options.ts';

@@ -142,7 +142,9 @@ async function findLocalNode(
 function withProfileAfterCommand(argv: readonly string[]): readonly string[] {
   const length = argv[0] === '--profile' ? 2 : argv[0]?.startsWith('--profile=') ? 1 : 0;
   const [command, ...rest] = argv.slice(length);
-  return length === 0 || command === undefined ? argv : [command, ...argv.slice(0, length), ...rest];
+  if (length === 0 || command === undefined) return argv;
+  const end = rest.includes('--') ? rest.indexOf('--') : rest.length;
+  return [command, ...rest.toSpliced(end, 0, ...argv.slice(0, length))];
 }
 
 /** Resolves with the exit code. Rejects with an error whose message and hint the executable prints. */

@@ -3,7 +3,7 @@ import { LogLevels } from '../../src/base/log-levels.ts';
 import { createLogger } from '../../src/base/logger.ts';
 
 describe('the level of a logger', () => {
-  it("is its own level, or else that of the closest enclosing package, or else the root level", () => {
+  it('is its own level, or else that of the closest enclosing package, or else the root level', () => {
     const levels = new LogLevels('INFO');
     levels.set('kafka.server', 'DEBUG');
     levels.set('kafka.server.metadata.Deep', 'ERROR');
@@ -14,7 +14,7 @@ describe('the level of a logger', () => {
     expect(of.map((name) => levels.levelOf(name))).toEqual(['ERROR', 'WARN', 'WARN', 'WARN', 'WARN']);
   });
 
-  it("changes at run time for all loggers derived from the same logger", () => {
+  it('changes at run time for all loggers derived from the same logger', () => {
     const lines: string[] = [];
     const logger = createLogger({ name: 'a', nowMs: () => 0, write: (line) => lines.push(line.slice(26, -1)) });
     const other = logger.named('a.b').named('c');

@@ -59,14 +59,14 @@ describe.skipIf(process.platform === 'win32')('a closed pipe', () => {
     expect(await piped(line.split(' '), reader)).toBe('exit 0\n');
   });
 
-  it("lets a consumer leave its group, so that the next consumer does not wait for the session timeout", async () => {
+  it('lets a consumer leave its group, so that the next consumer does not wait for the session timeout', async () => {
     await piped(['console-consumer', 'orders', '--from-beginning', '--group', 'readers'], 'head -n 1');
     const env = { KTS_BOOTSTRAP_SERVER: broker.bootstrapServers };
     const { stdout } = await runTool(['consumer-groups', '--describe', '--state', '--group', 'readers'], { env });
     expect(stdout).toMatch(/^readers .* Empty +0$/m);
   });
 
-  it("exits with 141 in strict mode", async () => {
+  it('exits with 141 in strict mode', async () => {
     const words = ['console-consumer', '--bootstrap-server', broker.bootstrapServers, '--topic', 'orders'];
     expect(await piped([...words, '--from-beginning'], 'head -n 1', { KTS_STRICT: '1' })).toBe('exit 141\n');
   });

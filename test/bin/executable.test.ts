@@ -89,17 +89,17 @@ function readyOf(child: ChildProcess): Promise<void> {
 const run = (args: readonly string[], env?: Record<string, string>) => ended(launch(args, env));
 
 describe('exit codes and errors', () => {
-  it("exits with the code that start resolves with, after flushing the output", async () => {
+  it('exits with the code that start resolves with, after flushing the output', async () => {
     expect((await run(['code', '6'])).code).toBe(6);
     const big = await run(['big']);
     expect([big.code, big.stdout.length]).toEqual([7, 3_000_000]);
   });
 
-  it("prints an expected error as one line followed by its hint", async () => {
+  it('prints an expected error as one line followed by its hint', async () => {
     expect(await run(['known'])).toMatchObject({ code: 3, stdout: '', stderr: 'kts: no such topic\n     create it\n' });
   });
 
-  it("prints an uncaught error as one line, or with its stack on request", async () => {
+  it('prints an uncaught error as one line, or with its stack on request', async () => {
     expect(await run(['later'])).toMatchObject({ code: 1, stderr: 'kts: from a callback\n' });
     expect(await run(['rejected'])).toMatchObject({ code: 1, stderr: 'kts: nobody waited\n' });
     expect((await run(['later'], { KTS_STACK: '1' })).stderr).toMatch(/^Error: from a callback\n\s+at /);
@@ -109,7 +109,7 @@ describe('exit codes and errors', () => {
     expect(await run(['warn'])).toMatchObject({ code: 0, stderr: '' });
   });
 
-  it("explains how to build a copy that has not been built", async () => {
+  it('explains how to build a copy that has not been built', async () => {
     const bare = path.join(directory, 'bare', 'bin');
     fs.mkdirSync(bare, { recursive: true });
     fs.copyFileSync(BIN, path.join(bare, 'kts.js'));
@@ -118,20 +118,20 @@ describe('exit codes and errors', () => {
     expect(result).toMatchObject({ code: 1, stderr: 'kts: this copy of kts has not been built; run: npm run build\n' });
   });
 
-  it("starts without a directory for the compile cache", async () => {
+  it('starts without a directory for the compile cache', async () => {
     expect((await run(['code', '0'], { XDG_CACHE_HOME: '/dev/null/none' })).code).toBe(0);
   });
 });
 
-describe.skipIf(process.platform === 'win32')("closed pipes and signals", () => {
-  it("exits silently when the reader closes the pipe", async () => {
+describe.skipIf(process.platform === 'win32')('closed pipes and signals', () => {
+  it('exits silently when the reader closes the pipe', async () => {
     const child = launch(['endless']);
     const result = ended(child);
     child.stdout?.once('data', () => child.stdout?.destroy());
     expect(await result).toMatchObject({ code: 0, signal: null, stderr: '' });
   });
 
-  it("exits with 128 plus the signal number if the command has no stop handler", async () => {
+  it('exits with 128 plus the signal number if the command has no stop handler', async () => {
     for (const [signal, code] of [['SIGINT', 130] as const, ['SIGTERM', 143] as const]) {
       const child = launch(['hang']);
       const result = ended(child);
@@ -141,7 +141,7 @@ describe.skipIf(process.platform === 'win32')("closed pipes and signals", () => 
     }
   });
 
-  it("handles a signal that arrives twice only once", async () => {
+  it('handles a signal that arrives twice only once', async () => {
     const child = launch(['serve']);
     const result = ended(child);
     await readyOf(child);
@@ -153,7 +153,7 @@ describe.skipIf(process.platform === 'win32')("closed pipes and signals", () => 
     expect(stdout).toMatch(/^ready\nstopping SIG(?:INT|TERM)\n$/);
   });
 
-  it("exits on a later signal if the command does not stop", async () => {
+  it('exits on a later signal if the command does not stop', async () => {
     const child = launch(['deaf']);
     const result = ended(child);
     await readyOf(child);
@@ -167,13 +167,13 @@ describe.skipIf(process.platform === 'win32')('a Node that is too old', () => {
   const old = () => ({ NODE_OPTIONS: `--require ${path.join(directory, 'old.cjs')}` });
   const pinned = () => path.join(directory, 'node_modules', 'node', 'bin');
 
-  it("reports the required version if there is no pinned Node", async () => {
+  it('reports the required version if there is no pinned Node', async () => {
     const result = await run(['code', '0'], old());
     expect(result.code).toBe(1);
     expect(result.stderr).toMatch(/^kts: needs Node\.js 24 or newer; this is v.*\n$/);
   });
 
-  it("passes arguments, streams, exit code and signals to and from the pinned Node", async () => {
+  it('passes arguments, streams, exit code and signals to and from the pinned Node', async () => {
     fs.mkdirSync(pinned(), { recursive: true });
     fs.symlinkSync(process.execPath, path.join(pinned(), 'node'));
     expect(await run(['node', 'a b'], old())).toMatchObject({ code: 5, stdout: 'a b' });
@@ -185,7 +185,7 @@ describe.skipIf(process.platform === 'win32')('a Node that is too old', () => {
     expect(await result).toMatchObject({ code: 0, stdout: 'ready\nstopping SIGTERM\n' });
   });
 
-  it("kills the pinned Node if the launcher is killed", async () => {
+  it('kills the pinned Node if the launcher is killed', async () => {
     const child = launch(['hang'], old());
     const result = ended(child);
     await readyOf(child);
@@ -194,12 +194,12 @@ describe.skipIf(process.platform === 'win32')('a Node that is too old', () => {
     expect(await result).toEqual({ code: null, signal: 'SIGKILL', stdout: 'ready\n', stderr: '' });
   });
 
-  it("clears the hand-over variable, so that child programs can hand over too", async () => {
+  it('clears the hand-over variable, so that child programs can hand over too', async () => {
     const direct = await run(['environment'], { NODE_OPTIONS: '' });
     expect(await run(['environment'], old())).toEqual(direct);
   });
 
-  it("hands over only once", async () => {
+  it('hands over only once', async () => {
     const result = await run(['code', '0'], { ...old(), ALWAYS_OLD: '1' });
     expect(result.code).toBe(1);
     expect(result.stderr).toMatch(/^kts: needs Node\.js 24/);

@@ -63,8 +63,8 @@ function setUp(words: readonly string[] = [], env: Record<string, string> = {}) 
   );
 }
 
-describe.skipIf(process.platform === 'win32')("the setup script", () => {
-  it("installs the development packages and builds only once if two runs start together", async () => {
+describe.skipIf(process.platform === 'win32')('the setup script', () => {
+  it('installs the development packages and builds only once if two runs start together', async () => {
     const results = await Promise.all([setUp([], { NODE_ENV: 'production' }), setUp()]);
     expect(results.map((result) => result.code)).toEqual([0, 0]);
     expect(linesOf('npm.log')).toHaveLength(1);
@@ -73,7 +73,7 @@ describe.skipIf(process.platform === 'win32')("the setup script", () => {
     expect(fs.readdirSync(root).filter((name) => name.startsWith('.setup-lock'))).toEqual([]);
   });
 
-  it("repeats only the steps whose inputs have changed", async () => {
+  it('repeats only the steps whose inputs have changed', async () => {
     await setUp();
     expect((await setUp()).stderr).toBe('');
     expect((await setUp(['built'])).code).toBe(0);
@@ -86,7 +86,7 @@ describe.skipIf(process.platform === 'win32')("the setup script", () => {
     expect([linesOf('npm.log').length, linesOf('build.log').length]).toEqual([2, 2]);
   });
 
-  it("takes over the lock of a run that was killed", async () => {
+  it('takes over the lock of a run that was killed', async () => {
     fs.mkdirSync(at('.setup-lock'));
     fs.writeFileSync(at('.setup-lock/owner'), `${os.hostname()} 999999999 1`);
     expect((await setUp()).code).toBe(0);
@@ -99,14 +99,14 @@ describe.skipIf(process.platform === 'win32')("the setup script", () => {
     expect(fs.existsSync(at('node_modules/.bin/node'))).toBe(false);
   });
 
-  it("reports a failed installation in one line", async () => {
+  it('reports a failed installation in one line', async () => {
     fs.writeFileSync(at('npm-fails'), '');
     const result = await setUp();
     expect(result.code).toBe(1);
     expect(result.stderr).toContain('kts: npm ci failed');
   });
 
-  it("starts the node with the given arguments and returns its exit code", async () => {
+  it('starts the node with the given arguments and returns its exit code', async () => {
     expect(await setUp(['start', '--override', 'a=b'])).toMatchObject({
       code: 4,
       stdout: 'kts server-start --override a=b\n',

@@ -43,7 +43,7 @@ afterAll(async () => {
 
 describe('topics --create --config', () => {
   it.each(['retention.ms=1,retention.bytes=2', 'retention.ms', 'retention.ms='])(
-    "rejects %s as Kafka does",
+    'rejects %s as Kafka does',
     async (pair) => {
       const words = ['topics', '--create', '--topic', 'no', '--config', pair, '--bootstrap-server'];
       const run = await runTool([...words, broker.bootstrapServers], { mode: 'strict' });
@@ -53,7 +53,7 @@ describe('topics --create --config', () => {
 });
 
 describe('--output', () => {
-  it("prints lists and descriptions as data", async () => {
+  it('prints lists and descriptions as data', async () => {
     const topics = await json('topics --list');
     expect(topics).toContainEqual(expect.objectContaining({ name: 'orders', internal: false, partitions: 2 }));
     const [described] = await json('topics --describe orders');
@@ -76,7 +76,7 @@ describe('--output', () => {
     expect((await kts('topics --list --output table')).stdout).toBe(table);
   });
 
-  it("rejects an unknown format", async () => {
+  it('rejects an unknown format', async () => {
     expect(await kts('topics --list --output xml')).toMatchObject({ exitCode: 2, stdout: '' });
     const strict = await kts(`topics --list --output json --bootstrap-server ${broker.bootstrapServers}`, {
       mode: 'strict',
@@ -84,7 +84,7 @@ describe('--output', () => {
     expect(strict).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('output is not a recognized option') });
   });
 
-  it("distinguishes null, empty and binary record fields", async () => {
+  it('distinguishes null, empty and binary record fields', async () => {
     const { stdout } = await kts('console-consumer 1st --to now --output json');
     const records = stdout
       .trimEnd()
@@ -122,7 +122,7 @@ describe('a range', () => {
     expect(run).toMatchObject({ stdout: expected, exitCode: 0 });
   });
 
-  it("over several partitions ends when every partition has reached its end", async () => {
+  it('over several partitions ends when every partition has reached its end', async () => {
     const lines = Array.from({ length: 500 }, (_, i) => `line ${i}`).join('\n');
     await kts('topics --create many --partitions 4');
     await kts('console-producer many --batch-size 100', { stdin: lines });
@@ -137,7 +137,7 @@ describe('a range', () => {
     ['--from 1 --from-beginning', '--from and --from-beginning'],
     ['--from 1 --offset 2 --partition 0', '--from and --offset'],
     ['--grep (', 'not a regular expression'],
-  ])("rejects %s", async (words, cause) => {
+  ])('rejects %s', async (words, cause) => {
     const run = await kts(`console-consumer 1st ${words}`);
     expect(run.exitCode).toBe(2);
     expect(run.stderr).toContain(cause);
@@ -145,7 +145,7 @@ describe('a range', () => {
 });
 
 describe('a dry run', () => {
-  it("of the producer reads all lines and sends none", async () => {
+  it('of the producer reads all lines and sends none', async () => {
     await kts('topics --create rehearsed --partitions 3');
     const keyed =
       'console-producer rehearsed --dry-run --reader-property parse.key=true --reader-property key.separator=:';
@@ -166,7 +166,7 @@ describe('a dry run', () => {
     await kts('topics --delete rehearsed');
   });
 
-  it("changes nothing, but reports the same errors", async () => {
+  it('changes nothing, but reports the same errors', async () => {
     expect((await kts('topics --create new --dry-run')).stdout).toBe('Would create topic new.\n');
     expect(await kts('topics --create orders --dry-run')).toMatchObject({ exitCode: 4, stdout: '' });
     expect((await kts('topics --alter orders --partitions 5 --dry-run')).stdout).toBe('Would alter topic orders.\n');
@@ -181,7 +181,7 @@ describe('a dry run', () => {
     expect((await kts('topics --list')).stdout).not.toContain('new');
   });
 
-  it("of a group deletion lists what would be deleted", async () => {
+  it('of a group deletion lists what would be deleted', async () => {
     await kts('console-consumer 1st --group g --from-beginning --max-messages 4');
     expect((await kts('consumer-groups --delete g --dry-run')).stdout).toBe('Would delete group g.\n');
     expect((await kts('consumer-groups --delete-offsets --group g --topic 1st --dry-run')).stdout).toBe(
@@ -196,7 +196,7 @@ describe('a dry run', () => {
     );
   });
 
-  it("of storage format leaves the directory unchanged", async () => {
+  it('of storage format leaves the directory unchanged', async () => {
     const config = join(scratch, 'server.properties');
     const logDir = join(scratch, 'logs');
     writeFileSync(
@@ -233,7 +233,7 @@ describe('a missing topic', () => {
     'console-producer',
     'topics --delete',
     'topics --alter --partitions 3',
-  ])("is an error that lists the topics if there is no terminal: %s", async (line) => {
+  ])('is an error that lists the topics if there is no terminal: %s', async (line) => {
     const run = await kts(line);
     expect(run).toMatchObject({ exitCode: 2, stdout: '' });
     expect(run.stderr).toMatch(/missing topic name\n.*available topics: 1st, many, orders\n$/);
@@ -245,13 +245,13 @@ describe('a missing topic', () => {
     'console-producer orders many',
     'console-consumer --from-beginning orders many',
     'console-consumer --topic orders many',
-  ])("is not chosen from two arguments: %s", async (line) => {
+  ])('is not chosen from two arguments: %s', async (line) => {
     const run = await kts(line);
     expect(run).toMatchObject({ exitCode: 2, stdout: '' });
     expect(run.stderr).toMatch(/^kts: unexpected argument 'many'\n/);
   });
 
-  it("is prompted for on a terminal, and accepted by name, number or prefix", async () => {
+  it('is prompted for on a terminal, and accepted by name, number or prefix', async () => {
     const ask = (stdin: string) => kts('console-consumer --to now --output text', { terminal: TERMINAL, stdin });
     const byNumber = await ask('1\n');
     expect(byNumber.stderr).toMatch(/^ +1 {2}1st\n +2 {2}many\n +3 {2}orders\nTopic to read: /);
@@ -263,7 +263,7 @@ describe('a missing topic', () => {
     await kts('topics --delete asked');
   });
 
-  it("is not prompted for if only one topic exists", async () => {
+  it('is not prompted for if only one topic exists', async () => {
     await using other = await startBroker();
     const alone = { env: { KTS_BOOTSTRAP_SERVER: other.bootstrapServers } };
     expect((await kts('console-consumer --to now', alone)).stderr).toContain('the cluster has no topics');
@@ -276,7 +276,7 @@ describe('a missing topic', () => {
 });
 
 describe('--watch', () => {
-  it("repeats until it is stopped, and redraws the screen", async () => {
+  it('repeats until it is stopped, and redraws the screen', async () => {
     let stop: (why: 'SIGINT') => void = () => undefined;
     let pictures = 0;
     const watching = kts('topics --list --watch 0.1', {
@@ -294,7 +294,7 @@ describe('--watch', () => {
     expect(run.stdout.split('\u001b[J')).toHaveLength(4);
   });
 
-  it("can be stopped while no broker responds", async () => {
+  it('can be stopped while no broker responds', async () => {
     class Unanswered extends Command<void> {
       static readonly table = topicsTable;
       run = () => new Promise<void>(() => undefined);
@@ -304,14 +304,14 @@ describe('--watch', () => {
     expect(await watch(Unanswered, new ParsedOptions([], new Map(), []), context, 'text')).toBe(143);
   });
 
-  it("requires a read-only action and a number of seconds", async () => {
+  it('requires a read-only action and a number of seconds', async () => {
     expect((await kts('topics --delete orders --watch')).exitCode).toBe(2);
     expect((await kts('topics --list --watch soon')).stderr).toContain('--watch must be a number of seconds');
   });
 });
 
 describe('an unknown topic', () => {
-  it("is reported with the most similar topic name", async () => {
+  it('is reported with the most similar topic name', async () => {
     await using strict = await startBroker({ properties: { 'auto.create.topics.enable': 'false' } });
     const there = { env: { KTS_BOOTSTRAP_SERVER: strict.bootstrapServers } };
     await kts('topics --create orders', there);
@@ -384,7 +384,7 @@ describe('completion', () => {
 
   const hasBash = spawnSync('bash', ['--version']).status === 0;
 
-  it.skipIf(!hasBash)("the bash script quotes names that contain shell code", async () => {
+  it.skipIf(!hasBash)('the bash script quotes names that contain shell code', async () => {
     const name = '$(echo run); `echo run`';
     const source = [
       (await kts('completion bash')).stdout,
@@ -395,7 +395,7 @@ describe('completion', () => {
     expect(spawnSync('bash', { input: source.join('\n'), encoding: 'utf8' }).stdout).toBe(`${name}\n`);
   });
 
-  it.skipIf(!hasBash)("the bash script does not split addresses", async () => {
+  it.skipIf(!hasBash)('the bash script does not split addresses', async () => {
     // Bash splits words at colons and equals signs before it calls the function.
     const typed = 'kts topics --bootstrap-server h1:9092 --config=a=b --topic ord';
     const words = typed.match(/[:=]+|[^\s:=]+/g) ?? [];

@@ -21,8 +21,8 @@ afterAll(async () => {
 
 const kts = (line: string, options: ToolOptions = {}) => runTool(line.split(' '), { env, ...options });
 
-describe("the basic workflow", () => {
-  it("creates a topic, produces, consumes and describes the group", async () => {
+describe('the basic workflow', () => {
+  it('creates a topic, produces, consumes and describes the group', async () => {
     expect(await kts('topics --create orders --partitions 3')).toMatchObject({
       stdout: 'Created topic orders.\n',
       exitCode: 0,
@@ -61,7 +61,7 @@ describe("the basic workflow", () => {
     expect(read.stdout).toBe(`${lines}\n`);
   });
 
-  it("prints records once and in order for every batch size", async () => {
+  it('prints records once and in order for every batch size', async () => {
     await kts('topics --create many');
     const lines = Array.from({ length: 30_000 }, (_, i) => `${i}${'x'.repeat(i % 90)}`).join('\n');
     await kts('console-producer many --batch-size 1000 --max-memory-bytes 20000', { stdin: lines });
@@ -95,18 +95,18 @@ describe('a failure', () => {
     expect(more.join('')).toBe('');
   });
 
-  it("names the unreachable address", async () => {
+  it('names the unreachable address', async () => {
     const run = await kts('topics --list --bootstrap-server 127.0.0.1:1');
     expect(run).toMatchObject({ stdout: '', exitCode: 5 });
     expect(run.stderr).toMatch(/no broker answers at 127\.0\.0\.1:1: connection refused/);
   });
 
-  it("suggests the correct formatter property for a misspelled one", async () => {
+  it('suggests the correct formatter property for a misspelled one', async () => {
     const words = '--from-beginning --timeout-ms 1 --formatter-property print.keys=true';
     expect((await kts(`console-consumer orders ${words}`)).stderr).toContain('did you mean print.key?');
   });
 
-  it("reports how many records were not delivered", async () => {
+  it('reports how many records were not delivered', async () => {
     await kts('topics --create small --config max.message.bytes=200');
     const stdin = `short\n${'x'.repeat(500)}\nalso short\n`;
     const run = await kts('console-producer small', { stdin });
@@ -117,8 +117,8 @@ describe('a failure', () => {
   });
 });
 
-describe("topics with similar names", () => {
-  it("are not matched by the exact name of another topic", async () => {
+describe('topics with similar names', () => {
+  it('are not matched by the exact name of another topic', async () => {
     for (const name of ['v1.a', 'v1-a', 'v1-b']) await kts(`topics --create ${name}`);
     expect((await kts('get-offsets v1.a')).stdout).toBe('v1.a:0:0\n');
     expect((await kts('topics --delete v1.a,v1-b --dry-run')).stdout).toBe(
@@ -130,7 +130,7 @@ describe("topics with similar names", () => {
     expect((await kts('topics --delete v1.a --dry-run')).stdout).toBe('Would delete topic v1-a.\n');
   });
 
-  it("cannot be selected by a prefix at the delete prompt", async () => {
+  it('cannot be selected by a prefix at the delete prompt', async () => {
     const terminal = { columns: 80, rows: 24 };
     const asked = await kts('topics --delete', { terminal, stdin: 'v1-\n99\nv1-b\n' });
     expect(asked.stderr.match(/Topic to delete/g)).toHaveLength(3);
@@ -138,7 +138,7 @@ describe("topics with similar names", () => {
     expect((await kts('topics --list')).stdout).not.toContain('v1-b');
   });
 
-  it("are each reported if they could not be changed", async () => {
+  it('are each reported if they could not be changed', async () => {
     await kts('topics --create v1-c --partitions 3');
     const run = await kts('topics --alter v1-. --partitions 2');
     expect(run).toMatchObject({ exitCode: 6, stderr: expect.stringContaining('topic v1-c was not altered: ') });
@@ -147,7 +147,7 @@ describe("topics with similar names", () => {
   });
 });
 
-it("does not warn about node keys in the --command-config file", async () => {
+it('does not warn about node keys in the --command-config file', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'kts-client-'));
   try {
     const properties = { node: 'process.roles=broker\nnode.id=1\nlog.dirs=a\n', client: 'node.id=1\n' };
@@ -161,7 +161,7 @@ it("does not warn about node keys in the --command-config file", async () => {
 });
 
 describe('ready', () => {
-  it("prints nothing when a broker responds", async () => {
+  it('prints nothing when a broker responds', async () => {
     expect(await kts('ready --timeout 5s')).toEqual({
       stdout: '',
       stdoutBytes: Buffer.alloc(0),
@@ -170,17 +170,17 @@ describe('ready', () => {
     });
   });
 
-  it("fails when the timeout expires", async () => {
+  it('fails when the timeout expires', async () => {
     const run = await kts('ready --timeout 300ms --bootstrap-server 127.0.0.1:1');
     expect(run.exitCode).toBe(5);
   });
 
-  it("explains the unit of a bare number", async () => {
+  it('explains the unit of a bare number', async () => {
     const run = await kts('ready --timeout 5 --bootstrap-server 127.0.0.1:1');
     expect(run).toMatchObject({ exitCode: 5, stderr: expect.stringContaining('--timeout 5 is 5 ms; 5s are seconds') });
   });
 
-  it("waits for the requested number of brokers", async () => {
+  it('waits for the requested number of brokers', async () => {
     expect(await kts('ready --timeout 5s --brokers 1')).toMatchObject({ stderr: '', exitCode: 0 });
     const run = await kts('ready --timeout 300ms --brokers 2');
     expect(run.exitCode).toBe(5);
@@ -189,7 +189,7 @@ describe('ready', () => {
 });
 
 describe('Ctrl-C', () => {
-  it("stops a waiting consumer, which prints its total", async () => {
+  it('stops a waiting consumer, which prints its total', async () => {
     let stop: (why: 'SIGINT') => void = () => undefined;
     const running = kts('console-consumer orders', {
       onStart: (stopIt) => {
@@ -203,8 +203,8 @@ describe('Ctrl-C', () => {
   });
 });
 
-describe("a consumer group of the client library", () => {
-  it("assigns the partitions, and reassigns them when a member leaves", async () => {
+describe('a consumer group of the client library', () => {
+  it('assigns the partitions, and reassigns them when a member leaves', async () => {
     await kts('topics --create shared --partitions 4');
     await using client = connect({ bootstrapServers: broker.bootstrapServers });
     const settings = { groupId: 'team', offsetReset: 'earliest', heartbeatIntervalMs: 100 } as const;

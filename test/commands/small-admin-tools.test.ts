@@ -18,7 +18,7 @@ afterAll(() => home.remove());
 const own = (words: readonly string[], stdin = '') => runTool([...words, '--bootstrap-server', bootstrap], { stdin });
 
 describe('delete-records', () => {
-  it("accepts the output of get-offsets, and deletes nothing in a dry run", async () => {
+  it('accepts the output of get-offsets, and deletes nothing in a dry run', async () => {
     const { stdout: ends } = await own(['get-offsets', 'invoices']);
     const full = ends.includes(':0:4') ? 0 : 1;
     const words = ['delete-records', '--offset-json-file', '-'];
@@ -29,7 +29,7 @@ describe('delete-records', () => {
     expect((await own(['get-offsets', 'invoices', '--time', 'earliest'])).stdout).toBe(ends);
   });
 
-  it("reports failed deletions on stderr and in its exit code", async () => {
+  it('reports failed deletions on stderr and in its exit code', async () => {
     const { stdout, stderr, exitCode } = await own(['delete-records', 'invoices:0:0', 'invoices:7:1']);
     expect({ exitCode, stdout }).toMatchObject({ exitCode: 6, stdout: expect.not.stringContaining('invoices-7') });
     expect(stderr).toContain('kts: invoices-7: ');
@@ -38,7 +38,7 @@ describe('delete-records', () => {
 });
 
 describe('log-dirs', () => {
-  it("does not require --describe, and names what does not exist", async () => {
+  it('does not require --describe, and names what does not exist', async () => {
     const [directory] = JSON.parse((await own(['log-dirs', 'invoices', '--output', 'json'])).stdout);
     expect(directory.replicas.map(({ partition }: { partition: number }) => partition).sort()).toEqual([0, 1]);
     expect(directory.totalBytes).toBeGreaterThan(directory.usableBytes);
@@ -55,7 +55,7 @@ describe('log-dirs', () => {
 });
 
 describe('groups', () => {
-  it("lists groups of every type", async () => {
+  it('lists groups of every type', async () => {
     const offsets = ['--group', 'billing', '--topic', 'invoices', '--to-earliest', '--execute'];
     await own(['consumer-groups', '--reset-offsets', ...offsets]);
     expect(JSON.parse((await own(['groups', '--output', 'json'])).stdout)).toEqual([
@@ -68,7 +68,7 @@ describe('groups', () => {
 });
 
 describe('transactions', () => {
-  it("reports an unknown transactional id", async () => {
+  it('reports an unknown transactional id', async () => {
     expect((await own(['transactions', 'list', '--output', 'json'])).stdout).toBe('[]\n');
     const { exitCode, stderr } = await own(['transactions', 'describe', '--transactional-id', 'a']);
     expect({ exitCode, stderr }).toMatchObject({
@@ -77,7 +77,7 @@ describe('transactions', () => {
     });
   });
 
-  it("lists the producers of a partition, and finds no hanging transaction", async () => {
+  it('lists the producers of a partition, and finds no hanging transaction', async () => {
     const words = ['--topic', 'invoices', '--partition', '0'];
     const producers = await own(['transactions', 'describe-producers', ...words, '--output', 'json']);
     expect(JSON.parse(producers.stdout)).toBeInstanceOf(Array);
@@ -91,7 +91,7 @@ describe('transactions', () => {
 });
 
 describe('client-metrics', () => {
-  it("creates, describes and deletes a subscription named by a positional argument", async () => {
+  it('creates, describes and deletes a subscription named by a positional argument', async () => {
     const settings = ['--interval', '10000', '--match', 'client_id=billing.*'];
     expect((await own(['client-metrics', '--alter', 'billing', ...settings])).exitCode).toBe(0);
     expect(JSON.parse((await own(['client-metrics', '--list', '--output', 'json'])).stdout)).toEqual([
@@ -104,7 +104,7 @@ describe('client-metrics', () => {
 });
 
 describe('share-groups', () => {
-  it("names an unknown group", async () => {
+  it('names an unknown group', async () => {
     expect(await own(['share-groups', '--list'])).toMatchObject({ exitCode: 0, stdout: '' });
     const { exitCode, stderr } = await own(['share-groups', '--describe', 'jobs']);
     expect(exitCode).toBe(3);
@@ -113,7 +113,7 @@ describe('share-groups', () => {
 });
 
 describe('streams-application-reset', () => {
-  it("resets an application and deletes its internal topics", async () => {
+  it('resets an application and deletes its internal topics', async () => {
     for (const topic of ['clicks', 'app-counts-changelog', 'app-notes']) await own(['topics', '--create', topic]);
     await own(['console-producer', 'clicks'], 'a\nb\nc\n');
     const words = ['streams-application-reset', 'app', '--input-topics', 'clicks', '--to-offset', '2'];
@@ -127,7 +127,7 @@ describe('streams-application-reset', () => {
     expect(left).not.toContain('app-counts-changelog');
   });
 
-  it("applies only the file rows for the application and its input topics", async () => {
+  it('applies only the file rows for the application and its input topics', async () => {
     const words = ['streams-application-reset', 'app', '--input-topics', 'clicks', '--dry-run', '--from-file', '-'];
     const mixed = await own(words, 'other,clicks,0,1\napp,clicks,0,3\n');
     expect(mixed.stdout.match(/^Topic: .*/gm)).toEqual(['Topic: clicks Partition: 0 Offset: 3']);
@@ -137,7 +137,7 @@ describe('streams-application-reset', () => {
     });
   });
 
-  it("keeps the topics of another application whose id has the same prefix", async () => {
+  it('keeps the topics of another application whose id has the same prefix', async () => {
     const [mine, others] = ['pay-v2-changelog', 'pay-v2-sums-changelog'];
     for (const topic of [mine, others]) await own(['topics', '--create', topic]);
     const offsets = ['--group', 'pay-v2', '--topic', 'invoices', '--to-earliest', '--execute'];
@@ -153,7 +153,7 @@ describe('streams-application-reset', () => {
 });
 
 describe('replica-verification', () => {
-  it("compares the existing records once", async () => {
+  it('compares the existing records once', async () => {
     const { stdout, exitCode } = await own(['replica-verification', '--topics-include', 'clicks', '--once']);
     expect({ exitCode, stdout }).toMatchObject({
       exitCode: 0,
@@ -163,7 +163,7 @@ describe('replica-verification', () => {
 });
 
 describe('streams-groups', () => {
-  it("reports an unknown group in one line", async () => {
+  it('reports an unknown group in one line', async () => {
     expect(await own(['streams-groups', '--list'])).toMatchObject({ exitCode: 0, stdout: '' });
     const { exitCode, stderr } = await own(['streams-groups', '--describe', 'app', '--members']);
     expect(exitCode).toBe(3);

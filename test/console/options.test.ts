@@ -63,7 +63,7 @@ describe('option tables', () => {
     }
   });
 
-  it("describe every option", () => {
+  it('describe every option', () => {
     for (const table of TABLES) {
       const rows = [...table.options, ...table.subcommands.flatMap((command) => command.options)];
       for (const row of rows) expect(row.help, `${table.name} ${row.names[0]}`).toMatch(/\w/);

@@ -18,7 +18,7 @@ it.each([
   expect(redactArguments(typed.split(' ')).join(' ')).toBe(shown);
 });
 
-it.skipIf(process.platform === 'win32')("contains no secret, and still identifies the command", async () => {
+it.skipIf(process.platform === 'win32')('contains no secret, and still identifies the command', async () => {
   // A broker that never responds keeps the command running.
   const silent = createServer().listen(0, '127.0.0.1');
   await once(silent, 'listening');

@@ -12,16 +12,16 @@ describe('docs/reference/commands', () => {
     await expect(referencePage(table)).toMatchFileSnapshot(pageFile(name));
   });
 
-  it("has no page for a removed command", () => {
+  it('has no page for a removed command', () => {
     const names = ALL_TABLES.map(({ name }) => `${name}.md`);
     expect(fs.readdirSync(FOLDER).filter((file) => !names.includes(file))).toEqual([]);
   });
 
-  it("has an index page that lists all commands", async () => {
+  it('has an index page that lists all commands', async () => {
     await expect(frontPage()).toMatchFileSnapshot(FRONT_PAGE);
   });
 
-  it("preserves the notes of a page", () => {
+  it('preserves the notes of a page', () => {
     const [table] = ALL_TABLES;
     const page = referencePage(table as (typeof ALL_TABLES)[0]);
     expect(notesOf(page)).toBe(notesOf(fs.readFileSync(pageFile('topics'), 'utf8')));

@@ -12,12 +12,12 @@ describe('help', () => {
     ['cluster nope', "unknown cluster subcommand 'nope'", 'kts help cluster shows its usage'],
     ['cluster stat', "unknown cluster subcommand 'stat'", 'did you mean: kts help cluster start'],
     ['topics orders', "unknown topics subcommand 'orders'", 'kts help topics shows its usage'],
-  ])("%s names the invalid argument", async (words, message, hint) => {
+  ])('%s names the invalid argument', async (words, message, hint) => {
     await expect(start(['help', ...words.split(' ')], IO)).rejects.toMatchObject({ message, hint, exitCode: 2 });
   });
 });
 
-it("a terminal that reports no size gets the default size", () => {
+it('a terminal that reports no size gets the default size', () => {
   const unknown = { ...IO, stdout: { columns: 0, rows: 0 } as typeof stdout };
   const { columns, rows } = terminalOf(unknown);
   expect([columns, rows]).toEqual([80, 24]);

@@ -5,11 +5,10 @@ import { Command } from '../../console/command.ts';
 import { logDirectory } from '../../console/data-directory.ts';
 import { classOfTool } from '../../console/java-classes.ts';
 import { type KtsProcess, ktsProcesses } from '../../console/nodes/kts-processes.ts';
-import { jpsTable } from '../../console/options/shims.ts';
-
 import { SHIM_MARK } from '../../console/shim-files.ts';
 import { environmentOf, findProgram, ownProcesses, runProgram } from '../../runtime/node/node-children.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
+import { jpsTable } from './options.ts';
 
 /** The JVM options that kafka-run-class.sh would have passed, which stop scripts search for. */
 function vmArguments(pid: number): string[] {

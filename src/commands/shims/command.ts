@@ -4,11 +4,11 @@ import { EXIT } from '../../base/kts-error.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { classOfTool } from '../../console/java-classes.ts';
-import { shimsTable } from '../../console/options/shims.ts';
 import { SHIM_MARK, type ShimFile, shimFiles } from '../../console/shim-files.ts';
 import { linkProgram, programPaths } from '../../runtime/node/node-children.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
 import { ALL_TABLES } from '../all-options.ts';
+import { shimsTable } from './options.ts';
 import { zookeeperScripts } from './zookeeper-scripts.ts';
 
 const EXECUTABLE = 0o755;

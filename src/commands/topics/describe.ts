@@ -1,6 +1,14 @@
 /** `topics --describe`: fetches the topics and formats them like Kafka's tool. */
 import { isPlainName } from '../../admin/topic-pattern.ts';
-import { hasOverrides, inTrouble, type PartitionProblem, type PartitionStatus, replicationFactor, type TopicStatus, withConfigs } from '../../admin/topics.ts';
+import {
+  hasOverrides,
+  inTrouble,
+  type PartitionProblem,
+  type PartitionStatus,
+  replicationFactor,
+  type TopicStatus,
+  withConfigs,
+} from '../../admin/topics.ts';
 import { inJavaOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';

@@ -42,8 +42,8 @@ afterAll(async () => {
   if (scratch !== undefined) rmSync(scratch, { recursive: true, force: true });
 });
 
-describe("the arguments", () => {
-  it("select a topic for --alter and --describe", async () => {
+describe('the arguments', () => {
+  it('select a topic for --alter and --describe', async () => {
     const altered = await kts('configs --alter orders --add-config retention.ms=60000,cleanup.policy=[compact,delete]');
     expect(altered).toMatchObject({ stdout: 'Completed updating config for topic orders.\n', stderr: '', exitCode: 0 });
     const [described] = await json('configs --describe orders');
@@ -54,7 +54,7 @@ describe("the arguments", () => {
     expect((await kts('configs --describe orders')).stdout).toBe('Dynamic configs for topic orders are:\n');
   });
 
-  it("select an entity of --entity-type, and default to all topics", async () => {
+  it('select an entity of --entity-type, and default to all topics', async () => {
     expect((await kts('configs --describe --entity-type brokers 1')).stdout).toBe(
       'Dynamic configs for broker 1 are:\n',
     );
@@ -63,7 +63,7 @@ describe("the arguments", () => {
     expect((await kts('configs --alter --delete-config flush.ms', { env: topic })).exitCode).toBe(0);
   });
 
-  it("accept a properties file", async () => {
+  it('accept a properties file', async () => {
     const file = join(scratch, 'add.properties');
     writeFileSync(file, 'flush.ms=7\n# a remark\nflush.messages=8\n');
     await kts(`configs --alter orders --add-config-file ${file}`);
@@ -96,7 +96,7 @@ describe("the arguments", () => {
     ['configs --alter orders --delete-config ,', 2, 'no configs to change'],
     ['configs --describe --entity-type brokers --entity-name 1 --entity-name 2', 2, 'run the command once for each'],
     ['configs --alter --broker-logger 1 --add-config no.such=DEBUG', 3, 'kts configs --describe --broker-logger 1'],
-  ])("%s exits with %i and prints a hint", async (line, exitCode, hint) => {
+  ])('%s exits with %i and prints a hint', async (line, exitCode, hint) => {
     const run = await kts(line);
     expect(run).toMatchObject({ exitCode, stdout: '' });
     expect(run.stderr).toContain(hint);
@@ -106,7 +106,7 @@ describe("the arguments", () => {
     ['--entity-type', 'brokers', '--entity-name', ''],
     ['--broker', ''],
     ['--entity-type', 'brokers', ''],
-  ])("reject an empty name instead of selecting all entities: %s %s %s %s", async (...words) => {
+  ])('reject an empty name instead of selecting all entities: %s %s %s %s', async (...words) => {
     const alter = ['configs', '--alter', ...words, '--add-config', 'log.cleaner.threads=2'];
     const run = await runTool(alter, { env });
     expect(run).toMatchObject({ exitCode: 2, stdout: '' });
@@ -114,7 +114,7 @@ describe("the arguments", () => {
     expect((await kts('configs --describe --broker-defaults')).stdout).not.toContain('log.cleaner.threads');
   });
 
-  it("cause a warning for unknown config names that brokers accept", async () => {
+  it('cause a warning for unknown config names that brokers accept', async () => {
     const run = await kts('configs --alter --broker 1 --add-config log.cleaner.treads=2');
     expect(run.stdout).toBe('Completed updating config for broker 1.\n');
     expect(run.stderr).toContain('did you mean log.cleaner.threads?');
@@ -156,7 +156,7 @@ describe('quotas', () => {
 
 describe('strict mode', () => {
   it.each(['--describe --entity-type brokers', '--alter --add-config a=b --entity-type ips'])(
-    "accepts only one name for %s",
+    'accepts only one name for %s',
     async (words) => {
       const names = '--entity-name 1 --entity-name 2';
       const run = await strict(`configs --bootstrap-server ${broker.bootstrapServers} ${words} ${names}`);
@@ -167,7 +167,7 @@ describe('strict mode', () => {
 });
 
 describe('--dry-run', () => {
-  it("changes nothing, but is validated by the broker", async () => {
+  it('changes nothing, but is validated by the broker', async () => {
     const run = await kts('configs --alter orders --add-config flush.ms=5 --delete-config retention.ms --dry-run');
     expect(run.stdout).toBe('Would set flush.ms=5 for topic orders.\nWould remove retention.ms from topic orders.\n');
     expect((await kts('configs --describe orders')).stdout).toBe('Dynamic configs for topic orders are:\n');
@@ -176,8 +176,8 @@ describe('--dry-run', () => {
   });
 });
 
-describe("output formats", () => {
-  it("include a table on a terminal, with the fallback value", async () => {
+describe('output formats', () => {
+  it('include a table on a terminal, with the fallback value', async () => {
     await kts('configs --alter --broker-defaults --add-config message.max.bytes=2000000');
     const { stdout } = await kts('configs --describe --broker-defaults', { terminal: TERMINAL });
     expect(stdout).toMatch(/^all brokers\nCONFIG +VALUE +SOURCE +FALLBACK\nmessage\.max\.bytes +2000000 +all brokers/);
@@ -190,7 +190,7 @@ describe("output formats", () => {
 });
 
 describe('secrets', () => {
-  it("are never echoed", async () => {
+  it('are never echoed', async () => {
     const words = '--alter --user alice --add-config a=1,SCRAM-SHA-256=[iterations=8192,password=hush]';
     const refused = words.replace('a=1,', '').replace('8192', '99999');
     const failed = await strict(`configs --bootstrap-server ${broker.bootstrapServers} ${refused}`);
@@ -213,7 +213,7 @@ describe('secrets', () => {
 });
 
 describe('controllers', () => {
-  it("serve configs and nothing else", async () => {
+  it('serve configs and nothing else', async () => {
     const alter = `configs --bootstrap-controller ${controller} --alter --topic orders --add-config flush.ms=9`;
     expect((await strict(alter)).stdout).toBe('Completed updating config for topic orders.\n');
     const all = await strict(`configs --bootstrap-controller ${controller} --describe --topic orders --all`);
@@ -231,7 +231,7 @@ describe('controllers', () => {
   });
 });
 
-describe("the recorded config list of a Kafka broker", () => {
+describe('the recorded config list of a Kafka broker', () => {
   /** Values from the properties file differ between brokers. */
   const comparable = (lines: readonly string[]) =>
     lines.filter(
@@ -239,7 +239,7 @@ describe("the recorded config list of a Kafka broker", () => {
     );
   const name = (line: string) => line.slice(0, line.indexOf('='));
 
-  it("matches the list of a kts broker", async () => {
+  it('matches the list of a kts broker', async () => {
     const whole = readTranscript('configs').find(({ id }) => id === 'describe-broker-all')?.stdout ?? [];
     // This key appears only because the recorded broker had an authorizer.
     const recorded = whole.filter((line) => !line.startsWith('  super.users='));
@@ -257,13 +257,13 @@ describe("the recorded config list of a Kafka broker", () => {
   });
 });
 
-describe("shell completion", () => {
+describe('shell completion', () => {
   const complete = async (line: string) => {
     const context = { env, mode: 'default', runtime: nodeRuntime } as unknown as Parameters<typeof candidates>[0];
     return (await candidates(context, line.split(' '))).map(({ word }) => word);
   };
 
-  it("offers entity types, entity names and config keys", async () => {
+  it('offers entity types, entity names and config keys', async () => {
     expect(await complete('configs --describe --entity-type b')).toEqual(['brokers', 'broker-loggers']);
     expect(await complete('configs --describe --topic o')).toEqual(['orders']);
     expect(await complete('configs --describe o')).toEqual(['orders']);

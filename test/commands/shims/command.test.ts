@@ -22,7 +22,7 @@ function writeShims(...words: readonly string[]) {
 }
 
 describe.skipIf(process.platform === 'win32')('kts shims', () => {
-  it("lists the files that it wrote, and changes nothing on a second run", () => {
+  it('lists the files that it wrote, and changes nothing on a second run', () => {
     const directory = path.join(root, "a user's", 'bin');
     const first = writeShims(directory);
     const written = first.stdout.trim().split('\n');
@@ -41,7 +41,7 @@ describe.skipIf(process.platform === 'win32')('kts shims', () => {
     expect(unknown.status).toBe(1);
   });
 
-  it("overwrites other scripts only with --force", () => {
+  it('overwrites other scripts only with --force', () => {
     const file = path.join(root, 'kafka-topics.sh');
     fs.writeFileSync(file, '#!/bin/sh\n');
     const refused = writeShims(root);

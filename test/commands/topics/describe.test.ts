@@ -14,7 +14,7 @@ async function described(cluster: AdminCluster, words: readonly string[], asJava
   return describeText(await cluster.until(describe(cluster.admin.cluster, undefined, options, { asJava })));
 }
 
-it("shows adding and removing replicas without counting the partition as under-replicated", async () => {
+it('shows adding and removing replicas without counting the partition as under-replicated', async () => {
   const cluster = new AdminCluster();
   cluster.place('a', [
     { replicas: [2, 3, 1], isr: [1] },
@@ -31,13 +31,13 @@ it("shows adding and removing replicas without counting the partition as under-r
   ]);
 });
 
-it("counts a leaderless partition as under min ISR", async () => {
+it('counts a leaderless partition as under min ISR', async () => {
   const cluster = new AdminCluster();
   cluster.place('a', [{ replicas: [1] }, { replicas: [3], leader: -1 }]);
   expect((await described(cluster, ['--under-min-isr-partitions'])).match(/Partition: \d/g)).toEqual(['Partition: 1']);
 });
 
-it("ignores an unknown topic id with --if-exists", async () => {
+it('ignores an unknown topic id with --if-exists', async () => {
   const cluster = new AdminCluster();
   const topic = { errorCode: ErrorCode.UNKNOWN_TOPIC_ID, name: null, topicId: ID, partitions: [] };
   cluster.answers.set('Metadata', () => ({ brokers: [], clusterId: 'fake', controllerId: 1, topics: [topic] }));

@@ -27,7 +27,7 @@ export const DIFFERENT: Readonly<Record<string, string>> = {
   'server-start cluster-ids-differ': 'which of the two directories is reported depends on their order',
   'server-start port-in-use': 'one error that names the address, instead of three errors whose last one omits it',
   'configs describe-broker-all':
-    "values from the properties file differ: test/commands/configs/command.test.ts compares the rest",
+    'values from the properties file differ: test/commands/configs/command.test.ts compares the rest',
   'metadata-quorum missing-bootstrap': 'one line, not wrapped at 80 columns',
   'metadata-quorum both-bootstraps': 'one line, not wrapped at 80 columns',
   'metadata-quorum unknown-command': 'one line, not wrapped at 80 columns',
@@ -35,20 +35,21 @@ export const DIFFERENT: Readonly<Record<string, string>> = {
   'delete-records topic-missing': 'reported immediately and by name, instead of as a timeout after a minute',
   'delete-records partition-missing': 'reported immediately and by name, instead of as a timeout after a minute',
   'transactions unknown-command': 'one line, not wrapped at 80 columns',
-  'transactions describe-producers-missing-topic': 'reported immediately and by name, instead of as a timeout after a minute',
+  'transactions describe-producers-missing-topic':
+    'reported immediately and by name, instead of as a timeout after a minute',
   'metadata-shell-ls': 'takes no lock, so the node can keep running',
   'metadata-shell-topics': 'takes no lock, so the node can keep running',
   'delete-records mixed': 'reported immediately and by name, instead of as a timeout after a minute',
   'producer-perf-test print-metrics': "prints only the counters of the kts client, under Kafka's names",
   'consumer-perf-test print-metrics': "prints only the counters of the kts client, under Kafka's names",
-  'unreachable producer-perf-test': 'gives up after ten seconds with 1, where Kafka waits for a minute and exits with 0',
-  'unreachable console-consumer':
-    'gives up after ten seconds with 1, where Kafka retries silently until it is stopped',
+  'unreachable producer-perf-test':
+    'gives up after ten seconds with 1, where Kafka waits for a minute and exits with 0',
+  'unreachable console-consumer': 'gives up after ten seconds with 1, where Kafka retries silently until it is stopped',
 };
 
 /** Runs that must differ against a kts broker, but match against Apache Kafka. */
 export const DIFFERENT_BY_BROKER: Readonly<Record<string, string>> = {
-  'dump-log decoder-unknown': "prints the line that names the class, which Kafka prints inside a stack trace",
+  'dump-log decoder-unknown': 'prints the line that names the class, which Kafka prints inside a stack trace',
 };
 
 /** Runs that are replayed, but whose result depends on timing. */

@@ -5,7 +5,7 @@
 import type { StopReason } from '../../../src/console/command.ts';
 import type { ToolRun } from '../../support/run-tool.ts';
 import type { TranscriptCase } from '../../support/transcripts.ts';
-import { DIFFERENT, DIFFERENT_BY_BROKER, TIMING_DEPENDENT, ELSEWHERE } from './known-differences.ts';
+import { DIFFERENT, DIFFERENT_BY_BROKER, ELSEWHERE, TIMING_DEPENDENT } from './known-differences.ts';
 import { difference, play } from './replay.ts';
 import { isPlayed, reasonIn, recordedIn, SCENES, type Scene } from './scenes.ts';
 import { embeddedWorld, type World } from './world.ts';
@@ -91,7 +91,8 @@ function firstError(test: TranscriptCase): string {
 function defaultRunText(defaultRun: Row['defaultRun']): string {
   if (defaultRun === undefined) return '| starts a trial broker |';
   if (defaultRun === 'runs on') return '| works, until it is stopped |';
-  const says = defaultRun.stderr.trim() === '' ? (defaultRun.exitCode === 0 ? '(works)' : '') : defaultRun.stderr.trim();
+  const says =
+    defaultRun.stderr.trim() === '' ? (defaultRun.exitCode === 0 ? '(works)' : '') : defaultRun.stderr.trim();
   return `${defaultRun.exitCode} | ${cut(says.replace(/\s*\n\s*/g, ' / '))} |`;
 }
 
@@ -131,7 +132,7 @@ for (const { file, test } of unexpected) print(`- UNEXPECTED: ${named(file, test
 print('\n## Played elsewhere\n');
 for (const line of left) print(line);
 
-print("\n## Failures in strict mode and in default mode\n");
+print('\n## Failures in strict mode and in default mode\n');
 print('| run | Kafka and strict: code | its first line | default mode: code | its message |');
 print('|---|---|---|---|---|');
 for (const { file, test, defaultRun } of rows.values()) {

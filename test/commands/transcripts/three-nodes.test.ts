@@ -106,7 +106,7 @@ describe('three nodes', () => {
     expect(await replay(withProposal(withoutTraces(test)), values)).toBeUndefined();
   });
 
-  it("elects the preferred leader of every partition", async () => {
+  it('elects the preferred leader of every partition', async () => {
     await runKts('leader-election', '--all-topic-partitions');
     expect(await runKts('leader-election', '--all-topic-partitions')).toBe('');
     expect(await runKts('topics', '--describe', '--topic', 'r3')).toMatch(/Partition: 2\tLeader: 3/);
@@ -127,7 +127,7 @@ describe('three nodes', () => {
     expect(JSON.parse((await look()).stdout)).toMatchObject({ throttles: 'cleared' });
   });
 
-  it("removes a controller from the voters and unregisters it", async () => {
+  it('removes a controller from the voters and unregisters it', async () => {
     const replicas = (await runKts('metadata-quorum', 'describe', '--replication')).split('\n');
     const [id = '', directoryId = ''] = replicas.find((line) => line.startsWith('3'))?.split(/\s+/) ?? [];
     const words = ['remove-controller', '-i', id, '-d', directoryId, '--unregister'];

@@ -32,8 +32,8 @@ function watchOf(bootstrap: string, named: readonly string[], reachable: readonl
   };
 }
 
-describe("an advertised address", () => {
-  it("fails quickly if its host name is unknown", () => {
+describe('an advertised address', () => {
+  it('fails quickly if its host name is unknown', () => {
     const connect = watchOf('127.0.0.1:1', ['inside:2'], ['127.0.0.1:1'], 'ENOTFOUND');
     connect('127.0.0.1:1');
     connect('inside:2');
@@ -45,7 +45,7 @@ describe("an advertised address", () => {
     expect(given[0]).toMatchObject({ exitCode: 5, hint: expect.stringContaining('advertised.listeners') });
   });
 
-  it("gets more time if it refuses connections, because the broker may be starting", () => {
+  it('gets more time if it refuses connections, because the broker may be starting', () => {
     const connect = watchOf('10.0.0.1:1', ['127.0.0.1:2'], ['10.0.0.1:1'], 'ECONNREFUSED');
     connect('10.0.0.1:1');
     connect('127.0.0.1:2');
@@ -60,7 +60,7 @@ describe("an advertised address", () => {
     ['the bootstrap address is a named one', 'a:1', ['a:1', 'b:1'], ['a:1'], ['a:1']],
     ['nobody has answered at all', '127.0.0.1:1', ['b:1'], [], ['127.0.0.1:1']],
     ['it is no longer named', '127.0.0.1:1', ['a:1'], ['127.0.0.1:1'], ['127.0.0.1:1']],
-  ])("does not fail the command when %s", (_, bootstrap, named, reachable, first) => {
+  ])('does not fail the command when %s', (_, bootstrap, named, reachable, first) => {
     const connect = watchOf(bootstrap, named, reachable, 'ENOTFOUND');
     for (const address of first) connect(address);
     connect('b:1');
@@ -69,8 +69,8 @@ describe("an advertised address", () => {
   });
 });
 
-describe("an address that speaks another protocol", () => {
-  it("fails immediately, and the error names the protocol", () => {
+describe('an address that speaks another protocol', () => {
+  it('fails immediately, and the error names the protocol', () => {
     const connect = watchOf('a:1', [], [], '');
     connect('a:1', 0, 'TLS');
     expect(given[0]).toMatchObject({
@@ -80,7 +80,7 @@ describe("an address that speaks another protocol", () => {
     });
   });
 
-  it("is skipped while another bootstrap server may still work", () => {
+  it('is skipped while another bootstrap server may still work', () => {
     const connect = watchOf('a:1,b:1', [], ['b:1'], '');
     connect('a:1', 0, 'TLS');
     connect('b:1');

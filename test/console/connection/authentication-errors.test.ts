@@ -52,7 +52,7 @@ async function list(listener: string, properties: Record<string, string>, mode: 
   return { exitCode: run.exitCode, text: text.replaceAll(address, 'ADDRESS').replace(late, '') };
 }
 
-it("nothing, with the correct password and CA", async () => {
+it('nothing, with the correct password and CA', async () => {
   expect(await list('USERS', { ...user('alice-secret'), ...TRUST })).toEqual({ exitCode: 0, text: '\n' });
 });
 

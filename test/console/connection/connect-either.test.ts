@@ -5,7 +5,7 @@ import { Metadata } from '../../../src/client/cluster/metadata.ts';
 import { activeController } from '../../../src/console/connection/connect-either.ts';
 import { commandContext } from '../../support/run-tool.ts';
 
-it("knows every controller if none is active, because each one serves its own configs and log levels", async () => {
+it('knows every controller if none is active, because each one serves its own configs and log levels', async () => {
   const metadata = new Metadata();
   const brokers = [1, 2].map((brokerId) => ({
     brokerId,

@@ -21,7 +21,7 @@ function warningsIn(mode: 'default' | 'strict'): ConnectionWarnings {
   return new ConnectionWarnings(context, () => isClosed);
 }
 
-it("reports the address and the reason within a second, and reports the recovery", () => {
+it('reports the address and the reason within a second, and reports the recovery', () => {
   const warnings = warningsIn('default');
   warnings.onAttempt({ address, error: refused });
   time.advance(800);
@@ -48,7 +48,7 @@ it.each([
       isClosed = true;
     },
   ],
-])("prints nothing when %s", (_, then) => {
+])('prints nothing when %s', (_, then) => {
   const warnings = warningsIn('default');
   warnings.onAttempt({ address, error: refused });
   then(warnings);

@@ -50,7 +50,7 @@ describe('profiles', () => {
     });
   });
 
-  it("can be deactivated without being deleted", async () => {
+  it('can be deactivated without being deleted', async () => {
     await kts('profile set a --topic t');
     expect((await kts('profile leave --dry-run')).stdout).toBe('Would leave a.\n');
     expect((await kts('profile leave b')).stderr).toContain('profile b is not the active one');
@@ -66,7 +66,7 @@ describe('profiles', () => {
     expect((await kts('profile list')).stdout).toContain('a\t');
   });
 
-  it("preserve the other content of the file", async () => {
+  it('preserve the other content of the file', async () => {
     const path = join(home, '.config/kts/config.json');
     mkdirSync(join(home, '.config/kts'), { recursive: true });
     writeFileSync(path, '{"note":"ours","active":"a","profiles":{"a":{"topic":"t"}}}');
@@ -76,7 +76,7 @@ describe('profiles', () => {
     expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual({ note: 'ours', profiles });
   });
 
-  it("do not fall back to localhost if the active profile is missing", async () => {
+  it('do not fall back to localhost if the active profile is missing', async () => {
     mkdirSync(join(home, '.config/kts'), { recursive: true });
     writeFileSync(join(home, '.config/kts/config.json'), '{"active":"prod","profiles":{}}');
     await expect(bootstrapOf(context(), noOptions, '')).rejects.toThrow("the active profile 'prod' does not exist");
@@ -98,7 +98,7 @@ describe('profiles', () => {
   });
 
   it.each(['{', '[]', '{"profiles":{"a":1}}', '{"profiles":{"a":{"topic":1}}}', '{"active":1}'])(
-    "report a file that contains %s as invalid",
+    'report a file that contains %s as invalid',
     async (text) => {
       mkdirSync(join(home, '.config/kts'), { recursive: true });
       writeFileSync(join(home, '.config/kts/config.json'), text);
@@ -112,7 +112,7 @@ describe('precedence', () => {
     await kts('profile set a --bootstrap-server profile:1 --topic of-profile');
   });
 
-  it("of the servers: option, environment, profile, localhost", async () => {
+  it('of the servers: option, environment, profile, localhost', async () => {
     const env = { KTS_BOOTSTRAP_SERVER: 'env:1' };
     expect(await bootstrapOf(context(env), withOption, '')).toBe('flag:1');
     expect(await bootstrapOf(context(env), noOptions, '')).toBe('env:1');
@@ -125,15 +125,15 @@ describe('precedence', () => {
     expect(defaultTopic(context())).toBe('of-profile');
   });
 
-  it("ignores the environment and profiles in strict mode", async () => {
+  it('ignores the environment and profiles in strict mode', async () => {
     await expect(
       bootstrapOf(context({ KTS_BOOTSTRAP_SERVER: 'env:1' }, 'strict'), noOptions, 'missing'),
     ).rejects.toThrow();
   });
 });
 
-describe("the client properties of a profile", () => {
-  it("are a file or an object, and --command-config overrides them", async () => {
+describe('the client properties of a profile', () => {
+  it('are a file or an object, and --command-config overrides them', async () => {
     const write = (config: unknown) => {
       mkdirSync(join(home, '.config/kts'), { recursive: true });
       const file = { active: 'a', profiles: { a: { clientConfig: config } } };
@@ -149,8 +149,8 @@ describe("the client properties of a profile", () => {
   });
 });
 
-describe("the configuration file", () => {
-  it("follows XDG_CONFIG_HOME, and has no path without a home directory", () => {
+describe('the configuration file', () => {
+  it('follows XDG_CONFIG_HOME, and has no path without a home directory', () => {
     expect(profilesPath({ XDG_CONFIG_HOME: '/x', HOME: '/h' })).toBe('/x/kts/config.json');
     expect(profilesPath({ HOME: '/h' })).toBe('/h/.config/kts/config.json');
     expect(profilesPath({})).toBeUndefined();

@@ -33,18 +33,18 @@ describe('a command that does not exist', () => {
     expect(tableOf(meant.split(' ')[1] as string)).toBeDefined();
   });
 
-  it("quotes arguments for the shell", () => {
+  it('quotes arguments for the shell', () => {
     expect(suggestCommand(ALL_TABLES, ['produce', 'a topic', '$HOME'])).toBe("kts console-producer 'a topic' '$HOME'");
   });
 
-  it("gets no suggestion if nothing is similar", () => {
+  it('gets no suggestion if nothing is similar', () => {
     expect(suggestCommand(ALL_TABLES, ['xyzzy'])).toBeUndefined();
     expect(suggestCommand(ALL_TABLES, ['--constructor'])).toBeUndefined();
     expect(suggestCommand(ALL_TABLES, ['constructor'])).toBeUndefined();
   });
 });
 
-describe("an action in the wrong form", () => {
+describe('an action in the wrong form', () => {
   it.each([
     ['topics create x --partitions 3', 'kts topics --create x --partitions 3'],
     ['topics ls', 'kts topics --list'],
@@ -61,7 +61,7 @@ describe("an action in the wrong form", () => {
     });
   });
 
-  it("keeps the hint of an unrelated error", async () => {
+  it('keeps the hint of an unrelated error', async () => {
     expect((await runTool(['topics', '--lst'])).stderr).toContain('did you mean --list?');
     expect((await runTool(['topics'])).stderr).toContain('one of --list');
     expect((await runTool(['storage', 'format'])).stderr).toContain('kts storage format --help lists the options');

@@ -5,7 +5,7 @@ import { csvLine } from '../../../src/console/show/csv.ts';
 
 const cells = (text: string, only?: ',') => parseCsv(text, only).map((row) => row.cells);
 
-describe("CSV rows", () => {
+describe('CSV rows', () => {
   it.each([
     ['plain', 'a,0,3\nb,1,0\n'],
     ['all in quotation marks', '"a","0","3"\r\n"b","1","0"\r\n'],
@@ -23,24 +23,24 @@ describe("CSV rows", () => {
     ]);
   });
 
-  it("survive a round trip", () => {
+  it('survive a round trip', () => {
     const row = ['a "b"', 'x,y;z', 'one\ntwo', '', 'ü'];
     expect(cells(`${csvLine(row)}end,,,,\n`)).toEqual([row, ['end', '', '', '', '']]);
   });
 
-  it("record the line on which they start", () => {
+  it('record the line on which they start', () => {
     expect(parseCsv('\n"a\nb",1\n\nc,2').map((row) => row.line)).toEqual([2, 5]);
   });
 
-  it("are split only at commas if that is the only allowed separator", () => {
+  it('are split only at commas if that is the only allowed separator', () => {
     expect(cells('a;0;5\n"b;c",1\n', ',')).toEqual([['a;0;5'], ['b;c', '1']]);
   });
 
-  it.each(['"open,1', 'a "b" c,1', '"a"b,1'])("keep quotes that do not enclose a cell: %s", (line) => {
+  it.each(['"open,1', 'a "b" c,1', '"a"b,1'])('keep quotes that do not enclose a cell: %s', (line) => {
     expect(cells(line)).toEqual([[line.slice(0, -2), '1']]);
   });
 
-  it.each(['', '\n', ' \r\n,\n'])("are absent in %j", (text) => {
+  it.each(['', '\n', ' \r\n,\n'])('are absent in %j', (text) => {
     expect(cells(text)).toEqual([]);
   });
 });

@@ -8,7 +8,7 @@ const PLAN =
 const place = (line: number, column: number) =>
   `[Source: REDACTED (\`StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION\` disabled); line: ${line}, column: ${column}]`;
 
-describe("a syntax error", () => {
+describe('a syntax error', () => {
   it.each([
     [
       'x',
@@ -62,12 +62,12 @@ describe("a syntax error", () => {
     expect(scanJson(text)).toEqual({ at, jacksonText });
   });
 
-  it("is not reported for text after the first value", () => {
+  it('is not reported for text after the first value', () => {
     expect(scanJson('[1] more')).toBe(3);
     expect(scanJson(PLAN)).toBe(PLAN.length);
   });
 
-  it("is found wherever JSON.parse finds one", () => {
+  it('is found wherever JSON.parse finds one', () => {
     // Try every truncation, and replace every character with each of several others.
     const texts = [...PLAN].flatMap((_, at) => [
       PLAN.slice(0, at),

@@ -15,8 +15,8 @@ async function pageOf(...words: string[]): Promise<string> {
   return context.output.text;
 }
 
-describe("the command tree", () => {
-  it("contains every command, each with an option table", async () => {
+describe('the command tree', () => {
+  it('contains every command, each with an option table', async () => {
     const tree = await loadCommandTree(ALL_TABLES, async () => undefined);
     const names = tree.commandIDs.filter((id) => !id.includes(':'));
     expect(names.sort(), 'a command of command-table.ts has its options in src/commands/all-options.ts').toEqual(
@@ -25,7 +25,7 @@ describe("the command tree", () => {
     for (const name of names) expect((await COMMANDS[name]?.())?.default.table.name).toBe(name);
   });
 
-  it("passes a command its arguments unchanged", async () => {
+  it('passes a command its arguments unchanged', async () => {
     const ran: unknown[] = [];
     const tree = await loadCommandTree(ALL_TABLES, async (name, argv) => ran.push([name, argv]));
     await tree.runCommand('server-start', ['-daemon', 'file', '--override', 'a=b']);
@@ -37,8 +37,8 @@ describe("the command tree", () => {
   });
 });
 
-describe("the pages rendered at build time", () => {
-  it("equal those rendered at run time, and have the same text in colour", async () => {
+describe('the pages rendered at build time', () => {
+  it('equal those rendered at run time, and have the same text in colour', async () => {
     const pages = await drawPages(ALL_TABLES);
     expect(Object.keys(pages)).toEqual(expect.arrayContaining(['', '*', ...Object.keys(COMMANDS), 'storage format *']));
     expect(pages['topics']).toBe(await pageOf('topics'));
@@ -49,8 +49,8 @@ describe("the pages rendered at build time", () => {
   });
 });
 
-describe("the overview page", () => {
-  it("fits a terminal and names every command that is not hidden", async () => {
+describe('the overview page', () => {
+  it('fits a terminal and names every command that is not hidden', async () => {
     const page = await pageOf();
     const lines = page.trimEnd().split('\n');
     expect(lines.length).toBeLessThan(24);
@@ -85,7 +85,7 @@ describe('the page of a command', () => {
     expect(await pageOf('storage', 'format')).toMatch(/-t, --cluster-id ID +the id of the cluster/);
   });
 
-  it("groups options by purpose", async () => {
+  it('groups options by purpose', async () => {
     const page = await pageOf('consumer-groups');
     for (const group of helpGroups('consumer-groups').filter((title) => title !== OTHERS && title !== 'Deprecated')) {
       expect(page).toMatch(new RegExp(`^${group}$`, 'im'));

@@ -7,12 +7,12 @@ import { displayWidth } from '../../../src/console/show/width.ts';
 import { wrapWords } from '../../../src/console/show/wrap-words.ts';
 
 describe('lines', () => {
-  it("break between words, and leave an overlong word unbroken", () => {
+  it('break between words, and leave an overlong word unbroken', () => {
     expect(wrapWords('one two three', 7)).toEqual(['one two', 'three']);
     expect(wrapWords('a console-consumer b', 6)).toEqual(['a', 'console-consumer', 'b']);
   });
 
-  it("of a command are continued with backslashes", () => {
+  it('of a command are continued with backslashes', () => {
     expect(wrapCommand('kts topics --create x --partitions 3', 26)).toEqual([
       'kts topics --create x \\',
       '  --partitions 3',
@@ -21,7 +21,7 @@ describe('lines', () => {
     expect(wrapCommand('kts topics --list', 26)).toEqual(['kts topics --list']);
   });
 
-  it("put the description below an entry that is too wide for its column", () => {
+  it('put the description below an entry that is too wide for its column', () => {
     const rows = [
       ['-a', 'first'],
       ['--a-long-one', 'second'],
@@ -34,7 +34,7 @@ describe('lines', () => {
 describe.each([60, 80])('%d columns', (columns) => {
   const pages = ALL_TABLES.flatMap(({ name, subcommands }) => [[name], ...subcommands.map((sub) => [name, sub.name])]);
 
-  it("fit every help page without breaking an option", async () => {
+  it('fit every help page without breaking an option', async () => {
     for (const words of [[], ...pages]) {
       const page = await drawPage(ALL_TABLES, words, { columns, colour: false });
       const long = page.split('\n').filter((line) => displayWidth(line) > columns && line.trim().includes(' '));

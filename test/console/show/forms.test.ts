@@ -32,23 +32,23 @@ describe('tables', () => {
     expect(new Set(columns.slice(0, 2))).toEqual(new Set([9]));
   });
 
-  it("may have more rows than a call can take arguments", () => {
+  it('may have more rows than a call can take arguments', () => {
     const rows = Array.from({ length: 130_000 }, () => ['k']);
     const { text } = drawTable({ columns: [{ head: 'KEY', key: 'key' }], rows }, { paint: plain, columns: 80 });
     expect(text).toHaveLength('KEY\n'.length + rows.length * 'k\n'.length);
   });
 
-  it("may have a cell with more words than a call can take arguments", () => {
+  it('may have a cell with more words than a call can take arguments', () => {
     const { text } = drawTable(sheet(['k', 1, 'ab '.repeat(150_000)]), { paint: plain, columns: 80 });
     expect(text.match(/ab/g)).toHaveLength(150_000);
   });
 
-  it("show a missing value as a dash, and escape control characters", () => {
+  it('show a missing value as a dash, and escape control characters', () => {
     const { text } = drawTable(sheet([null, 1, 'a\nb\u001b[2J']), { paint: plain, columns: undefined });
     expect(text.split('\n')[1]).toBe('-    1  a\\nb\\x1b[2J');
   });
 
-  it("wrap cells within their columns without breaking colour sequences", async () => {
+  it('wrap cells within their columns without breaking colour sequences', async () => {
     const paint = await paints(true);
     const { text } = drawTable(sheet(['k', 1, 'some words '.repeat(5).trim()]), { paint, columns: 30 });
     const lines = text.trimEnd().split('\n').slice(1);
@@ -60,7 +60,7 @@ describe('tables', () => {
     }
   });
 
-  it("keep a long name unbroken and continue its row on the next line", () => {
+  it('keep a long name unbroken and continue its row on the next line', () => {
     const table: Sheet = {
       columns: [
         { head: 'TOPIC', key: 'topic' },
@@ -94,7 +94,7 @@ CLEANED BY  compact and delete
     );
   });
 
-  it("can be continued with the same column widths", () => {
+  it('can be continued with the same column widths', () => {
     const first = drawTable(sheet(['long key', 1, 'x']), { paint: plain, columns: undefined });
     const next = drawTable(sheet(['k', 2, 'y']), {
       paint: plain,
@@ -126,7 +126,7 @@ describe('width', () => {
 });
 
 describe('CSV', () => {
-  it("distinguishes missing values from empty strings, and quotes where necessary", () => {
+  it('distinguishes missing values from empty strings, and quotes where necessary', () => {
     expect(csvText(sheet([null, 1, ''], ['a,b', 2, 'say "x"\n'], [' c', 3, ['1', '2']]))).toBe(
       'key,n,value\n,1,""\n"a,b",2,"say ""x""\n"\n" c",3,1 2\n',
     );
@@ -134,20 +134,20 @@ describe('CSV', () => {
 });
 
 describe('YAML', () => {
-  it("writes lists, maps and scalars", () => {
+  it('writes lists, maps and scalars', () => {
     expect(yamlText([{ name: 'orders', partitions: [{ leader: null, replicas: [1, 2] }], configs: {} }])).toBe(
       '- name: orders\n  partitions:\n    - leader: null\n      replicas: [1, 2]\n  configs: {}\n',
     );
   });
 
   it.each(['null', 'true', 'no', '1', '1.5', '', ' x', 'a: b', '- a', '#', '值', '2026-01-31', 'a\nb', '@x'])(
-    "quotes %j, which would be read as another type",
+    'quotes %j, which would be read as another type',
     (text) => {
       expect(yamlText({ k: text })).toBe(`k: ${JSON.stringify(text)}\n`);
     },
   );
 
-  it("does not quote plain words", () => {
+  it('does not quote plain words', () => {
     expect(yamlText({ 'retention.ms': 'a-b/c.d' })).toBe('retention.ms: a-b/c.d\n');
     expect(yamlText([])).toBe('[]\n');
   });
@@ -164,7 +164,7 @@ describe('text from users', () => {
     ['-', '-'],
     [-1, '-1'],
     [[-1, 2], '-1 2'],
-  ])("is not a formula in CSV: %j", (cell, expected) => {
+  ])('is not a formula in CSV: %j', (cell, expected) => {
     expect(csvLine([cell])).toBe(`${expected}\n`);
   });
 
