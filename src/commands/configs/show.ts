@@ -1,6 +1,5 @@
 /** Configs, quotas and credentials as data, tables and CSV. */
 import type { EntityConfigs } from '../../admin/configs.ts';
-import { javaDoubleText } from '../../base/java/double.ts';
 import { type ConfigEntry, ConfigSource } from '../../client/admin/configs.ts';
 import type { Cell, Mark, Sheet, Shown } from '../../console/show/shown.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -66,7 +65,7 @@ function entityData({ type, name, entries }: EntityConfigs) {
 
 function showQuotas({ quotas, credentials, failure }: DescribeConfigsResult): Shown {
   const rows: Cell[][] = quotas.flatMap((entity) =>
-    [...entity.values].map(([key, number]) => [quotaEntityText(entity), key, javaDoubleText(number)]),
+    [...entity.values].map(([key, number]) => [quotaEntityText(entity), key, number]),
   );
   for (const { user, credentials: held } of credentials) {
     const who = `user-principal '${user}'`;

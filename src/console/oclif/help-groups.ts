@@ -8,13 +8,14 @@ const BY_TOOL: Readonly<Record<string, Groups>> = {
     ['Topic selection', ['topic', 'topic-id', 'exclude-internal', 'if-exists', 'if-not-exists']],
     ['Topic settings', ['partitions', 'replication-factor', 'replica-assignment', 'config', 'delete-config']],
     [
-      'Describe filters',
+      'Describe options',
       [
         'under-replicated-partitions',
         'unavailable-partitions',
         'under-min-isr-partitions',
         'at-min-isr-partitions',
         'topics-with-overrides',
+        'partition-size-limit-per-response',
       ],
     ],
   ],
@@ -117,15 +118,7 @@ const COMMON: Groups = [
   ['Output', ['output', 'raw-csv', 'watch']],
   [
     'Connection',
-    [
-      'bootstrap-server',
-      'bootstrap-controller',
-      'profile',
-      'command-config',
-      'command-property',
-      'partition-size-limit-per-response',
-      'timeout',
-    ],
+    ['bootstrap-server', 'bootstrap-controller', 'profile', 'command-config', 'command-property', 'timeout'],
   ],
   ['Help', ['help', 'version']],
 ];
