@@ -152,7 +152,7 @@ describe('a dry run', () => {
     const run = await kts(keyed, { stdin: 'a:1\nb:22\n' });
     expect(run).toMatchObject({
       exitCode: 0,
-      stdout: 'Would send 2 records (5 bytes, 2 of them with a key) to topic rehearsed of 3 partitions.\n',
+      stdout: 'Would send 2 records (5 bytes, 2 of them with a key) to topic rehearsed with 3 partitions.\n',
     });
     expect((await kts(keyed, { stdin: 'no key\n' })).exitCode).not.toBe(0);
     const nowhere = await kts('console-producer nowhere-yet --dry-run', { stdin: 'x\n' });

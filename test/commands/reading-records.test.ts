@@ -1,4 +1,4 @@
-/** `tail` and `grep` against the embedded broker: which records they print, how, and with which exit code they end. */
+/** `tail` and `grep` against the embedded broker: selected records, output formats and exit codes. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { RecordBrowser } from '../../src/admin/records/browser.ts';
@@ -16,7 +16,7 @@ let env: Record<string, string>;
 let nowMs: number;
 
 const kts = (words: readonly string[], options: ToolOptions = {}) => runTool(words, { env, ...options });
-/** The places of the printed records. */
+/** Returns the topic:partition:offset of each printed record. */
 const places = (stdout: string) => stdout.split('\n').flatMap((line) => line.split('\t')[0] || []);
 const values = (stdout: string) => stdout.split('\n').flatMap((line) => line.split('\t')[3] ?? []);
 
@@ -45,11 +45,11 @@ afterAll(async () => {
   await broker?.stop();
 });
 
-describe('records that are deleted while a command is on its way to them', () => {
+describe('records that are deleted after a range was planned', () => {
   it.each([
     ['some', 'short:0:6', [6, 7, 8, 9]],
     ['all', 'gone:0:-1', []],
-  ])('are passed over, and none that is left (%s)', async (_, deleted, left) => {
+  ])('are skipped without losing the remaining records (%s)', async (_, deleted, left) => {
     const [topic = ''] = deleted.split(':');
     await kts(['topics', '--create', topic]);
     const producer = client.producer();
@@ -96,9 +96,9 @@ describe('a line that is far too long for console-producer', () => {
 });
 
 describe('tail', () => {
-  it('reads no more of a long topic because another one is empty', async () => {
+  it('does not read further back in a long topic because another topic is empty', async () => {
     await kts(['topics', '--create', 'long']);
-    // Each record is a batch.
+    // Each record gets its own batch.
     const producer = client.producer();
     for (let i = 0; i < 60; i++) await producer.send({ topic: 'long', value: `${i}`.padEnd(50_000) });
     await producer.close();
@@ -114,7 +114,7 @@ describe('tail', () => {
     expect(bytes).toBeLessThan(500_000);
   });
 
-  it('prints the newest records of all partitions in the order of their times', async () => {
+  it('prints the newest records of all partitions in timestamp order', async () => {
     const run = await kts(['tail', 'orders-eu', '-n', '4']);
     expect(run).toMatchObject({ exitCode: 0, stderr: '' });
     expect(values(run.stdout)).toEqual(['order 26', 'order 27', 'order 28', 'order 29']);
@@ -123,19 +123,19 @@ describe('tail', () => {
     expect(values((await kts(['tail', 'orders-eu'])).stdout)).toHaveLength(10);
   });
 
-  it('takes many topics, by name and by pattern, with the last records of each', async () => {
+  it('prints the last records of each topic, selected by name or pattern', async () => {
     const { stdout } = await kts(['tail', '-n1', 'orders-*', 'payments']);
     expect(places(stdout).sort()).toEqual(['orders-eu:2:9', 'orders-us:0:0', 'payments:0:0']);
     expect((await kts(['tail', 'empty'])).stdout).toBe('');
   });
 
-  it('shows control characters instead of obeying them, and headers behind the value', async () => {
+  it('escapes control characters, and prints headers after the value', async () => {
     const { stdout } = await kts(['tail', 'payments']);
     expect(stdout.split('\t').slice(2)).toEqual(['null', 'a\\tb\\x1b[31m\\nc', 'trace=abc\\x07\n']);
     expect((await kts(['tail', 'payments', '--values'])).stdout).toBe('a\tb\u001b[31m\nc\n');
   });
 
-  it('begins at a time or an offset, and ends at one', async () => {
+  it('starts and ends at a time or an offset', async () => {
     const since = await kts(['tail', 'orders-eu', '--from', '3 minutes ago']);
     expect(values(since.stdout).length).toBeGreaterThanOrEqual(2);
     expect(values(since.stdout).length).toBeLessThanOrEqual(3);
@@ -143,7 +143,7 @@ describe('tail', () => {
     expect(places(range.stdout)).toEqual(['orders-eu:1:2', 'orders-eu:1:3']);
   });
 
-  it('finds the last records behind gaps of the offsets', async () => {
+  it('finds the last records across offset gaps', async () => {
     await kts(['topics', '--create', 'gaps']);
     await using consumerless = client.producer();
     await consumerless.sendAll(
@@ -154,7 +154,7 @@ describe('tail', () => {
     expect(values((await kts(['tail', 'gaps', '-n', '7'])).stdout)).toEqual(['4', '5', '6', '7', '8']);
   });
 
-  it('prefers the newest records to older ones of a partition without gaps', async () => {
+  it('selects the newest records even if only some partitions have gaps', async () => {
     await kts(['topics', '--create', 'uneven', '--partitions', '2']);
     const old = Array.from({ length: 4 }, (_, i) => ({
       partition: 1,
@@ -163,7 +163,7 @@ describe('tail', () => {
     }));
     await using producer = client.producer();
     await producer.sendAll('uneven', old);
-    // Behind each transaction is an offset without a record.
+    // Each transaction ends with a marker, which takes an offset.
     await using transactions = client.producer({ transactionalId: 'uneven' });
     await transactions.initTransactions();
     for (let i = 0; i < 4; i++) {
@@ -174,7 +174,7 @@ describe('tail', () => {
     expect(values((await kts(['tail', 'uneven', '-n', '4'])).stdout)).toEqual([0, 1, 2, 3].map((i) => `new ${i}`));
   });
 
-  it('follows topics that are created later, where a pattern means them', async () => {
+  it('follows matching topics that are created later', async () => {
     await client.createTopics([{ name: 'late-1', partitions: 1 }]);
     let stop: (why: 'SIGINT') => void = () => undefined;
     const producer = client.producer();
@@ -198,7 +198,7 @@ describe('tail', () => {
     expect(run.exitCode).toBe(130);
   });
 
-  it('follows partitions that a topic gets meanwhile', async () => {
+  it('follows partitions that are added later', async () => {
     await client.createTopics([{ name: 'growing', partitions: 1 }]);
     let stop: (why: 'SIGINT') => void = () => undefined;
     await using producer = client.producer();
@@ -220,7 +220,7 @@ describe('tail', () => {
     expect(places(run.stdout)).toEqual(['growing:0:0', 'growing:1:0']);
   });
 
-  it('goes on with new records until it is stopped', async () => {
+  it('prints new records until it is stopped', async () => {
     let stop: (why: 'SIGINT') => void = () => undefined;
     const producer = client.producer();
     const run = await kts(['tail', '-fn1', 'orders-us'], {
@@ -237,7 +237,7 @@ describe('tail', () => {
     expect(run.exitCode).toBe(130);
   });
 
-  it('is data with --output', async () => {
+  it('prints structured data with --output', async () => {
     const { stdout } = await kts(['tail', 'payments', '--output', 'json']);
     expect(JSON.parse(stdout)).toMatchObject({ topic: 'payments', key: null, headers: [{ key: 'trace' }] });
     const table = await kts(['tail', '-n1', 'orders-*', '--output', 'table']);
@@ -254,7 +254,7 @@ describe('tail', () => {
     [['tail', 'orders-eu', '-x'], 2, 'unknown option -x\n'],
     [['tail', 'orders-eu', '--bootstrap', 'b:1'], 2, 'did you mean --bootstrap-server?'],
     [['tail', 'orders-eu', '-f', '--from', '1h', '--to', 'now'], 2, '--to and --follow'],
-  ])('refuses %j', async (words, exitCode, text) => {
+  ])('rejects %j', async (words, exitCode, text) => {
     const run = await kts(words);
     expect(run).toMatchObject({ exitCode, stdout: '' });
     expect(run.stderr).toContain(text);
@@ -262,7 +262,7 @@ describe('tail', () => {
 });
 
 describe('grep', () => {
-  it('ends with 0 when something was found, with 1 when nothing was, and with 2 after an error', async () => {
+  it('exits with 0 on a match, 1 without a match, and 2 on an error', async () => {
     const found = await kts(['grep', 'order 2[05]', 'orders-*']);
     expect(values(found.stdout).sort()).toEqual(['order 20', 'order 25']);
     expect(found.exitCode).toBe(0);
@@ -273,7 +273,7 @@ describe('grep', () => {
     }
   });
 
-  it('looks into keys, values and headers, or only where it is told to', async () => {
+  it('searches keys, values and headers, or only the parts in --in', async () => {
     expect(places((await kts(['grep', '^k7$', 'orders-eu'])).stdout)).toEqual(['orders-eu:1:2']);
     expect((await kts(['grep', 'trace', 'payments'])).exitCode).toBe(0);
     expect((await kts(['grep', 'abc', 'payments', '--in', 'headers'])).exitCode).toBe(0);
@@ -281,7 +281,7 @@ describe('grep', () => {
     expect((await kts(['grep', 'abc', 'payments', '--in', 'offset'])).exitCode).toBe(2);
   });
 
-  it('ignores the case, inverts, counts, and stops early', async () => {
+  it('supports -i, -v, -c and stopping early', async () => {
     expect(values((await kts(['grep', '-i', 'error', 'orders-us'])).stdout)[0]).toBe('An ERROR');
     expect(values((await kts(['grep', '-v', 'order [12]', 'orders-eu'])).stdout)).toHaveLength(8);
     const counts = await kts(['grep', '-c', 'order 1', 'orders-eu', 'payments']);
@@ -291,7 +291,7 @@ describe('grep', () => {
     expect(await kts(['grep', '-q', 'order', 'orders-eu'])).toMatchObject({ stdout: '', exitCode: 0 });
   });
 
-  it('counts matches for -m, and not the records around them', async () => {
+  it('counts only matches towards -m, not context records', async () => {
     const grep = async (...words: string[]) =>
       values((await kts(['grep', ...words, 'order (0|9|15)$', 'orders-eu', '--partition', '0'])).stdout);
     expect(await grep('-m', '2', '-A', '1')).toEqual(['order 0', 'order 3', 'order 9', 'order 12']);
@@ -300,20 +300,20 @@ describe('grep', () => {
     expect(await grep('-m', '0', '-A', '1')).toEqual([]);
   });
 
-  it('prints the records of the partition around a match', async () => {
+  it('prints context records from the partition of the match', async () => {
     const { stdout } = await kts(['grep', '-C1', 'order 10$', 'orders-eu']);
     expect(values(stdout)).toEqual(['order 7', 'order 10', 'order 13']);
     expect(values((await kts(['grep', '-A2', 'order 10$', 'orders-eu'])).stdout)).toHaveLength(3);
   });
 
-  it('searches a range of time', async () => {
+  it('searches a time range', async () => {
     const { stdout } = await kts(['grep', 'order', 'orders-eu', '--from', '10m', '--to', '5m']);
     expect(values(stdout).length).toBeGreaterThanOrEqual(4);
     expect(values(stdout).length).toBeLessThanOrEqual(6);
   });
 });
 
-it('topics are completed behind the pattern', async () => {
+it('completes topic names after the pattern', async () => {
   const context = { env, runtime: nodeRuntime, mode: 'default' } as Parameters<typeof candidates>[0];
   const found = async (words: string[]) => (await candidates(context, words)).map(({ word }) => word);
   expect(await found(['grep', 'ord'])).toEqual([]);

@@ -1,4 +1,4 @@
-/** `export` and `import` against the embedded broker: what leaves a topic comes back to one, and nothing is lost quietly. */
+/** `export` and `import` against the embedded broker: exported records are restored, and nothing is lost silently. */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -19,7 +19,7 @@ let env: Record<string, string>;
 let folder: string;
 
 const kts = (words: readonly string[], options: ToolOptions = {}) => runTool(words, { env, ...options });
-/** The records without what the new topic decides. */
+/** Returns the records without the fields that depend on the target topic. */
 const records = (stdout: string) =>
   stdout
     .trimEnd()
@@ -50,8 +50,8 @@ afterAll(async () => {
   if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
 });
 
-describe('what was exported', () => {
-  it.each(['plain.json', 'packed.json.gz', 'packed.json.zst'])('comes back from %s as it was', async (name) => {
+describe('an export', () => {
+  it.each(['plain.json', 'packed.json.gz', 'packed.json.zst'])('is restored unchanged from %s', async (name) => {
     const file = join(folder, name);
     const written = await kts(['export', 'orders', '--file', file]);
     expect(written).toMatchObject({ exitCode: 0, stdout: '' });
@@ -63,14 +63,14 @@ describe('what was exported', () => {
     expect(records((await kts(['export', copy])).stdout)).toEqual(records((await kts(['export', 'orders'])).stdout));
   });
 
-  it('may be of several topics, which are found again', async () => {
+  it('can contain several topics', async () => {
     const { stdout } = await kts(['export', 'orders', 'payments']);
     const run = await kts(['import'], { stdin: stdout });
     expect(run.stderr).toBe('kts: stored 32 records in orders (31), payments (1)\n');
     expect((await kts(['grep', '-c', 'paid', 'payments'])).stdout).toBe('2\n');
   });
 
-  it('replaces a file only when all of it is there', async () => {
+  it('replaces an existing file only when it is complete', async () => {
     const file = join(folder, 'kept.json.gz');
     await kts(['export', 'payments', '--file', file]);
     expect(gunzipSync(readFileSync(file)).toString()).toContain('"paid"');
@@ -80,7 +80,7 @@ describe('what was exported', () => {
   });
 });
 
-it('the file never takes the place of a device, a pipe or a directory', async () => {
+it('export never replaces a device, a pipe or a directory', async () => {
   const pipe = join(folder, 'pipe');
   execFileSync('mkfifo', [pipe]);
   for (const path of [pipe, folder]) {
@@ -92,7 +92,7 @@ it('the file never takes the place of a device, a pipe or a directory', async ()
 });
 
 describe('import', () => {
-  it('names the lines that are no records, stores the others, and ends with 6', async () => {
+  it('reports invalid lines, stores the valid ones, and exits with 6', async () => {
     const stdin = '{"value":"a"}\n\n{"value":\n{"value":"b"}\n{"vaule":"c"}\n{"value":"d"}';
     const run = await kts(['import', '--topic', 'payments'], { stdin });
     expect(run.exitCode).toBe(6);
@@ -105,7 +105,7 @@ describe('import', () => {
     ]);
   });
 
-  it('counts what the brokers refuse', async () => {
+  it('counts the records that the brokers reject', async () => {
     await kts(['topics', '--create', 'small', '--config', 'max.message.bytes=200']);
     const stdin = `{"value":"a"}\n{"value":"${randomBytes(999).toString('hex')}"}\n`;
     const run = await kts(['import', '--topic', 'small'], { stdin });
@@ -114,7 +114,7 @@ describe('import', () => {
     expect(run.stderr).toContain('kts: 1 record was not acknowledged\n');
   });
 
-  it('refuses only the lines whose topic cannot be', async () => {
+  it('rejects only the lines that name an invalid topic', async () => {
     const stdin = '{"topic":"bad/name","value":"a"}\n{"topic":"payments","value":"b"}\n';
     const run = await kts(['import'], { stdin });
     expect(run.exitCode).toBe(6);
@@ -124,7 +124,7 @@ describe('import', () => {
     expect(all).toMatchObject({ exitCode: 4, stderr: expect.stringContaining("'bad/name'") });
   });
 
-  it('ends with 6 when a damaged file was stored in part', async () => {
+  it('exits with 6 if a corrupt file was partly stored', async () => {
     const file = join(folder, 'cut.json.gz');
     const whole = gzipSync(Array.from({ length: 999 }, (_, i) => `{"value":"${i}"}\n`).join(''));
     writeFileSync(file, whole.subarray(0, -12));
@@ -132,7 +132,7 @@ describe('import', () => {
     expect(run).toMatchObject({ exitCode: 6, stderr: expect.stringContaining('is corrupt or truncated') });
   });
 
-  it('stops with the file in hand, and says where', async () => {
+  it('stops in the current file on a signal, and reports the line', async () => {
     const files = ['first.json', 'second.json'].map((name) => join(folder, name));
     for (const file of files) writeFileSync(file, '{"value":"a"}\n');
     let isOver = false;
@@ -148,7 +148,7 @@ describe('import', () => {
     expect(empty.stderr).toContain('stopped before the first line of standard input');
   });
 
-  it('stops early at a file of another kind', async () => {
+  it('stops early if the file has another format', async () => {
     const file = join(folder, 'other.csv');
     writeFileSync(file, 'id;name\n'.repeat(1000));
     const run = await kts(['import', '--topic', 'payments', file]);
@@ -156,7 +156,7 @@ describe('import', () => {
     expect(run.stderr).toContain('does not contain records');
   });
 
-  it('says when a partition is not there', async () => {
+  it('reports a partition that does not exist', async () => {
     const stdin = '{"value":"a","partition":5,"key":"k"}\n{"value":"a","partition":6,"key":"k"}\n';
     const run = await kts(['import', '--topic', 'payments'], { stdin });
     expect(run.exitCode).toBe(0);
@@ -168,7 +168,7 @@ describe('import', () => {
     [['import', 'nowhere.json'], 3, 'file nowhere.json does not exist'],
     [['import', '.'], 2, 'is a directory'],
     [['import', '--partitions', '0'], 2, '--partitions must be 1 or greater'],
-  ])('refuses %j', async (words, exitCode, text) => {
+  ])('rejects %j', async (words, exitCode, text) => {
     const run = await kts(words);
     expect(run.exitCode).toBe(exitCode);
     expect(run.stderr).toContain(text);

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { Input } from '../../src/console/input.ts';
 import { inputLines, MAX_SHELL_LINE_BYTES } from '../../src/console/input-lines.ts';
 
-it('a letter that comes in two pieces is one', async () => {
+it('decodes a character that spans two chunks', async () => {
   const text = Buffer.from('größe\nnéant');
   const pieces = [text.subarray(0, 3), text.subarray(3, 10), text.subarray(10)];
   const read = async (target: Buffer) => pieces.shift()?.copy(target) ?? 0;

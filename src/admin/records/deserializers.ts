@@ -1,4 +1,4 @@
-/** The deserializers of Kafka's clients, with printable results. */
+/** Implements the deserializers of Kafka's Java client. Each returns a printable value. */
 import { javaDoubleText, javaFloatText } from '../../base/java/double.ts';
 
 export type Deserialize = (bytes: Buffer) => string | Buffer;
@@ -17,7 +17,7 @@ export class DeserializationError extends Error {
 }
 
 function sized(name: string, size: number, read: (bytes: Buffer) => string): Deserialize {
-  // Java's classes for floating-point numbers do not name themselves.
+  // Java's float and double deserializers omit the type from their error message.
   const javaName = /^(?:Float|Double)/.test(name) ? 'Deserializer' : name;
   return (bytes) => {
     if (bytes.length === size) return read(bytes);
@@ -44,7 +44,7 @@ function escaped(bytes: Buffer): string {
 
 const UUID_DIGITS = [8, 4, 4, 4, 12];
 
-/** Like Java, takes groups with fewer digits, and prints small letters. */
+/** As in Java, groups may omit leading zeros, and the result is lowercase. */
 function uuid(bytes: Buffer): string {
   const text = bytes.toString();
   const groups = text.split('-');
@@ -52,7 +52,10 @@ function uuid(bytes: Buffer): string {
     const digits = groups.map((group, i) => group.padStart(12, '0').slice(-(UUID_DIGITS[i] as number)));
     return digits.join('-').toLowerCase();
   }
-  throw new DeserializationError(`'${text}' is not a UUID`, 'Error parsing data into UUID');
+  throw new DeserializationError(
+    `'${text.length > 40 ? `${text.slice(0, 40)}…` : text}' is not a UUID`,
+    'Error parsing data into UUID',
+  );
 }
 
 function boolean(bytes: Buffer): string {
@@ -79,7 +82,7 @@ const KNOWN: ReadonlyMap<string, Deserialize> = new Map([
   ['BooleanDeserializer', sized('BooleanDeserializer', 1, boolean)],
 ]);
 
-/** Undefined for an unknown class. */
+/** Returns undefined if the class is unknown. */
 export function deserializerOf(className: string): Deserialize | undefined {
   return KNOWN.get(className.startsWith(PACKAGE) ? className.slice(PACKAGE.length) : className);
 }

@@ -6,13 +6,14 @@
  */
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import { type LogBounds, offsetIn, type PlannedRange } from './range.ts';
-import { copyRecord, type RecordView, type RecordVisitor } from './record-view.ts';
+import { bufferedSize, RecordBuffer } from './record-buffer.ts';
+import type { RecordView, RecordVisitor } from './record-view.ts';
 import type { ScanProgress } from './scan.ts';
 
 /** The limit on the records that are held in memory at once. A single larger record is held alone. */
 export const MAX_HELD_BYTES = 8 << 20;
-/** The approximate heap size of a copied record, without its key, value and headers. */
-const RECORD_OVERHEAD_BYTES = 400;
+/** The approximate size of a held record's map entry. */
+const ENTRY_BYTES = 64;
 /** Up to this many records are read from every partition at once, which usually makes further rounds unnecessary. */
 const MIN_SPAN = 1_000;
 const SPAN_GROWTH = 4;
@@ -75,8 +76,8 @@ class RecordIndex {
 /** The last records of one partition. */
 interface Tail extends TopicPartition {
   readonly index: RecordIndex;
-  /** Copies of records, by offset. */
-  readonly held: Map<number, RecordView>;
+  /** The positions of the held records in the buffer, by offset. */
+  readonly held: Map<number, number>;
   /** The index covers the log from this offset on. */
   indexedFrom: number;
   /** The position in the index of the next record to visit. */
@@ -95,15 +96,10 @@ interface Selection {
   readonly timestamps: readonly number[];
 }
 
-function heldSize({ key, value, headers }: RecordView): number {
-  let size = RECORD_OVERHEAD_BYTES + (key?.length ?? 0) + (value?.length ?? 0);
-  for (const header of headers) size += RECORD_OVERHEAD_BYTES + header.key.length + (header.value?.length ?? 0);
-  return size;
-}
-
 class NewestRecords {
   readonly #options: NewestRecordsOptions;
   readonly #tails: readonly Tail[];
+  readonly #buffer = new RecordBuffer();
   /** The size of all records of the first pass. They are held only while it is within the limit. */
   #indexedBytes = 0;
 
@@ -123,8 +119,8 @@ class NewestRecords {
       for (; at < end && !progress.stopped; at++) {
         const tail = order[at] as Tail;
         // The record is missing if it was deleted or compacted after the first pass.
-        const record = tail.held.get(tail.index.offsets[tail.next++] as number);
-        if (record !== undefined) visit(record, tail.partition, tail.topic);
+        const position = tail.held.get(tail.index.offsets[tail.next++] as number);
+        if (position !== undefined) visit(this.#buffer.get(position), tail.partition, tail.topic);
       }
     }
   }
@@ -168,13 +164,13 @@ class NewestRecords {
       return { tail, start, end: tail.indexedFrom, older: new RecordIndex() };
     });
     await this.#read(ranges, (record, { tail, older }) => {
-      const size = heldSize(record);
+      const size = bufferedSize(record) + ENTRY_BYTES;
       older.offsets.push(record.offset);
       older.timestamps.push(record.timestamp);
       older.sizes.push(size);
       if (older.length > 2 * count + MIN_SPAN) older.keepLast(count);
       this.#indexedBytes += size;
-      if (this.#indexedBytes <= MAX_HELD_BYTES) tail.held.set(record.offset, copyRecord(record));
+      if (this.#indexedBytes <= MAX_HELD_BYTES) tail.held.set(record.offset, this.#buffer.add(record));
     });
     for (const { tail, start, older } of ranges) {
       tail.index.prepend(older);
@@ -185,6 +181,7 @@ class NewestRecords {
   /** Fetches the records from `order[from]` on, as many as may be held. Returns the position after the last one. */
   async #loadWindow(order: readonly Tail[], from: number): Promise<number> {
     for (const { held } of this.#tails) held.clear();
+    this.#buffer.clear();
     const ends = new Map<Tail, number>();
     let at = from;
     for (let bytes = 0; at < order.length; at++) {
@@ -198,7 +195,7 @@ class NewestRecords {
       const { offsets } = tail.index;
       return { tail, start: offsets[tail.next] as number, end: (offsets[end - 1] as number) + 1 };
     });
-    await this.#read(ranges, (record, { tail }) => tail.held.set(record.offset, copyRecord(record)));
+    await this.#read(ranges, (record, { tail }) => tail.held.set(record.offset, this.#buffer.add(record)));
     return at;
   }
 

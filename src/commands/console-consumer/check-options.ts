@@ -1,4 +1,4 @@
-/** Checks which records console-consumer is to read, with the messages of Kafka's tool. */
+/** Validates the options that select records for console-consumer. Strict mode uses the messages of Kafka's tool. */
 
 import type { Range } from '../../admin/records/range.ts';
 import type { StartOffset } from '../../client/consumer/fetch/fetcher.ts';
@@ -10,7 +10,7 @@ import { singleArgument } from '../../console/parser/single-argument.ts';
 import { patternOf } from '../../console/topics/select.ts';
 
 export interface ConsumePlan {
-  /** In default mode both this and a pattern may be missing. The topic is then chosen on the terminal. */
+  /** In default mode, both `topic` and `include` may be undefined. The user is then prompted for a topic. */
   readonly topic: string | undefined;
   readonly include: RegExp | undefined;
   readonly partition: number | undefined;
@@ -23,8 +23,8 @@ export interface ConsumePlan {
 function parseOffset(options: ParsedOptions): number | 'earliest' | 'latest' {
   if (!options.has('offset')) return options.has('from-beginning') ? 'earliest' : 'latest';
   const text = options.value('offset') ?? '';
-  const word = text.toLowerCase();
-  if (word === 'earliest' || word === 'latest') return word;
+  const argument = text.toLowerCase();
+  if (argument === 'earliest' || argument === 'latest') return argument;
   if (/^\d+$/.test(text) && Number.isSafeInteger(Number(text))) return Number(text);
   throw usageError(
     `invalid value '${text}' for --offset`,
@@ -36,10 +36,10 @@ function parseOffset(options: ParsedOptions): number | 'earliest' | 'latest' {
 export async function planConsume(context: CommandContext, options: ParsedOptions): Promise<ConsumePlan> {
   const strict = context.mode === 'strict';
   const hasPattern = options.has('include');
-  const word = strict
+  const argument = strict
     ? undefined
     : (singleArgument(options, options.has('topic')) ?? (hasPattern ? undefined : defaultTopic(context)));
-  const hasTopic = options.has('topic') || word !== undefined;
+  const hasTopic = options.has('topic') || argument !== undefined;
   if (strict ? hasTopic === hasPattern : hasTopic && hasPattern) {
     throw usageError(
       hasTopic ? '--topic cannot be combined with --include' : 'missing topic name',
@@ -59,7 +59,7 @@ export async function planConsume(context: CommandContext, options: ParsedOption
     throw usageError('--from-beginning cannot be combined with --offset', 'use only one of them', strictText);
   }
   const offset = parseOffset(options);
-  const topic = options.value('topic') ?? word;
+  const topic = options.value('topic') ?? argument;
   const include = options.value('include');
   return {
     topic,

@@ -1,6 +1,6 @@
 /**
- * `kts console-consumer`: kafka-console-consumer.sh. Without a group it uses a random one, and reads while it is still
- * joining.
+ * `kts console-consumer`, the equivalent of kafka-console-consumer.sh. Without `--group` it uses a random group id, and
+ * starts fetching before it has joined.
  */
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
@@ -26,7 +26,7 @@ const INFINITE = -1;
 const NO_FILE = 'java.nio.file.NoSuchFileException';
 
 type Printing = Pick<Parameters<typeof consumeTo>[0], 'formatter' | 'accepts'> & {
-  readonly gathering: RecordFormat | undefined;
+  readonly bufferedFormat: RecordFormat | undefined;
   readonly output: BulkOutput;
 };
 type Work = Printing & {
@@ -43,9 +43,9 @@ export default class ConsoleConsumer extends Command<void> {
     if (error.stage === 'usage') return { err: `${error.strictText}\n`, exitCode: 1 };
     if (error.exception === NO_FILE)
       return { err: `Exception in thread "main" ${withException(error)}\n`, exitCode: 1 };
-    // Kafka's tool exits with 0 when the brokers refuse, and with 1 when it cannot begin or print.
-    const refused = error.stage === 'run' && error.cause instanceof KafkaError;
-    return { err: `ERROR ${withException(error)}\n`, exitCode: refused ? 0 : 1 };
+    // Kafka's tool exits with 0 after a broker error, and with 1 if it cannot start or cannot format a record.
+    const isBrokerError = error.stage === 'run' && error.cause instanceof KafkaError;
+    return { err: `ERROR ${withException(error)}\n`, exitCode: isBrokerError ? 0 : 1 };
   }
 
   async run(): Promise<void> {
@@ -67,7 +67,7 @@ export default class ConsoleConsumer extends Command<void> {
     });
   }
 
-  /** In default mode the topic may be missing, and is then chosen on the terminal. */
+  /** Prompts for the topic if none was given, which only default mode allows. */
   async #withTopic(cluster: ClusterClient, plan: ConsumePlan): Promise<ConsumePlan> {
     if (plan.topic !== undefined || plan.include !== undefined) return plan;
     try {
@@ -85,9 +85,9 @@ export default class ConsoleConsumer extends Command<void> {
     const grep = options.value('grep');
     const accepts = grep === undefined ? undefined : (await import('../../admin/records/search.ts')).grepFilter(grep);
     if (options.has('output')) {
-      const { makeRecordFormat } = await import('../../console/consumer/own-output.ts');
-      const made = await makeRecordFormat(context, options, output);
-      if (made !== undefined) return { output, accepts, formatter: made.format, gathering: made };
+      const { makeRecordFormat } = await import('../../console/consumer/output-option.ts');
+      const selected = await makeRecordFormat(context, options, output);
+      if (selected !== undefined) return { output, accepts, formatter: selected.format, bufferedFormat: selected };
     }
     const formatter = await makeFormatter(
       {
@@ -100,36 +100,36 @@ export default class ConsoleConsumer extends Command<void> {
       },
       output,
     );
-    return { output, accepts, formatter, gathering: undefined };
+    return { output, accepts, formatter, bufferedFormat: undefined };
   }
 
   async #consume(cluster: ClusterClient, consumer: Consumer, work: Work): Promise<void> {
     const { context, options } = this;
     const progress = { count: 0, stopped: false, quiet: false };
     const stopping = Promise.withResolvers<'late'>();
-    const release = context.onStop((why) => {
+    const release = context.onStop((reason) => {
       progress.stopped = true;
       stopping.resolve('late');
-      progress.quiet = why === 'EPIPE';
-      if (why === 'SIGINT') this.exitCode = 130;
-      if (why === 'SIGTERM') this.exitCode = 143;
+      progress.quiet = reason === 'EPIPE';
+      if (reason === 'SIGINT') this.exitCode = 130;
+      if (reason === 'SIGTERM') this.exitCode = 143;
     });
-    // Records that are printed on the terminal are progress enough.
+    // On a terminal, the printed records already show the progress.
     const spinner = context.output.outIsTerminal
       ? undefined
       : startProgress(context, () => `${counted(progress.count, 'record')} so far`);
     try {
-      const printed = new PrintedOffsets(work.output, consumer, work.gathering);
+      const printed = new PrintedOffsets(work.output, consumer, work.bufferedFormat);
       const listener = { onRevoked: () => printed.flush() };
       const starting = startConsumer(context, consumer, work.plan, { waitMs: work.timeoutMs, listener });
-      // When no broker answers, the start may take a minute, which a stop must not wait for.
+      // If no broker responds, starting can take a minute. A stop signal must not wait for that.
       const ends = await Promise.race([starting, stopping.promise]);
       const skipErrors = options.has('skip-message-on-error');
       if (ends !== 'late') await consumeTo({ ...work, printed, context, consumer, progress, skipErrors, ends });
       await consumer.close(progress.stopped ? { timeoutMs: STOP_MS } : {});
     } catch (error) {
       if (isClosedPipe(error)) progress.quiet = true;
-      // Without a goodbye the next member of the group would wait until the session of this one ends.
+      // Leave the group explicitly, or the next member would have to wait for this member's session to expire.
       await consumer.close({ timeoutMs: STOP_MS }).catch(() => undefined);
       throw error;
     } finally {
@@ -141,7 +141,7 @@ export default class ConsoleConsumer extends Command<void> {
     }
   }
 
-  /** Kafka's tool reports an invalid number only after it has begun. */
+  /** Kafka's tool parses this option after it has started, so it prints the totals before the error. */
   #maxMessages(): number {
     try {
       return this.options.integer('max-messages') ?? INFINITE;

@@ -1,4 +1,4 @@
-/** `console-consumer`: the options of kafka-console-consumer.sh. */
+/** The options of kafka-console-consumer.sh. */
 import { BOOTSTRAP, flag, HELP, tool, VERSION, value } from '../../console/options/table.ts';
 
 export const consoleConsumerTable = tool({

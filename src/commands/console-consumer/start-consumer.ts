@@ -1,6 +1,4 @@
-/**
- * Starts a consumer at the requested records: with the partitions of its group, with one partition, or with a range.
- */
+/** Positions the consumer: it subscribes to a group, is assigned one partition, or is assigned a range. */
 
 import type { Range } from '../../admin/records/range.ts';
 import { EXIT } from '../../base/kts-error.ts';
@@ -18,12 +16,12 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ConsumePlan } from './check-options.ts';
 
 const FOREVER_MS = 2_000_000_000;
-/** The least timeout for requests. --timeout-ms only limits the wait for records. */
-const ASKING_MS = 1_000;
+/** The minimum timeout for metadata requests. --timeout-ms is meant to limit only the wait for records. */
+const MIN_REQUEST_TIMEOUT_MS = 1_000;
 
 /**
- * The partitions of the topic. Default mode refuses a topic that does not exist; the strict one waits for it, like
- * Kafka.
+ * Returns the topic's partition count. If the topic does not exist, default mode fails, and strict mode waits for it as
+ * Kafka's tool does.
  */
 async function partitionsOf(
   context: CommandContext,
@@ -35,12 +33,12 @@ async function partitionsOf(
   const strict = context.mode === 'strict';
   const deadline = cluster.deadline(waitMs < 0 ? FOREVER_MS : waitMs);
   const isBounded = strict && waitMs >= 0;
-  const asking = isBounded ? { deadline: cluster.deadline(Math.max(ASKING_MS, waitMs)) } : {};
+  const requestOptions = isBounded ? { deadline: cluster.deadline(Math.max(MIN_REQUEST_TIMEOUT_MS, waitMs)) } : {};
   for (let attempt = 0; ; attempt++) {
     try {
-      await cluster.refresh([topic], { ...asking, create: strict && consumer.settings.allowAutoCreate });
+      await cluster.refresh([topic], { ...requestOptions, create: strict && consumer.settings.allowAutoCreate });
     } catch (error) {
-      // Kafka's tool treats a broker that does not answer in time like a topic without new records.
+      // Kafka's tool treats an unresponsive broker like a topic without new records.
       if (isBounded && isUnreachable(error)) return 'late';
       throw error;
     }
@@ -60,12 +58,12 @@ async function partitionsOf(
   }
 }
 
-/** The end offset of each partition; undefined without an end. */
+/** The end offset of each partition, or undefined if reading has no end. */
 type EndOffsets = ReadonlyMap<string, number> | undefined;
 
 /**
- * `waitMs` limits the wait for the topic in strict mode; a negative value waits without limit. Returns `late`
- * when it was exceeded. `listener` is told of partitions that the group revokes.
+ * `waitMs` limits how long strict mode waits for the topic; a negative value means no limit. Returns `late` if the wait
+ * times out. `listener` is notified when the group revokes partitions.
  */
 export async function startConsumer(
   context: CommandContext,
@@ -74,12 +72,12 @@ export async function startConsumer(
   { waitMs, listener }: { readonly waitMs: number; readonly listener: RebalanceListener },
 ): Promise<EndOffsets | 'late'> {
   if (plan.range !== undefined) return startRange(context, consumer, plan, plan.range);
-  if (plan.include === undefined) return startPlainly(context, consumer, plan, { waitMs, listener });
+  if (plan.include === undefined) return startTopic(context, consumer, plan, { waitMs, listener });
   consumer.subscribe(plan.include, listener);
   return undefined;
 }
 
-/** Reads the range of --from and --to, in the partitions that have records there. */
+/** Assigns the partitions that have records between --from and --to. */
 async function startRange(
   context: CommandContext,
   consumer: Consumer,
@@ -114,7 +112,7 @@ async function matching(consumer: Consumer, pattern: RegExp): Promise<TopicParti
   );
 }
 
-async function startPlainly(
+async function startTopic(
   context: CommandContext,
   consumer: Consumer,
   plan: ConsumePlan,
@@ -129,7 +127,7 @@ async function startPlainly(
     const start = await startOffset(consumer, topic, plan.partition, plan.offset);
     consumer.assign([start]);
     if (start.offset !== undefined) return undefined;
-    // The partition has no leader yet. auto.offset.reset would begin elsewhere.
+    // The partition has no leader yet. Seek explicitly, because auto.offset.reset could choose another position.
     if (plan.offset === 'earliest') consumer.seekToBeginning();
     else consumer.seekToEnd();
   }

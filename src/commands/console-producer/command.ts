@@ -1,4 +1,4 @@
-/** `kts console-producer`: kafka-console-producer.sh. */
+/** `kts console-producer`, the equivalent of kafka-console-producer.sh. */
 
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -36,8 +36,8 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
 
   async run(): Promise<Delivery | undefined> {
     const { context, options } = this;
-    const word = this.strict ? undefined : (singleArgument(options, options.has('topic')) ?? defaultTopic(context));
-    const named = options.value('topic') ?? word;
+    const argument = this.strict ? undefined : (singleArgument(options, options.has('topic')) ?? defaultTopic(context));
+    const named = options.value('topic') ?? argument;
     if (named === undefined && this.strict) {
       throw usageError(
         'missing topic name',
@@ -50,7 +50,7 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
     const plan = await planProducer(context, options, names);
     const parser = await this.#parser(names.reader);
     let delivery: Delivery | undefined;
-    // Records that were read and not delivered are counted before the command gives up an address.
+    // When the command gives up on an unreachable address, the undelivered records are counted first.
     const giveUp = context.giveUp && ((error: Error) => void (delivery?.giveUp(error) || context.giveUp?.(error)));
     const cluster = connect(giveUp === undefined ? context : { ...context, giveUp }, {
       bootstrap,
@@ -61,14 +61,14 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
     const inBackground = isPlain ? linesInBackground(context.input(), plan.settings, this.strict) : () => undefined;
     const pieces = inBackground(0, false);
     try {
-      const topic = named ?? (await this.#ask(cluster));
+      const topic = named ?? (await this.#promptForTopic(cluster));
       if (options.has('dry-run')) {
-        const { rehearse } = await import('./dry-run.ts');
-        await rehearse({ context, cluster, topic, settings: plan.settings, parser });
+        const { dryRun } = await import('./dry-run.ts');
+        await dryRun({ context, cluster, topic, settings: plan.settings, parser });
         return undefined;
       }
       if (!this.strict) {
-        await awaitTopic(cluster, topic).catch((error: unknown) => this.#notRead(error, pieces !== undefined));
+        await awaitTopic(cluster, topic).catch((error: unknown) => this.#reportUnread(error, pieces !== undefined));
       }
       const producer = new Producer(cluster, plan.settings);
       this.#topic = topic;
@@ -90,11 +90,11 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
     }
   }
 
-  /** No broker has answered: the lines that wait in the input are reported before the error. */
-  async #notRead(error: unknown, isMuch: boolean): Promise<never> {
+  /** If no broker is reachable, reports how many input lines were not delivered. Then rethrows the error. */
+  async #reportUnread(error: unknown, isLarge: boolean): Promise<never> {
     const { context } = this;
     const input = context.input();
-    if (error instanceof UnreachableError && !isMuch && !input.isTerminal) {
+    if (error instanceof UnreachableError && !isLarge && !input.isTerminal) {
       const { unreadLines } = await import('./unread-lines.ts');
       const { lines, isCut } = await unreadLines(input, context.runtime);
       if (lines > 0) context.output.err(`kts: ${recordsWere(lines, isCut)} not delivered\n`);
@@ -102,7 +102,7 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
     throw error;
   }
 
-  async #ask(cluster: ClusterClient): Promise<string> {
+  async #promptForTopic(cluster: ClusterClient): Promise<string> {
     const { askForTopic } = await import('../../console/topics/ask.ts');
     const hint = 'kts console-producer TOPIC';
     return askForTopic(this.context, cluster, { question: 'Topic to write to:', hint });
@@ -129,22 +129,22 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
 
   async #deliver(delivery: Delivery, topic: string, maxBlockMs: number): Promise<void> {
     const isSync = this.options.has('sync');
-    const release = this.context.onStop((why: StopReason) => {
-      this.exitCode = why === 'SIGINT' ? 130 : why === 'SIGTERM' ? 143 : EXIT.failed;
+    const release = this.context.onStop((reason: StopReason) => {
+      this.exitCode = reason === 'SIGINT' ? 130 : reason === 'SIGTERM' ? 143 : EXIT.failed;
       delivery.stop();
     });
     try {
       await delivery.run();
     } catch (error) {
       if (error instanceof CommandError || !this.strict) {
-        // --sync reports its single record itself. When a line cannot be parsed it is named, and no later one was sent.
-        this.#tellUndelivered(topic, delivery.unacknowledged - (isSync ? 1 : 0));
+        // --sync reports its failed record separately. A parse error names its line, and no later line has been sent.
+        this.#reportUndelivered(topic, delivery.unacknowledged - (isSync ? 1 : 0));
         throw error;
       }
       const cause = timedOut(topic, error, maxBlockMs);
       if (isSync && cause instanceof KafkaError) throw notDelivered(cause);
       if (!(cause instanceof Error)) throw cause;
-      // Kafka's tool has read the lines by then, reports the failure in its log, and exits with 0.
+      // At this point Kafka's tool has read the lines. It logs the failure and exits with 0.
       this.#logFailure(topic, cause);
     } finally {
       release();
@@ -154,12 +154,12 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
 
   #logFailure(topic: string, error: Error): void {
     if (!this.strict || this.options.has('sync')) return;
-    const words = error instanceof CommandError ? withException(error) : javaText(error);
-    this.context.output.err(`ERROR Error when sending message to topic ${topic}: ${words}\n`);
+    const text = error instanceof CommandError ? withException(error) : javaText(error);
+    this.context.output.err(`ERROR Error when sending message to topic ${topic}: ${text}\n`);
   }
 
   /** Reports the undelivered records in addition to the error that ends the command. */
-  #tellUndelivered(topic: string, records: number, isCut = false): void {
+  #reportUndelivered(topic: string, records: number, isCut = false): void {
     if (records <= 0) return;
     const count = `${recordsWere(records, isCut)} not delivered to topic ${topic}`;
     this.context.output.err(this.strict ? `ERROR ${count}\n` : `kts: ${count}\n`);
@@ -169,17 +169,17 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
     if (delivery === undefined || delivery.undelivered === 0) return;
     const { undelivered, delivered, isCut, firstError } = delivery;
     if (this.strict) {
-      this.#tellUndelivered(this.#topic, undelivered, isCut);
+      this.#reportUndelivered(this.#topic, undelivered, isCut);
       return;
     }
     const partly = delivered > 0;
-    // The error for an address that was given up has its own hint.
-    const wayOut = firstError instanceof KtsError ? firstError : undefined;
-    const why = firstError === undefined ? '' : `: ${firstError.message}`;
-    throw new CommandError(`${recordsWere(undelivered, isCut)} not delivered${why}`, {
+    // The error for an unreachable address has its own hint and exit code.
+    const explained = firstError instanceof KtsError ? firstError : undefined;
+    const reason = firstError === undefined ? '' : `: ${firstError.message}`;
+    throw new CommandError(`${recordsWere(undelivered, isCut)} not delivered${reason}`, {
       stage: 'run',
-      exitCode: this.exitCode || (partly ? EXIT.partial : (wayOut?.exitCode ?? EXIT.failed)),
-      hint: partly ? `${recordsWere(delivered)} delivered` : (wayOut?.hint ?? 'nothing was delivered'),
+      exitCode: this.exitCode || (partly ? EXIT.partial : (explained?.exitCode ?? EXIT.failed)),
+      hint: partly ? `${recordsWere(delivered)} delivered` : (explained?.hint ?? 'nothing was delivered'),
       cause: firstError,
     });
   }
@@ -191,17 +191,17 @@ function recordsWere(count: number, isCut = false): string {
 }
 
 function notDelivered(error: Error): CommandError {
-  const words = javaText(error);
+  const text = javaText(error);
   return new CommandError(`a record was not delivered: ${error.message}`, {
     stage: 'run',
     exitCode: EXIT.refused,
-    strictText: words,
+    strictText: text,
     exception: 'java.util.concurrent.ExecutionException',
     cause: error,
   });
 }
 
-/** No broker has answered: the message of Kafka's producer without metadata. */
+/** Converts an unreachable cluster to the error that Kafka's producer reports when it gets no metadata. */
 function timedOut(topic: string, error: unknown, maxBlockMs: number): unknown {
   if (!(error instanceof UnreachableError)) return error;
   return toKafkaError(ErrorCode.REQUEST_TIMED_OUT, `Topic ${topic} not present in metadata after ${maxBlockMs} ms.`);

@@ -1,6 +1,6 @@
 /**
- * Sends the lines of the input to a topic and reports the outcome. Everything that was read and not acknowledged by a
- * broker counts as not delivered, also when the command is stopped.
+ * Sends the input lines to a topic and reports the outcome. Every line that was read but not acknowledged counts as
+ * undelivered, even if the command is stopped.
  */
 import { KtsError } from '../../base/kts-error.ts';
 import { toKafkaError } from '../../client/error-text.ts';
@@ -17,18 +17,21 @@ import { Feed, type FeedOptions } from './feed.ts';
 import { bytesBeforeText } from './input-encoding.ts';
 import { unreadLines } from './unread-lines.ts';
 
-/** How long records that were read are still delivered after Ctrl-C. */
-const STOP_MS = 5_000;
-/** The number of remaining records is printed after this time, because a second Ctrl-C ends the process at once. */
-const TELL_MS = 300;
-/** Input that still goes on this long after the first failure is told of it; shorter input hears of it at its end. */
-const FAILURE_MS = 1_000;
+/** How long delivery of the records already read continues after Ctrl-C. */
+const DRAIN_TIMEOUT_MS = 5_000;
+/** The number of pending records is printed after this delay, because a second Ctrl-C exits immediately. */
+const REPORT_DELAY_MS = 300;
+/**
+ * If the input is still open this long after the first failure, the failure is reported right away instead of only at
+ * the end.
+ */
+const FAILURE_REPORT_DELAY_MS = 1_000;
 
 export interface DeliveryOptions extends Pick<FeedOptions, 'parser' | 'pieces' | 'inBackground'> {
   readonly context: CommandContext;
   readonly producer: Producer;
   readonly topic: string;
-  /** For --sync, which waits for each record: converts the first error to the one that ends the command. */
+  /** Set for --sync, which waits for each record. Converts the first failure to the error that ends the command. */
   readonly syncError: ((error: Error) => Error) | undefined;
   /** Called at the first failure. */
   readonly onFirstFailure: (error: Error) => void;
@@ -36,17 +39,17 @@ export interface DeliveryOptions extends Pick<FeedOptions, 'parser' | 'pieces' |
 
 export class Delivery {
   readonly #options: DeliveryOptions;
-  readonly #over = Promise.withResolvers<void>();
+  readonly #finished = Promise.withResolvers<void>();
   #feed: Feed | undefined;
   #aborted: Error | undefined;
   #failureTimer: TimerHandle | undefined;
-  /** The number of records that were refused before they were given to the producer. */
-  #refused = 0;
+  /** The number of records that the producer rejected before sending them. */
+  #rejected = 0;
   /** The number of lines that were not read. */
   #unread = 0;
   delivered = 0;
   firstError: Error | undefined;
-  /** The input may have more lines than were counted. */
+  /** Whether the input may have more lines than were counted. */
   isCut = false;
 
   constructor(options: DeliveryOptions) {
@@ -55,7 +58,7 @@ export class Delivery {
 
   /** The number of records that no broker has acknowledged. */
   get unacknowledged(): number {
-    return (this.#feed?.records ?? 0) + this.#refused - this.delivered;
+    return (this.#feed?.records ?? 0) + this.#rejected - this.delivered;
   }
 
   /** The number of unacknowledged records and unsent lines. */
@@ -64,16 +67,17 @@ export class Delivery {
   }
 
   /**
-   * Resolves when every record has its outcome. Rejects when a line cannot be parsed, or when no record could be sent.
+   * Resolves when every record has been acknowledged or has failed. Rejects if a line cannot be parsed, or if no record
+   * could be sent.
    */
   async run(): Promise<void> {
     const { context, producer, topic } = this.#options;
-    // A spinner would disturb typing, so that it is shown only for a file or a pipe.
+    // A spinner would interfere with typing, so it is shown only when the input is a file or a pipe.
     const spinner = context.input().isTerminal
       ? undefined
       : startProgress(context, () => `${counted(this.delivered, 'record')} delivered to ${topic}`);
     try {
-      await Promise.race([this.#deliver(), this.#over.promise]);
+      await Promise.race([this.#deliver(), this.#finished.promise]);
     } catch (error) {
       // As in Kafka's tool, the lines before an invalid one are sent.
       await producer.close();
@@ -86,7 +90,7 @@ export class Delivery {
 
   async #deliver(): Promise<void> {
     const { producer, topic } = this.#options;
-    const bulk = await producer.bulk(topic, (result) => this.#ended(result));
+    const bulk = await producer.bulk(topic, (result) => this.#onResult(result));
     this.#feed = new Feed(this.#feedOptions(bulk));
     try {
       await this.#feed.run();
@@ -100,9 +104,9 @@ export class Delivery {
     const { context, syncError, parser, pieces, inBackground } = this.#options;
     const input = context.input();
     const { maxRequestBytes } = this.#options.producer.settings;
-    const onRefused = (error: unknown) => {
+    const onRejected = (error: unknown) => {
       if (!(error instanceof KafkaError)) throw error;
-      this.#refused++;
+      this.#rejected++;
       this.#failed(error);
       if (syncError !== undefined) throw syncError(error);
     };
@@ -117,12 +121,12 @@ export class Delivery {
       onBeginning: (bytes) => bytesBeforeText(context, bytes),
       prompt: input.isTerminal ? () => context.output.bytes(PROMPT, 0, 1) : () => undefined,
       afterRecord: syncError === undefined ? undefined : () => this.#sync(syncError),
-      onRefused,
+      onRejected,
       maxRequestBytes,
       onTooLong: (lineBytes) => {
         const size = batchSizeBound(null, { source: Buffer.alloc(0), start: 0, end: lineBytes }, []);
         const message = `The message is ${size} bytes when serialized which is larger than ${maxRequestBytes}, which is the value of the max.request.size configuration.`;
-        onRefused(toKafkaError(ErrorCode.MESSAGE_TOO_LARGE, message));
+        onRejected(toKafkaError(ErrorCode.MESSAGE_TOO_LARGE, message));
       },
     };
   }
@@ -132,7 +136,7 @@ export class Delivery {
     if (this.firstError !== undefined) throw syncError(this.firstError);
   }
 
-  #ended({ count, error }: BulkResult): void {
+  #onResult({ count, error }: BulkResult): void {
     if (error === null) this.delivered += count;
     else this.#failed(error);
   }
@@ -141,31 +145,31 @@ export class Delivery {
     if (this.firstError !== undefined) return;
     this.firstError = error;
     this.#options.onFirstFailure(error);
-    if (this.#aborted === undefined) this.#tellFailure(error);
+    if (this.#aborted === undefined) this.#reportFailure(error);
   }
 
-  #tellFailure({ message }: Error): void {
+  #reportFailure({ message }: Error): void {
     const { mode, output, runtime } = this.#options.context;
-    // The command has logged it in Kafka's words already.
+    // Strict mode has already logged the failure in Kafka's format.
     if (mode === 'strict') return;
-    const tell = () => output.err(`${lineStart(output)}kts: delivery is failing: ${message}\n`);
-    this.#failureTimer = runtime.timers.after(FAILURE_MS, tell, { unref: true });
+    const report = () => output.err(`${lineStart(output)}kts: delivery is failing: ${message}\n`);
+    this.#failureTimer = runtime.timers.after(FAILURE_REPORT_DELAY_MS, report, { unref: true });
   }
 
-  /** Stops reading. Records that were read get some seconds for their delivery. */
+  /** Stops reading, and allows a few seconds for the delivery of the records already read. */
   stop(): void {
     const { context } = this.#options;
     if (this.#feed === undefined) {
-      this.#over.resolve();
+      this.#finished.resolve();
       return;
     }
     context.input().stop();
-    context.runtime.timers.after(TELL_MS, () => this.#tellRest(), { unref: true });
+    context.runtime.timers.after(REPORT_DELAY_MS, () => this.#reportPending(), { unref: true });
     const late = () => this.giveUp(new KtsError('no broker acknowledged the records in time'));
-    context.runtime.timers.after(STOP_MS, late, { unref: true });
+    context.runtime.timers.after(DRAIN_TIMEOUT_MS, late, { unref: true });
   }
 
-  #tellRest(): void {
+  #reportPending(): void {
     const { mode, output } = this.#options.context;
     const { undelivered } = this;
     if (undelivered === 0) return;
@@ -173,7 +177,7 @@ export class Delivery {
     output.err(`${lineStart(output)}${mode === 'strict' ? 'WARN' : 'kts:'} ${rest}\n`);
   }
 
-  /** Fails everything that was not delivered with this error. Returns false when nothing was read yet. */
+  /** Fails all undelivered records with this error. Returns false if reading has not started. */
   giveUp(error: Error): boolean {
     if (this.#feed === undefined) return false;
     const { context, producer } = this.#options;
@@ -181,12 +185,12 @@ export class Delivery {
     this.#failed(error);
     context.input().stop();
     producer.abort(error);
-    // The feed may be waiting for input, and gets a moment to notice the end.
-    context.runtime.timers.after(TELL_MS, this.#over.resolve, { unref: true });
+    // The feed may be waiting for input. Allow it a moment to notice that the input has stopped.
+    context.runtime.timers.after(REPORT_DELAY_MS, this.#finished.resolve, { unref: true });
     return true;
   }
 
-  /** No broker has answered: the lines that wait in the input count as not delivered. */
+  /** If no broker was reachable, counts the lines that remain in the input as undelivered. */
   async countUnread(): Promise<void> {
     const { context, pieces } = this.#options;
     const input = context.input();

@@ -10,10 +10,10 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { feedLines } from './feed.ts';
 import type { LineParser } from './line-parser.ts';
 
-/** The most bytes that a single record in a batch takes beside its content. */
-const AROUND_BYTES = 100;
+/** An upper bound for the overhead of a batch with a single record. */
+const RECORD_OVERHEAD_BYTES = 100;
 
-export interface Rehearsal {
+export interface DryRunOptions {
   readonly context: CommandContext;
   readonly cluster: ClusterClient;
   readonly topic: string;
@@ -21,12 +21,12 @@ export interface Rehearsal {
   readonly parser: LineParser | undefined;
 }
 
-/** Prints the records and their partitions. Rejects when a record could not be sent. */
-export async function rehearse({ context, cluster, topic, settings, parser }: Rehearsal): Promise<void> {
+/** Prints a summary of the records and the target topic. Rejects if any record is too large to be sent. */
+export async function dryRun({ context, cluster, topic, settings, parser }: DryRunOptions): Promise<void> {
   const { maxRequestBytes } = { ...DEFAULT_PRODUCER_SETTINGS, ...settings };
   const sent = { records: 0, bytes: 0, keyed: 0, tooLarge: 0 };
   const count = (key: number, value: number): boolean => {
-    if (key + value + AROUND_BYTES > maxRequestBytes) sent.tooLarge++;
+    if (key + value + RECORD_OVERHEAD_BYTES > maxRequestBytes) sent.tooLarge++;
     sent.records++;
     sent.bytes += key + value;
     return true;
@@ -53,13 +53,13 @@ export async function rehearse({ context, cluster, topic, settings, parser }: Re
     afterRecord: undefined,
     maxRequestBytes,
     onTooLong: (lineBytes) => void count(0, lineBytes),
-    onRefused: (error) => {
+    onRejected: (error) => {
       throw error;
     },
   });
   const keys = sent.keyed === 0 ? '' : `, ${sent.keyed} of them with a key`;
   context.output.out(
-    `Would send ${counted(sent.records, 'record')} (${sent.bytes} bytes${keys}) to topic ${topic}${await whereTo(cluster, topic)}.\n`,
+    `Would send ${counted(sent.records, 'record')} (${sent.bytes} bytes${keys}) to topic ${topic}${await topicSuffix(cluster, topic)}.\n`,
   );
   if (sent.tooLarge === 0) return;
   throw new CommandError(`${counted(sent.tooLarge, 'record')} would be rejected: larger than max.request.size`, {
@@ -68,7 +68,7 @@ export async function rehearse({ context, cluster, topic, settings, parser }: Re
   });
 }
 
-async function whereTo(cluster: ClusterClient, topic: string): Promise<string> {
+async function topicSuffix(cluster: ClusterClient, topic: string): Promise<string> {
   await cluster.refresh([topic]);
   const view = cluster.metadata.topic(topic);
   if (view?.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return ', which does not exist yet';

@@ -1,7 +1,7 @@
 /**
- * Feeds lines to a producer: blocks of input are split at their line breaks and encoded in place. The event loop runs
- * after every few blocks, so that answers are processed while a large file is read. A thread reads and encodes the
- * plain lines of a large file.
+ * Feeds lines to a producer. Blocks of input are split at line breaks and encoded in place. The feed yields to the
+ * event loop every few blocks, so that responses are processed while a large file is read. For large inputs, a worker
+ * thread reads and encodes the plain lines.
  */
 import { isUtf8 } from 'node:buffer';
 import { Newlines } from '../../base/newlines.ts';
@@ -24,23 +24,23 @@ const CARRIAGE_RETURN = 13;
 export interface FeedOptions {
   readonly input: Input;
   readonly bulk: BulkWriter;
-  /** The pieces of a thread, if one processes the input from the beginning. */
+  /** The chunks from the worker thread, if a worker reads the input from the start. */
   readonly pieces: Pieces | undefined;
-  /** Called while lines are read here, to decide whether a thread should continue. */
+  /** Called periodically while this thread reads, to decide whether a worker should take over. */
   readonly inBackground: StartLines;
   readonly runtime: Runtime;
   /** Undefined when the whole line is the value. */
   readonly parser: LineParser | undefined;
-  /** As Java reads text: invalid UTF-8 becomes U+FFFD, and a single carriage return ends a line. */
+  /** Read text as Java does: invalid UTF-8 becomes U+FFFD, and a lone carriage return ends a line. */
   readonly asJava: boolean;
-  /** Called once with the beginning of the input. Returns how many bytes of it are not part of the text. */
+  /** Called once with the first bytes of the input. Returns the number of bytes to skip, such as a byte-order mark. */
   readonly onBeginning?: (bytes: Buffer) => number;
-  /** Printed before each line in a terminal. */
+  /** Prints the prompt before each line on a terminal. */
   readonly prompt: () => void;
   /** Called after each record, for --sync. */
   readonly afterRecord: (() => Promise<void>) | undefined;
-  /** Called for a record that cannot be sent at all. The feed continues when it returns. */
-  readonly onRefused: (error: unknown, valueBytes: number) => void;
+  /** Called for a record that the producer rejects immediately. The feed continues if the callback returns. */
+  readonly onRejected: (error: unknown, valueBytes: number) => void;
   /** The producer's `max.request.size`. A much longer line is discarded while it is read, instead of being buffered. */
   readonly maxRequestBytes: number;
   /** Called for a discarded line. The feed continues when it returns. */
@@ -51,16 +51,16 @@ export class Feed {
   readonly #options: FeedOptions;
   /** The number of records given to the producer. */
   records = 0;
-  /** The number of lines that a thread has read and that were not sent, including a last one without a line break. */
-  #leftBehind = 0;
-  /** The beginning of a line that was not read to its end yet. */
+  /** The number of lines that the worker has read but that were not sent, including an unterminated last line. */
+  #unsentLines = 0;
+  /** Holds the start of the current, incomplete line. */
   #buffer = Buffer.allocUnsafeSlow(SLICE_BYTES);
   #held = 0;
   #hasBegun = false;
   /** The number of bytes that were discarded from the current line because it is too long. */
   #discarded = 0;
-  /** The range of the current block that was not given to the producer yet. */
-  #givenTo = 0;
+  /** The range of the current block that has not been passed to the producer yet. */
+  #sentTo = 0;
   #end = 0;
 
   constructor(options: FeedOptions) {
@@ -74,24 +74,24 @@ export class Feed {
     if (this.#discarded > 0 && !isCut) this.#options.onTooLong(this.#discarded);
     const start = this.#held > 0 && !isCut ? this.#begin(this.#held) : this.#held;
     if (start === this.#held) return;
-    this.#leftBehind = 1;
+    this.#unsentLines = 1;
     await this.#line(this.#buffer, start, this.#held);
-    this.#leftBehind = 0;
+    this.#unsentLines = 0;
   }
 
-  /** The number of lines that were read and not given to the producer. */
+  /** The number of lines that have been read but not passed to the producer. */
   get left(): number {
-    return this.#leftBehind + countLines(this.#buffer.subarray(this.#givenTo, this.#end));
+    return this.#unsentLines + countLines(this.#buffer.subarray(this.#sentTo, this.#end));
   }
 
-  /** The position at which the text begins. */
+  /** Returns the position at which the text starts, after any byte-order mark. */
   #begin(end: number): number {
     if (this.#hasBegun) return 0;
     this.#hasBegun = true;
     return this.#options.onBeginning?.(this.#buffer.subarray(0, end)) ?? 0;
   }
 
-  /** Reads until the end, or until a thread takes over. */
+  /** Reads until the input ends or a worker takes over. */
   async #read(): Promise<Pieces | undefined> {
     const { input, bulk, inBackground } = this.#options;
     this.#options.prompt();
@@ -103,15 +103,15 @@ export class Feed {
       bulk.tick();
       if (bytes === 0) return undefined;
       total += bytes;
-      await this.#took(bytes);
+      await this.#processRead(bytes);
       if (slices % SLICES_PER_TURN !== 0) continue;
-      await this.#turn();
+      await this.#yieldToEventLoop();
       const pieces = inBackground(total, this.#held > 0 || this.#discarded > 0);
       if (pieces !== undefined) return pieces;
     }
   }
 
-  /** Each line is a value, and nothing happens between two lines. */
+  /** Whether every line is a plain value, with no parsing, prompt or wait between lines. */
   get #isPlain(): boolean {
     const { parser, afterRecord, input } = this.#options;
     return parser === undefined && afterRecord === undefined && !input.isTerminal;
@@ -124,12 +124,12 @@ export class Feed {
       try {
         await this.#takePiece(piece);
       } catch (error) {
-        if (piece.mark !== PASS_THROUGH) this.#leftBehind += piece.mark;
+        if (piece.mark !== PASS_THROUGH) this.#unsentLines += piece.mark;
         await this.#countRest(pieces);
         throw error;
       }
-      // While pieces are ready, only messages of the thread are processed. So the event loop gets a turn now and then.
-      if (taken % PIECES_PER_TURN === 0) await this.#turn();
+      // While the worker has chunks ready, only its messages are processed, so yield to the event loop periodically.
+      if (taken % PIECES_PER_TURN === 0) await this.#yieldToEventLoop();
     }
   }
 
@@ -138,22 +138,22 @@ export class Feed {
     bulk.tick();
     if (mark === PASS_THROUGH) {
       while (this.#held + bytes.length > this.#buffer.length) this.#grow();
-      await this.#took(bytes.copy(this.#buffer, this.#held));
+      await this.#processRead(bytes.copy(this.#buffer, this.#held));
     } else {
       while (!bulk.batch(bytes, mark)) await bulk.room();
       this.records += mark;
     }
   }
 
-  /** Counts the lines that the thread has read and that will not be sent. */
+  /** Counts the lines that the worker has read but that will not be sent. */
   async #countRest(pieces: Pieces): Promise<void> {
     pieces.stop();
     for (let piece = await pieces.next(); piece !== undefined; piece = await pieces.next()) {
-      this.#leftBehind += piece.mark === PASS_THROUGH ? countLines(piece.bytes) : piece.mark;
+      this.#unsentLines += piece.mark === PASS_THROUGH ? countLines(piece.bytes) : piece.mark;
     }
   }
 
-  #turn(): Promise<void> {
+  #yieldToEventLoop(): Promise<void> {
     return new Promise((resolve) => this.#options.runtime.timers.soon(resolve));
   }
 
@@ -161,11 +161,11 @@ export class Feed {
     this.#buffer = Buffer.concat([this.#buffer], this.#buffer.length * 2);
   }
 
-  /** This number of bytes was added to the buffer. */
-  async #took(bytes: number): Promise<void> {
+  /** Processes the `bytes` bytes that were just appended to the buffer. */
+  async #processRead(bytes: number): Promise<void> {
     const end = this.#discarded > 0 ? this.#discard(bytes) : this.#held + bytes;
     if (end === 0) return;
-    this.#givenTo = 0;
+    this.#sentTo = 0;
     this.#end = end;
     const rest = await this.#lines(this.#buffer, end);
     if (rest > 0) this.#buffer.copyWithin(0, rest, end);
@@ -203,7 +203,7 @@ export class Feed {
     return bytes - newline - 1;
   }
 
-  /** Sends the whole lines of buffer[0, end). Returns the start of the rest. */
+  /** Sends the complete lines in buffer[0, end). Returns the start of the incomplete last line. */
   async #lines(buffer: Buffer, end: number): Promise<number> {
     const { bulk, asJava } = this.#options;
     const last = buffer.lastIndexOf(NEWLINE, end - 1);
@@ -215,7 +215,7 @@ export class Feed {
     const newlines = new Newlines(whole);
     let at = this.#plainLines(bulk, whole, newlines, start);
     while (at < whole.length) {
-      this.#givenTo = at;
+      this.#sentTo = at;
       await bulk.room();
       at = this.#plainLines(bulk, whole, newlines, at);
     }
@@ -223,8 +223,8 @@ export class Feed {
   }
 
   /**
-   * Sends lines as values until there is no memory. Returns the start of the first line that was not sent. This loop is
-   * performance-critical.
+   * Sends lines as values until the producer's buffer is full. Returns the start of the first unsent line. This is the
+   * hot loop.
    */
   #plainLines(bulk: BulkWriter, whole: Buffer, newlines: Newlines, from: number): number {
     let start = from;
@@ -243,7 +243,7 @@ export class Feed {
       if (taken) this.records++;
       return taken;
     } catch (error) {
-      this.#options.onRefused(error, end - start);
+      this.#options.onRejected(error, end - start);
       return true;
     }
   }
@@ -251,7 +251,7 @@ export class Feed {
   async #slowLines(whole: Buffer, from: number): Promise<number> {
     let start = from;
     while (start < whole.length) {
-      this.#givenTo = start;
+      this.#sentTo = start;
       const newline = whole.indexOf(NEWLINE, start);
       const to = newline > start && whole[newline - 1] === CARRIAGE_RETURN ? newline - 1 : newline;
       await this.#line(whole, start, to);
@@ -260,11 +260,11 @@ export class Feed {
     return whole.length;
   }
 
-  /** Sends one line, which counts as several when it contains carriage returns that end lines. */
+  /** Sends one line. In strict mode, carriage returns split it into several records. */
   async #line(source: Buffer, start: number, end: number): Promise<void> {
     let from = start;
     if (this.#options.asJava) {
-      // The search ends with the line: behind it there may be a megabyte without a carriage return.
+      // Limit the search to this line, because a megabyte without any carriage return may follow it.
       const line = source.subarray(start, end);
       for (let at = line.indexOf(CARRIAGE_RETURN); at >= 0; at = line.indexOf(CARRIAGE_RETURN, from - start)) {
         await this.#record(source, from, start + at);
@@ -286,12 +286,12 @@ export class Feed {
     }
     const { key, value, headers } = parser?.parse(bytes, from, to) ?? NO_FIELDS;
     try {
-      const give = () => (parser === undefined ? bulk.value(bytes, from, to) : bulk.record(key, value, headers));
-      while (!give()) await bulk.room();
+      const append = () => (parser === undefined ? bulk.value(bytes, from, to) : bulk.record(key, value, headers));
+      while (!append()) await bulk.room();
       this.records++;
       await this.#options.afterRecord?.();
     } catch (error) {
-      this.#options.onRefused(error, parser === undefined ? to - from : value === null ? 0 : value.end - value.start);
+      this.#options.onRejected(error, parser === undefined ? to - from : value === null ? 0 : value.end - value.start);
     }
     this.#options.prompt();
   }

@@ -1,14 +1,14 @@
 /**
- * Detects how the input of console-producer was saved. Records are bytes and are sent unchanged, but a byte-order mark
- * is not part of the first record, and UTF-16 is refused before it reaches the topic. Kafka's tool sends both. So does
- * strict mode, with a warning.
+ * Detects the encoding of console-producer's input. Records are sent as raw bytes, but default mode removes a
+ * byte-order mark and rejects UTF-16 before it reaches the topic. Strict mode sends both unchanged, as Kafka's tool
+ * does, and prints a warning.
  */
 import { EXIT } from '../../base/kts-error.ts';
 import { looksLikeUtf16, textMark } from '../../base/text-encoding.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 
-/** Binary records may begin with the same two bytes, but do not consist of lines of UTF-16. */
+/** Binary records may start with the same two bytes as a UTF-16 mark, so look for UTF-16 text as well. */
 function hasLinesOf(encoding: string, bytes: Buffer): boolean {
   const newline = encoding === 'UTF-16LE' ? 0x0a00 : 0x000a;
   for (let at = 2; at + 1 < bytes.length; at += 2) if (bytes.readUInt16BE(at) === newline) return true;
@@ -17,14 +17,14 @@ function hasLinesOf(encoding: string, bytes: Buffer): boolean {
 
 const CONVERT = 'convert it first: iconv -f UTF-16 -t UTF-8';
 
-/** How many of the first bytes are not part of the text. */
+/** Returns the number of leading bytes that are not part of the text. */
 export function bytesBeforeText({ mode, output }: CommandContext, bytes: Buffer): number {
   const isStrict = mode === 'strict';
-  const say = (line: string) => output.err(`${isStrict ? 'WARN' : 'kts:'} ${line}\n`);
+  const warn = (line: string) => output.err(`${isStrict ? 'WARN' : 'kts:'} ${line}\n`);
   const mark = textMark(bytes);
   if (mark === undefined) {
     const encoding = looksLikeUtf16(bytes);
-    if (encoding !== undefined) say(`the input looks like ${encoding} and is sent unchanged; ${CONVERT}`);
+    if (encoding !== undefined) warn(`the input looks like ${encoding} and is sent unchanged; ${CONVERT}`);
     return 0;
   }
   if (mark.encoding !== 'UTF-8') {
@@ -36,9 +36,9 @@ export function bytesBeforeText({ mode, output }: CommandContext, bytes: Buffer)
         hint: CONVERT,
       });
     }
-    say(`the input is ${mark.encoding} and is sent unchanged; ${CONVERT}`);
+    warn(`the input is ${mark.encoding} and is sent unchanged; ${CONVERT}`);
     return 0;
   }
-  if (isStrict) say('the input begins with a byte-order mark, which becomes part of the first record');
+  if (isStrict) warn('the input begins with a byte-order mark, which becomes part of the first record');
   return isStrict ? 0 : mark.size;
 }

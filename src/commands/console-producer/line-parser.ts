@@ -1,6 +1,6 @@
 /**
- * Parses a line of console-producer's input into key, headers and value by the reader's properties. It works on byte
- * ranges of the input; only headers are copied and decoded.
+ * Splits an input line into headers, key and value according to the reader properties. It works on byte ranges of the
+ * input; only headers are copied and decoded.
  */
 import { EXIT } from '../../base/kts-error.ts';
 import type { Bytes, EncodedHeader } from '../../client/producer/batch-writer.ts';
@@ -24,8 +24,13 @@ export interface ParsedLine {
 }
 
 const KAFKA_EXCEPTION = 'org.apache.kafka.common.KafkaException: ';
+const MAX_EXCERPT_LENGTH = 120;
 
-function refuse(message: string, strictText: string, hint: string): CommandError {
+function excerpt(text: string): string {
+  return text.length > MAX_EXCERPT_LENGTH ? `${text.slice(0, MAX_EXCERPT_LENGTH)}…` : text;
+}
+
+function parseError(message: string, strictText: string, hint: string): CommandError {
   return new CommandError(message, {
     stage: 'run',
     exitCode: EXIT.failed,
@@ -46,8 +51,7 @@ function checkDistinct(pairs: readonly (readonly [string, string, string, string
 }
 
 /**
- * Kafka's tool takes the separator of headers for a regular expression, so that scripts write `\\|`. In default mode a
- * bar means a bar, too.
+ * Kafka's tool treats the headers separator as a regex, so scripts write `\\|`. Default mode also accepts a plain `|`.
  */
 function headersSeparatorOf(text: string, asJava: boolean): string | RegExp {
   if (!asJava) return text.replace(/^\\(?=[^a-z\d]$)/i, '');
@@ -58,7 +62,7 @@ function headersSeparatorOf(text: string, asJava: boolean): string | RegExp {
   }
 }
 
-/** Undefined when each line is a value without key and headers. */
+/** Returns undefined if every line is just a value, without a key or headers. */
 export function lineParserSettings(
   properties: ReadonlyMap<string, string>,
   { asJava = false }: { readonly asJava?: boolean } = {},
@@ -142,15 +146,15 @@ export class LineParser {
     return { source, start, end };
   }
 
-  /** Returns -1 when the separator is missing and that is to be ignored. */
-  #find(source: Buffer, from: number, lineStart: number, end: number, what: Buffer, name: string): number {
-    // The search ends with the line: behind it there may be a megabyte of others without the separator.
-    const found = what.length === 0 ? 0 : source.subarray(from, end).indexOf(what);
+  /** Returns the position of the separator, or -1 if it is missing and `ignore.error` is set. */
+  #find(source: Buffer, from: number, lineStart: number, end: number, separator: Buffer, name: string): number {
+    // Limit the search to this line, because a megabyte without the separator may follow it.
+    const found = separator.length === 0 ? 0 : source.subarray(from, end).indexOf(separator);
     if (found >= 0) return from + found;
     if (this.#settings.ignoreError) return -1;
     const line = source.toString('utf8', lineStart, end);
-    throw refuse(
-      `line ${this.#lines} has no ${name} '${what.toString()}': '${line}'`,
+    throw parseError(
+      `line ${this.#lines} has no ${name} '${separator.toString()}': '${excerpt(line)}'`,
       `No ${name} found on line number ${this.#lines}: '${line}'`,
       'use --reader-property ignore.error=true to send such lines as values',
     );
@@ -164,15 +168,15 @@ export class LineParser {
       const found = pair.indexOf(headerKeySeparator);
       if (found < 0) {
         if (ignoreError) return { key: Buffer.from(pair), value: null };
-        throw refuse(
-          `line ${this.#lines} has a header without '${headerKeySeparator}': '${pair}'`,
+        throw parseError(
+          `line ${this.#lines} has a header without '${headerKeySeparator}': '${excerpt(pair)}'`,
           `No header key separator found in pair '${pair}' on line number ${this.#lines}`,
           'use --reader-property ignore.error=true to treat it as a header with a null value',
         );
       }
       const name = pair.slice(0, found);
       if (name === marker) {
-        throw refuse(
+        throw parseError(
           `line ${this.#lines} has a header whose name is the null marker`,
           `Header keys should not be equal to the null marker '${marker}' as they can't be null`,
           'only header values may be null',
@@ -184,7 +188,7 @@ export class LineParser {
   }
 }
 
-/** Java's split leaves out empty pieces at the end, so that `a:1,` is one header. */
+/** Java's `split` drops trailing empty strings, so `a:1,` is one header. */
 function pairsOf(text: string, separator: string | RegExp): readonly string[] {
   const pairs = text.split(separator);
   if (pairs.length === 1) return pairs;

@@ -1,4 +1,4 @@
-/** `console-producer`: the options of kafka-console-producer.sh. */
+/** The options of kafka-console-producer.sh. */
 import { BOOTSTRAP, DRY_RUN, flag, HELP, maybe, tool, VERSION, value } from '../../console/options/table.ts';
 
 export const consoleProducerTable = tool({

@@ -1,18 +1,16 @@
-/**
- * Counts the lines that remain in an input after sending has ended. Lines that are not written yet are not waited for.
- */
+/** Counts the lines that remain in the input after sending has ended, without waiting for more input. */
 
 import type { Input } from '../../console/input.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 
 const QUIET_MS = 50;
-const MOST_BYTES = 1 << 26;
+const MAX_SCANNED_BYTES = 1 << 26;
 const SLICE_BYTES = 1 << 16;
 const NEWLINE = 10;
 
 export interface UnreadLines {
   readonly lines: number;
-  /** There may be more lines. */
+  /** Whether there may be more lines than were counted. */
   readonly isCut: boolean;
 }
 
@@ -21,7 +19,7 @@ export async function unreadLines(input: Input, runtime: Runtime): Promise<Unrea
   const quiet = () => new Promise<undefined>((resolve) => runtime.timers.after(QUIET_MS, () => resolve(undefined)));
   let lines = 0;
   let last = NEWLINE;
-  for (let total = 0; total < MOST_BYTES; ) {
+  for (let total = 0; total < MAX_SCANNED_BYTES; ) {
     const size = await Promise.race([input.read(slice, 0), quiet()]);
     if (size === undefined) break;
     // The last line may have no line break.

@@ -1,4 +1,4 @@
-/** `kts console-share-consumer`: kafka-console-share-consumer.sh. */
+/** `kts console-share-consumer`, the equivalent of kafka-console-share-consumer.sh. */
 import { WakeupError } from '../../client/consumer/consumer.ts';
 import type { AcknowledgeType } from '../../client/share-consumer/acknowledgements.ts';
 import { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
@@ -16,11 +16,11 @@ import { isClosedPipe } from '../../console/output.ts';
 import { gatherProperties, resolveRenamedOption } from '../../console/parser/property-options.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
-import { beginGroup } from '../../console/share-consumer/begin-group.ts';
 import { shareConsumerPlan } from '../../console/share-consumer/share-consumer-plan.ts';
+import { setStartPosition } from '../../console/share-consumer/start-position.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { consoleShareConsumerTable } from './options.ts';
-import { type PrintSharedOptions, printShared } from './print-shared.ts';
+import { type PollLoopOptions, pollAndPrint } from './poll-loop.ts';
 
 const CLIENT_ID = 'console-share-consumer';
 const DEFAULT_GROUP = 'console-share-consumer';
@@ -31,17 +31,17 @@ export default class ConsoleShareConsumer extends Command {
 
   static strictFailure(error: CommandError): StrictFailure {
     if (error.stage === 'usage') return { err: `${error.strictText}\n`, exitCode: 1 };
-    // Kafka's tool exits with 0 when the brokers refuse, and with 1 when it cannot begin or print.
-    const refused = error.cause instanceof KafkaError;
-    const text = refused ? failureText(error) : withException(error);
-    return { err: `ERROR ${text}\n`, exitCode: refused ? 0 : 1 };
+    // Kafka's tool exits with 0 after a broker error, and with 1 if it cannot start or cannot format a record.
+    const isBrokerError = error.cause instanceof KafkaError;
+    const text = isBrokerError ? failureText(error) : withException(error);
+    return { err: `ERROR ${text}\n`, exitCode: isBrokerError ? 0 : 1 };
   }
 
   async run(): Promise<void> {
     const { context, options } = this;
     const bootstrap = await bootstrapOf(context, options, 'Missing required argument "[bootstrap-server]"');
-    const word = this.strict ? undefined : (singleArgument(options, options.has('topic')) ?? defaultTopic(context));
-    const topic = options.value('topic') ?? word;
+    const argument = this.strict ? undefined : (singleArgument(options, options.has('topic')) ?? defaultTopic(context));
+    const topic = options.value('topic') ?? argument;
     if (topic === undefined) {
       const strictText = '--topic is a required argument';
       throw usageError('missing topic name', 'kts console-share-consumer TOPIC', strictText);
@@ -51,7 +51,7 @@ export default class ConsoleShareConsumer extends Command {
     const properties = await gatherProperties(context, options, { ...names, ofClient: true });
     const groupId = groupOf(options, properties, 'consumer-config') ?? DEFAULT_GROUP;
     properties.set('group.id', groupId);
-    // What was printed is acknowledged, whatever the properties say.
+    // Only printed records may be acknowledged, so this overrides the user's properties.
     properties.set('share.acknowledgement.mode', 'explicit');
     const { checked, settings } = await shareConsumerPlan(context, properties);
     const printing = await this.#printing(names.formatter);
@@ -70,9 +70,9 @@ export default class ConsoleShareConsumer extends Command {
         timeoutMs: options.integer('timeout-ms') ?? -1,
         rejectsErrors: options.has('reject-message-on-error'),
       };
-      if (options.has('from-beginning')) await beginGroup(cluster, groupId, 'earliest');
+      if (options.has('from-beginning')) await setStartPosition(cluster, groupId, 'earliest');
       consumer.subscribe([topic]);
-      await printShared({ context, consumer, ...printing, ...limits, type, progress });
+      await pollAndPrint({ context, consumer, ...printing, ...limits, type, progress });
       await close();
     } catch (error) {
       if (isClosedPipe(error)) throw error;
@@ -96,7 +96,7 @@ export default class ConsoleShareConsumer extends Command {
     return options.has('reject') ? 'reject' : options.has('release') ? 'release' : 'accept';
   }
 
-  /** The name under which each option was given: its current one or its old one. */
+  /** Returns the name, current or deprecated, under which each renamed option was given. */
   #names() {
     const { context, options } = this;
     const pick = (now: string, old: string) => {
@@ -110,13 +110,13 @@ export default class ConsoleShareConsumer extends Command {
     };
   }
 
-  async #printing(pairs: string): Promise<Pick<PrintSharedOptions, 'format' | 'gathering' | 'output'>> {
+  async #printing(pairs: string): Promise<Pick<PollLoopOptions, 'format' | 'bufferedFormat' | 'output'>> {
     const { context, options } = this;
     const output = new BulkOutput(context.output);
     if (options.has('output')) {
-      const { makeRecordFormat } = await import('../../console/consumer/own-output.ts');
-      const made = await makeRecordFormat(context, options, output);
-      if (made !== undefined) return { output, format: made.format, gathering: made };
+      const { makeRecordFormat } = await import('../../console/consumer/output-option.ts');
+      const selected = await makeRecordFormat(context, options, output);
+      if (selected !== undefined) return { output, format: selected.format, bufferedFormat: selected };
     }
     const format = await makeFormatter(
       {
@@ -129,7 +129,7 @@ export default class ConsoleShareConsumer extends Command {
       },
       output,
     );
-    return { output, format, gathering: undefined };
+    return { output, format, bufferedFormat: undefined };
   }
 
   render(): void {}

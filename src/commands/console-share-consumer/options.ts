@@ -1,4 +1,4 @@
-/** `console-share-consumer`: the options of kafka-console-share-consumer.sh. */
+/** The options of kafka-console-share-consumer.sh. */
 import { BOOTSTRAP, flag, HELP, tool, VERSION, value } from '../../console/options/table.ts';
 
 export const consoleShareConsumerTable = tool({

@@ -7,7 +7,7 @@ import {
   planCopy,
 } from '../../admin/records/copy/plan.ts';
 import { COPY_PREFIX, copyGroup, readCopied } from '../../admin/records/copy/progress.ts';
-import { type CopyTarget, describeOne, prepareTarget } from '../../admin/records/copy/target.ts';
+import { type CopyTarget, describeTopicIfExists, prepareTarget } from '../../admin/records/copy/target.ts';
 import { TopicCopy } from '../../admin/records/copy/topic-copy.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -76,7 +76,7 @@ export default class Copy extends Command<void> {
 
   async #copy(reader: RecordReader, { from, to }: TopicNames, { cluster, settings }: TargetCluster): Promise<void> {
     const { consumer } = reader.browser;
-    const source = await describeOne(consumer.cluster, from);
+    const source = await describeTopicIfExists(consumer.cluster, from);
     if (source === undefined)
       throw usageError(`'${from}' is a pattern, not a topic name`, 'kts copy copies one topic at a time');
     if (from === to && (await isSameCluster(consumer.cluster, cluster))) {

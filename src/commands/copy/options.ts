@@ -1,4 +1,4 @@
-/** `copy`: records from topic to topic. */
+/** The options of `kts copy`. */
 import { FROM, TO } from '../../console/options/records.ts';
 import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, tool, VERSION, value } from '../../console/options/table.ts';
 

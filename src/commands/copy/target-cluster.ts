@@ -1,4 +1,4 @@
-/** The second cluster of a command that works between two: from --to-bootstrap-server, --to-command-config, --to-profile. */
+/** Connects to the target cluster that --to-bootstrap-server, --to-command-config or --to-profile selects. */
 
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { ProducerSettings } from '../../client/producer/settings.ts';
@@ -16,7 +16,7 @@ export interface TargetCluster {
   readonly settings: Partial<ProducerSettings>;
 }
 
-/** Undefined when the options name no second cluster. */
+/** Returns undefined if the options do not name another cluster. */
 export async function connectTarget(
   context: CommandContext,
   options: ParsedOptions,

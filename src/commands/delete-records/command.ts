@@ -1,4 +1,4 @@
-/** `kts delete-records`: kafka-delete-records.sh. */
+/** `kts delete-records`, the equivalent of kafka-delete-records.sh. */
 import { type DeletedRecords, deleteRecordsBefore } from '../../admin/delete-records.ts';
 import { partitionText } from '../../admin/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
@@ -13,7 +13,7 @@ import { javaText } from '../../console/errors/java-exceptions.ts';
 import { partialFailure } from '../../console/errors/partial-failure.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { checkOffsets, offsetOfWord, readOffsetsToDelete } from './offsets-to-delete.ts';
+import { checkOffsets, parseOffsetArgument, readOffsetsToDelete } from './offsets-to-delete.ts';
 import { deleteRecordsTable } from './options.ts';
 
 const MISSING = 'Missing required argument "[bootstrap-server]"';
@@ -27,18 +27,18 @@ export default class DeleteRecords extends Command<readonly DeletedRecords[]> {
     const { context, options } = this;
     const cluster = await connectAdmin(context, options, MISSING);
     try {
-      return await this.#delete(cluster, await this.#wanted());
+      return await this.#delete(cluster, await this.#requestedOffsets());
     } finally {
       cluster.close();
     }
   }
 
-  async #wanted(): Promise<readonly RecordsToDelete[]> {
+  async #requestedOffsets(): Promise<readonly RecordsToDelete[]> {
     const { context, options } = this;
     const file = options.value('offset-json-file');
-    const words = this.strict ? [] : options.words.map(offsetOfWord);
-    const filed = file === undefined ? [] : await readOffsetsToDelete(context, file);
-    if (file !== undefined || words.length > 0) return checkOffsets([...words, ...filed]);
+    const words = this.strict ? [] : options.words.map(parseOffsetArgument);
+    const fromFile = file === undefined ? [] : await readOffsetsToDelete(context, file);
+    if (file !== undefined || words.length > 0) return checkOffsets([...words, ...fromFile]);
     throw usageError('missing offsets', 'for example kts delete-records orders:0:100', NO_FILE);
   }
 
@@ -47,7 +47,7 @@ export default class DeleteRecords extends Command<readonly DeletedRecords[]> {
       return await deleteRecordsBefore(cluster, wanted, { validateOnly: this.#dryRun });
     } catch (error) {
       if (!this.strict || !(error instanceof UnreachableError)) throw error;
-      // Kafka's tool says it of each partition.
+      // Kafka's tool reports the timeout for each partition.
       const timeout = toKafkaError(ErrorCode.REQUEST_TIMED_OUT, TIMEOUT);
       return wanted.map(({ topic, partition }) => ({ topic, partition, lowWatermark: undefined, error: timeout }));
     }
@@ -69,8 +69,8 @@ export default class DeleteRecords extends Command<readonly DeletedRecords[]> {
       } else if (this.#dryRun) this.print(`Would delete the records of ${name} before offset ${one.lowWatermark}.`);
       else this.print(`partition: ${name}\tlow_watermark: ${one.lowWatermark}`);
     }
-    const refused = this.strict ? undefined : this.#refused(outcomes);
-    if (refused !== undefined) throw refused;
+    const failure = this.strict ? undefined : this.#failure(outcomes);
+    if (failure !== undefined) throw failure;
   }
 
   override async show(outcomes: readonly DeletedRecords[]): Promise<Shown> {
@@ -83,12 +83,12 @@ export default class DeleteRecords extends Command<readonly DeletedRecords[]> {
       { head: this.#dryRun ? 'NEW START OFFSET' : 'START OFFSET', key: 'low_watermark', right: true },
     ];
     const cells = rows.flatMap((row) => (row.error === null ? [[row.topic, row.partition, row.lowWatermark]] : []));
-    const failure = this.#refused(outcomes);
+    const failure = this.#failure(outcomes);
     const data = this.#dryRun ? { dryRun: true, partitions: rows } : rows;
     return { data, sheets: [{ columns, rows: cells }], ...(failure === undefined ? {} : { failure }) };
   }
 
-  #refused(outcomes: readonly DeletedRecords[]): CommandError | undefined {
+  #failure(outcomes: readonly DeletedRecords[]): CommandError | undefined {
     const lines = outcomes.flatMap((one) =>
       one.error === null ? [] : [`${partitionText(one)}: ${one.error.message.replace(/\.$/, '')}`],
     );

@@ -1,4 +1,4 @@
-/** Up to which offsets `delete-records` deletes: Kafka's JSON, and in default mode what `get-offsets` prints. */
+/** Reads the offsets for `delete-records`: Kafka's JSON format or, in default mode, the output of `get-offsets`. */
 import { eachOnce, partitionText } from '../../admin/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import type { RecordsToDelete } from '../../client/admin/partitions.ts';
@@ -20,12 +20,12 @@ import { readText } from '../../console/files/text-file.ts';
 const VERSION = 1;
 const LINE = /^(?<topic>[^:\s]+):(?<partition>\d+):(?<offset>-?\d+)$/;
 
-/** Reads `TOPIC:PARTITION:OFFSET`. */
-export function offsetOfWord(word: string): RecordsToDelete {
-  const { topic, partition, offset } = LINE.exec(word)?.groups ?? {};
+/** Parses `TOPIC:PARTITION:OFFSET`. */
+export function parseOffsetArgument(argument: string): RecordsToDelete {
+  const { topic, partition, offset } = LINE.exec(argument)?.groups ?? {};
   if (topic !== undefined) return { topic, partition: Number(partition), beforeOffset: Number(offset) };
   throw usageError(
-    `'${word}' is not TOPIC:PARTITION:OFFSET`,
+    `'${argument}' is not TOPIC:PARTITION:OFFSET`,
     'for example orders:0:100; offset -1 deletes all records',
   );
 }
@@ -47,12 +47,12 @@ function offsetsOfJson(root: Readonly<Record<string, unknown>>): RecordsToDelete
   });
 }
 
-/** Refuses a partition that is named twice, because either offset could be meant. */
+/** Rejects a partition that is listed twice, because it would be unclear which offset applies. */
 export function checkOffsets(offsets: readonly RecordsToDelete[]): readonly RecordsToDelete[] {
   const seen = new Set<string>();
-  const double = offsets.filter((one) => seen.size === seen.add(partitionText(one)).size);
-  if (double.length === 0) return offsets;
-  const names = partitionsInSetOrder(eachOnce(double)).map(partitionText);
+  const duplicates = offsets.filter((one) => seen.size === seen.add(partitionText(one)).size);
+  if (duplicates.length === 0) return offsets;
+  const names = partitionsInSetOrder(eachOnce(duplicates)).map(partitionText);
   const strict = `Offset json file contains duplicate topic partitions: ${names.join(',')}`;
   throw fileError(`${names.join(', ')} is listed more than once`, strict);
 }
@@ -61,7 +61,7 @@ export async function readOffsetsToDelete(context: CommandContext, path: string)
   const text = await readText(context, path);
   const lines = text.split('\n').flatMap((line) => (line.trim() === '' ? [] : [line.trim()]));
   const isListed = context.mode === 'default' && lines.length > 0 && lines.every((line) => LINE.test(line));
-  if (isListed) return lines.map(offsetOfWord);
+  if (isListed) return lines.map(parseOffsetArgument);
   const json = parseJson(context, text, path, 'The input string is not a valid JSON');
   return inFile(path, () => offsetsOfJson(asObject(json)));
 }

@@ -1,4 +1,4 @@
-/** `delete-records`: the options of kafka-delete-records.sh. */
+/** The options of kafka-delete-records.sh. */
 import { BOOTSTRAP, COMMAND_CONFIG, DRY_RUN, HELP, OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
 
 export const deleteRecordsTable = tool({

@@ -1,4 +1,4 @@
-/** `kts get-offsets`: kafka-get-offsets.sh. */
+/** `kts get-offsets`, the equivalent of kafka-get-offsets.sh. */
 
 import { compareNames, inOrder, partitionText } from '../../admin/partition-list.ts';
 import { DATE_TIME_FORMS, parseTime } from '../../admin/records/time.ts';
@@ -31,7 +31,7 @@ const TIMES: ReadonlyMap<string, number> = new Map([
   ['earliest-pending-upload', OffsetSpec.earliestPendingUpload],
 ]);
 
-/** Kafka's tool has partition 10 before partition 2. */
+/** Kafka's tool sorts as text, so partition 10 comes before partition 2. */
 function inTextOrder(offsets: readonly TopicOffset[]): TopicOffset[] {
   return offsets.toSorted((a, b) => compareNames(partitionText(a), partitionText(b)));
 }
@@ -54,7 +54,7 @@ export default class GetOffsets extends Command<readonly TopicOffset[]> {
     const topic = named ?? (this.strict ? undefined : singleArgument(options, false));
     const cluster = await connectAdmin(context, options, MISSING);
     try {
-      const isMeant = partitionFilter(options, await this.#asNamed(cluster, topic));
+      const isMeant = partitionFilter(options, await this.#literalIfExisting(cluster, topic));
       const excludeInternal = options.has('exclude-internal-topics');
       const offsets = await topicOffsets(cluster, { isMeant, excludeInternal }, this.#timestamp());
       if (offsets !== undefined) return this.strict ? inTextOrder(offsets) : inOrder(offsets);
@@ -69,8 +69,11 @@ export default class GetOffsets extends Command<readonly TopicOffset[]> {
     }
   }
 
-  /** People delete records up to what is printed, and not those of topics whose names only look alike. */
-  async #asNamed(cluster: ClusterClient, topic: string | undefined): Promise<string | undefined> {
+  /**
+   * Treats the dots of an existing topic's name literally. The output may be piped to delete-records, so it must not
+   * include similarly named topics.
+   */
+  async #literalIfExisting(cluster: ClusterClient, topic: string | undefined): Promise<string | undefined> {
     if (this.strict || !topic?.includes('.')) return topic;
     return withNamesAsTheyAre(topic, await listTopics(cluster));
   }
@@ -90,7 +93,7 @@ export default class GetOffsets extends Command<readonly TopicOffset[]> {
     );
   }
 
-  /** Partitions without such an offset are left out. */
+  /** Partitions that have no matching offset are omitted. */
   render(offsets: readonly TopicOffset[]): void {
     for (const { topic, partition, errorCode, offset } of offsets) {
       if (errorCode === 0) {

@@ -1,4 +1,4 @@
-/** `get-offsets`: the options of kafka-get-offsets.sh. */
+/** The options of kafka-get-offsets.sh. */
 import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
 
 export const getOffsetsTable = tool({

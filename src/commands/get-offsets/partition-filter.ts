@@ -1,13 +1,13 @@
-/** The partitions that the arguments of kafka-get-offsets.sh select. */
+/** Builds the partition filter from the options of kafka-get-offsets.sh. */
 import type { TopicPartition } from '../../client/offsets.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { patternOf } from '../../console/topics/select.ts';
 
-type IsMeant = (one: TopicPartition) => boolean;
+type PartitionPredicate = (one: TopicPartition) => boolean;
 
-/** `topic` is from --topic or an argument. */
-export function partitionFilter(options: ParsedOptions, topic: string | undefined): IsMeant {
+/** `topic` comes from --topic or from the positional argument. */
+export function partitionFilter(options: ParsedOptions, topic: string | undefined): PartitionPredicate {
   const rules = options.value('topic-partitions');
   const partitions = options.value('partitions');
   if (rules === undefined) return namedPartitions(topic, partitions);
@@ -19,7 +19,7 @@ export function partitionFilter(options: ParsedOptions, topic: string | undefine
   return (one) => isMeant.some((rule) => rule(one));
 }
 
-function namedPartitions(topic: string | undefined, partitions: string | undefined): IsMeant {
+function namedPartitions(topic: string | undefined, partitions: string | undefined): PartitionPredicate {
   const isTopic = topic === undefined ? null : patternOf(topic);
   const words = partitions?.split(',').map((word) => word.trim());
   if (words?.some((word) => !/^\d+$/.test(word))) {
@@ -30,8 +30,8 @@ function namedPartitions(topic: string | undefined, partitions: string | undefin
   return (one) => (isTopic?.test(one.topic) ?? true) && (wanted?.has(one.partition) ?? true);
 }
 
-/** Accepts `TOPIC`, `TOPIC:N` and `TOPIC:FROM-TO`, where TO is excluded. Each part may be empty. */
-function parseRule(text: string): IsMeant {
+/** Parses `TOPIC`, `TOPIC:N` or `TOPIC:FROM-TO`, where TO is exclusive. Any part may be empty. */
+function parseRule(text: string): PartitionPredicate {
   const found = /^([^:]*)(?::(?:(\d*)|(\d*)-(\d*)))?$/.exec(text.trim());
   if (found === null) {
     const exception = 'org.apache.kafka.tools.TerseException';

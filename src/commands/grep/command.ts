@@ -11,19 +11,19 @@ import { type RecordReader, topicArguments, withRecordReader } from '../../conso
 import { type ContextSizes, GrepContext } from './grep-context.ts';
 import { grepTable } from './options.ts';
 
-/** As grep ends: with 0 when something was found. */
+/** As with grep, the exit code is 1 if nothing matched. */
 const NOT_FOUND = 1;
 const PARTS: readonly RecordPart[] = ['key', 'value', 'headers'];
 
 interface Found {
-  /** The matches by topic; a topic without any has 0. */
+  /** The number of matches by topic, including topics without a match. */
   readonly counts: ReadonlyMap<string, number>;
 }
 
 export default class Grep extends Command<Found> {
   static readonly table = grepTable;
   static readonly handlesOutput = true;
-  /** grep ends with 2 after any error. */
+  /** As with grep, any error exits with 2. */
   static readonly errorExitCode = 2;
 
   async run(): Promise<Found> {
@@ -40,14 +40,14 @@ export default class Grep extends Command<Found> {
       const counts = new Map(reader.topics.map((topic) => [topic, 0]));
       const matches = this.#matches(search, counts);
       const sizes = this.#context();
-      const around = new GrepContext(sizes, format.format);
-      const accepts = this.#withContext(reader, around, matches);
+      const matchContext = new GrepContext(sizes, format.format);
+      const accepts = this.#withContext(reader, matchContext, matches);
       const isDirect = !options.has('invert-match') && sizes.before + sizes.after === 0;
       if (range.starts.length > 0) {
         await reader.print(range, format, {
           accepts: isDirect ? matches : accepts,
           acceptsBatch: isDirect ? search.mayMatch : undefined,
-          // The records behind a match are printed, too, and do not count.
+          // Context records after a match are printed too, but must not count towards the limit.
           maxRecords: options.has('quiet') ? 1 : sizes.after > 0 ? undefined : options.integer('max-count'),
         });
       }
@@ -55,14 +55,14 @@ export default class Grep extends Command<Found> {
     });
   }
 
-  /** Reading ends with the last match and what belongs to it. */
-  #withContext({ progress }: RecordReader, around: GrepContext, matches: RecordFilter): RecordFilter {
+  /** Adds context records to the matches, and stops reading after the context of the last allowed match. */
+  #withContext({ progress }: RecordReader, matchContext: GrepContext, matches: RecordFilter): RecordFilter {
     let left = this.options.integer('max-count') ?? Number.POSITIVE_INFINITY;
     return (...record) => {
       const isMatch = left > 0 && matches(...record);
       if (isMatch) left--;
-      const isShown = around.isShown(isMatch, ...record);
-      if (left <= 0 && !around.isOpen) progress.stopped = true;
+      const isShown = matchContext.isShown(isMatch, ...record);
+      if (left <= 0 && !matchContext.isOpen) progress.stopped = true;
       return isShown;
     };
   }

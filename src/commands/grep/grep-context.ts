@@ -1,11 +1,11 @@
-/** The records around a match, as grep prints lines around one: those of the same partition. */
+/** Tracks the context of matches, as grep does for lines. Context records come from the partition of the match. */
 
 import { copyRecord, type RecordView, type RecordVisitor } from '../../admin/records/record-view.ts';
 import { partitionKey } from '../../client/offsets.ts';
 
-interface Around {
+interface PartitionContext {
   before: RecordView[];
-  /** How many of the next records belong to the last match. */
+  /** The number of upcoming records that are context of the last match. */
   open: number;
 }
 
@@ -17,22 +17,22 @@ export interface ContextSizes {
 export class GrepContext {
   readonly #sizes: ContextSizes;
   readonly #print: RecordVisitor;
-  readonly #partitions = new Map<string, Around>();
+  readonly #partitions = new Map<string, PartitionContext>();
 
-  /** `print` gets the records before a match; the caller prints the others. */
+  /** `print` receives the context records before a match. The caller prints the match and the records after it. */
   constructor(sizes: ContextSizes, print: RecordVisitor) {
     this.#sizes = sizes;
     this.#print = print;
   }
 
-  /** Whether records behind a match are still to come. */
+  /** Whether any partition still owes context records after a match. */
   get isOpen(): boolean {
     return this.#partitions.values().some(({ open }) => open > 0);
   }
 
-  /** Whether the record is printed. */
+  /** Returns whether the caller should print the record. */
   isShown(isMatch: boolean, record: RecordView, partition: number, topic: string): boolean {
-    const around = this.#around(topic, partition);
+    const around = this.#contextOf(topic, partition);
     if (isMatch) {
       for (const one of around.before.splice(0)) this.#print(one, partition, topic);
       around.open = this.#sizes.after;
@@ -47,7 +47,7 @@ export class GrepContext {
     return false;
   }
 
-  #around(topic: string, partition: number): Around {
+  #contextOf(topic: string, partition: number): PartitionContext {
     const key = partitionKey(topic, partition);
     const known = this.#partitions.get(key);
     if (known !== undefined) return known;

@@ -17,8 +17,8 @@ import { perfProperties } from '../../console/perf/perf-properties.ts';
 import { wantedRecords } from '../../console/perf/read-load.ts';
 import { sharedSheet } from '../../console/perf/sheets.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
-import { beginGroup } from '../../console/share-consumer/begin-group.ts';
 import { shareConsumerPlan } from '../../console/share-consumer/share-consumer-plan.ts';
+import { setStartPosition } from '../../console/share-consumer/start-position.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { shareConsumerPerfTestTable } from './options.ts';
 import { readShared, SHARED_HEADER, type SharedPlan, type SharedRead, sharedLine } from './read-shared.ts';
@@ -58,7 +58,7 @@ export default class ShareConsumerPerfTest extends PerfCommand<Measured> {
     try {
       // A share consumer retries forever, so an unreachable cluster would look like an empty topic.
       if (!this.strict) await (clusters[0] as ClusterClient).refresh([]);
-      if (options.has('from-beginning')) await beginGroup(clusters[0] as ClusterClient, groupId, 'earliest');
+      if (options.has('from-beginning')) await setStartPosition(clusters[0] as ClusterClient, groupId, 'earliest');
       const read = await readShared(consumers, plan, stop);
       if (read.total.records < plan.records && Number.isFinite(plan.records) && !stop.isRequested)
         this.warnAboutTimeout(plan.timeoutMs);

@@ -11,8 +11,8 @@ import { defaultTopic } from '../../console/connection/profiles.ts';
 import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
-import { beginGroup } from '../../console/share-consumer/begin-group.ts';
 import { shareConsumerPlan } from '../../console/share-consumer/share-consumer-plan.ts';
+import { setStartPosition } from '../../console/share-consumer/start-position.ts';
 import { reportConsumerFailure, runConsumerLifecycle } from '../../console/verifiable/consumer-lifecycle.ts';
 import { Events, verifiableFailure } from '../../console/verifiable/events.ts';
 import { verifiableShareConsumerTable } from './options.ts';
@@ -73,7 +73,7 @@ export default class VerifiableShareConsumer extends Command {
         strictText: `Unknown auto offset reset strategy: ${value}`,
       });
     }
-    await beginGroup(cluster, groupId, value);
+    await setStartPosition(cluster, groupId, value);
     events.print('offset_reset_strategy_set', { offsetResetStrategy: value });
   }
 

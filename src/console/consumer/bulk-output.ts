@@ -1,40 +1,40 @@
 /**
- * Collects records in large pieces for stdout. Large outputs are written by a separate thread, so that the next piece
- * is filled while the reader of a pipe takes the last one.
+ * Buffers output for stdout in large chunks. For large outputs, a worker thread writes one chunk while the next one is
+ * being filled, so a slow pipe reader does not stall formatting.
  */
 import { BackgroundWriter } from '../../runtime/terminal/background-writer.ts';
 import type { Output } from '../output.ts';
 
-const PIECE_BYTES = 1 << 18;
-/** The number of full pieces after which a thread is worth its start. */
-const FULL_PIECES = 8;
+const CHUNK_BYTES = 1 << 18;
+/** The number of full chunks after which starting a worker is worthwhile. */
+const CHUNKS_BEFORE_WORKER = 8;
 
 export class BulkOutput {
   readonly #output: Output;
-  /** Set once the thread runs. */
+  /** Set once the worker is running. */
   #background: BackgroundWriter | undefined;
   #starting: BackgroundWriter | undefined;
-  #buffer: Buffer = Buffer.allocUnsafeSlow(PIECE_BYTES);
+  #buffer: Buffer = Buffer.allocUnsafeSlow(CHUNK_BYTES);
   #used = 0;
-  /** The number of pieces handed over, including those that the thread has not written yet. */
-  #pieces = 0;
-  #fullPieces = 0;
-  /** The number of pieces that were written before the thread was started. */
+  /** The number of submitted chunks, including those that the worker has not written yet. */
+  #chunks = 0;
+  #fullChunks = 0;
+  /** The number of chunks that were written before the worker started. */
   #written = 0;
 
   constructor(output: Output) {
     this.#output = output;
   }
 
-  /** Adds a copy of the bytes. */
+  /** Appends a copy of the bytes. */
   bytes(source: Uint8Array, start: number, length: number): void {
     let from = start;
     for (let left = length; left > 0; ) {
-      if (this.#used === PIECE_BYTES) this.#turn();
-      const some = Math.min(left, PIECE_BYTES - this.#used);
-      this.#copy(source, from, some);
-      from += some;
-      left -= some;
+      if (this.#used === CHUNK_BYTES) this.#submitChunk();
+      const size = Math.min(left, CHUNK_BYTES - this.#used);
+      this.#copy(source, from, size);
+      from += size;
+      left -= size;
     }
   }
 
@@ -46,9 +46,9 @@ export class BulkOutput {
     this.#used = at + length;
   }
 
-  /** Adds a value and the byte that ends its line. */
+  /** Appends a value followed by a one-byte line ending. */
   line(source: Buffer, start: number, length: number, ending: number): void {
-    if (this.#used + length + 1 > PIECE_BYTES) {
+    if (this.#used + length + 1 > CHUNK_BYTES) {
       this.bytes(source, start, length);
       this.byte(ending);
       return;
@@ -63,42 +63,42 @@ export class BulkOutput {
   }
 
   byte(value: number): void {
-    if (this.#used === PIECE_BYTES) this.#turn();
+    if (this.#used === CHUNK_BYTES) this.#submitChunk();
     this.#buffer[this.#used++] = value;
   }
 
-  /** Hands over everything so far. */
+  /** Submits the buffered bytes for writing, without waiting for the worker. */
   submit(): void {
-    if (this.#used > 0) this.#turn();
+    if (this.#used > 0) this.#submitChunk();
   }
 
-  /** Writes everything so far. */
+  /** Writes all buffered bytes and waits until they are written. */
   flush(): void {
     this.submit();
     this.#background?.drain();
   }
 
-  /** A ticket for all bytes so far, with which their writing can be checked. */
+  /** Identifies the bytes appended so far. Pass it to `isWritten` to check whether they have been written. */
   get ticket(): number {
-    return this.#used > 0 ? this.#pieces + 1 : this.#pieces;
+    return this.#used > 0 ? this.#chunks + 1 : this.#chunks;
   }
 
   isWritten(ticket: number): boolean {
     return ticket <= this.#written + (this.#background?.written ?? 0);
   }
 
-  #turn(): void {
+  #submitChunk(): void {
     const end = this.#used;
     this.#used = 0;
-    this.#pieces++;
+    this.#chunks++;
     if (this.#background !== undefined) {
       this.#background.give(end);
       this.#buffer = this.#background.piece();
       return;
     }
     this.#output.bytes(this.#buffer, 0, end);
-    this.#written = this.#pieces;
-    if (end === PIECE_BYTES && ++this.#fullPieces === FULL_PIECES) this.#starting = inBackground(this.#output);
+    this.#written = this.#chunks;
+    if (end === CHUNK_BYTES && ++this.#fullChunks === CHUNKS_BEFORE_WORKER) this.#starting = inBackground(this.#output);
     if (this.#starting?.isReady !== true) return;
     this.#background = this.#starting;
     this.#buffer = this.#background.piece();
@@ -108,9 +108,9 @@ export class BulkOutput {
 function inBackground({ descriptor, outIsTerminal }: Output): BackgroundWriter | undefined {
   if (descriptor === undefined || outIsTerminal) return undefined;
   try {
-    return new BackgroundWriter(descriptor, PIECE_BYTES);
+    return new BackgroundWriter(descriptor, CHUNK_BYTES);
   } catch {
-    // The thread cannot be started, because of a limit of tasks or Node's permissions.
+    // A thread limit or Node's permission model prevents starting the worker.
     return undefined;
   }
 }

@@ -1,4 +1,4 @@
-/** Creates the consumer's settings from the arguments of console-consumer, checked like in Kafka's consumer. */
+/** Builds the consumer settings from the options of console-consumer, and validates them as Kafka's consumer does. */
 import { EXIT } from '../../base/kts-error.ts';
 import type { ConsumerSettings } from '../../client/consumer/settings.ts';
 import type { CommandContext } from '../command.ts';
@@ -11,7 +11,7 @@ function warning(old: string, now: string): string {
   return `Option --${old} is deprecated and will be removed in a future version. Use --${now} instead.`;
 }
 
-/** The name under which each option was given: its current one or its old one. */
+/** Returns the name, current or deprecated, under which each renamed option was given. */
 export function consumerOptionNames(context: CommandContext, options: ParsedOptions) {
   const formatter = resolveRenamedOption(context, options, {
     now: 'formatter-property',
@@ -39,7 +39,10 @@ export interface ConsumerPlan {
   readonly settings: Partial<ConsumerSettings>;
 }
 
-/** `oldFile`: the old name of the option for a file, which the message of Kafka's tool has. */
+/**
+ * Returns the group id. `oldFile` is the deprecated name of the config file option, which Kafka's error message
+ * mentions.
+ */
 export function groupOf(
   options: ParsedOptions,
   properties: ReadonlyMap<string, string>,
@@ -80,11 +83,12 @@ export async function planConsumer(
   if (options.has('isolation-level')) properties.set('isolation.level', options.value('isolation-level') as string);
   const given = groupOf(options, properties);
   if (given !== undefined && options.has('partition')) throw groupAndPartition();
-  const group = given === undefined ? groupOfItsOwn(context, properties) : { groupId: given };
+  const group = given === undefined ? generatedGroup(context, properties) : { groupId: given };
   if (properties.size > 0) properties.set('group.id', group.groupId);
   const checked = await checkProperties(context, 'consumer', properties);
   const settings = checked === undefined ? {} : await settingsFrom(checked);
-  // What a range has lost to a deletion is passed over, and not the rest of it as well.
+  // If part of a range is deleted while it is read, continue with the oldest remaining record instead of skipping the
+  // rest.
   const isFromBeginning = options.has('from-beginning') || ((options.has('from') || options.has('to')) && !reset);
   return { checked, settings: { ...settings, ...group, ...(isFromBeginning ? FROM_BEGINNING : {}) } };
 }
@@ -92,8 +96,10 @@ export async function planConsumer(
 const FROM_BEGINNING = { offsetReset: 'earliest' } as const;
 const GENERATED_GROUPS = 100_000;
 
-/** Without a group Kafka's tool uses a random one, and commits to it only when that is configured. */
-function groupOfItsOwn(context: CommandContext, properties: ReadonlyMap<string, string>) {
+/**
+ * Without a group id, Kafka's tool generates one, and commits offsets only if `enable.auto.commit` is set explicitly.
+ */
+function generatedGroup(context: CommandContext, properties: ReadonlyMap<string, string>) {
   const groupId = `console-consumer-${context.runtime.random.int(GENERATED_GROUPS)}`;
   const commits = properties.get('enable.auto.commit')?.trim().toLowerCase() === 'true';
   return commits ? { groupId } : { groupId, autoCommit: false, exclusive: true };

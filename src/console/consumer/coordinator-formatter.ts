@@ -1,5 +1,5 @@
 /**
- * Kafka's formatters of internal topics: each record of the wanted types is printed as JSON, without a separator.
+ * Kafka's formatters for internal topics. Each record of a matching type is printed as JSON, without a separator.
  * Records of unknown types and records without a key are skipped.
  */
 import { EXIT } from '../../base/kts-error.ts';
@@ -43,7 +43,7 @@ function topicOf(className: string): Topic | undefined {
   }
 }
 
-/** Undefined for any other class. */
+/** Returns undefined if the class is not a formatter for an internal topic. */
 export function coordinatorFormatter(className: string, output: BulkOutput): FormatRecord | undefined {
   const topic = topicOf(className);
   if (topic === undefined) return undefined;
@@ -78,7 +78,7 @@ function versionedJson(message: Message, bytes: Buffer): string {
   return `{"version":${version},"data":${bodyJson(message, bytes, version)}}`;
 }
 
-/** The part of a record that follows its type or version. */
+/** Converts the bytes after the two-byte type or version to JSON. */
 function bodyJson(message: Message, bytes: Buffer, version: number): string {
   const json = messageJson(message, version, decodeMessage(message, version, bytes, 2));
   return message === transaction.transactionLogValue ? withStatusNames(json) : json;
@@ -89,12 +89,12 @@ function readable<T>(offset: number, read: () => T): T {
     return read();
   } catch (cause) {
     const text = `Could not read record at offset ${offset} due to: ${(cause as Error).message}`;
-    throw new CommandError(`the record at offset ${offset} cannot be read: ${(cause as Error).message}`, {
+    throw new CommandError(`cannot decode the record at offset ${offset}: ${(cause as Error).message}`, {
       stage: 'run',
       exitCode: EXIT.failed,
       strictText: text,
       exception: 'java.lang.RuntimeException',
-      hint: 'is this the topic that the formatter is for? --skip-message-on-error passes over such records',
+      hint: 'check that the formatter matches the topic, or use --skip-message-on-error to skip such records',
     });
   }
 }

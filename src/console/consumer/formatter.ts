@@ -1,5 +1,5 @@
 /**
- * The formatters of records: Kafka's default one with all of its properties, one that prints nothing, and those of
+ * Record formatters: Kafka's default formatter with all its properties, the no-op formatter, and the formatters for
  * internal topics.
  */
 
@@ -10,9 +10,9 @@ import type { RecordCursor } from '../../protocol/batch/record.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import type { BulkOutput } from './bulk-output.ts';
 
-/** The fields that are printed. The value stands in `bytes`. */
+/** The fields that a formatter prints. `bytes` is the buffer that contains the value. */
 export interface PrintedRecord extends RecordView, Pick<RecordCursor, 'bytes' | 'valueStart' | 'valueLength'> {
-  /** Of records of share groups. */
+  /** Set only for records from a share group. */
   readonly deliveryCount?: number;
 }
 
@@ -28,9 +28,9 @@ export interface FormatterOptions {
   readonly properties: ReadonlyMap<string, string>;
   readonly keyDeserializer: string | undefined;
   readonly valueDeserializer: string | undefined;
-  /** Like in Kafka's formatter, the deserializer gets the text that stands for null. */
+  /** As in Kafka's formatter, pass the null literal through the deserializer. */
   readonly asJava: boolean;
-  /** Reports a class that does not exist. */
+  /** Reports an unknown class or a misspelt property. */
   readonly warn: (message: string) => void;
 }
 
@@ -50,15 +50,15 @@ export async function makeFormatter(options: FormatterOptions, output: BulkOutpu
   if (name === NOTHING) return () => undefined;
   if (name !== DEFAULT && name !== LOGGING) {
     const { coordinatorFormatter } = await import('./coordinator-formatter.ts');
-    const ofInternalTopic = coordinatorFormatter(name, output);
-    if (ofInternalTopic !== undefined) return ofInternalTopic;
+    const internalFormatter = coordinatorFormatter(name, output);
+    if (internalFormatter !== undefined) return internalFormatter;
     throw usageError(`unknown formatter ${name}`, `the default is ${DEFAULT}`, name);
   }
   const { properties } = options;
   if (!options.asJava) warnOfMisspelt(options);
-  const on = (key: string, without: boolean) => {
+  const on = (key: string, defaultValue: boolean) => {
     const value = properties.get(key);
-    return value === undefined ? without : value.trim().toLowerCase() === 'true';
+    return value === undefined ? defaultValue : value.trim().toLowerCase() === 'true';
   };
   const printing: Printing = {
     timestamp: on('print.timestamp', false),
@@ -98,7 +98,7 @@ const PROPERTIES = [
   ...['key.deserializer', 'value.deserializer', 'headers.deserializer'],
 ];
 
-/** Others may belong to a deserializer, so only what resembles a known property is reported. */
+/** Unknown properties may belong to a deserializer, so only those that resemble a known property are reported. */
 function warnOfMisspelt({ properties, warn }: FormatterOptions): void {
   for (const key of properties.keys()) {
     const near = PROPERTIES.includes(key) ? undefined : nearestWord(key, PROPERTIES);
@@ -132,7 +132,7 @@ function plainValues(output: BulkOutput, nullLiteral: Buffer, ending: number): F
   };
 }
 
-interface Words {
+interface FormatSettings {
   readonly keySeparator: Buffer;
   readonly headersSeparator: Buffer;
   readonly lineSeparator: Buffer;
@@ -147,14 +147,14 @@ interface Words {
 
 type Datum = (bytes: Buffer | null, deserialize: Deserialize | undefined) => string | Buffer;
 
-function allFields(output: BulkOutput, printing: Printing, words: Words): FormatRecord {
+function allFields(output: BulkOutput, printing: Printing, settings: FormatSettings): FormatRecord {
   const put = (text: string | Buffer): void => {
     const bytes = typeof text === 'string' ? Buffer.from(text) : text;
     output.bytes(bytes, 0, bytes.length);
   };
   const datum: Datum = (bytes, deserialize) =>
     bytes === null
-      ? ((words.asJava ? deserialize?.(words.nullLiteral) : undefined) ?? words.nullLiteral)
+      ? ((settings.asJava ? deserialize?.(settings.nullLiteral) : undefined) ?? settings.nullLiteral)
       : (deserialize?.(bytes) ?? bytes);
   const fields: ((record: PrintedRecord, partition: number) => void)[] = [];
   if (printing.timestamp) fields.push((record) => put(timestampText(record)));
@@ -162,16 +162,16 @@ function allFields(output: BulkOutput, printing: Printing, words: Words): Format
   if (printing.offset) fields.push((record) => put(`Offset:${record.offset}`));
   if (printing.delivery) fields.push((record) => put(`Delivery:${record.deliveryCount ?? 'NOT_PRESENT'}`));
   if (printing.epoch) fields.push(() => put('Epoch:NOT_PRESENT'));
-  if (printing.headers) fields.push((record) => putHeaders(record, put, datum, words));
-  if (printing.key) fields.push((record) => put(datum(record.key, words.deserialize.key)));
-  if (printing.value) fields.push((record) => put(datum(record.value, words.deserialize.value)));
+  if (printing.headers) fields.push((record) => putHeaders(record, put, datum, settings));
+  if (printing.key) fields.push((record) => put(datum(record.key, settings.deserialize.key)));
+  if (printing.value) fields.push((record) => put(datum(record.value, settings.deserialize.value)));
   if (fields.length === 0) return () => undefined;
   return (record, partition) => {
     fields.forEach((field, i) => {
-      if (i > 0) put(words.keySeparator);
+      if (i > 0) put(settings.keySeparator);
       field(record, partition);
     });
-    put(words.lineSeparator);
+    put(settings.lineSeparator);
   };
 }
 
@@ -179,15 +179,20 @@ function timestampText(record: PrintedRecord): string {
   return `${record.isLogAppendTime ? 'LogAppendTime' : 'CreateTime'}:${record.timestamp}`;
 }
 
-function putHeaders(record: PrintedRecord, put: (text: string | Buffer) => void, datum: Datum, words: Words): void {
+function putHeaders(
+  record: PrintedRecord,
+  put: (text: string | Buffer) => void,
+  datum: Datum,
+  settings: FormatSettings,
+): void {
   const headers = record.headers;
   if (headers.length === 0) {
     put('NO_HEADERS');
     return;
   }
   headers.forEach((header, i) => {
-    if (i > 0) put(words.headersSeparator);
+    if (i > 0) put(settings.headersSeparator);
     put(`${header.key}:`);
-    put(datum(header.value, words.deserialize.headers));
+    put(datum(header.value, settings.deserialize.headers));
   });
 }

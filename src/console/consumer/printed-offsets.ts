@@ -1,18 +1,18 @@
 /**
- * Marks printed records as consumed only after they were written, so that records which still wait for the output's
- * reader are not committed.
+ * Marks records as consumed only after their output has been written, so that offsets are never committed for records
+ * that are still buffered.
  */
 import type { Consumer } from '../../client/consumer/consumer.ts';
 import type { FetchedPartition } from '../../client/consumer/fetch/fetched-partition.ts';
 import type { BulkOutput } from './bulk-output.ts';
 import type { RecordFormat } from './record-formats.ts';
 
-type Place = Pick<FetchedPartition, 'topic' | 'partition' | 'nextOffset' | 'leaderEpoch'>;
+type FetchPosition = Pick<FetchedPartition, 'topic' | 'partition' | 'nextOffset' | 'leaderEpoch'>;
 
 interface Waiting {
-  /** Undefined while the format has not passed the records on. */
+  /** The output ticket. Undefined while the format still buffers the records. */
   ticket: number | undefined;
-  readonly place: Place;
+  readonly position: FetchPosition;
   readonly offset: number;
 }
 
@@ -22,28 +22,28 @@ export class PrintedOffsets {
   readonly #format: Pick<RecordFormat, 'flush' | 'holds'> | undefined;
   readonly #waiting: Waiting[] = [];
 
-  /** `format` is set where the format itself collects records before it passes them on. */
+  /** `format` is required if the format buffers records before it writes them to the output. */
   constructor(output: BulkOutput, consumer: Consumer, format?: Pick<RecordFormat, 'flush' | 'holds'>) {
     this.#output = output;
     this.#consumer = consumer;
     this.#format = format;
   }
 
-  /** The records of `piece` before `offset` were printed. */
-  add(piece: FetchedPartition, offset: number): void {
-    const { topic, partition, nextOffset, leaderEpoch } = piece;
-    this.#waiting.push({ ticket: undefined, place: { topic, partition, nextOffset, leaderEpoch }, offset });
+  /** Notes that the fetched records before `offset` have been formatted. */
+  add(fetched: FetchedPartition, offset: number): void {
+    const { topic, partition, nextOffset, leaderEpoch } = fetched;
+    this.#waiting.push({ ticket: undefined, position: { topic, partition, nextOffset, leaderEpoch }, offset });
     this.#settle();
   }
 
-  /** Hands over everything so far without waiting for the output's reader. */
+  /** Submits all buffered output without waiting for it to be written. */
   submit(): void {
     this.#format?.flush();
     this.#output.submit();
     this.#settle();
   }
 
-  /** Writes everything so far. */
+  /** Writes all buffered output and waits until it is written. */
   flush(): void {
     this.#format?.flush();
     this.#output.flush();
@@ -60,9 +60,9 @@ export class PrintedOffsets {
       }
     }
     let written = 0;
-    for (const { ticket, place, offset } of this.#waiting) {
+    for (const { ticket, position, offset } of this.#waiting) {
       if (ticket === undefined || !this.#output.isWritten(ticket)) break;
-      this.#consumer.markConsumed(place, offset);
+      this.#consumer.markConsumed(position, offset);
       written++;
     }
     if (written > 0) this.#waiting.splice(0, written);

@@ -1,7 +1,6 @@
 /**
- * Prints records as JSON, YAML, CSV and in tables as they arrive: one JSON object per line, one YAML document per
- * record. A missing value is null, an empty one an empty text, and binary data is marked as such, so that the three can
- * be told apart.
+ * Streams records as JSON (one object per line), YAML (one document per record), CSV or a table. Null, empty and binary
+ * data stay distinguishable: null is null, empty is an empty string, and binary data is marked as Base64.
  */
 import { type JsonBytes, type RecordVisitor, recordData } from '../../admin/records/record-view.ts';
 import { csvLine } from '../show/csv.ts';
@@ -11,8 +10,8 @@ import { drawTable } from '../show/table.ts';
 import { yamlText } from '../show/yaml.ts';
 import type { BulkOutput } from './bulk-output.ts';
 
-/** The number of rows that are drawn together, with columns of the same width. */
-const ROWS_TOGETHER = 500;
+/** The number of rows that are rendered together, with the same column widths. */
+const ROWS_PER_PART = 500;
 
 function cell(value: JsonBytes): string | null {
   return value === null || typeof value === 'string' ? value : `base64:${value.base64}`;
@@ -20,9 +19,9 @@ function cell(value: JsonBytes): string | null {
 
 export interface RecordFormat {
   readonly format: RecordVisitor;
-  /** Prints the collected records. */
+  /** Prints any buffered records. */
   readonly flush: () => void;
-  /** Whether there are collected records. */
+  /** Returns whether records are buffered. */
   readonly holds?: () => boolean;
 }
 
@@ -46,13 +45,13 @@ function csv(put: (text: string) => void, { isRawCsv }: TableSettings): RecordFo
 export interface TableSettings {
   readonly paint: Paint;
   readonly columns: number | undefined;
-  /** Whether the records are of several topics. */
+  /** Whether to add a topic column, because the records come from several topics. */
   readonly withTopic?: boolean;
   /** Whether CSV cells that look like formulas are printed without a guard. */
   readonly isRawCsv?: boolean;
 }
 
-/** A table is drawn in parts, whenever no more records are waiting. Its columns only become wider. */
+/** Renders a table in parts, whenever no more records are waiting. Columns can grow between parts, but never shrink. */
 function table(put: (text: string) => void, settings: TableSettings): RecordFormat {
   let rows: (string | number | null)[][] = [];
   let widths: readonly number[] | undefined;
@@ -80,7 +79,7 @@ function table(put: (text: string) => void, settings: TableSettings): RecordForm
       const data = recordData(record, partition, topic);
       const place = settings.withTopic ? [topic, partition] : [partition];
       rows.push([...place, data.offset, data.timestamp, cell(data.key), cell(data.value)]);
-      if (rows.length >= ROWS_TOGETHER) flush();
+      if (rows.length >= ROWS_PER_PART) flush();
     },
     flush,
     holds: () => rows.length > 0,

@@ -1,4 +1,4 @@
-/** The records of transactions as Kafka's tools print them: with the names of the states, not their numbers. */
+/** Replaces the numeric transaction state with its name, as Kafka's tools do. */
 
 const STATES = [
   ...['Empty', 'Ongoing', 'PrepareCommit', 'PrepareAbort'],

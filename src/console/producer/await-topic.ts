@@ -1,12 +1,15 @@
-/** Checks that the topic exists or is created by the brokers. So a person need not wait for `max.block.ms`. */
+/**
+ * Waits until a topic exists or has been auto-created, so that a missing topic fails quickly instead of after
+ * `max.block.ms`.
+ */
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 
 /** How long the brokers may take to create a topic. */
-const TOPIC_MS = 3_000;
+const AUTO_CREATE_TIMEOUT_MS = 3_000;
 
 export async function awaitTopic(cluster: ClusterClient, topic: string): Promise<void> {
-  const deadline = cluster.deadline(TOPIC_MS);
+  const deadline = cluster.deadline(AUTO_CREATE_TIMEOUT_MS);
   for (let attempt = 0; ; attempt++) {
     await cluster.refresh([topic], { create: true });
     if (cluster.metadata.topic(topic)?.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return;

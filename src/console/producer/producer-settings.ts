@@ -1,6 +1,6 @@
 /**
- * Creates the producer's settings from the arguments of console-producer: its options become properties, which are
- * checked like in Kafka's producer.
+ * Builds the producer settings from the options of console-producer. Options become properties, which are validated as
+ * Kafka's producer does.
  */
 import type { ProducerSettings } from '../../client/producer/settings.ts';
 import type { CommandContext } from '../command.ts';
@@ -23,14 +23,14 @@ const OPTION_OF_PROPERTY: readonly (readonly [string, string])[] = [
   ['socket-buffer-size', 'send.buffer.bytes'],
 ];
 
-/** The default size of batches is large, which means fewer requests and several times the speed. */
+/** Large batches need fewer requests, which multiplies the throughput. */
 const BULK_BATCH_BYTES = 262_144;
 
 function warning(old: string, now: string): string {
   return `Warning: --${old} is deprecated and will be removed in a future version. Use --${now} instead.`;
 }
 
-/** The name under which each option was given: its current one or its old one. */
+/** Returns the name, current or deprecated, under which each renamed option was given. */
 export function producerOptionNames(context: CommandContext, options: ParsedOptions) {
   const pairs = resolveRenamedOption(context, options, {
     now: 'command-property',
@@ -81,7 +81,7 @@ export async function planProducer(
   return producerPlan(context, properties);
 }
 
-/** Checks the properties like Kafka's producer. Most tools never begin a transaction, as Kafka's do not. */
+/** Validates the properties as Kafka's producer does. Like Kafka's tools, most commands never start a transaction. */
 export async function producerPlan(
   context: CommandContext,
   properties: ReadonlyMap<string, string>,

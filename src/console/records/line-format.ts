@@ -1,6 +1,7 @@
 /**
- * A record on one line: its place (topic:partition:offset), its time, key and value, and headers if it has any, with
- * tabs between. Control characters are shown instead of obeyed, so that no record disturbs a terminal or the columns.
+ * The text format of tail and grep: one line per record with its position (topic:partition:offset), time, key, value
+ * and any headers, separated by tabs. Control characters are escaped, so that a record cannot affect the terminal or
+ * the columns.
  */
 
 import type { RecordView } from '../../admin/records/record-view.ts';
@@ -15,11 +16,11 @@ import { type Paint, paints } from '../show/paint.ts';
 
 interface LineSettings {
   readonly paint: Paint;
-  /** What is emphasised, with the flag g. */
+  /** The pattern to highlight. It must have the `g` flag. */
   readonly found?: RegExp | undefined;
 }
 
-/** Local time, in a form that --from accepts. */
+/** Formats a timestamp as local time, in a form that --from accepts. */
 function localTime(ms: number): string {
   if (ms < 0 || ms > 8.64e15) return '-';
   const time = new Date(ms);
@@ -38,8 +39,8 @@ function lineFormat(output: BulkOutput, { paint, found }: LineSettings): RecordF
     headers.map(({ key, value }) => `${marked(printable(key))}=${part(value)}`).join(' ');
   return {
     format: (record, partition, topic) => {
-      const place = paint('name', `${topic}:${partition}:${record.offset}`);
-      const cells = [place, paint('dim', localTime(record.timestamp)), part(record.key), part(record.value)];
+      const position = paint('name', `${topic}:${partition}:${record.offset}`);
+      const cells = [position, paint('dim', localTime(record.timestamp)), part(record.key), part(record.value)];
       if (record.headers.length > 0) cells.push(headersOf(record));
       const bytes = Buffer.from(`${cells.join('\t')}\n`);
       output.bytes(bytes, 0, bytes.length);
@@ -48,7 +49,7 @@ function lineFormat(output: BulkOutput, { paint, found }: LineSettings): RecordF
   };
 }
 
-/** The values alone, each with a line break: as they are, but for a terminal without control characters. */
+/** Prints only the values, one per line. Control characters are escaped on a terminal, and left unchanged elsewhere. */
 function valueFormat(output: BulkOutput, isForTerminal: boolean): RecordFormat {
   return {
     format: ({ value }) => {

@@ -1,4 +1,4 @@
-/** The settings of a share consumer from properties, checked as Kafka's client checks them. */
+/** Builds the settings of a share consumer from properties, and validates them as Kafka's client does. */
 import type { ShareConsumerSettings } from '../../client/share-consumer/settings.ts';
 import type { CommandContext } from '../command.ts';
 import { type CheckedProperties, checkProperties } from '../connection/connect.ts';

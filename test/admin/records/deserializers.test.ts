@@ -11,7 +11,7 @@ it.each([
   [1 / 3, '0.33333334', '0.3333333333333333'],
   [Number.NaN, 'NaN', 'NaN'],
   [-1 / 0, '-Infinity', '-Infinity'],
-])('%d is printed as Java does, as a float and as a double', (value, float, double) => {
+])('prints %d as Java does, as a float and as a double', (value, float, double) => {
   const bytes = Buffer.alloc(12);
   bytes.writeFloatBE(value);
   bytes.writeDoubleBE(value, 4);
@@ -32,6 +32,6 @@ it.each([
   ['UUIDDeserializer', 'order 7', 'Error parsing data into UUID'],
   ['BooleanDeserializer', 'x', 'Unexpected byte received by BooleanDeserializer: 120'],
   ['DoubleDeserializer', 'x', 'Size of data received by Deserializer is not 8'],
-])('%s refuses %s', (name, text, kafkaMessage) => {
+])('%s rejects %s', (name, text, kafkaMessage) => {
   expect(() => deserializerOf(name)?.(Buffer.from(text))).toThrow(expect.objectContaining({ kafkaMessage }));
 });

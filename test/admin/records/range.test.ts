@@ -31,11 +31,11 @@ describe('bounds', () => {
     '25:00',
     '1.5',
     '9007199254740993',
-  ])('refuses %j', (text) => {
+  ])('rejects %j', (text) => {
     expect(() => parseBoundOption('from', text, NOW)).toThrow(/invalid value/);
   });
 
-  it('an end in the future would never come', () => {
+  it('rejects --to in the future', () => {
     expect(() => parseBoundOption('to', '2027-01-01', NOW)).toThrow(/future/);
     expect(parseBoundOption('from', '2027-01-01T00:00Z', NOW)).toMatchObject({ kind: 'time' });
   });

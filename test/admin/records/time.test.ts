@@ -3,7 +3,7 @@ import { parseDateTime, parseSpan, parseTime } from '../../../src/admin/records/
 
 const NOW = Date.parse('2026-01-31T12:00:00Z');
 
-describe('spans and times', () => {
+describe('durations and relative times', () => {
   it.each([
     ['500ms', 500],
     ['1h30m', 5_400_000],
@@ -14,10 +14,10 @@ describe('spans and times', () => {
     expect(parseSpan(text)).toBe(ms);
   });
 
-  it('a time of day is the last one, here', () => {
+  it('reads a time of day as its latest occurrence in local time', () => {
     const clock = (ms: number) => new Date(ms).toTimeString().slice(0, 5);
     expect(parseTime(clock(NOW - 3_600_000), NOW)).toBe(NOW - 3_600_000);
-    // Half an hour after midnight 23:30 was yesterday.
+    // A time of day that is still ahead today means yesterday.
     expect(parseTime(clock(NOW + 3_600_000), NOW)).toBe(NOW - 23 * 3_600_000);
     expect(parseTime('2026-01-31 09:30', NOW)).toBe(Date.parse('2026-01-31T09:30'));
   });

@@ -7,7 +7,7 @@ import { commandContext } from '../../support/run-tool.ts';
 it.each([
   ['earliest', 0],
   ['latest', 2],
-] as const)('--offset %s holds for a partition that gets its leader late', async (offset, position) => {
+] as const)('applies --offset %s to a partition whose leader is elected late', async (offset, position) => {
   const cluster = new FakeCluster();
   const partition = cluster.topic('t').partitions[0]!;
   partition.log.write(['a', 'b']);

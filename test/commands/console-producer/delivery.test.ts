@@ -1,4 +1,4 @@
-/** What console-producer knows of its records at the end: what no broker has acknowledged is counted, however it ended. */
+/** console-producer counts every unacknowledged record as undelivered, however the command ends. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { BulkWriter, Producer } from '../../../src/client/producer/producer.ts';
 import type { BulkResult } from '../../../src/client/producer/record.ts';
@@ -11,11 +11,11 @@ import { commandContext, MemoryOutput } from '../../support/run-tool.ts';
 let time: ManualTime;
 let output: MemoryOutput;
 let acknowledge: (result: Partial<BulkResult>) => void;
-/** Ends the waiting of a producer that is closed. */
+/** Resolves the `close` call of the fake producer. */
 let idle: PromiseWithResolvers<void>;
 let wake: () => void;
 
-/** Chunks come one by one; then nothing, until it is stopped. */
+/** An input that delivers the chunks one by one, and then blocks until it is stopped. */
 function waiting(...chunks: string[]): Input {
   const left = chunks.values();
   const stopped = Promise.withResolvers<number>();
@@ -29,7 +29,7 @@ function waiting(...chunks: string[]): Input {
   };
 }
 
-/** Takes `room` records. */
+/** Creates a delivery whose producer accepts `room` records. */
 function delivery(input: Input, { room = 100, mode = 'default' as 'default' | 'strict' } = {}): Delivery {
   let aborted: Error | undefined;
   const value = () => room-- > 0;
@@ -69,7 +69,7 @@ function delivery(input: Input, { room = 100, mode = 'default' as 'default' | 's
   });
 }
 
-/** Everything that is ready has run. */
+/** Waits until all pending callbacks have run. */
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
 beforeEach(() => {
@@ -79,8 +79,8 @@ beforeEach(() => {
   wake = () => {};
 });
 
-describe('a producer that is stopped', () => {
-  it('tells what is under way, and counts what no broker has acknowledged in time', async () => {
+describe('a stopped delivery', () => {
+  it('reports the records in flight, and counts those that are not acknowledged in time', async () => {
     const given = delivery(waiting('one\ntwo\nthree\n'));
     const running = given.run();
     await settled();
@@ -94,7 +94,7 @@ describe('a producer that is stopped', () => {
     expect(given.firstError?.message).toBe('no broker acknowledged the records in time');
   });
 
-  it('counts lines that were read and found no room', async () => {
+  it('counts lines that were read but did not fit into the buffer', async () => {
     const given = delivery(waiting('one\ntwo\nthree\nfour\n'), { room: 1, mode: 'strict' });
     const running = given.run();
     await settled();
@@ -107,7 +107,7 @@ describe('a producer that is stopped', () => {
     expect(output.errors).toMatch(/^WARN 4 records/);
   });
 
-  it('says nothing when everything has arrived', async () => {
+  it('prints nothing if every record was delivered', async () => {
     const given = delivery(waiting('one\n'));
     const running = given.run();
     await settled();
@@ -120,7 +120,7 @@ describe('a producer that is stopped', () => {
   });
 });
 
-it('is told of a refusal while the input goes on, and once', async () => {
+it('reports a rejection once while the input is still open', async () => {
   const given = delivery(waiting('one\ntwo\n'));
   const running = given.run();
   await settled();
@@ -135,7 +135,7 @@ it('is told of a refusal while the input goes on, and once', async () => {
   await running;
 });
 
-it('an address that is given up ends the records that were read', async () => {
+it('fails the records already read when it gives up on an address', async () => {
   const given = delivery(waiting('one\n'));
   expect(given.giveUp(new Error('early'))).toBe(false);
   const running = given.run();
@@ -147,7 +147,7 @@ it('an address that is given up ends the records that were read', async () => {
   expect(given.firstError?.message).toBe('unknown host');
 });
 
-describe('lines that nobody will send', () => {
+describe('unread lines', () => {
   const timers = { timers: { after: (_: number, run: () => void) => setImmediate(run) } };
   const count = (input: Input) => unreadLines(input, timers as unknown as Parameters<typeof unreadLines>[1]);
 

@@ -1,4 +1,4 @@
-/** Whatever way lines take, the same records come of them. */
+/** The feed produces the same records whether lines are encoded on the main thread or in a worker. */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -32,7 +32,7 @@ beforeAll(() => {
 });
 afterAll(() => fs.rmSync(directory, { recursive: true }));
 
-/** Lines of all lengths and kinds; the last one has no end. */
+/** Generates lines of many lengths and encodings. The last line is unterminated. */
 function lines(seed: string, bytes: number): Buffer {
   const random = new Seeded(seed);
   const parts: Buffer[] = [];
@@ -43,13 +43,13 @@ function lines(seed: string, bytes: number): Buffer {
     parts.push(line, Buffer.from(random.pick(['\n', '\n', '\r\n'])));
     size += length + 1;
   }
-  // One that is longer than what is read at once, and none behind it that ends.
+  // Adds a line that is longer than one read, and an unterminated last line.
   return Buffer.concat([...parts, Buffer.alloc(2_500_000, 'long '), Buffer.from('\nshort\nno end')]);
 }
 
-/** The batch that a writer makes of the same values. */
+/** Returns the batch that a `BatchWriter` builds from the same values. */
 function encoded(values: readonly Buffer[], bytes: number): Buffer {
-  // The writer leaves room for the longest length that a record may have.
+  // The writer reserves space for the longest possible record length.
   const limit = BATCH_HEADER_BYTES + bytes + 5;
   const writer = new BatchWriter(Buffer.alloc(limit), 0, limit);
   expect(values.every((value) => writer.appendValue(5, value, 0, value.length))).toBe(true);
@@ -66,7 +66,7 @@ function decoded(records: Buffer, count: number): Buffer[] {
 class Taker {
   readonly values: string[] = [];
   batches = 0;
-  /** Of the batches. */
+  /** The size of the largest batch. */
   longestBatch = 0;
   longestValue = 0;
   #full = 0;
@@ -90,7 +90,7 @@ class Taker {
     };
   }
 
-  /** There is no memory now and then. */
+  /** Simulates a producer whose buffer is occasionally full. */
   #take(take: () => void): boolean {
     if (++this.#full % 7 === 0) return false;
     take();
@@ -113,12 +113,12 @@ const PLAIN: Omit<FeedOptions, 'input' | 'bulk'> = {
   afterRecord: undefined,
   maxRequestBytes: 1 << 20,
   onTooLong: () => undefined,
-  onRefused: (error) => {
+  onRejected: (error) => {
     throw error;
   },
 };
 
-/** `file`: a thread reads from the beginning; `pipe`: once it turns out to be much; `alone`: never. */
+/** When a worker takes over. `file`: from the start; `pipe`: after enough input; `alone`: never. */
 type Way = 'alone' | 'file' | 'pipe';
 
 async function feed(
@@ -158,7 +158,7 @@ describe('lines', () => {
     ['two', false],
     ['three', true],
     ['four', true],
-  ])('give the same records in a thread (%s, as Java reads them: %s)', async (seed, asJava) => {
+  ])('produce the same records in a worker (%s, Java semantics: %s)', async (seed, asJava) => {
     const file = path.join(directory, seed);
     fs.writeFileSync(file, lines(seed, 9_000_000));
     const alone = await feed(file, asJava, 'alone');
@@ -171,7 +171,7 @@ describe('lines', () => {
     }
   });
 
-  it('are encoded in a thread where Java reads them as they are', async () => {
+  it('are encoded in a worker if Java would read them unchanged', async () => {
     const file = path.join(directory, 'plain');
     const text = Array.from({ length: 100_000 }, (_, i) => `${i} über`.padEnd(i % 120, 'x'));
     fs.writeFileSync(file, `${text.join('\n')}\n`);
@@ -180,7 +180,7 @@ describe('lines', () => {
     expect(taker.batches).toBeGreaterThan(50);
   });
 
-  it('are encoded in a thread only as long as the memory of the producer is', async () => {
+  it("are encoded in a worker only if they fit into the producer's buffer", async () => {
     const file = path.join(directory, 'memory');
     const text = `${'x'.repeat(99)}\n`.repeat(50_000);
     fs.writeFileSync(file, `${text}${'y'.repeat(150_000)}\n${text}`);
@@ -191,7 +191,7 @@ describe('lines', () => {
     expect([tiny.batches, tiny.values.length]).toEqual([0, 100_001]);
   });
 
-  it('share no more memory with a thread than a megabyte for each piece, however large a batch may be', async () => {
+  it('share at most a megabyte per chunk with the worker, whatever the batch size', async () => {
     const file = path.join(directory, 'large');
     fs.writeFileSync(file, `${'x'.repeat(99)}\n`.repeat(50_000));
     const taker = await feed(file, false, 'file', { batchBytes: 1 << 30, maxRequestBytes: 1 << 30 });
@@ -202,7 +202,7 @@ describe('lines', () => {
 });
 
 describe('lines with keys', () => {
-  it('are searched for separators and line ends no further than they reach', async () => {
+  it('are not searched for separators or line endings past their end', async () => {
     const text = Array.from({ length: 2_000 }, (_, i) => `line ${i}\n`).join('');
     const settings = lineParserSettings(new Map(['parse.key', 'ignore.error'].map((key) => [key, 'true'])));
     const parser = new LineParser(settings as LineParserSettings);
@@ -222,26 +222,29 @@ describe('lines with keys', () => {
   });
 });
 
-describe('the beginning of the input', () => {
-  it.each(['alone', 'file', 'pipe'] as const)('is looked at once, and may be no text (%s)', async (way) => {
-    const file = path.join(directory, `mark-${way}`);
-    fs.writeFileSync(file, `\uFEFFfirst\n${`\uFEFF${'x'.repeat(99)}\n`.repeat(50_000)}`);
-    const seen: string[] = [];
-    const onBeginning = (bytes: Buffer) => seen.push(bytes.toString('utf8', 3, 8)) * 3;
-    const { values } = await feed(file, false, way, SETTINGS, { onBeginning });
-    expect(seen).toEqual(['first']);
-    expect(values).toHaveLength(50_001);
-    expect([values[0], values[1]?.length]).toEqual(['first', 102]);
-  });
+describe('the start of the input', () => {
+  it.each(['alone', 'file', 'pipe'] as const)(
+    'is inspected once, and leading bytes can be skipped (%s)',
+    async (way) => {
+      const file = path.join(directory, `mark-${way}`);
+      fs.writeFileSync(file, `\uFEFFfirst\n${`\uFEFF${'x'.repeat(99)}\n`.repeat(50_000)}`);
+      const seen: string[] = [];
+      const onBeginning = (bytes: Buffer) => seen.push(bytes.toString('utf8', 3, 8)) * 3;
+      const { values } = await feed(file, false, way, SETTINGS, { onBeginning });
+      expect(seen).toEqual(['first']);
+      expect(values).toHaveLength(50_001);
+      expect([values[0], values[1]?.length]).toEqual(['first', 102]);
+    },
+  );
 
-  it('is no record when there is nothing behind it', async () => {
+  it('produces no record if it is only a byte-order mark', async () => {
     const file = path.join(directory, 'only-a-mark');
     fs.writeFileSync(file, '\uFEFF');
     expect((await feed(file, false, 'alone', SETTINGS, { onBeginning: () => 3 })).values).toEqual([]);
   });
 });
 
-/** Pieces that are there already. */
+/** Returns chunks that are available immediately. */
 function ready(pieces: readonly Piece[], isCut = false): Pieces {
   const left = pieces.values();
   return { next: async () => left.next().value, isCut, stop: () => {}, abandon: () => {} };
@@ -249,11 +252,11 @@ function ready(pieces: readonly Piece[], isCut = false): Pieces {
 
 const NO_INPUT: Input = { isTerminal: false, read: () => 0, stop: () => {} };
 
-describe('input that is stopped', () => {
+describe('stopped input', () => {
   it.each([
     ['stopped', true, ['one']],
     ['at its end', false, ['one', 'tw']],
-  ])('gives a line without an end only at the end: %s', async (_, isStopped, values) => {
+  ])('sends an unterminated line only if the input really ended: %s', async (_, isStopped, values) => {
     const chunks = ['on', 'e\ntw'].values();
     const read = (target: Buffer, at: number) => target.write(chunks.next().value ?? '', at);
     const here = new Taker();
@@ -266,7 +269,7 @@ describe('input that is stopped', () => {
   });
 });
 
-describe('a feed that fails', () => {
+describe('a failing feed', () => {
   const full: BulkWriter = {
     tick: () => {},
     value: () => false,
@@ -286,7 +289,7 @@ describe('a feed that fails', () => {
     expect(failing).toMatchObject({ records: 0, left });
   });
 
-  it('counts what a thread has read', async () => {
+  it('counts the lines that the worker has read', async () => {
     const pieces = ready([
       { bytes: Buffer.from('encoded'), mark: 7 },
       { bytes: Buffer.from('one\ntwo\n'), mark: PASS_THROUGH },
@@ -298,8 +301,8 @@ describe('a feed that fails', () => {
   });
 });
 
-describe('pieces of a thread', () => {
-  it('leave the loop of events its turns', async () => {
+describe('chunks from a worker', () => {
+  it('do not starve the event loop', async () => {
     const pieces = ready(Array.from({ length: 64 }, () => ({ bytes: Buffer.from('one\n'), mark: PASS_THROUGH })));
     const taker = new Taker();
     let turns = 0;
@@ -316,8 +319,8 @@ describe('pieces of a thread', () => {
   });
 });
 
-describe('a line that is longer than a piece', () => {
-  it('comes as it is, in parts, and nothing grows for it', () => {
+describe('a line that is longer than a chunk', () => {
+  it('is passed on unchanged in parts, without growing a buffer', () => {
     const text = `before\n${'x'.repeat(100_000)}\r\nbehind\n${'y'.repeat(10_000)}`;
     const input = Buffer.from(text);
     const seen: { readonly mark: number; readonly bytes: Buffer }[] = [];
@@ -343,7 +346,7 @@ describe('a line that is longer than a piece', () => {
   });
 });
 
-describe('a thread that reads', () => {
+describe('a reading worker', () => {
   function pipe(name: string) {
     const fifo = path.join(directory, name);
     execFileSync('mkfifo', [fifo]);
@@ -357,14 +360,14 @@ describe('a thread that reads', () => {
     settings: { sliceBytes: 4_096, longestLine: 500, asJava: false, isWithinLine: false },
   };
 
-  it('ends with the error of its reading', async () => {
+  it('fails with the read error', async () => {
     const descriptor = fs.openSync(directory, 'r');
     const reader = new BackgroundReader({ ...options, descriptor });
     await expect(reader.next()).rejects.toMatchObject({ code: 'EISDIR' });
     fs.closeSync(descriptor);
   });
 
-  it('ends when nothing more is wanted, also while it waits for room', async () => {
+  it('stops when it is abandoned, even while it waits for a free chunk', async () => {
     const file = path.join(directory, 'stopped');
     fs.writeFileSync(file, 'a line\n'.repeat(10_000));
     const descriptor = fs.openSync(file, 'r');
@@ -377,12 +380,12 @@ describe('a thread that reads', () => {
     fs.closeSync(descriptor);
   });
 
-  it('gives the whole lines that it has read when it is stopped, and ends', async () => {
+  it('delivers the complete lines that it has read when it is stopped', async () => {
     const file = path.join(directory, 'cut');
     fs.writeFileSync(file, 'a line\n'.repeat(10_000));
     const descriptor = fs.openSync(file, 'r');
     const reader = new BackgroundReader({ ...options, descriptor });
-    // The pieces do not hold the first slice: until more of them are taken, no second one is read.
+    // The first slice does not fit into the chunks, so no second slice is read until more chunks are taken.
     let lines = (await reader.next())?.mark ?? 0;
     reader.stop();
     for (let piece = await reader.next(); piece !== undefined; piece = await reader.next()) {
@@ -394,7 +397,7 @@ describe('a thread that reads', () => {
     fs.closeSync(descriptor);
   });
 
-  it('hands over lines that trickle, though there is never a pause', async () => {
+  it('delivers lines that trickle in without a pause', async () => {
     const { descriptor, writer } = pipe('trickle');
     const reader = new BackgroundReader({ ...options, pieceBytes: 1 << 22, descriptor });
     fs.writeSync(writer, 'the thread runs\n');
@@ -415,7 +418,7 @@ describe('a thread that reads', () => {
     fs.closeSync(descriptor);
   });
 
-  it('hands over what there is when nothing more comes for the moment, and can be ended meanwhile', async () => {
+  it('delivers what it has when the input pauses, and can be stopped while it waits', async () => {
     const { descriptor, writer } = pipe('fifo');
     const reader = new BackgroundReader({ ...options, descriptor });
     fs.writeSync(writer, 'one\ntwo\nthr');

@@ -1,4 +1,6 @@
-/** Lines that Windows has saved: a byte-order mark is no part of the first record, and UTF-16 is named before it is sent. */
+/**
+ * Input saved on Windows: a byte-order mark is not part of the first record, and UTF-16 is detected before it is sent.
+ */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { bytesBeforeText } from '../../../src/commands/console-producer/input-encoding.ts';
 import { commandContext, MemoryOutput } from '../../support/run-tool.ts';
@@ -12,19 +14,19 @@ const skipped = (mode: 'default' | 'strict', text: string, encoding: BufferEncod
   bytesBeforeText(commandContext({ mode, output }), Buffer.from(text, encoding));
 
 describe('a byte-order mark', () => {
-  it('is no text', () => {
+  it('is skipped', () => {
     expect([skipped('default', '\uFEFFone\n'), skipped('default', 'one\n')]).toEqual([3, 0]);
     expect(output.errors).toBe('');
   });
 
-  it("is sent in strict mode, as Kafka's tool does, and told", () => {
+  it("is sent with a warning in strict mode, as Kafka's tool sends it", () => {
     expect(skipped('strict', '\uFEFFone\n')).toBe(0);
     expect(output.errors).toMatch(/^WARN the input begins with a byte-order mark/);
   });
 });
 
 describe('UTF-16', () => {
-  it.each(['one\n', 'ж\n'])('is named, with the way to convert it: %j', (text) => {
+  it.each(['one\n', 'ж\n'])('is rejected with a conversion command: %j', (text) => {
     expect(() => skipped('default', `\uFEFF${text}`, 'utf16le')).toThrow(
       expect.objectContaining({
         message: 'the input is UTF-16LE, but records are sent without conversion',
@@ -33,7 +35,7 @@ describe('UTF-16', () => {
     );
   });
 
-  it('is only told where nothing marks it, and in strict mode', () => {
+  it('causes only a warning if it has no mark, or in strict mode', () => {
     expect([skipped('default', 'one\n', 'utf16le'), skipped('strict', '\uFEFFone\n', 'utf16le')]).toEqual([0, 0]);
     expect(output.errors.split('\n')).toEqual([
       expect.stringMatching(/^kts: the input looks like UTF-16LE/),
@@ -42,7 +44,7 @@ describe('UTF-16', () => {
     ]);
   });
 
-  it('is not what binary records with the same first bytes are', () => {
+  it('is not confused with binary records that start with the same bytes', () => {
     expect(skipped('default', '\xff\xfe\x00\xc3\x28\n\x80\n', 'latin1')).toBe(0);
     expect(output.errors).toBe('');
   });

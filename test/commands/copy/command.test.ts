@@ -1,4 +1,4 @@
-/** `copy` against embedded brokers: everything arrives, once, also after an interruption. */
+/** `copy` against embedded brokers: every record arrives exactly once, even after an interruption. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { copiedOf, copyGroup, offsetsOf, progressOf, readCopied } from '../../../src/admin/records/copy/progress.ts';
 import { TopicCopy } from '../../../src/admin/records/copy/topic-copy.ts';
@@ -17,7 +17,7 @@ let env: Record<string, string>;
 
 const kts = (line: string, options: ToolOptions = {}) => runTool(line.split(' '), { env, ...options });
 
-/** The records without their offsets: transactions leave gaps between them. */
+/** Returns the records without their offsets, because transactions leave gaps between offsets. */
 async function recordsOf(topic: string, at = broker): Promise<string[]> {
   const { stdout } = await kts(`export ${topic} --bootstrap-server ${at.bootstrapServers}`);
   const lines = stdout.split('\n').filter((line) => line !== '');
@@ -55,7 +55,7 @@ afterAll(async () => {
 });
 
 describe('copy', () => {
-  it('brings everything to the same partitions of a topic that it makes like the first one', async () => {
+  it('creates the target like the source and keeps every record in its partition', async () => {
     const run = await kts('copy orders same');
     expect(run).toMatchObject({ exitCode: 0, stdout: '' });
     expect(run.stderr).toContain('kts: created topic same with 3 partitions, retention.ms=-1\n');
@@ -65,7 +65,7 @@ describe('copy', () => {
     expect(described).toMatchObject({ configs: { 'retention.ms': '-1' } });
   });
 
-  it('brings only what is new the next time, or all of it when it is asked to', async () => {
+  it('copies only new records on the next run, or all records with --again', async () => {
     await kts('topics --create growing --partitions 2');
     await fill('growing', 0, 20);
     await kts('copy growing grown');
@@ -78,7 +78,7 @@ describe('copy', () => {
     expect((await kts('lag')).stdout).not.toContain('kts-copy');
   });
 
-  it('says when it begins anew, because the brokers have forgotten the progress', async () => {
+  it('reports that it starts over when the stored progress has expired', async () => {
     await kts('topics --create weekly');
     await fill('weekly', 0, 10);
     expect((await kts('copy weekly kept')).stderr).not.toContain('no earlier copy');
@@ -88,7 +88,7 @@ describe('copy', () => {
     expect((await kts('copy weekly kept')).stderr).toContain('kept already has records, but no earlier copy was found');
   });
 
-  it('sends records where their keys belong when the partitions differ', async () => {
+  it('partitions by key if the partition counts differ', async () => {
     await kts('topics --create narrow --partitions 2');
     const run = await kts('copy orders narrow');
     expect(run.stderr).toContain('narrow has 2 partitions, but the source has 3: records are partitioned by key');
@@ -100,7 +100,7 @@ describe('copy', () => {
     expect((await kts('copy orders narrow')).stderr).toContain('copied 0 records');
   });
 
-  it('joins small batches in their order, to none that is larger than the target takes', async () => {
+  it('merges small batches in order, up to the size limit of the target', async () => {
     await kts('topics --create small --partitions 2 --config max.message.bytes=4000');
     await using producer = client.producer({ lingerMs: 0 });
     for (let i = 0; i < 60; i++) {
@@ -119,7 +119,7 @@ describe('copy', () => {
     }
   });
 
-  it('takes a range that begins and ends within batches, and the times that a broker has given', async () => {
+  it('copies a range that starts and ends inside batches, and keeps broker-assigned timestamps', async () => {
     await kts('topics --create stamped --config message.timestamp.type=LogAppendTime');
     await fill('stamped', 0, 30);
     const configs = '--config message.timestamp.type=CreateTime';
@@ -133,7 +133,7 @@ describe('copy', () => {
     );
   });
 
-  it('works between clusters, where the name may be the same', async () => {
+  it('copies between clusters under the same topic name', async () => {
     const run = await kts(`copy orders --to-bootstrap-server ${other.bootstrapServers}`);
     expect(run.stderr).toContain('copied 200 records to orders');
     expect(await recordsOf('orders', other)).toEqual(await recordsOf('orders'));
@@ -159,7 +159,7 @@ describe('copy', () => {
     expect(await recordsOf('followed')).toEqual(await recordsOf('live'));
   });
 
-  it('ends where the topic that it follows gets partitions, and goes on with them', async () => {
+  it('stops when the followed topic gains partitions, and includes them on the next run', async () => {
     await kts('topics --create wider');
     await fill('wider', 0, 10);
     const running = kts('copy -f wider widened');
@@ -174,7 +174,7 @@ describe('copy', () => {
     expect(await recordsOf('widened')).toEqual(await recordsOf('wider'));
   });
 
-  it('says which older records an earlier copy has left out', async () => {
+  it('reports older records that an earlier copy skipped', async () => {
     await kts('topics --create aged --partitions 1');
     await fill('aged', 0, 20);
     expect((await kts('copy aged young --from -5')).stderr).toContain('copied 5 records to young');
@@ -184,7 +184,7 @@ describe('copy', () => {
     expect((await kts('copy aged young')).stderr).not.toContain('older record');
   });
 
-  it('says that --from leaves a gap behind an earlier copy', async () => {
+  it('reports the gap that --from leaves after an earlier copy', async () => {
     await kts('topics --create daily --partitions 1');
     await fill('daily', 0, 10);
     expect((await kts('copy daily weekly')).stderr).toContain('copied 10 records');
@@ -195,7 +195,7 @@ describe('copy', () => {
     expect((await kts('copy daily weekly --from -10')).stderr).not.toContain('before --from');
   });
 
-  it('has neither gaps nor doubles after a copy that died on its way', async () => {
+  it('resumes after a crash without gaps or duplicates', async () => {
     await kts('topics --create safe --partitions 3');
     const id = (await client.describeTopics(['orders']))[0]?.id ?? '';
     const group = copyGroup({ name: 'orders', id }, 'safe');
@@ -209,7 +209,7 @@ describe('copy', () => {
       ends: new Map(partitions.map((partition) => [partition, 1_000])),
     });
     const commit = producer.commitTransaction.bind(producer);
-    // The first transaction is committed; within the next one the program dies.
+    // The first transaction commits, and the process crashes during the second.
     producer.commitTransaction = async () => {
       await commit();
       producer.commitTransaction = () => Promise.reject(new Error('dead'));
@@ -223,7 +223,7 @@ describe('copy', () => {
     producer.abort(new Error('dead'));
   });
 
-  it('ends although the rest of a partition is deleted on its way there', async () => {
+  it('finishes even if the rest of a partition is deleted during the copy', async () => {
     for (const name of ['fading', 'left']) await kts(`topics --create ${name} --partitions 2`);
     await fill('fading', 0, 20);
     const ends = (await kts('get-offsets fading')).stdout.match(/\d+$/gm)?.map(Number) ?? [];
@@ -248,7 +248,7 @@ describe('copy', () => {
     expect([copy.remaining, copy.records]).toEqual([0, ends[1]]);
   });
 
-  it('says what to allow where the second cluster refuses its transactions', async () => {
+  it('names the required ACL if the target cluster denies its transactions', async () => {
     const cause = new KafkaError(
       ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
       'Transactional Id authorization failed.',
@@ -272,14 +272,14 @@ describe('copy', () => {
     ['copy order-s x', 3, 'did you mean orders?'],
     ['copy orders a:b', 4, "'a:b' contains one or more characters other than"],
     ['copy orders --to-profile nowhere', 3, 'profile nowhere does not exist'],
-  ])('refuses "%s"', async (line, exitCode, text) => {
+  ])('rejects "%s"', async (line, exitCode, text) => {
     const run = await kts(line);
     expect(run).toMatchObject({ exitCode, stdout: '' });
     expect(run.stderr).toContain(text);
   });
 });
 
-it('the progress of all partitions is kept, however few the target has', () => {
+it('stores the progress of all source partitions even if the target has fewer', () => {
   const ranges = [0, 1, 2, 3, 4].map((partition) => ({ first: partition, next: partition * 1_000_000_007 + 5 }));
   const positions = new Map(ranges.entries());
   for (const partitions of [1, 2, 5, 9]) {
@@ -289,7 +289,7 @@ it('the progress of all partitions is kept, however few the target has', () => {
   }
 });
 
-it('the progress of hundreds of partitions is kept beside a single offset, as far as brokers take it', async () => {
+it('splits the progress of hundreds of partitions to fit the offset metadata limit', async () => {
   await client.createTopics([{ name: 'slim', partitions: 1 }]);
   const ranges = Array.from({ length: 500 }, (_, i) => ({ first: i, next: 1_000_000_007 + i }));
   const copied = new Map(ranges.entries());

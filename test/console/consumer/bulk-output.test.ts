@@ -1,4 +1,4 @@
-/** Bytes leave in their order, whole, whatever writes them; a ticket is good once they are out. */
+/** Bytes are written completely and in order, with or without a worker, and a ticket is valid once they are written. */
 import { EventEmitter } from 'node:events';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -38,7 +38,7 @@ function fill(output: BulkOutput): Buffer {
 }
 
 describe('bulk output', () => {
-  it('goes through the output where there is no thread', () => {
+  it('writes directly if no worker is available', () => {
     const real = new MemoryOutput({});
     const output = new BulkOutput(real);
     const expected = fill(output);
@@ -49,7 +49,7 @@ describe('bulk output', () => {
     expect(Buffer.concat(real.chunks).equals(expected)).toBe(true);
   });
 
-  it('goes on in a thread when it is much, as soon as that runs', async () => {
+  it('switches to a worker for large output as soon as the worker is ready', async () => {
     const real = new MemoryOutput({});
     const output = new BulkOutput(Object.assign(real, { descriptor }));
     const file = path.join(directory, 'out');
@@ -71,7 +71,7 @@ describe('bulk output', () => {
     expect(written.equals(Buffer.concat(expected))).toBe(true);
   });
 
-  it('hands over a piece that is not full, and waits for nobody', async () => {
+  it('submits a partial chunk without blocking', async () => {
     const real = new MemoryOutput({});
     const output = new BulkOutput(Object.assign(real, { descriptor }));
     const line = Buffer.from('a line');
@@ -88,7 +88,7 @@ describe('bulk output', () => {
     expect(written).toBe('a line\n'.repeat(written.length / 7));
   });
 
-  it('meets the error of a write in the thread', () => {
+  it('reports a write error from the worker', () => {
     const full = fs.openSync('/dev/full', 'w');
     const writer = new BackgroundWriter(full, 1_024);
     writer.piece().fill(1);
@@ -98,7 +98,7 @@ describe('bulk output', () => {
     fs.closeSync(full);
   });
 
-  it('meets the end of a thread that died', () => {
+  it('reports that the worker has died', () => {
     const thread = Object.assign(new EventEmitter(), { unref: () => {} });
     const Worker = vi.fn(function Worker() {
       return thread;

@@ -1,4 +1,4 @@
-/** Kafka's formatters of internal topics, over records as a coordinator writes them. */
+/** Kafka's formatters for internal topics, applied to records as the coordinators write them. */
 import { describe, expect, it } from 'vitest';
 import { BulkOutput } from '../../../src/console/consumer/bulk-output.ts';
 import { coordinatorFormatter } from '../../../src/console/consumer/coordinator-formatter.ts';
@@ -65,25 +65,25 @@ function printed(name: string, records: typeof RECORDS): string {
   return text;
 }
 
-describe('the formatter of', () => {
-  it('offsets prints commits and tombstones, with nothing between them', () => {
+describe('coordinatorFormatter', () => {
+  it('prints offset commits and tombstones without a separator', () => {
     expect(printed('OffsetsMessageFormatter', RECORDS)).toBe(
       '{"key":{"type":1,"data":{"group":"g","topic":"t","partition":3}},"value":{"version":4,"data":{"offset":7,"leaderEpoch":1,"metadata":"","commitTimestamp":8}}}' +
         '{"key":{"type":1,"data":{"group":"g","topic":"t","partition":4}},"value":null}',
     );
   });
 
-  it('group metadata prints classic groups', () => {
+  it('prints the metadata of classic groups', () => {
     expect(printed('GroupMetadataMessageFormatter', RECORDS)).toBe(
       '{"key":{"type":2,"data":{"group":"g"}},"value":{"version":3,"data":{"protocolType":"consumer","generation":2,"protocol":null,"leader":null,"currentStateTimestamp":9,"members":[]}}}',
     );
   });
 
-  it('share groups prints nothing of other groups', () => {
+  it('prints only share groups with the share group formatter', () => {
     expect(printed('ShareGroupMessageFormatter', RECORDS)).toBe('');
   });
 
-  it('the transaction log names its states, and leaves out what is not set', () => {
+  it('prints transaction states by name and omits unset fields', () => {
     const value = {
       producerId: 4,
       producerEpoch: 1,
@@ -102,13 +102,13 @@ describe('the formatter of', () => {
     );
   });
 
-  it('a topic that holds something else says where', () => {
+  it('names the offset of a record that it cannot decode', () => {
     const broken = [[Buffer.from([0, 1, 9]), null]] as const;
-    expect(() => printed('OffsetsMessageFormatter', broken)).toThrow('the record at offset 5 cannot be read');
+    expect(() => printed('OffsetsMessageFormatter', broken)).toThrow('cannot decode the record at offset 5');
     expect(() => printed('OffsetsMessageFormatter', [[Buffer.from('k'), null]])).toThrow('Could not read version');
   });
 
-  it('anything else is nobody’s', () => {
+  it('returns undefined for other classes', () => {
     expect(coordinatorFormatter('no.such.Formatter', new BulkOutput({} as never))).toBeUndefined();
   });
 });

@@ -1,4 +1,4 @@
-/** What was printed counts as consumed once it is written, wherever it was gathered before. */
+/** Printed records count as consumed only once they are written, wherever they were buffered. */
 import { expect, it } from 'vitest';
 import { BulkOutput } from '../../../src/console/consumer/bulk-output.ts';
 import { PrintedOffsets } from '../../../src/console/consumer/printed-offsets.ts';
@@ -16,7 +16,7 @@ function start(format?: { readonly flush: () => void; readonly holds: () => bool
 
 const piece = { topic: 't', partition: 0, nextOffset: 9, leaderEpoch: 0 } as never;
 
-it('counts when the output has left', () => {
+it('marks records as consumed when the output is written', () => {
   const { output, marks, printed } = start();
   output.bytes(Buffer.from('row'), 0, 3);
   printed.add(piece, 4);
@@ -25,7 +25,7 @@ it('counts when the output has left', () => {
   expect(marks).toEqual(['4 after row']);
 });
 
-it('counts rows of a table when these have left', () => {
+it('marks table rows as consumed when the table is written', () => {
   let rows = '';
   const begun = start({
     holds: () => rows !== '',

@@ -1,4 +1,4 @@
-/** A console consumer that is stopped ends at once, and passes over nothing. */
+/** A stopped console consumer exits immediately and does not skip any record. */
 import { expect, it } from 'vitest';
 import type { StopReason } from '../../../src/console/command.ts';
 import { BulkOutput } from '../../../src/console/consumer/bulk-output.ts';
@@ -11,9 +11,9 @@ import { commandContext, MemoryOutput, runTool } from '../../support/run-tool.ts
 it.each([
   ['SIGINT', 130],
   ['SIGTERM', 143],
-] as const)('ends with %s while it looks for a broker', async (signal, exitCode) => {
+] as const)('exits on %s while it is looking for a broker', async (signal, exitCode) => {
   let isOver = false;
-  // It listens for signals from some moment on.
+  // The signal is repeated because the command installs its handler at an unknown time.
   const press = (stop: (why: StopReason) => void) => {
     stop(signal);
     if (!isOver) setImmediate(press, stop);
@@ -24,7 +24,7 @@ it.each([
   expect(run).toMatchObject({ stdout: '', exitCode, stderr: expect.stringContaining('Processed a total of 0') });
 });
 
-it('leaves records that come behind the stop to the next member of its group', async () => {
+it('leaves records that arrive after the stop to the next member of its group', async () => {
   const builder = new BatchBuilder();
   builder.append({ key: null, value: Buffer.from('late'), headers: [], timestamp: 0 });
   const piece = {

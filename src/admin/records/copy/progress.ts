@@ -1,42 +1,42 @@
 /**
- * How far a topic was copied to another one. It is kept beside the copy, as committed offsets of a group of its own in
- * the target's cluster, and committed in the same transaction as the records: neither can be there without the other.
- * When the target is deleted, its offsets go with it. The group's name has the source's id, so that a topic that was
- * deleted and created again is copied from its beginning.
+ * Stores the progress of a copy as the committed offsets of a dedicated group in the target cluster. The offsets are
+ * committed in the same transaction as the records, so neither can exist without the other. Deleting the target topic
+ * also deletes the offsets. The group id includes the source's topic id, so a source that was deleted and recreated is
+ * copied from the beginning.
  */
 import { fetchOffsets } from '../../../client/admin/groups.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../../client/cluster/coordinator.ts';
 import type { OffsetToCommit } from '../../../client/consumer/record.ts';
 
-/** Whole ranges, in less than the 4096 bytes that brokers take by default. */
-const TEXT = /.{1,4000}(?:,|$)/g;
+/** Matches a run of complete ranges that fits the default `offset.metadata.max.bytes` of 4096. */
+const METADATA_PAGE = /.{1,4000}(?:,|$)/g;
 
-/** The beginning of the names of such groups, and of the transactional ids that write to them. */
+/** The prefix of the progress groups, and of the transactional ids that commit to them. */
 export const COPY_PREFIX = 'kts-copy.';
 
 export function copyGroup(source: { readonly name: string; readonly id: string }, target: string): string {
   return `${COPY_PREFIX}${source.name}.${target}.${source.id}`;
 }
 
-/** Such groups read nothing, so that they are never behind. */
+/** Progress groups do not consume, so their lag has no meaning. */
 export function isCopyGroup(group: string): boolean {
   return group.startsWith(COPY_PREFIX);
 }
 
-/** What was copied of a partition of the source. */
+/** The offsets of one source partition that have been copied. */
 export interface CopiedRange {
   readonly first: number;
   /** The next offset to copy. */
   readonly next: number;
 }
 
-/** By partition of the source. */
+/** Copied ranges by source partition. */
 export type CopiedRanges = ReadonlyMap<number, CopiedRange>;
 
 /**
- * Offsets are kept for partitions of the target, of which there may be fewer. The text beside each offset therefore has
- * the ranges of all source partitions that share it: `0:0-120,3:5-7`.
+ * Offsets are committed for the target's partitions, which may be fewer than the source's. The metadata of each offset
+ * therefore lists the ranges of all source partitions that map to it, for example `0:0-120,3:5-7`.
  */
 export function offsetsOf(copied: CopiedRanges, target: string, partitions: number): OffsetToCommit[] {
   const shared = Map.groupBy(copied, ([partition]) => partition % partitions);
@@ -47,8 +47,9 @@ export function offsetsOf(copied: CopiedRanges, target: string, partitions: numb
 }
 
 /**
- * By the group that keeps them. Where many partitions of the source share one of the target, the text beside an offset would exceed
- * `offset.metadata.max.bytes`. What has no room goes to further groups, and the text before it ends with a comma.
+ * Returns the offsets to commit, by group id. If many source partitions map to one target partition, the metadata would
+ * exceed `offset.metadata.max.bytes`. It is then split across additional groups, and every part but the last ends with
+ * a comma.
  */
 export function progressOf(
   group: string,
@@ -56,9 +57,9 @@ export function progressOf(
 ): ReadonlyMap<string, readonly OffsetToCommit[]> {
   const byGroup = new Map<string, OffsetToCommit[]>();
   for (const offset of offsetsOf(...progress)) {
-    for (const [page, metadata] of (offset.metadata?.match(TEXT) ?? []).entries()) {
-      const keeper = pageGroup(group, page);
-      byGroup.set(keeper, [...(byGroup.get(keeper) ?? []), { ...offset, metadata }]);
+    for (const [page, metadata] of (offset.metadata?.match(METADATA_PAGE) ?? []).entries()) {
+      const groupId = pageGroup(group, page);
+      byGroup.set(groupId, [...(byGroup.get(groupId) ?? []), { ...offset, metadata }]);
     }
   }
   return byGroup;

@@ -1,4 +1,4 @@
-/** Creates the topic that another one is copied to, as similar as its cluster allows. */
+/** Creates the target topic of a copy, with the source's settings as far as the target cluster allows. */
 import { createTopics, describeTopics, type TopicDescription } from '../../../client/admin/topics.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -8,11 +8,14 @@ import { portableConfigs, readTopicConfigs } from '../topic-settings.ts';
 
 export interface CopyTarget {
   readonly partitions: number;
-  /** What the topic was created with; undefined when it was there. */
+  /** The settings of the new topic. Undefined if the topic already existed. */
   readonly created?: { readonly replicationFactor: number; readonly configs: Readonly<Record<string, string>> };
 }
 
-export async function describeOne(cluster: ClusterClient, name: string): Promise<TopicDescription | undefined> {
+export async function describeTopicIfExists(
+  cluster: ClusterClient,
+  name: string,
+): Promise<TopicDescription | undefined> {
   const topic = (await describeTopics(cluster, [name])).get(name);
   if (!(topic instanceof KafkaError)) return topic;
   if (topic.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return undefined;
@@ -23,9 +26,9 @@ export async function prepareTarget(
   source: { readonly cluster: ClusterClient; readonly topic: TopicDescription },
   target: { readonly cluster: ClusterClient; readonly name: string },
 ): Promise<CopyTarget> {
-  // Brokers only say that the name is invalid.
+  // A broker would only report that the name is invalid, without the reason.
   checkTopicName(target.name);
-  const present = await describeOne(target.cluster, target.name);
+  const present = await describeTopicIfExists(target.cluster, target.name);
   if (present !== undefined) return { partitions: present.partitions.length };
   const { topic } = source;
   const partitions = topic.partitions.length;

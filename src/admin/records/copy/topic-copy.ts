@@ -1,7 +1,7 @@
 /**
- * Copies records from topic to topic, also between clusters. Whole batches go as they are, without a look at their
- * records, wherever nothing about them changes; only small ones are joined. Records and the progress of the copy are
- * written in one transaction, so that a copy which was interrupted, by whatever, goes on without gaps and without doubles.
+ * Copies records from one topic to another, possibly in another cluster. Batches that need no change are forwarded
+ * without decoding their records, and small batches are merged. The records and the progress are written in one
+ * transaction, so an interrupted copy resumes without gaps or duplicates.
  */
 import type { Consumer } from '../../../client/consumer/consumer.ts';
 import { type FetchedPartition, visitRecords } from '../../../client/consumer/fetch/fetched-partition.ts';
@@ -22,27 +22,27 @@ import { BatchBuilder } from '../../../protocol/batch/batch-builder.ts';
 import { RecordCursor } from '../../../protocol/batch/record.ts';
 import { type CopiedRanges, progressOf } from './progress.ts';
 
-/** A transaction ends after so much time. */
+/** A transaction is committed when it has been open for this long. */
 const COMMIT_INTERVAL_MS = 5_000;
 const WAIT_MS = 100;
-/** In place of the time of the first record such a batch has another one. */
+/** In a batch with this attribute, the base timestamp is the delete horizon instead of the first record's timestamp. */
 const DELETE_HORIZON_BIT = 0x40;
 
 export interface TopicCopyOptions {
   readonly consumer: Consumer;
-  /** In the target's cluster, and ready for transactions. */
+  /** A producer for the target cluster whose transactions have been initialized. */
   readonly producer: Producer;
   readonly source: string;
   readonly target: string;
-  /** Those of the target. */
+  /** The partition count of the target. */
   readonly partitions: number;
   /** Whether each partition is copied to the one with the same number. */
   readonly keepsPartitions: boolean;
-  /** The group that keeps the progress. */
+  /** The group whose offsets store the progress. */
   readonly group: string;
-  /** What earlier copies have brought of each partition, and where this one begins. */
+  /** The range of each partition that earlier copies have covered. This copy starts at its end. */
   readonly copied: CopiedRanges;
-  /** The first offset of each partition that is not copied; undefined to wait for more. */
+  /** The exclusive end offset of each partition, or undefined to follow the source. */
   readonly ends: ReadonlyMap<number, number> | undefined;
 }
 
@@ -50,14 +50,14 @@ export class TopicCopy {
   readonly #options: TopicCopyOptions;
   readonly #positions: Map<number, number>;
   #writer: (BulkWriter & WholeBatchWriter) | undefined;
-  /** Small batches of one partition, which go before whatever follows them. */
+  /** Small batches of one partition that are being merged. They are sent before any later batch. */
   #merged: { readonly partition: number; readonly batch: MergedBatch } | undefined;
   #inTransaction = false;
   #transactionStartMs = 0;
   #roundRobin = 0;
   records = 0;
   bytes = 0;
-  /** Set to end the copy with the transaction that is open. */
+  /** Set this to end the copy after committing the open transaction. */
   isStopped = false;
 
   constructor(options: TopicCopyOptions) {
@@ -65,7 +65,7 @@ export class TopicCopy {
     this.#positions = new Map([...options.copied].map(([partition, { next }]) => [partition, next]));
   }
 
-  /** The offsets that are left; undefined without an end. */
+  /** The number of offsets that remain to be copied, or undefined if the copy has no end. */
   get remaining(): number | undefined {
     const { ends } = this.#options;
     if (ends === undefined) return undefined;
@@ -112,7 +112,7 @@ export class TopicCopy {
     const { producer, target, partitions, group, copied } = this.#options;
     this.#sendMerged();
     const ranges = new Map([...copied].map(([at, { first }]) => [at, { first, next: this.#position(at) }]));
-    // The commit tells of a failure.
+    // Errors are ignored here because the commit reports them.
     for (const [groupId, offsets] of progressOf(group, ranges, target, partitions)) {
       producer.sendOffsetsToTransaction(offsets, { groupId }).catch(() => undefined);
     }
@@ -120,7 +120,7 @@ export class TopicCopy {
     this.#inTransaction = false;
   }
 
-  /** Records may be deleted before they are copied, and then none leads to the end. */
+  /** Advances past records that were deleted before they were copied. Otherwise no fetch would reach the end offset. */
   async #skipDeleted(): Promise<void> {
     const { consumer } = this.#options;
     for (const { topic, partition } of consumer.assignment) {
@@ -135,7 +135,8 @@ export class TopicCopy {
     const { partition, records } = fetched;
     const end = this.#endOf(partition);
     const batches: number[] = [];
-    // No record is visited. Batches are checked, because they get a new checksum, and those of aborted transactions left out.
+    // Collects batches without decoding records. Checksums are verified, because the batches will get new ones, and
+    // batches of aborted transactions are skipped.
     visitRecords(
       fetched,
       true,
@@ -193,7 +194,7 @@ export class TopicCopy {
     this.bytes += batchSizeAt(batch, at);
   }
 
-  /** The records of the range as new batches, one for each partition that they go to. */
+  /** Re-encodes the records within the range as new batches, one for each target partition. */
   #rebuild(
     records: Buffer,
     at: number,
@@ -223,7 +224,7 @@ export class TopicCopy {
   }
 }
 
-/** Whether the batch can be sent as it is: brokers take no gaps, and no times that a broker has given. */
+/** Brokers reject batches that have offset gaps or broker-assigned timestamps, so such batches must be rebuilt. */
 function canSendUnchanged(
   records: Buffer,
   at: number,

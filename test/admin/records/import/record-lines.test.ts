@@ -1,4 +1,4 @@
-/** A record survives the way into a line of JSON and back, whatever its bytes are; and what people write is understood. */
+/** Records survive the round trip through a JSON line byte for byte, and hand-written lines are parsed too. */
 import { describe, expect, it } from 'vitest';
 import {
   InvalidLineError,
@@ -16,14 +16,14 @@ function bytesFrom(random: (limit: number) => number): Buffer | null {
   if (kind === 0) return null;
   if (kind === 1) return Buffer.from(PIECES[random(PIECES.length)] as string);
   const text = Buffer.from(PIECES.join('').repeat(2));
-  // A cut in the middle of a character is not UTF-8.
+  // Cutting a character in half produces invalid UTF-8.
   if (kind === 2) return text.subarray(random(text.length), random(text.length));
   return Buffer.from(Array.from({ length: random(20) }, () => random(256)));
 }
 
 const back = (data: Buffer | string | null) => (typeof data === 'string' ? Buffer.from(data) : data);
 
-it(`every record comes back byte for byte (KTS_TEST_SEED=${SEED})`, () => {
+it(`round-trips every record byte for byte (KTS_TEST_SEED=${SEED})`, () => {
   const seeded = new Seeded(`${SEED}`);
   const random = (limit: number) => seeded.int(limit);
   for (let i = 0; i < 5_000; i++) {
@@ -47,7 +47,7 @@ it(`every record comes back byte for byte (KTS_TEST_SEED=${SEED})`, () => {
   }
 });
 
-describe('a line that people write', () => {
+describe('a hand-written line', () => {
   it.each([
     ['{"value": "text"}', 'text'],
     ['{"value": {"id": 12345678901234567890, "price": 1.50}}', '{"id":12345678901234567890,"price":1.50}'],
@@ -60,12 +60,12 @@ describe('a line that people write', () => {
     expect(parseRecordLine(line).value).toBe(value);
   });
 
-  it('may have its numbers as text', () => {
+  it('may give numbers as strings', () => {
     const read = parseRecordLine('{"value":"x","partition":"2","timestamp":"5"}');
     expect(read).toMatchObject({ partition: 2, timestamp: 5 });
   });
 
-  it('may have headers as an object, and the time in ms', () => {
+  it('may give headers as an object and the timestamp in milliseconds', () => {
     const read = parseRecordLine('{"value":"x","headers":{"a":"b","n":1.0},"timestamp":5}\r');
     expect(read).toMatchObject({ timestamp: 5, topic: undefined });
     expect(read.headers).toEqual([
@@ -92,7 +92,7 @@ describe('a line that people write', () => {
     ['{"value": "x", "partition": -1}', 'invalid partition -1'],
     ['{"value": "x", "headers": ["a"]}', 'invalid headers'],
     ['{"value": "x", "topic": 7}', 'invalid topic 7'],
-  ])('is refused: %s', (line, text) => {
+  ])('is rejected: %s', (line, text) => {
     expect(() => parseRecordLine(line)).toThrow(InvalidLineError);
     expect(() => parseRecordLine(line)).toThrow(text);
   });

@@ -1,4 +1,4 @@
-/** Lines are found in files as people save them, in pieces of any size. */
+/** Lines are split correctly in every supported encoding and compression, at any chunk size. */
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { CorruptInputError } from '../../../../src/admin/records/import/decompress.ts';
@@ -23,7 +23,7 @@ async function linesOf(bytes: Buffer, size: number, maxBytes?: number): Promise<
 
 const utf16le = Buffer.from(`\ufeff${TEXT}`, 'utf16le');
 
-describe('lines', () => {
+describe('textLines', () => {
   it.each([
     ['plain', Buffer.from(TEXT)],
     ['with a last line break', Buffer.from(`${TEXT}\n`)],
@@ -42,28 +42,28 @@ describe('lines', () => {
     for (const size of [1, 3, 7, bytes.length]) expect(await linesOf(bytes, size)).toEqual(LINES);
   });
 
-  it('of Windows keep their carriage return, which JSON allows', async () => {
+  it('keeps the carriage return of Windows line endings, which JSON allows', async () => {
     expect(await linesOf(Buffer.from('a\r\n\r\nb\r\n'), 2)).toEqual([
       { number: 1, text: 'a\r' },
       { number: 3, text: 'b\r' },
     ]);
   });
 
-  it('of old Macs are found, too', async () => {
+  it('splits at the line endings of classic Mac OS', async () => {
     expect(await linesOf(Buffer.from('a\r\rb\r'), 2)).toEqual([
       { number: 1, text: 'a' },
       { number: 3, text: 'b' },
     ]);
   });
 
-  it('that are not UTF-8 have no text', async () => {
+  it('returns no text for a line that is not UTF-8', async () => {
     expect(await linesOf(Buffer.from('ü\nb', 'latin1'), 9)).toEqual([
       { number: 1, text: undefined },
       { number: 2, text: 'b' },
     ]);
   });
 
-  it('of a damaged or cut file end with an error', async () => {
+  it('fails on truncated input and accepts empty input', async () => {
     const packed = gzipSync(TEXT.repeat(1000));
     await expect(linesOf(packed.subarray(0, packed.length - 20), 50)).rejects.toThrow(/unexpected end/);
     await expect(linesOf(Buffer.from(''), 50)).resolves.toEqual([]);

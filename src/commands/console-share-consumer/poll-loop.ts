@@ -1,4 +1,4 @@
-/** The loop of console-share-consumer: each record is acknowledged once it is printed. */
+/** The poll loop of console-share-consumer. Each record is acknowledged after it has been printed. */
 import type { AcknowledgeType } from '../../client/share-consumer/acknowledgements.ts';
 import type { ShareRecord } from '../../client/share-consumer/record.ts';
 import type { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
@@ -8,22 +8,22 @@ import type { BulkOutput } from '../../console/consumer/bulk-output.ts';
 import type { FormatRecord, PrintedRecord } from '../../console/consumer/formatter.ts';
 import type { RecordFormat } from '../../console/consumer/record-formats.ts';
 
-/** The longest single wait. A closed pipe is noticed after that time at the latest. */
+/** The longest single poll, and so the longest delay before a closed pipe is noticed. */
 const WAIT_MS = 500;
 const EMPTY = Buffer.alloc(0);
 
-export interface PrintSharedOptions {
+export interface PollLoopOptions {
   readonly context: CommandContext;
   readonly consumer: ShareConsumer;
   readonly format: FormatRecord;
-  /** Set where the format itself collects records. */
-  readonly gathering: RecordFormat | undefined;
+  /** Set if the format buffers records before it prints them. */
+  readonly bufferedFormat: RecordFormat | undefined;
   readonly output: BulkOutput;
   readonly type: AcknowledgeType;
   readonly rejectsErrors: boolean;
-  /** Negative for no limit. */
+  /** A negative value means no limit. */
   readonly maxMessages: number;
-  /** Negative for no limit. */
+  /** A negative value means no timeout. */
   readonly timeoutMs: number;
   readonly progress: { count: number; stopped: boolean };
 }
@@ -39,8 +39,10 @@ function printedRecord(record: ShareRecord): PrintedRecord {
   };
 }
 
-/** Records of the last poll that were not printed are released when the consumer is closed. */
-export async function printShared(options: PrintSharedOptions): Promise<void> {
+/**
+ * Polls and prints records. Records of the last poll that were not printed are released when the consumer is closed.
+ */
+export async function pollAndPrint(options: PollLoopOptions): Promise<void> {
   const { context, consumer, maxMessages, timeoutMs, progress } = options;
   const { clock } = context.runtime;
   const enough = () => progress.stopped || (maxMessages >= 0 && progress.count >= maxMessages);
@@ -56,13 +58,13 @@ export async function printShared(options: PrintSharedOptions): Promise<void> {
       const type = print(options, record);
       consumer.acknowledge(record, type);
     }
-    options.gathering?.flush();
+    options.bufferedFormat?.flush();
     options.output.flush();
     if (records.length === 0 && context.output.isAbandoned()) return;
   }
 }
 
-function print(options: PrintSharedOptions, record: ShareRecord): AcknowledgeType {
+function print(options: PollLoopOptions, record: ShareRecord): AcknowledgeType {
   const { context, progress, rejectsErrors } = options;
   try {
     progress.count++;

@@ -1,4 +1,4 @@
-/** `console-consumer --output`: prints records in another form than Kafka's lines. */
+/** The `--output` option of the console consumers, which replaces Kafka's formatters with a structured format. */
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
@@ -7,8 +7,8 @@ import { paints } from '../show/paint.ts';
 import type { BulkOutput } from './bulk-output.ts';
 import { type RecordFormat, recordFormat } from './record-formats.ts';
 
-/** Options that only affect Kafka's lines. */
-const OF_LINES = [
+/** Options that apply only to Kafka's formatters. */
+const FORMATTER_OPTIONS = [
   'formatter',
   'formatter-property',
   'formatter-config',
@@ -17,7 +17,7 @@ const OF_LINES = [
   'value-deserializer',
 ];
 
-/** Undefined for Kafka's lines. */
+/** Returns undefined for `--output text`, which uses Kafka's formatters. */
 export async function makeRecordFormat(
   context: CommandContext,
   options: ParsedOptions,
@@ -25,7 +25,7 @@ export async function makeRecordFormat(
 ): Promise<RecordFormat | undefined> {
   const format = formatOf(context, options);
   if (format === 'text') return undefined;
-  const other = OF_LINES.find((name) => options.has(name));
+  const other = FORMATTER_OPTIONS.find((name) => options.has(name));
   if (other !== undefined) {
     throw usageError(`--${other} cannot be combined with --output ${format}`, 'formatters apply only to --output text');
   }
