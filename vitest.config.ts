@@ -15,6 +15,7 @@ const LONG_TESTS = [
   'test/e2e/image/image.test.ts',
   'test/e2e/image/testcontainers.test.ts',
   'test/e2e/packaging/guides.test.ts',
+  'test/e2e/packaging/security-page.test.ts',
   'test/server/securing.test.ts',
   'test/simulation/canaries.test.ts',
   'test/simulation/determinism.test.ts',
