@@ -1,4 +1,4 @@
-// Topics, configs, groups and their offsets, as the command line tools see them.
+// Manages topics, configs, groups and offsets with the admin client.
 import { connect, KafkaError, ResourceType } from 'kts/client';
 
 await using client = connect({ bootstrapServers: process.env['KTS_BOOTSTRAP_SERVER'] ?? 'localhost:9092' });
@@ -27,7 +27,7 @@ await admin.deleteGroups(['archive']);
 const firsts = await admin.deleteRecords([{ topic: 'events', partition: 0, beforeOffset: 1 }]);
 console.log(`events-0 begins at ${firsts.get('events-0')}`);
 
-// Methods for several things answer for each of them.
+// Methods that act on several items return a result for each.
 const outcomes = await admin.createTopics([{ name: 'events' }, { name: 'more-events' }]);
 for (const [name, error] of outcomes) console.log(name, error instanceof KafkaError ? error.code : 'created');
 const { nodes } = await admin.describeCluster();

@@ -1,4 +1,4 @@
-// Commit after the work, not on a timer: whatever happens in between is done again, and nothing is left out.
+// Commits after processing instead of on a timer. A crash repeats the uncommitted records and never skips any.
 import { connect } from 'kts/client';
 
 await using client = connect({ bootstrapServers: process.env['KTS_BOOTSTRAP_SERVER'] ?? 'localhost:9092' });
@@ -17,7 +17,7 @@ const consumer = client.consumer({
 });
 consumer.subscribe(['jobs'], {
   onAssigned: (partitions) => console.log(`took ${partitions.length} partitions`),
-  // Still ours here: a commit is in time.
+  // The consumer still owns the partitions here, so it could commit.
   onRevoked: (partitions) => console.log(`gave up ${partitions.length} partitions`),
 });
 

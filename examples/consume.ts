@@ -1,4 +1,4 @@
-// A member of a group: partitions come and go by themselves, offsets are committed as the records are done with.
+// Consumes in a group, with automatic partition assignment and automatic commits.
 import { connect } from 'kts/client';
 
 await using client = connect({ bootstrapServers: process.env['KTS_BOOTSTRAP_SERVER'] ?? 'localhost:9092' });
@@ -9,7 +9,7 @@ for (const value of ['hello', 'hallo', 'salut', 'done']) await producer.send({ t
 const consumer = client.consumer({ groupId: 'readers', offsetReset: 'earliest' });
 consumer.subscribe(['greetings']);
 
-// A record counts as consumed when the next one is asked for; leaving the loop leaves the one in hand for next time.
+// A record counts as consumed when the next one is requested, so the record at `break` is delivered again.
 for await (const record of consumer) {
   const text = record.value?.toString();
   if (text === 'done') break;
@@ -20,7 +20,7 @@ await consumer.close();
 const next = client.consumer({ groupId: 'readers' });
 next.subscribe(['greetings']);
 for await (const record of next) {
-  console.log(`the next one begins with ${record.value}`);
+  console.log(`the next consumer starts at ${record.value}`);
   break;
 }
 
@@ -28,5 +28,5 @@ for await (const record of next) {
 greetings/0@0 hello
 greetings/0@1 hallo
 greetings/0@2 salut
-the next one begins with done
+the next consumer starts at done
 */

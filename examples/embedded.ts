@@ -1,4 +1,4 @@
-// A broker in this process, for tests and small programs: any Kafka client may use it.
+// Runs a broker in this process, for tests and small programs. Any Kafka client can connect to it.
 import { startBroker } from 'kts/broker';
 import { connect } from 'kts/client';
 

@@ -1,4 +1,4 @@
-// Read, transform and write, exactly once: what was written and how far it was read are committed together, or not at all.
+// Reads, transforms and writes exactly once: the output records and the input offsets are committed atomically.
 import process from 'node:process';
 import { connect } from 'kts/client';
 
@@ -14,14 +14,14 @@ const consumer = client.consumer({
 });
 consumer.subscribe(['parcels']);
 const producer = client.producer({ transactionalId: 'shipping-1' });
-await producer.initTransactions(); // ends what an earlier run of this program has left open
+await producer.initTransactions(); // aborts any transaction that an earlier run left open
 
 let hasFailed = false;
 for (let done = 0; done < 3; ) {
   const parcels = await consumer.poll(1_000);
   try {
     await producer.transaction((tx) => {
-      void tx.sendOffsets(consumer); // first, so that the parcels come again when something fails
+      void tx.sendOffsets(consumer); // first, so that the consumer rewinds if anything fails
       for (const { value } of parcels) void tx.send({ topic: 'labels', value: `label for ${value}` });
       if (!hasFailed && parcels.length > 0) {
         hasFailed = true;
@@ -30,7 +30,7 @@ for (let done = 0; done < 3; ) {
     });
     done += parcels.length;
   } catch (error) {
-    console.log(`taken back: ${(error as Error).message}`);
+    console.log(`aborted: ${(error as Error).message}`);
   }
 }
 await consumer.close();
@@ -45,7 +45,7 @@ for (let read = 0; read < 3; ) {
 }
 
 /* prints
-taken back: out of ink
+aborted: out of ink
 label for 3 apples
 label for 2 pears
 label for 5 plums

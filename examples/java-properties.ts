@@ -1,4 +1,4 @@
-// The configuration of a Java client as it stands: what has no meaning here is said once, what conflicts is refused.
+// Uses a Java client's configuration unchanged. Keys without effect are reported, and conflicts are rejected.
 import { ConfigError, createConsumer, createProducer } from 'kts/client';
 
 const server = process.env['KTS_BOOTSTRAP_SERVER'] ?? 'localhost:9092';

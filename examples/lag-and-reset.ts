@@ -1,4 +1,4 @@
-// How far a group is behind, and a reset of its offsets: planned, looked at, and only then committed.
+// Shows a group's lag, then plans an offset reset, inspects the plan, and commits it.
 import { connect, groupLag, planOffsetReset } from 'kts/client';
 
 await using client = connect({ bootstrapServers: process.env['KTS_BOOTSTRAP_SERVER'] ?? 'localhost:9092' });
@@ -12,7 +12,7 @@ const { lag, partitions } = await groupLag(admin, 'billing');
 console.log(`billing is ${lag} records behind`);
 for (const one of partitions) console.log(`${one.topic}-${one.partition}: ${one.currentOffset} of ${one.logEndOffset}`);
 
-// What cannot be done is an outcome of its own, such as 'group is active' and 'unknown topic'.
+// An impossible reset has another outcome, such as 'group is active' or 'unknown topic'.
 const plan = await planOffsetReset(admin, 'billing', { to: { shiftBy: 5 }, topics: [{ topic: 'invoices' }] });
 if (plan.outcome === 'planned') {
   console.log(plan.offsets.map(({ requested, offset }) => `${requested} is beyond the end, so it is ${offset}`));

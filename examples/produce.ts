@@ -1,4 +1,4 @@
-// Records go out in batches; each `send` resolves with the place of its record, once all in-sync replicas hold it.
+// Produces records. Each `send` resolves with the record's partition and offset once all in-sync replicas have it.
 import { connect } from 'kts/client';
 
 await using client = connect({ bootstrapServers: process.env['KTS_BOOTSTRAP_SERVER'] ?? 'localhost:9092' });
@@ -15,14 +15,14 @@ const { partition, offset } = await producer.send({
 });
 console.log(`alice is in partition ${partition}, at offset ${offset}`);
 
-// Many at once: one promise, and where they lie.
+// `sendAll` returns one promise for many records, with the offset ranges that they were stored at.
 const stored = await producer.sendAll(
   'payments',
   Array.from({ length: 1000 }, (_, n) => ({ key: `customer ${n % 10}`, value: `payment ${n}` })),
 );
 console.log(`${stored.reduce((sum, range) => sum + range.count, 0)} more are stored`);
 
-// What the brokers refuse rejects, with Kafka's code.
+// A record that cannot be delivered rejects with a KafkaError.
 const refused = await producer.send({ topic: 'payments', value: 'x'.repeat(2_000_000) }).catch((error) => error);
 console.log(refused.message.slice(-57));
 

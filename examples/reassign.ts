@@ -1,4 +1,4 @@
-// Partitions go to other brokers: proposed, started under a throttle, watched until they are there.
+// Proposes a partition reassignment, starts it with a throttle, and waits for it to complete.
 import { setTimeout as pause } from 'node:timers/promises';
 import { clearThrottles, connect, proposeReassignment, reassignmentProgress, reassignPartitions } from 'kts/client';
 

@@ -1,4 +1,4 @@
-// Partitions by hand: no group, any place, in any order.
+// Assigns partitions manually, without a group, and seeks by offset and by timestamp.
 import { connect, OffsetSpec, partitionKey } from 'kts/client';
 
 await using client = connect({ bootstrapServers: process.env['KTS_BOOTSTRAP_SERVER'] ?? 'localhost:9092' });
@@ -15,7 +15,7 @@ consumer.assign([{ ...even, offset: 3 }, odd]);
 consumer.pause([odd]);
 console.log((await consumer.poll(5_000)).map(({ value }) => `${value}`));
 
-// The first record that is not older than a time.
+// Find the first record at or after a timestamp.
 const found = await consumer.offsetsForTimes([{ ...odd, timestamp: 1_006_500 }]);
 consumer.seek(odd.topic, odd.partition, found.get(partitionKey(odd.topic, odd.partition))?.offset ?? 0);
 consumer.resume([odd]);

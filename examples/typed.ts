@@ -1,4 +1,4 @@
-// Keys and values of your own types, in the forms of Java's serializers or in your own.
+// Uses typed keys and values, with Java-compatible serializers and a custom deserializer.
 import { connect, serdes } from 'kts/client';
 
 interface Order {

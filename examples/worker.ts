@@ -1,4 +1,4 @@
-// A worker: slow work on one record after the other, and an orderly end at SIGTERM.
+// A worker that processes one slow record at a time, and shuts down gracefully on SIGTERM.
 import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'kts/client';
@@ -9,24 +9,24 @@ await client.producer().sendAll('tickets', [{ value: 'a' }, { value: 'b' }, { va
 
 const consumer = client.consumer({ groupId: 'desk', offsetReset: 'earliest' });
 consumer.subscribe(['tickets']);
-// The record in hand is finished and committed, for up to a minute; those behind it are left to the group.
+// The current record gets up to a minute to finish, and is then committed. Later records are left to the group.
 process.once('SIGTERM', () => void consumer.close({ timeoutMs: 60_000 }));
 
 for await (const { value } of consumer) {
-  console.log(`begins ${value}`);
+  console.log(`started ${value}`);
   if (`${value}` === 'b') process.kill(process.pid, 'SIGTERM'); // as `docker stop` does
   await sleep(700);
-  console.log(`has done ${value}`);
+  console.log(`finished ${value}`);
 }
-await consumer.close(); // which is under way: this waits for it
+await consumer.close(); // waits for the close that the signal started
 
 const [place] = (await client.admin.groupOffsets('desk')).values();
-console.log(`the group goes on at ${place?.offset}`);
+console.log(`the group continues at ${place?.offset}`);
 
 /* prints
-begins a
-has done a
-begins b
-has done b
-the group goes on at 2
+started a
+finished a
+started b
+finished b
+the group continues at 2
 */

@@ -17,6 +17,7 @@ export type ElectionKind = 'preferred' | 'unclean';
 
 /** The options of `runLeaderElection`. */
 export interface ElectionOptions {
+  /** `preferred`, or `unclean` to allow an out-of-sync replica to become the leader. */
   readonly kind: ElectionKind;
   /** Defaults to all partitions of the cluster. */
   readonly partitions?: readonly TopicPartition[] | null;

@@ -13,6 +13,7 @@ export interface KtsErrorDetails {
 /** Exit codes of default mode (strict mode knows 0 and 1 only). */
 export const EXIT = { ok: 0, failed: 1, usage: 2, notFound: 3, refused: 4, unreachable: 5, partial: 6 } as const;
 
+/** An error whose message is meant for people. `hint` says how to fix the problem. */
 export class KtsError extends Error {
   override readonly name = 'KtsError';
   readonly hint: string | undefined;

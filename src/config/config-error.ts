@@ -8,6 +8,7 @@ import { literalHint } from './sources/literal-values.ts';
 export const CONFIG_EXCEPTION = 'org.apache.kafka.common.config.ConfigException';
 export const ILLEGAL_ARGUMENT = 'java.lang.IllegalArgumentException';
 
+/** An option or configuration property is invalid. */
 export class ConfigError extends KtsError {
   readonly exception: string;
   /** The message with the text that Java puts in front of it, e.g. `requirement failed: `. */

@@ -14,6 +14,7 @@ export interface AuthenticationErrorDetails {
   readonly cause?: unknown;
 }
 
+/** The TLS handshake or SASL authentication failed. `hint` says what to check. */
 export class AuthenticationError extends KafkaError {
   readonly hint: string | undefined;
   readonly exception: AuthenticationErrorDetails['exception'];

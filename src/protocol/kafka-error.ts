@@ -13,6 +13,7 @@ export interface Concerns {
   readonly broker?: number | undefined;
 }
 
+/** An error with a Kafka error code. `retriable` says whether the same call may succeed later. */
 export class KafkaError extends Error {
   override readonly name = 'KafkaError';
   /** A code of error-codes.ts. */

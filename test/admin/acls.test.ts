@@ -1,4 +1,4 @@
-/** ACLs as data: what a resource can be asked for, what clients need, and how a list is put in order. */
+/** The operations that each resource type supports, the permissions that clients need, and the sorting of ACLs. */
 import { describe, expect, it } from 'vitest';
 import { aclsByResource, filtersOf, operationsOfRoles, unsupportedAcl } from '../../src/admin/acls.ts';
 import type { AclEntry, AclResource } from '../../src/client/admin/acls.ts';
@@ -8,7 +8,7 @@ const entry = (operation: AclEntry['operation'], principal = 'User:a'): AclEntry
   return { principal, host: '*', operation, permission: 'ALLOW' };
 };
 
-it('an operation belongs to some resources only, and All to each of them', () => {
+it("restricts each operation to certain resource types, and allows ALL on every type", () => {
   const topic = { resource: resource('TOPIC'), entries: [entry('READ'), entry('ALL')] };
   const cluster = { resource: resource('CLUSTER'), entries: [entry('ALL'), entry('READ')] };
   expect(unsupportedAcl([topic])).toBeUndefined();
@@ -16,7 +16,7 @@ it('an operation belongs to some resources only, and All to each of them', () =>
   expect(unsupportedAcl([topic, cluster])).toEqual({ type: 'CLUSTER', operation: 'READ' });
 });
 
-describe('what clients need', () => {
+describe("the permissions that clients need", () => {
   const both = { producer: true, consumer: true, idempotent: false };
 
   it.each([
@@ -26,12 +26,12 @@ describe('what clients need', () => {
     ['CLUSTER', both, []],
     ['CLUSTER', { ...both, idempotent: true }, ['IDEMPOTENT_WRITE']],
     ['CLUSTER', { producer: false, consumer: true, idempotent: true }, []],
-  ] as const)('of a %s, as %o: %o', (type, roles, operations) => {
+  ] as const)("on a %s, as %o: %o", (type, roles, operations) => {
     expect(operationsOfRoles(type, roles)).toEqual(operations);
   });
 });
 
-it('a list has each resource and each entry once, in one order', () => {
+it("groups ACLs by resource, sorted and without duplicates", () => {
   const acls = [
     { resource: resource('TOPIC', 'b'), entry: entry('WRITE') },
     { resource: resource('TOPIC', 'a'), entry: entry('READ', 'User:b') },
@@ -48,7 +48,7 @@ it('a list has each resource and each entry once, in one order', () => {
   expect(aclsByResource(acls.toReversed())).toEqual(groups);
 });
 
-it('a resource without entries is removed as a whole', () => {
+it("removes all ACLs of a resource that is given without entries", () => {
   const topic = resource('TOPIC');
   expect(filtersOf({ resource: topic, entries: [] })).toEqual([{ resource: topic }]);
   expect(filtersOf({ resource: topic, entries: [entry('READ')] })).toEqual([{ resource: topic, entry: entry('READ') }]);

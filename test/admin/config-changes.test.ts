@@ -1,4 +1,7 @@
-/** Changes of configs, quotas and credentials: what brokers would ignore or take wrongly is found before they are asked. */
+/**
+ * Changes of configs, quotas and credentials. Changes that brokers would ignore or misinterpret are rejected before any
+ * request.
+ */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { alterEntityConfigs, type ConfigChanges, type ConfigFault } from '../../src/admin/config-changes.ts';
 import type { Entities, EntityType } from '../../src/admin/config-entities.ts';
@@ -51,7 +54,7 @@ describe('a change of quotas or credentials', () => {
       changes({ [SCRAM]: 'password=x' }, 'producer_byte_rate'),
       { fault: 'quotas beside credentials' },
     ],
-  ])('%s is refused', async (_, entities, wanted, fault) => {
+  ])("rejects %s", async (_, entities, wanted, fault) => {
     expect(await alter(entities, wanted)).toEqual(fault);
     expect(cluster.requests).toEqual([]);
   });
@@ -105,18 +108,18 @@ describe('a quota', () => {
     ['.5', 0.5],
     ['10d', 10],
     ['-1', -1],
-  ])("is a number as Java reads one: '%s'", async (value, number) => {
+  ])("is parsed as a Java double: '%s'", async (value, number) => {
     expect(await alter(USER, changes({ producer_byte_rate: value }))).toBeNull();
     expect(altered).toMatchObject([{ key: 'producer_byte_rate', value: number, remove: false }]);
   });
 
-  it.each(['', 'fast', '1,5', '0x10', '1 0'])("is no '%s'", async (value) => {
+  it.each(['', 'fast', '1,5', '0x10', '1 0'])("rejects '%s'", async (value) => {
     const fault = { fault: 'quota is no number', key: 'producer_byte_rate', value };
     expect(await alter(USER, changes({ producer_byte_rate: value }))).toEqual(fault);
     expect(altered).toEqual([]);
   });
 
-  it('is removed only where it is set', async () => {
+  it("can be removed only if it is set", async () => {
     const wanted = changes({}, 'request_percentage', 'consumer_byte_rate');
     expect(await alter(USER, wanted)).toEqual({ fault: 'quotas are not set', keys: ['consumer_byte_rate'] });
     expect(await alter(USER, changes({}, 'request_percentage'))).toBeNull();
@@ -125,13 +128,13 @@ describe('a quota', () => {
 });
 
 describe('a change of configs', () => {
-  it('is made of what is set and what is removed', async () => {
+  it("sends the keys to set and to remove", async () => {
     cluster.configs.set('2 a', new Map([['retention.ms', '1']]));
     expect(await alter(of('topics', 'a'), changes({ 'segment.ms': '5' }, 'retention.ms'))).toBeNull();
     expect([...(cluster.configs.get('2 a') ?? [])]).toEqual([['segment.ms', '5']]);
   });
 
-  it('needs the broker that it is for, unless it is for all', async () => {
+  it("requires the named broker to exist, unless it changes the default", async () => {
     const wanted = changes({ 'log.cleaner.threads': '2' });
     const known = ['1', '2', '3'];
     expect(await alter(of('brokers', '4'), wanted)).toEqual({ fault: 'unknown broker', id: '4', known });
@@ -140,7 +143,7 @@ describe('a change of configs', () => {
     expect([...cluster.configs.keys()]).toEqual(['4 3', '4 ']);
   });
 
-  it('names the loggers that a broker does not have', async () => {
+  it("reports unknown loggers", async () => {
     cluster.answers.set('DescribeConfigs', () => {
       const config = { name: 'kafka', value: 'INFO', readOnly: false, isSensitive: false, synonyms: [] };
       const result = { errorCode: 0, errorMessage: null, resourceType: 8, resourceName: '1', configs: [config] };

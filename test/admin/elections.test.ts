@@ -1,4 +1,4 @@
-/** Elections of leaders: what became of each partition, and what is to be expected of one that is only rehearsed. */
+/** Leader elections: the result for each partition, and the prediction of a dry run. */
 import { beforeEach, expect, it } from 'vitest';
 import { type ElectionKind, runLeaderElection } from '../../src/admin/elections.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
@@ -6,7 +6,7 @@ import { AdminCluster } from './support/admin-cluster.ts';
 
 let cluster: AdminCluster;
 
-/** Broker 3 is away. */
+/** Broker 3 is down. */
 beforeEach(() => {
   cluster = new AdminCluster();
   cluster.place('a-b', [
@@ -36,17 +36,17 @@ it.each<[ElectionKind, partition: number, outcome: string]>([
   ['unclean', 1, 'not needed'],
   ['unclean', 4, 'elected'],
   ['unclean', 5, 'ELIGIBLE_LEADERS_NOT_AVAILABLE'],
-])('a %s election of partition %i would be: %s', async (kind, partition, outcome) => {
+])("predicts a %s election of partition %i as: %s", async (kind, partition, outcome) => {
   expect(await predictResults(kind, partition)).toBe(outcome);
   expect(cluster.count('ElectLeaders')).toBe(0);
 });
 
-it('of all partitions names those alone that need one', async () => {
+it("lists only the partitions that need an election when none are named", async () => {
   const found = await cluster.until(runLeaderElection(cluster.admin, { kind: 'unclean', validateOnly: true }));
   expect(found).toMatchObject({ elected: [{ topic: 'a-b', partition: 4 }], notNeeded: [], failed: [{ partition: 5 }] });
 });
 
-it('sorts what the controller answers, whatever dashes a topic has', async () => {
+it("classifies the controller's results, also for topic names with dashes", async () => {
   const codes = [ErrorCode.ELECTION_NOT_NEEDED, 0, ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE];
   const partitionResult = codes.map((errorCode, partitionId) => ({ partitionId, errorCode, errorMessage: null }));
   cluster.answers.set('ElectLeaders', () => ({ replicaElectionResults: [{ topic: 'a-b', partitionResult }] }));

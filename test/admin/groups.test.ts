@@ -1,4 +1,4 @@
-/** Groups: how far each is behind, and what it takes to delete one or its offsets. */
+/** Group lag, and the deletion of groups and their offsets. */
 import { beforeEach, expect, it } from 'vitest';
 import { deleteConsumerGroupOffsets, deleteConsumerGroups, groupLag } from '../../src/admin/groups.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
@@ -20,7 +20,7 @@ beforeEach(() => {
   cluster.groups.set('busy', { state: 'Stable', committed: [] });
 });
 
-it('the lag is told where the log tells its end, partition by partition and in order', async () => {
+it("reports the lag of each partition whose log end offset is known, in order", async () => {
   const { lag, partitions } = await cluster.until(groupLag(cluster.admin, 'g'));
   expect(lag).toBe(2);
   expect(partitions.map((one) => [one.topic, one.partition, one.currentOffset, one.logEndOffset, one.lag])).toEqual([
@@ -30,13 +30,13 @@ it('the lag is told where the log tells its end, partition by partition and in o
   ]);
 });
 
-it('there is no lag of a group that is not there', async () => {
+it("rejects a lag request for an unknown group", async () => {
   await expect(cluster.until(groupLag(cluster.admin, 'none'))).rejects.toMatchObject({
     code: ErrorCode.GROUP_ID_NOT_FOUND,
   });
 });
 
-it('a group with members, and one that is not there, would not be deleted', async () => {
+it("predicts that a non-empty group and an unknown group cannot be deleted", async () => {
   const groups = ['g', 'busy', 'none'];
   const found = await cluster.until(deleteConsumerGroups(cluster.admin, groups, { validateOnly: true }));
   expect(found).toMatchObject({
@@ -49,7 +49,7 @@ it('a group with members, and one that is not there, would not be deleted', asyn
   expect(cluster.count('DeleteGroups')).toBe(0);
 });
 
-it('a topic means all of its partitions, unless some are named', async () => {
+it("selects all partitions of a topic unless some are named", async () => {
   const topics = [{ topic: 'gone' }, { topic: 'a' }, { topic: 'a', partitions: [9] }];
   const offsets = deleteConsumerGroupOffsets(cluster.admin, 'g', topics, { validateOnly: true });
   const { partitions } = await cluster.until(offsets);

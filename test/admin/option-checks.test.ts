@@ -1,4 +1,4 @@
-/** Whoever calls the use cases without types hears at once which option cannot be, and nothing is asked of a broker. */
+/** The admin functions reject invalid options by name, before any request is sent. */
 import { expect, it } from 'vitest';
 import {
   addPartitions,

@@ -1,10 +1,10 @@
-/** Comparisons of replicas that change while they are compared. */
+/** Verification of replicas that change while they are being compared. */
 import { expect, it } from 'vitest';
 import { ReplicaVerification } from '../../src/admin/replica-verification.ts';
 import { OffsetSpec } from '../../src/client/offsets.ts';
 import { AdminCluster } from './support/admin-cluster.ts';
 
-it('go on behind what retention deletes', async () => {
+it("skips records that retention has deleted", async () => {
   const cluster = new AdminCluster();
   cluster.place('a', [{ replicas: [1] }]);
   const log = cluster.topics.get('a')?.partitions[0]?.log;

@@ -1,4 +1,4 @@
-/** Names, gaps and expressions: what a word of the command line means among the topics there are. */
+/** How a topic argument (a name, wildcard pattern or regex) selects among the existing topics. */
 import { describe, expect, it } from 'vitest';
 import { topicsOfWords } from '../../src/admin/topic-arguments.ts';
 
@@ -6,7 +6,7 @@ const ALL = ['orders', 'orders-eu', 'orders.us', 'payments', '__consumer_offsets
   return { name, id: '', isInternal: name.startsWith('__'), partitions: 1, replicationFactor: 1 };
 });
 
-describe('a word', () => {
+describe("a topic argument", () => {
   it.each([
     ['orders', ['orders']],
     ['orders-*', ['orders-eu']],
@@ -24,7 +24,7 @@ describe('a word', () => {
     expect(missing).toEqual(expected.length === 0 ? [word] : []);
   });
 
-  it('and another name each topic once', () => {
+  it("selects each topic once when combined with another argument", () => {
     expect(topicsOfWords(ALL, ['orders*', 'orders']).topics).toHaveLength(3);
   });
 });

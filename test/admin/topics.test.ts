@@ -1,4 +1,4 @@
-/** Topics: which a pattern means, and which of their partitions are in trouble. */
+/** Topic patterns, and the detection of unhealthy partitions. */
 import { expect, it } from 'vitest';
 import { matchingTopics, topicPattern, withNamesAsTheyAre } from '../../src/admin/topic-pattern.ts';
 import { findUnhealthyTopics, type PartitionProblem } from '../../src/admin/topics.ts';
@@ -15,13 +15,13 @@ it.each([
   ['[\\-a]+', ['a']],
   ['(?i)A.*', ['a', 'ab']],
   ['\\Q__\\E.|\\Qa.', ['__b']],
-])("the pattern '%s' means %o", (pattern, names) => {
+])("the pattern '%s' selects %o", (pattern, names) => {
   const topics = ['b', 'ab', 'a', '__b'].map((name) => ({ name, id: '', isInternal: name.startsWith('__') }));
   const found = matchingTopics(topics, topicPattern(pattern), { excludeInternal: false });
   expect(found.map(({ name }) => name)).toEqual(names);
 });
 
-it('without a pattern all are meant, in order, and internal ones only where they are not left out', () => {
+it("selects all topics in order without a pattern, and internal ones unless they are excluded", () => {
   const topics = ['b', '__b', 'a'].map((name) => ({ name, id: '', isInternal: name.startsWith('__') }));
   const names = (excludeInternal: boolean) =>
     matchingTopics(topics, undefined, { excludeInternal }).map(({ name }) => name);
@@ -33,11 +33,11 @@ it.each([
   ['a.b', 'a\\.b'],
   ['a.b,c.*', 'a\\.b,c.*'],
   ['a.c', 'a.c'],
-])('%s means a topic of that name, where there is one', (pattern, expected) => {
+])("%s selects only the topic of that name if it exists", (pattern, expected) => {
   expect(withNamesAsTheyAre(pattern, [{ name: 'a.b', id: '', isInternal: false }])).toBe(expected);
 });
 
-it('what is no regular expression is a SyntaxError', () => {
+it("throws a SyntaxError for an invalid regex", () => {
   expect(() => topicPattern('a(')).toThrow(SyntaxError);
 });
 
@@ -46,7 +46,7 @@ it.each<[PartitionProblem, partitions: readonly number[]]>([
   ['at-min-isr', [1]],
   ['under-min-isr', [2, 3]],
   ['unavailable', [3]],
-])('%s are the partitions %o', async (trouble, partitions) => {
+])("finds the %s partitions %o", async (trouble, partitions) => {
   const cluster = new AdminCluster();
   cluster.place('a', [
     { replicas: [1, 2, 3] },

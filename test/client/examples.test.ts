@@ -1,4 +1,6 @@
-/** The examples run as programs, each in a process of its own, against a broker in this one; they print what they say. */
+/**
+ * Runs each example in its own process against an in-process broker, and compares its output with its `prints` comment.
+ */
 import { spawn } from 'node:child_process';
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
@@ -19,11 +21,11 @@ beforeAll(async () => {
 
 afterAll(() => broker?.stop());
 
-/** Of the client, where the machine has so much else to do that an answer takes longer. It is got all the same. */
+/** The client's warning about a slow response on a busy machine. The response still arrives. */
 const LATE =
   /^\(node:\d+\) KtsWarning: .*: no answer for \d+ s \(the client keeps retrying\)\n(\(Use `node --trace-warnings.*\n)?/gm;
 
-/** A program that never ends by itself is stopped once `isEnough` has resolved. */
+/** A program that does not exit on its own is stopped once `isEnough` has resolved. */
 function run(
   file: string,
   isEnough?: Promise<unknown>,
@@ -48,7 +50,7 @@ describe('the example', () => {
   const files = globSync('examples/*.ts', { cwd: ROOT }).sort();
   it('is one of several', () => expect(files.length).toBeGreaterThan(5));
 
-  it.each(files)('%s prints what it says, and ends by itself', async (file) => {
+  it.each(files)("%s prints the documented output and exits", async (file) => {
     const text = readFileSync(path.join(ROOT, file), 'utf8');
     const expected = /\/\* prints\n([\s\S]*?)\*\/\s*$/.exec(text)?.[1];
     expect(expected, 'it says what it prints').toBeDefined();
@@ -63,11 +65,25 @@ describe('the program in the README', () => {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'kts-readme-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  it('reads what it has written, and ends by itself', async () => {
+  it("reads the record that it wrote, and exits", async () => {
     const text = /^```js\n([\s\S]*?)^```/m.exec(readFileSync(path.join(ROOT, 'README.md'), 'utf8'))?.[1] ?? '';
     const file = path.join(folder, 'program.mjs');
     writeFileSync(file, text);
     expect(await run(file)).toEqual({ code: 0, stdout: 'v\n', stderr: '' });
+  });
+});
+
+describe('the programs in docs/guides/embedded-broker.md', () => {
+  const folder = mkdtempSync(path.join(os.tmpdir(), 'kts-embedded-'));
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  const page = readFileSync(path.join(ROOT, 'docs/guides/embedded-broker.md'), 'utf8');
+  const programs = [...page.matchAll(/^```js\n([\s\S]*?)^```/gm)].map(([, text = ''], index) => ({ index, text }));
+
+  it.each(programs)('run without errors: $index', async ({ index, text }) => {
+    const file = path.join(folder, `${index}.mjs`);
+    writeFileSync(file, text);
+    const { code, stdout, stderr } = await run(file);
+    expect(code, stdout + stderr).toBe(0);
   });
 });
 
@@ -94,7 +110,7 @@ describe('the program in docs/guides/client.md about transactions', () => {
     const reader = client.consumer({ readCommitted: true });
     reader.assign([{ topic: 'tags', partition: 0, offset: 0 }]);
     const found: string[] = [];
-    // A new group begins at the end of its topic, so that parcels come until the program is there.
+    // A new group starts at the end of its topic, so keep producing until the program has joined.
     const labelled = async () => {
       while (found.length === 0) {
         await client.producer().send({ topic: 'boxes', value: 'plums' });

@@ -1,4 +1,4 @@
-/** Offsets by partition: what is missing is said, and soon. */
+/** Offset lookups report missing partitions and leaders promptly. */
 import { describe, expect, it } from 'vitest';
 import { EXIT } from '../../src/base/kts-error.ts';
 import { Consumer } from '../../src/client/consumer/consumer.ts';
@@ -15,7 +15,7 @@ describe('a partition that does not exist', () => {
   for (const partition of missing) {
     const key = `${partition.topic}-${partition.partition}`;
 
-    it(`rejects what a consumer asks about ${key}`, async () => {
+    it(`rejects a consumer's lookup for ${key}`, async () => {
       const cluster = new FakeCluster();
       cluster.topic('a');
       const consumer = new Consumer(cluster.view(), {});
@@ -34,7 +34,7 @@ describe('a partition that does not exist', () => {
     });
   }
 
-  it('is waited for while it may be new', async () => {
+  it("is retried briefly, because it may be new", async () => {
     const cluster = new FakeCluster();
     const results = listOffsets(cluster.view(), [{ topic: 'a', partition: 0, timestamp: OffsetSpec.latest }]);
     await cluster.run(300);
@@ -43,19 +43,19 @@ describe('a partition that does not exist', () => {
   });
 });
 
-it('of a partition whose leader is silent are missed with the name of that broker', async () => {
+it("names the broker when a partition's leader is unresponsive", async () => {
   const cluster = new FakeCluster({ brokers: 2 });
   cluster.topic('a', 2);
   cluster.fate = ({ name, broker }) => (name === 'ListOffsets' && broker === 2 ? 'hang' : 'answer');
   const consumer = new Consumer(cluster.view({ apiTimeoutMs: 60_000 }), {});
   const asked = consumer.endOffsets([0, 1].map((partition) => ({ topic: 'a', partition })));
   const message = 'no offset of a-1: broker 2 at b2:9092 does not answer';
-  // What programs look at is a refusal that may be over later; commands end with the exit code of what is behind it.
+  // Programs see a retriable KafkaError, while commands use the exit code of its cause.
   const told = { name: 'KafkaError', errorName: 'REQUEST_TIMED_OUT', retriable: true, message };
   await expect(cluster.until(asked)).rejects.toMatchObject({ ...told, cause: { exitCode: EXIT.unreachable } });
 });
 
-it('does not ask an older broker for what it would take for a time', async () => {
+it("does not send an older broker a special timestamp that it would treat as a time", async () => {
   const cluster = new FakeCluster();
   cluster.topic('a', 2);
   cluster.newest.set('ListOffsets', 5);
@@ -68,7 +68,7 @@ it('does not ask an older broker for what it would take for a time', async () =>
   expect(results.get('a-1')).toMatchObject({ errorCode: 0, offset: 0 });
 });
 
-it('finds the question of each answer without going through all of them', async () => {
+it("matches results to queries without a linear search", async () => {
   const cluster = new FakeCluster();
   cluster.topic('a', 2_000);
   let reads = 0;

@@ -1,4 +1,4 @@
-/** What the types promise of records: tsc checks the lines, and refuses this file when a wrong one compiles. */
+/** Type tests for records. tsc checks this file, and fails if a line that should be an error compiles. */
 import { describe, expect, it } from 'vitest';
 import {
   type Client,
@@ -25,7 +25,7 @@ function same<A>() {
 
 const orderOf = (_: string, bytes: Buffer | null): Order | null => (bytes === null ? null : JSON.parse(`${bytes}`));
 
-/** Never called: only its types count. */
+/** Never called; only its types matter. */
 function refused(client: Client): void {
   // @ts-expect-error without a deserializer a value is bytes
   client.consumer<Buffer, Order>({ groupId: 'g' });
@@ -39,7 +39,7 @@ function refused(client: Client): void {
   client.producer<string, Order>();
 }
 
-/** Programs that compiled when options did not depend on their types. */
+/** Generic wrappers that compiled with earlier versions, and must keep compiling. */
 function wrapped<T>(client: Client, deserialize: Deserializer<T>, serialize: Serializer<T>) {
   const consumer = client.consumer({ groupId: 'g', valueDeserializer: deserialize });
   const producer = client.producer<string, T>({ valueSerializer: serialize });
@@ -70,7 +70,7 @@ describe('the types of records', () => {
     expect(same<Buffer | null>()<RecordOf<typeof bare>['value']>()).toBe(true);
   });
 
-  it('are what the deserializers give', () => {
+  it("are the return types of the deserializers", () => {
     const orders = client.consumer({ groupId: 'g', valueDeserializer: orderOf });
     expect(same<Order | null>()<RecordOf<typeof orders>['value']>()).toBe(true);
     expect(same<Buffer | null>()<RecordOf<typeof orders>['key']>()).toBe(true);
@@ -81,7 +81,7 @@ describe('the types of records', () => {
     expect(same<string | null>()<RecordOf<typeof named>['key']>()).toBe(true);
   });
 
-  it('of a producer are text and bytes, or what the serializers take', () => {
+  it("of a producer are strings and bytes, or the argument types of the serializers", () => {
     const producer = client.producer<string, Order>({ valueSerializer: serdes.json.serialize });
     const record: ProducerRecord<string, Order> = { topic: 't', key: 'k', value: { item: 'tea' } };
     expect(same<Parameters<typeof producer.send>[0]>()<typeof record>()).toBe(true);

@@ -11,6 +11,7 @@ import { type PlacedPartition, type ReassignmentPlan, replicaText } from './plan
 
 /** The options of `proposeReassignment`. */
 export interface ProposalOptions {
+  /** The topics whose partitions are placed. */
   readonly topics: readonly string[];
   /** The brokers to place replicas on. Defaults to all live brokers. */
   readonly brokers?: readonly number[] | undefined;

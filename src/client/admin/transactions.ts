@@ -36,6 +36,7 @@ export interface TransactionFilter {
   readonly durationMs?: number | undefined;
   /** An RE2 regex that must match the whole transactional id. */
   readonly pattern?: string | undefined;
+  /** Lists only the transactions of these producers. */
   readonly producerIds?: readonly number[];
 }
 

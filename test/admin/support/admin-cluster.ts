@@ -1,4 +1,4 @@
-/** A cluster in memory for the use cases of an administrator: replicas, directories, groups and configs that tests set up. */
+/** An in-memory cluster for the admin functions, with replicas, directories, groups and configs that tests set up. */
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { Admin } from '../../../src/client/admin/admin.ts';
 import type { ClientSettings } from '../../../src/client/settings.ts';
@@ -23,23 +23,23 @@ export class AdminCluster extends FakeCluster {
   /** Partitions in order, by topic. */
   readonly placed = new Map<string, readonly PlacedReplicas[]>();
   readonly racks = new Map<number, string>();
-  /** As ListPartitionReassignments tells them. */
+  /** In the format of a ListPartitionReassignments response. */
   moving: readonly object[] = [];
-  /** By `broker topic partition`: its directory, and the one that it is on its way to. */
+  /** The current and future directory of each replica, keyed by `broker topic partition`. */
   readonly directories = new Map<string, readonly [path: string, future?: string]>();
   readonly groups = new Map<
     string,
     {
       readonly state: string;
       readonly committed: readonly (readonly [string, number, number])[];
-      /** By default `consumer`, without members. */
+      /** Defaults to `consumer`. The group has no members. */
       readonly protocolType?: string;
       readonly members?: readonly object[];
     }
   >();
-  /** By `type name`, as changed by IncrementalAlterConfigs. */
+  /** The configs set through IncrementalAlterConfigs, keyed by `type name`. */
   readonly configs = new Map<string, Map<string, string>>();
-  /** Codes of partitions by `topic-partition`, for what is asked of the controller. */
+  /** The error codes that the controller returns, keyed by `topic-partition`. */
   readonly refusals = new Map<string, number>();
   readonly admin: Admin;
 

@@ -1,4 +1,4 @@
-/** Questions to every broker, while brokers die or begin to coordinate. */
+/** Requests to all brokers while brokers fail or load their groups. */
 import { expect, it } from 'vitest';
 import { listGroups } from '../../../src/client/admin/groups.ts';
 import { UnreachableError } from '../../../src/client/unreachable-error.ts';
@@ -8,7 +8,7 @@ import { FakeCluster } from '../support/fake-cluster.ts';
 const BOOTSTRAP = { bootstrapServers: 'b1:9092,b2:9092,b3:9092' };
 const idsOf = (groups: readonly { readonly id: string }[]) => groups.map(({ id }) => id);
 
-it('do without a broker that dies meanwhile', async () => {
+it("skips a broker that leaves the cluster during the request", async () => {
   const cluster = new FakeCluster({ brokers: 3 });
   cluster.fate = ({ name, broker }) => {
     if (name !== 'ListGroups' || broker !== 2) return 'answer';
@@ -18,7 +18,7 @@ it('do without a broker that dies meanwhile', async () => {
   expect(idsOf(await cluster.until(listGroups(cluster.view(BOOTSTRAP)), 5_000))).toEqual(['g1', 'g3']);
 });
 
-it('wait for a coordinator that reads its groups', async () => {
+it("waits for a coordinator that is loading its groups", async () => {
   const cluster = new FakeCluster({ brokers: 2 });
   const isLoading = () => cluster.count('ListGroups') < 6;
   cluster.fate = ({ name, broker }) => {
@@ -29,7 +29,7 @@ it('wait for a coordinator that reads its groups', async () => {
   expect(idsOf(await cluster.until(listGroups(cluster.view(BOOTSTRAP)), 5_000))).toEqual(['g1', 'g2']);
 });
 
-it('name the broker that has not answered when the time is up', async () => {
+it("names the unresponsive broker on timeout", async () => {
   const cluster = new FakeCluster({ brokers: 2 });
   cluster.fate = ({ name, broker }) => (name === 'ListGroups' && broker === 2 ? 'lose' : 'answer');
   const view = cluster.view({ ...BOOTSTRAP, apiTimeoutMs: 3_000 });
@@ -38,7 +38,7 @@ it('name the broker that has not answered when the time is up', async () => {
   expect((failure as Error).message).toBe('broker 2 at b2:9092 does not answer: connection reset');
 });
 
-it('name it also when the last attempt has no time left for the others', async () => {
+it("names that broker even if the last attempt leaves no time for the others", async () => {
   const cluster = new FakeCluster({ brokers: 2 });
   cluster.fate = ({ name, broker }) => {
     const hangs = broker === 2 || cluster.count('ListGroups') > 2;

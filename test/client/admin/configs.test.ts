@@ -1,4 +1,4 @@
-/** Which node is asked about configs. */
+/** The routing of config requests to nodes. */
 import { expect, it } from 'vitest';
 import { alterConfigs, describeConfigs, ResourceType } from '../../../src/client/admin/configs.ts';
 import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
@@ -13,10 +13,10 @@ it.each([
     true,
     { described: ['any', 2, 2, 'any'], altered: ['any', 'any', 2, 'any'] },
   ],
-])('a named node is asked for what is its own: %s', async (_, anyNode, expected) => {
+])("requests a node's own configs from that node: %s", async (_, anyNode, expected) => {
   const metadata = new Metadata();
   metadata.learnControllers([1, 2].map((id) => ({ id, host: 'h', port: id, rack: null })));
-  // Else a request for the active controller could go to any of them.
+  // Otherwise a request for the active controller could go to any controller.
   expect(metadata.brokers).toEqual([]);
   const asked: unknown[] = [];
   const call = async (_api: unknown, _value: unknown, { node }: { readonly node: unknown }) => {

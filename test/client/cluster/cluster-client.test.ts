@@ -1,4 +1,4 @@
-/** How a client finds its brokers, and what it says when it does not. */
+/** How a client finds its brokers, and the errors that it reports when it cannot. */
 import { describe, expect, it } from 'vitest';
 import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { UnreachableError } from '../../../src/client/unreachable-error.ts';
@@ -16,7 +16,7 @@ function outcome<T>(promise: Promise<T>): Promise<T | Error> {
 }
 
 describe('finding brokers', () => {
-  it('tries the bootstrap addresses in turn, and then whoever is known', async () => {
+  it("tries the bootstrap addresses in turn, and then the known brokers", async () => {
     const cluster = new FakeCluster({ brokers: 3 });
     const view = cluster.view({ bootstrapServers: 'b9:9092,b2:9092' });
     await cluster.until(view.refresh([]));
@@ -26,7 +26,7 @@ describe('finding brokers', () => {
     expect(cluster.requests.at(-1)?.broker).not.toBe(2);
   });
 
-  it('asks the bootstrap addresses again when nobody it knows is left, unless it may not', async () => {
+  it("rebootstraps when no known broker is left, unless that is disabled", async () => {
     for (const [metadataRecovery, isFound] of [
       ['rebootstrap', true],
       ['none', false],
@@ -41,7 +41,7 @@ describe('finding brokers', () => {
     }
   });
 
-  it('begins with its bootstrap addresses again when another cluster has the address of a broker, unless it may not', async () => {
+  it("rebootstraps when another cluster takes over a broker's address, unless that is disabled", async () => {
     for (const [settings, asked] of [
       [{}, 3],
       [{ metadataClusterCheck: false }, 2],
@@ -59,7 +59,7 @@ describe('finding brokers', () => {
     }
   });
 
-  it('names the way out where a proxy gives all brokers other ids', async () => {
+  it("suggests a fix when a proxy changes all broker ids", async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const view = cluster.view({ bootstrapServers: 'b1:9092', apiTimeoutMs: 3_000 });
     cluster.strangers.add(1).add(2);
@@ -69,7 +69,7 @@ describe('finding brokers', () => {
     expect(error.hint).toContain('metadata.cluster.check.enable=false');
   });
 
-  it('goes where a cluster that has moved sends it', async () => {
+  it("rebootstraps when a moved cluster tells it to", async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const view = cluster.view({ bootstrapServers: 'b2:9092' });
     await cluster.until(view.refresh([]));
@@ -82,7 +82,7 @@ describe('finding brokers', () => {
     expect(view.metadata.brokers.length).toBe(2);
   });
 
-  it('gives up in time, and names the addresses and the cause', async () => {
+  it("times out with the addresses and the cause", async () => {
     const cluster = new FakeCluster({ brokers: 0 });
     const view = cluster.view({ bootstrapTimeoutMs: 2_000 });
     const begun = cluster.time.nowMs();
@@ -92,7 +92,7 @@ describe('finding brokers', () => {
     expect(cluster.time.nowMs() - begun).toBeLessThan(2_200);
   });
 
-  it('gives up as soon where the packets to one of two addresses are lost', async () => {
+  it("times out just as soon when one of two addresses drops packets", async () => {
     const cluster = new FakeCluster({ brokers: 0 });
     const view = cluster.view({ bootstrapServers: 'b1:9092,b2:9092', bootstrapTimeoutMs: 2_000 });
     const open = cluster.openLink;
@@ -104,7 +104,7 @@ describe('finding brokers', () => {
     expect(await cluster.until(outcome(view.refresh([])), 3_500)).toBeInstanceOf(UnreachableError);
   });
 
-  it('names the broker that a call is for', async () => {
+  it("names the broker that the call was sent to", async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const view = cluster.view({ bootstrapServers: 'b1:9092,b2:9092' });
     await cluster.until(view.refresh([]));
@@ -117,7 +117,7 @@ describe('finding brokers', () => {
     );
   });
 
-  it('looks for the next controller when that broker has died', async () => {
+  it("finds the new controller when the old one has died", async () => {
     const cluster = new FakeCluster({ brokers: 3 });
     const view = cluster.view({ bootstrapServers: 'b1:9092,b2:9092,b3:9092' });
     await cluster.until(view.call(METADATA, NO_TOPICS, { node: 'controller' }));
@@ -127,7 +127,7 @@ describe('finding brokers', () => {
     expect(cluster.requests.at(-1)?.broker).toBe(2);
   });
 
-  it('names a node of the quorum that does not answer, and asks no other for metadata, which none has', async () => {
+  it("names an unresponsive controller, and sends no Metadata request to other controllers", async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const view = cluster.view({ bootstrapServers: 'b1:9092', apiTimeoutMs: 3_000 });
     view.metadata.learnControllers([{ id: 2, host: 'b2', port: 9092, rack: null }]);
@@ -137,7 +137,7 @@ describe('finding brokers', () => {
     expect(cluster.requests).toEqual([]);
   });
 
-  it('names the controller that does not answer while others do', async () => {
+  it("names the unresponsive controller while other nodes respond", async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const view = cluster.view({ bootstrapServers: 'b1:9092,b2:9092', apiTimeoutMs: 3_000 });
     await cluster.until(view.refresh([]));
@@ -146,7 +146,7 @@ describe('finding brokers', () => {
     expect((answer as Error).message).toBe('broker 1 at b1:9092 does not answer: connection reset');
   });
 
-  it('keeps the brokers that it knows when one names none, as while it is fenced', async () => {
+  it("keeps the known brokers when a fenced broker lists none", async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const view = cluster.view({ metadataRecovery: 'none' });
     await cluster.until(view.refresh([]));
@@ -158,19 +158,19 @@ describe('finding brokers', () => {
     expect(view.metadata.brokers.map(({ id }) => id)).toEqual([2]);
   });
 
-  it('asks another broker when one has stopped to answer', async () => {
+  it("switches to another broker when one stops responding", async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const view = cluster.view({ bootstrapServers: 'b1:9092,b2:9092' });
     await cluster.until(view.refresh([]));
     cluster.fate = ({ broker }) => (broker === 1 ? 'hang' : 'answer');
-    // A frozen process accepts connections all the same.
+    // A frozen process still accepts connections.
     const fetch = view.call(METADATA, NO_TOPICS, { node: 1, purpose: 'fetch', once: true });
     expect(await cluster.until(outcome(fetch))).toBeInstanceOf(LinkError);
     await cluster.until(view.refresh([]), 1_000);
     expect(cluster.requests.at(-1)?.broker).toBe(2);
   });
 
-  it('tries the next address beside one that accepts connections and says nothing', async () => {
+  it("tries the next address while a connected one stays silent", async () => {
     const cluster = new FakeCluster({ brokers: 3 });
     const view = cluster.view({ bootstrapServers: 'b1:9092,b2:9092,b3:9092' });
     const open = cluster.openLink;
@@ -179,7 +179,7 @@ describe('finding brokers', () => {
     expect(cluster.requests.at(-1)?.broker).toBe(3);
   });
 
-  it('tries addresses again while one that says nothing is still waited for', async () => {
+  it("retries failed addresses while it still waits for a silent one", async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const view = cluster.view({ bootstrapServers: 'b1:9092,b2:9092' });
     const open = cluster.openLink;
@@ -192,7 +192,7 @@ describe('finding brokers', () => {
     expect(cluster.requests.at(-1)?.broker).toBe(2);
   });
 
-  it('logs in once where it is refused and another address says nothing', async () => {
+  it("authenticates only once when one address rejects it and another is silent", async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const view = cluster.view({ bootstrapServers: 'b1:9092,b2:9092' });
     let logIns = 0;
@@ -207,7 +207,7 @@ describe('finding brokers', () => {
     expect(logIns).toBe(1);
   });
 
-  it('does not wait for a broker that the others count out', async () => {
+  it("does not wait for a broker that has left the cluster", async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const { runtime, openLink } = cluster;
     const view = new ClusterClient({
@@ -224,7 +224,7 @@ describe('finding brokers', () => {
     expect(await cluster.until(answer, 2_100)).toMatchObject({ message: 'broker 2 is not in the cluster' });
   });
 
-  it('counts no broker out while none has answered', async () => {
+  it("does not consider a broker gone while no metadata is available", async () => {
     const cluster = new FakeCluster({ brokers: 0 });
     const { runtime, openLink } = cluster;
     const settings = { bootstrapServers: 'b1:9092', bootstrapTimeoutMs: 10_000 };
@@ -233,7 +233,7 @@ describe('finding brokers', () => {
     expect(error).toMatchObject({ message: 'no broker answers at b1:9092: connection refused' });
   });
 
-  it('waits no longer than it may for a process that accepts connections and says nothing', async () => {
+  it("honours the deadline when a process accepts connections but never responds", async () => {
     const cluster = new FakeCluster();
     const view = cluster.view({ apiTimeoutMs: 3_000 });
     cluster.openLink = () => new Promise(() => {});
@@ -241,7 +241,7 @@ describe('finding brokers', () => {
     expect(error).toMatchObject({ message: 'no broker answers at b1:9092: no answer within 3050 ms' });
   });
 
-  it('repeats no more often than it may', async () => {
+  it("honours the retry limit", async () => {
     const cluster = new FakeCluster();
     const view = cluster.view({ retries: 2 });
     cluster.fate = () => 'lose';
@@ -249,7 +249,7 @@ describe('finding brokers', () => {
     expect(cluster.requests).toHaveLength(3);
   });
 
-  it('leaves an address alone for longer each time it fails', async () => {
+  it("backs off from an address for longer after each failure", async () => {
     const cluster = new FakeCluster({ brokers: 0 });
     let attempts = 0;
     const view = cluster.view({
@@ -269,7 +269,7 @@ describe('finding brokers', () => {
     expect(attempts).toBeLessThan(15);
   });
 
-  it('keeps a connection that only one caller was in a hurry on', async () => {
+  it("keeps a connection open when a single call times out", async () => {
     const cluster = new FakeCluster();
     const view = cluster.view();
     await cluster.until(view.refresh([]));
@@ -285,7 +285,7 @@ describe('finding brokers', () => {
     expect(cluster.links.size).toBe(1);
   });
 
-  it('asks for the metadata of several topics at once', async () => {
+  it("requests the metadata of several topics together", async () => {
     const cluster = new FakeCluster();
     for (const name of ['a', 'b', 'c']) cluster.topic(name);
     const view = cluster.view();
@@ -294,7 +294,7 @@ describe('finding brokers', () => {
     expect(view.metadata.topic('c')?.partitions).toHaveLength(1);
   });
 
-  it('believes no older leader of the same topic', async () => {
+  it("ignores a leader with an older epoch", async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const topic = cluster.topic('a');
     const view = cluster.view();

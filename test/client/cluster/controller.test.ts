@@ -1,11 +1,11 @@
-/** What only the controller does: found where brokers do not pass it on, and found again when it has moved. */
+/** Requests that only the controller serves: routing when brokers do not forward them, and after a failover. */
 import { expect, it } from 'vitest';
 import { createTopics } from '../../../src/client/admin/topics.ts';
 import { FakeCluster } from '../support/fake-cluster.ts';
 
 const NAMES = [{ name: 'a' }];
 
-it('goes to the controller once another broker has refused', async () => {
+it("goes to the controller after another broker returns NOT_CONTROLLER", async () => {
   const cluster = new FakeCluster({ brokers: 3 });
   const view = cluster.view({ bootstrapServers: 'b2:9092' });
   expect((await cluster.until(createTopics(view, NAMES))).get('a')).toBeNull();
@@ -16,7 +16,7 @@ it('goes to the controller once another broker has refused', async () => {
   ]);
 });
 
-it('goes to the next controller when the one it knows is gone', async () => {
+it("goes to the new controller when the known one is gone", async () => {
   const cluster = new FakeCluster({ brokers: 3 });
   const view = cluster.view({ bootstrapServers: 'b3:9092' });
   await cluster.until(view.refresh([]));

@@ -1,4 +1,4 @@
-/** The search for the broker that coordinates a group or a transaction. */
+/** The lookup of group and transaction coordinators. */
 import { expect, it } from 'vitest';
 import { fetchOffsets } from '../../../src/client/admin/groups.ts';
 import { Coordinators } from '../../../src/client/cluster/coordinator.ts';
@@ -6,7 +6,7 @@ import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { FakeCluster } from '../support/fake-cluster.ts';
 
-it('ends with the refusal of the brokers when they have no coordinator for so long, not with a broker that is silent', async () => {
+it("fails with the brokers' error, not an unreachable error, if no coordinator is available in time", async () => {
   const cluster = new FakeCluster();
   const errorCode = ErrorCode.COORDINATOR_NOT_AVAILABLE;
   cluster.answers.set('FindCoordinator', () => ({
@@ -21,7 +21,7 @@ it('ends with the refusal of the brokers when they have no coordinator for so lo
 });
 
 it.each(['classic', 'consumer'] as const)(
-  'goes on for as long as a consumer polls (%s), as the coordinator may come back',
+  "keeps retrying while a consumer polls (%s), because the coordinator may return",
   async (groupProtocol) => {
     const cluster = new FakeCluster();
     const errorCode = ErrorCode.COORDINATOR_NOT_AVAILABLE;
@@ -40,7 +40,7 @@ it.each(['classic', 'consumer'] as const)(
   },
 );
 
-it('finds the coordinator at its new address, although nothing else has asked for the metadata', async () => {
+it("finds the coordinator at its new address without another metadata refresh", async () => {
   const cluster = new FakeCluster({ brokers: 2 });
   let host = 'b1';
   const node = () => ({ nodeId: 7, host, port: 9092 });
@@ -56,7 +56,7 @@ it('finds the coordinator at its new address, although nothing else has asked fo
   expect(await offsets()).toEqual(new Map());
 });
 
-it('ends with the coordinator that is silent, not with the brokers that were asked for another one at last', async () => {
+it("blames the unresponsive coordinator, not the brokers that were last asked for a new one", async () => {
   const cluster = new FakeCluster({ brokers: 2 });
   const found = { key: 'g', nodeId: 2, host: 'b2', port: 9092, errorCode: 0 };
   cluster.answers.set('FindCoordinator', () => ({ coordinators: [found] }));

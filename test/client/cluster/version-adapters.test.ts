@@ -1,4 +1,4 @@
-/** Every version of an API that has changed its shape takes what callers ask in the newest one. */
+/** Requests in the newest layout work with every version of an API whose layout has changed. */
 import { describe, expect, it } from 'vitest';
 import { toNewResponse, toOldRequest } from '../../../src/client/cluster/version-adapters.ts';
 import { decodeMessage, encodeMessage } from '../../../src/protocol/codec.ts';
@@ -15,7 +15,7 @@ import type { Message } from '../../../src/protocol/schema.ts';
 interface Row {
   readonly request: Message<unknown, unknown>;
   readonly value: object;
-  /** What an old version says instead, by that version. */
+  /** The request as each old version encodes it. */
   readonly old: Readonly<Record<number, object>>;
 }
 
@@ -72,7 +72,7 @@ const ROWS: readonly Row[] = [
 describe.each(ROWS)('$request.name', ({ request, value, old }) => {
   const { min, max } = request.validVersions as { min: number; max: number };
 
-  it('can be said in each version', () => {
+  it("can be encoded in every version", () => {
     for (let version = min; version <= max; version++) {
       const bytes = encodeMessage(request, version, toOldRequest(request.apiKey, version, value));
       expect(decodeMessage(request, version, bytes)).toMatchObject(old[version] ?? {});
@@ -80,8 +80,8 @@ describe.each(ROWS)('$request.name', ({ request, value, old }) => {
   });
 });
 
-describe('what an old version cannot say', () => {
-  it('is refused, and not left out', () => {
+describe("a value that an old version cannot express", () => {
+  it("is rejected instead of dropped", () => {
     const several = { coordinatorKeys: ['g', 'h'], keyType: 0 };
     const { apiKey } = findCoordinatorRequest;
     expect(() => encodeMessage(findCoordinatorRequest, 3, toOldRequest(apiKey, 3, several))).toThrow(MissingFieldError);
@@ -90,8 +90,8 @@ describe('what an old version cannot say', () => {
   });
 });
 
-describe('answers of old versions', () => {
-  it('name the coordinator and the offsets where the newest ones do', () => {
+describe("responses of old versions", () => {
+  it("have the coordinator and the offsets in the same fields as the newest version", () => {
     const found = { errorCode: 0, errorMessage: null, nodeId: 3, host: 'h', port: 9 };
     const coordinator = decodeMessage(findCoordinatorResponse, 3, encodeMessage(findCoordinatorResponse, 3, found));
     expect(toNewResponse(10, 3, coordinator, { coordinatorKeys: ['g'] }).coordinators).toEqual([

@@ -1,4 +1,4 @@
-/** A topic can be used when the call that creates it has ended, though brokers hear of it later than the controller. */
+/** A topic is usable once its creation resolves, although brokers learn of it later than the controller. */
 import { expect, it } from 'vitest';
 import { waitForTopics } from '../../../src/client/cluster/wait-for-topics.ts';
 import { FakeCluster } from '../support/fake-cluster.ts';
@@ -19,7 +19,7 @@ it('waits for a broker that knows the topic and its leaders', async () => {
   await cluster.until(waiting, 1_500);
 });
 
-it('does not wait for ever, since the topic exists', async () => {
+it("stops waiting after a timeout, since the topic exists", async () => {
   const cluster = new FakeCluster();
   await cluster.until(waitForTopics(cluster.view(), ['late']), 6_000);
   cluster.brokers.clear();

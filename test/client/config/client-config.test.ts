@@ -1,4 +1,4 @@
-/** Each key of the three tables does something, or is reported as doing nothing; nothing else is claimed. */
+/** Every key in the three client key tables either has an effect or is reported as having none. */
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import {
@@ -29,7 +29,7 @@ function settingsOf(kind: ClientKind, entries: Record<string, string>): unknown 
   };
 }
 
-/** What a key needs beside it to show its effect. */
+/** Other keys that must be set for a key to have an effect. */
 const BESIDE: Readonly<Record<string, Record<string, string>>> = {
   'compression.gzip.level': { 'compression.type': 'gzip' },
   'compression.zstd.level': { 'compression.type': 'zstd' },
@@ -68,10 +68,10 @@ const OTHER_VALUES: Readonly<Record<string, string>> = {
   'sasl.login.refresh.window.jitter': '0.1',
 };
 
-/** They are gone before a client sees its settings: test/config/sources/config-providers.test.ts. */
+/** These keys are resolved before a client sees its settings; see test/config/sources/config-providers.test.ts. */
 const BEFORE_CLIENTS: ReadonlySet<string> = new Set(['config.providers']);
 
-/** What connections pass is made of them when the first one opens: client-security.test.ts. */
+/** These keys configure the secure channel when the first connection opens; see client-security.test.ts. */
 const OF_CONNECTIONS = /^(?:ssl|sasl)\./;
 
 /** A value that is not the default. */
@@ -104,13 +104,13 @@ describe.each(TABLES)('%s', (kind, table) => {
   });
 });
 
-/** Functions compare by what they are made of. */
+/** Functions are compared by their source text. */
 function asText(_: string, value: unknown): unknown {
   return typeof value === 'function' ? String(value) : value;
 }
 
-describe('settings that keys fill', () => {
-  it('are read where something is done with them', () => {
+describe("the settings that keys map to", () => {
+  it("are all used by the client", () => {
     const root = new URL('../../../src/client/', import.meta.url);
     const files = globSync('**/*.ts', { cwd: root }).filter(
       (path) => !path.startsWith('config/') && !path.endsWith('settings.ts'),
@@ -127,10 +127,10 @@ describe('settings that keys fill', () => {
   });
 });
 
-describe('the protocol of a group', () => {
+describe("the group protocol", () => {
   const refusal = (entries: Record<string, string>) => () => settingsOf('consumer', entries);
 
-  it('decides which keys may be set, in the words of Kafka', () => {
+  it("decides which keys are allowed, with Kafka's messages", () => {
     expect(
       refusal({ 'group.protocol': 'Consumer', 'session.timeout.ms': '9000', 'heartbeat.interval.ms': '1' }),
     ).toThrow('heartbeat.interval.ms, session.timeout.ms cannot be set when group.protocol=CONSUMER');
@@ -141,7 +141,7 @@ describe('the protocol of a group', () => {
 });
 
 describe('a report', () => {
-  it('names the nearest key for one that nobody knows, and is silent about other clients', () => {
+  it("suggests the closest key for an unknown one, and ignores keys of other client types", () => {
     const values = clientValues(
       'consumer',
       properties({ 'max.pol.records': '5', 'linger.ms': '3', 'internal.leave.group.on.close': 'true' }),
@@ -151,7 +151,7 @@ describe('a report', () => {
     ]);
   });
 
-  it('is empty for what is set to its default', () => {
+  it("is empty for keys that are set to their default", () => {
     expect(clientReport(clientValues('producer', properties({ 'send.buffer.bytes': '131072' })))).toEqual([]);
   });
 });
@@ -183,7 +183,7 @@ describe('conflicts', () => {
     expect(() => settingsOf(kind, entries as Record<string, string>)).toThrow(text);
   });
 
-  it('turn idempotence off when nobody asked for it', () => {
+  it("turn idempotence off unless it was requested explicitly", () => {
     expect(settingsOf('producer', { acks: '1' })).toMatchObject({ acks: 1, idempotent: false });
     expect(settingsOf('producer', { retries: '0' })).toMatchObject({ idempotent: false });
     const many = { 'max.in.flight.requests.per.connection': '10' };

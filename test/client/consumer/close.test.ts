@@ -1,11 +1,11 @@
-/** What a consumer does with its group when it is closed, against a coordinator in memory. */
+/** How a closing consumer leaves its group, against an in-memory coordinator. */
 import { expect, it } from 'vitest';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { FakeCluster } from '../support/fake-cluster.ts';
 import { coordinate } from '../support/fake-group.ts';
 
-it('leaves its group only when the commits that were begun have ended', async () => {
+it("leaves its group only after pending commits have completed", async () => {
   const cluster = new FakeCluster();
   cluster.topic('t').partitions[0]!.log.write(['a', 'b']);
   coordinate(cluster, [ErrorCode.REBALANCE_IN_PROGRESS]);
@@ -19,7 +19,7 @@ it('leaves its group only when the commits that were begun have ended', async ()
   expect(names).toEqual(['OffsetCommit', 'OffsetCommit', 'LeaveGroup']);
 });
 
-it('tells its group that it leaves although its time is over before a listener has ended', async () => {
+it("leaves its group even if the timeout expires during a listener", async () => {
   const cluster = new FakeCluster();
   cluster.topic('t');
   coordinate(cluster);

@@ -1,4 +1,4 @@
-/** What a consumer commits of partitions that it has by hand, and when. */
+/** Which offsets a consumer with manually assigned partitions commits, and when. */
 import { afterEach, expect, it } from 'vitest';
 import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
@@ -46,7 +46,7 @@ function start({ brokers = 1 } = {}) {
   return { cluster, client, consumer, commits, poll };
 }
 
-it('what is consumed of a partition is committed when another one takes its place', async () => {
+it("commits a partition's consumed records when the assignment replaces it", async () => {
   const { cluster, consumer, commits, poll } = start();
   for (const partition of [0, 1]) {
     consumer.assign([{ topic: 't', partition }]);
@@ -60,7 +60,7 @@ it('what is consumed of a partition is committed when another one takes its plac
   expect(await poll()).toHaveLength(1);
 });
 
-it('a partition that is given up and taken again goes on behind what was consumed', async () => {
+it("continues after the consumed records when a partition is unassigned and assigned again", async () => {
   const { cluster, consumer, commits, poll } = start();
   cluster.answers.set('OffsetFetch', () => {
     const partitions = (commits.at(-1) ?? []).map(([partitionIndex, committedOffset]) => {
@@ -78,7 +78,7 @@ it('a partition that is given up and taken again goes on behind what was consume
   expect(commits).toEqual([[[0, 2]]]);
 });
 
-it('the place in a quiet partition is committed again, before the brokers forget it', async () => {
+it("commits an idle partition's offset again before the brokers expire it", async () => {
   const { consumer, commits, poll } = start();
   consumer.assign([{ topic: 't', partition: 0 }]);
   await poll();
@@ -88,7 +88,7 @@ it('the place in a quiet partition is committed again, before the brokers forget
   expect(commits.at(-1)).toEqual([[0, 2]]);
 });
 
-it('commits that come faster than their answers share a request', async () => {
+it("merges commits that are requested faster than the coordinator responds", async () => {
   const { cluster, consumer, commits, poll } = start();
   consumer.assign([{ topic: 't', partition: 0 }]);
   const [first, second] = await poll();
@@ -106,7 +106,7 @@ it('commits that come faster than their answers share a request', async () => {
   expect(commits).toEqual([[[0, 1]], [[0, 2]]]);
 });
 
-it('records that wait for their replicas do not hold up the commits of the same client', async () => {
+it("does not let sends that wait for replicas block the same client's commits", async () => {
   const { cluster, client, consumer, commits, poll } = start();
   consumer.assign([{ topic: 't', partition: 0 }]);
   const [first] = await poll();
@@ -124,7 +124,7 @@ it('records that wait for their replicas do not hold up the commits of the same 
 it.each([
   ['has', 0],
   ['had', 2],
-])('a commit that had to wait leaves out what another member %s by now', async (_, partitionsBack) => {
+])("omits from a queued commit a partition that another member %s by now", async (_, partitionsBack) => {
   const { cluster, client, commits } = start({ brokers: 2 });
   const own = [...cluster.answers];
   coordinate(cluster);
@@ -176,7 +176,7 @@ it.each([
     Array<number>(99).fill(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION),
     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ],
-])('a commit waits a moment for a topic: %s', async (_, codes, outcome) => {
+])("retries a commit briefly for an unknown topic: %s", async (_, codes, outcome) => {
   const { cluster, consumer, poll } = start();
   coordinate(cluster, codes);
   consumer.assign([{ topic: 't', partition: 0 }]);
@@ -189,7 +189,7 @@ it.each([
   expect(await cluster.until(committed, 3_000)).toBe(outcome);
 });
 
-it('a commit that is tried again leaves out what the group has given to another member since', async () => {
+it("omits reassigned partitions from a retried commit", async () => {
   const { cluster, client } = start();
   const codes = Array<number>(20).fill(ErrorCode.REQUEST_TIMED_OUT);
   coordinate(cluster, codes);
@@ -213,7 +213,7 @@ it('a commit that is tried again leaves out what the group has given to another 
   expect(await cluster.until(committed)).toBe(ErrorCode.REBALANCE_IN_PROGRESS);
 });
 
-it('a partition that stays in a rebalance is committed where it was sought back to', async () => {
+it("commits the rewound position of a partition that a rebalance retained", async () => {
   const { cluster, client } = start();
   const codes: number[] = [];
   coordinate(cluster, codes);
@@ -244,7 +244,7 @@ it('a partition that stays in a rebalance is committed where it was sought back 
   });
 });
 
-it('offsets belong to the topic whose records were read, not to the next one of its name', async () => {
+it("commits offsets for the topic that was read, not for a recreated one", async () => {
   const { cluster, consumer, poll } = start();
   const { id } = cluster.topics.get('t') as { readonly id: string };
   consumer.assign([{ topic: 't', partition: 0 }]);
@@ -258,7 +258,7 @@ it('offsets belong to the topic whose records were read, not to the next one of 
   expect([version, body.topics[0].topicId]).toEqual([10, id]);
 });
 
-it('offsets of a former topic are not committed for the next one where other partitions have begun with that', async () => {
+it("does not commit an old topic's offsets when other partitions already read the recreated topic", async () => {
   const { cluster, client, consumer, poll } = start();
   const former = cluster.topics.get('t') as FakeTopic;
   const own = [0, 1].map((partition) => ({ topic: 't', partition }));

@@ -1,4 +1,4 @@
-/** The consumer with partitions by hand, against brokers in memory, under a clock that the test moves. */
+/** The consumer with manual assignment, against in-memory brokers and a manual clock. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { Consumer, WakeupError } from '../../../src/client/consumer/consumer.ts';
 import { CorruptBatchError } from '../../../src/client/consumer/corrupt-batch-error.ts';
@@ -37,14 +37,14 @@ function numbers(from: number, to: number): string[] {
   return Array.from({ length: to - from }, (_, i) => `${from + i}`);
 }
 
-it('goes to the place that a new assignment names, though more was fetched already', async () => {
+it("moves to the offset of a new assignment, although later records were already fetched", async () => {
   const { consumer, poll } = start({ maxPollRecords: 2 }, { records: 30 });
   expect(await poll()).toEqual(['0', '1']);
   consumer.assign([{ topic: 't', partition: 0, offset: 25 }]);
   expect(await poll()).toEqual(['25', '26']);
 });
 
-it('reads messages from before Kafka 0.11, which brokers send as they have them', async () => {
+it("reads messages in the formats before Kafka 0.11, which brokers send unconverted", async () => {
   const { log, take } = start();
   for (const { bytes, records } of OLD_MESSAGES) {
     const [offset] = records[0] as readonly [number, ...unknown[]];
@@ -57,7 +57,7 @@ it('reads messages from before Kafka 0.11, which brokers send as they have them'
   expect(await take(old.length + 1)).toEqual([...old, 'today']);
 });
 
-it('does not wait for ever for what it was never told to read', async () => {
+it("throws instead of waiting forever without a subscription or assignment", async () => {
   const { cluster } = start();
   const consumer = new Consumer(cluster.view());
   open.push(consumer);
@@ -66,13 +66,13 @@ it('does not wait for ever for what it was never told to read', async () => {
   await expect(cluster.until(consumer[Symbol.asyncIterator]().next())).rejects.toThrow(refusal);
 });
 
-it('ends with its client, and asks no more', async () => {
+it("stops sending requests when its client closes", async () => {
   const { cluster, consumer, poll } = start({}, { records: 10 });
   await poll();
   const view = consumer.cluster;
   const call = view.call.bind(view);
   let calls = 0;
-  // A call that never ends keeps a consumer that goes on for ever from stopping the test.
+  // A call that never resolves keeps a spinning consumer from hanging the test.
   view.call = (...given) => (++calls > 50 ? new Promise(() => undefined) : call(...given));
   const polled = consumer.poll(100_000);
   view.close();
@@ -87,13 +87,13 @@ it.each([
   ['resume', 't', 'resume expects a list of { topic, partition }, such as consumer.assignment'],
   ['seek', 'u', 'u-undefined is not assigned; with subscribe(), wait for onAssigned'],
   ['subscribe', ['t', /^u-/], 'subscribe expects topic names or a single regex such as /^(a|b-.*)$/, not /^u-/'],
-] as const)('says what %s(%j) should have been, which would change nothing otherwise', (call, given, message) => {
+] as const)("rejects %s(%j), which would otherwise have no effect", (call, given, message) => {
   const { consumer } = start();
   const calls = consumer as unknown as Record<string, (...given: unknown[]) => void>;
   expect(() => calls[call]?.(given, undefined, 0)).toThrow(message);
 });
 
-it('closes its connections, while others of its client go on', async () => {
+it("closes its own connections, and leaves the client's others open", async () => {
   const { cluster, consumer, poll } = start({}, { records: 10 });
   await poll();
   const before = cluster.links.size;
@@ -108,8 +108,8 @@ it('closes its connections, while others of its client go on', async () => {
   expect(cluster.links.size).toBe(before);
 });
 
-describe('the answer to a time behind the last record', () => {
-  it('is the end, wherever it is given as an offset', async () => {
+describe("the offset -1", () => {
+  it("means the end wherever an offset is accepted", async () => {
     const { cluster, consumer, log, poll } = start({}, { records: 10 });
     const after = { topic: 't', partition: 0, timestamp: cluster.time.nowMs() + 1_000 };
     const { offset } = (await cluster.until(consumer.offsetsForTimes([after]))).get('t-0')!;
@@ -124,7 +124,7 @@ describe('the answer to a time behind the last record', () => {
     expect(await cluster.until(consumer.position('t', 0))).toBe(11);
   });
 
-  it('is no place for anything below it', () => {
+  it("is the lowest valid offset", () => {
     const { consumer } = start();
     expect(() => consumer.seek('t', 0, -2)).toThrow(new RangeError('-2 is not a valid offset'));
     expect(() => consumer.assign([{ topic: 't', partition: 0, offset: Number.NaN }])).toThrow(
@@ -134,7 +134,7 @@ describe('the answer to a time behind the last record', () => {
 });
 
 describe('reading', () => {
-  it('hands out everything in order, max.poll.records at a time', async () => {
+  it("returns all records in order, max.poll.records at a time", async () => {
     const { poll, consumer } = start({ maxPollRecords: 7 }, { records: 30 });
     expect(await poll()).toEqual(numbers(0, 7));
     expect(await consumer.position('t', 0)).toBe(7);
@@ -148,7 +148,7 @@ describe('reading', () => {
     ['latest', 30],
     [{ durationMs: 5_000 }, 20],
     [{ durationMs: 0 }, 30],
-  ] as const)('begins by auto.offset.reset %j at %i', async (offsetReset, expected) => {
+  ] as const)("starts with auto.offset.reset %j at offset %i", async (offsetReset, expected) => {
     const { cluster, log, consumer } = start({ offsetReset }, { records: 20 });
     await cluster.run(100_000, 10_000);
     log.write(numbers(20, 30), { timestamp: cluster.time.nowMs() - 1_000 });
@@ -159,7 +159,7 @@ describe('reading', () => {
     expect(await cluster.until(other.position('t', 0))).toBe(expected);
   });
 
-  it('begins by time, not at the end, where the leader was away for a while', async () => {
+  it("starts at the requested time, not at the end, after the leader was unavailable", async () => {
     const { cluster, topic, log, consumer } = start({ offsetReset: { durationMs: 60_000 } });
     log.write(numbers(0, 10), { timestamp: cluster.time.nowMs() });
     const partition = topic.partitions[0]!;
@@ -170,13 +170,13 @@ describe('reading', () => {
     expect(await cluster.until(position)).toBe(0);
   });
 
-  it('refuses to begin without a policy', async () => {
+  it("throws if it has neither an offset nor a reset policy", async () => {
     const { cluster, consumer } = start({ offsetReset: 'none' }, { records: 10 });
     const error = await cluster.until(consumer.poll(1_000).catch((one: Error) => one));
     expect(String(error)).toContain('Undefined offset with no reset policy for partitions: [t-0]');
   });
 
-  it('seeks, and forgets what it fetched ahead', async () => {
+  it("discards prefetched records on seek", async () => {
     const { consumer, poll } = start({ maxPollRecords: 5 }, { records: 30 });
     await poll();
     consumer.seek('t', 0, 25);
@@ -188,7 +188,7 @@ describe('reading', () => {
     expect(await consumer.position('t', 0)).toBe(30);
   });
 
-  it('keeps quiet about paused partitions and loses nothing of them', async () => {
+  it("returns no records from paused partitions, and loses none", async () => {
     const { cluster, topic, consumer, poll, take } = start({ maxPollRecords: 3 }, { partitions: 2, records: 20 });
     topic.partitions[1]?.log.write(['x', 'y']);
     const first = await poll();
@@ -202,7 +202,7 @@ describe('reading', () => {
     void cluster;
   });
 
-  it('has the records at hand of a partition that is paused and resumed for each of them', async () => {
+  it("does not fetch again when a partition is paused and resumed for each record", async () => {
     const { cluster, consumer } = start({ maxPollRecords: 1 }, { partitions: 2, records: 20 });
     const seen: string[] = [];
     const fetches = () => cluster.requests.filter(({ name }) => name === 'Fetch').length;
@@ -214,7 +214,7 @@ describe('reading', () => {
         consumer.pause(records);
         expect(await consumer.poll(0)).toEqual([]);
         consumer.resume(records);
-        // The other partition has nothing, so that a request waits for half a second.
+        // The other partition is empty, so each request waits for half a second.
         expect(fetches() - before).toBeLessThan(3);
       }
     };
@@ -222,7 +222,7 @@ describe('reading', () => {
     expect(seen).toEqual(numbers(0, 20));
   });
 
-  it('looks at each partition a few times when all of them are paused, resumed and moved', async () => {
+  it("does linear work when all partitions are paused, resumed and repositioned", async () => {
     const count = 500;
     const { consumer, poll } = start({}, { partitions: count, records: 0 });
     await poll();
@@ -240,7 +240,7 @@ describe('reading', () => {
     expect(looks).toBeLessThan(10 * count);
   });
 
-  it('asks a broker only for what changed once a session is open', async () => {
+  it("sends only changes once a fetch session is open", async () => {
     const { cluster, topic, take, poll } = start({}, { partitions: 3, records: 10 });
     await take(10);
     await poll(2_000);
@@ -254,7 +254,7 @@ describe('reading', () => {
     expect(fetches().filter(({ sessionEpoch }) => sessionEpoch === 0)).toHaveLength(1);
   });
 
-  it('opens the session anew when the broker has lost it', async () => {
+  it("opens a new session when the broker has evicted it", async () => {
     const { cluster, log, take } = start({}, { records: 10 });
     await take(10);
     cluster.fetchSessions.clear();
@@ -262,7 +262,7 @@ describe('reading', () => {
     expect(await take(1)).toEqual(['10']);
   });
 
-  it('does without sessions where there are none', async () => {
+  it("works with brokers that have no sessions", async () => {
     const { cluster, log, take } = start({}, { records: 10 });
     cluster.hasSessions = false;
     await take(10);
@@ -270,7 +270,7 @@ describe('reading', () => {
     expect(await take(1)).toEqual(['10']);
   });
 
-  it('runs values through the deserializer, and stops at one that it cannot read', async () => {
+  it("deserializes values, and stops at one that cannot be deserialized", async () => {
     const { log, consumer, cluster } = start({ valueDeserializer: serdes.json.deserialize });
     log.write(['{"a":1}', 'no json', '2']);
     const values = (await cluster.until(consumer.poll(1_000))).map(({ value }) => value as unknown);
@@ -286,7 +286,7 @@ describe('reading', () => {
     expect((await cluster.until(consumer.poll(1_000))).map(({ value }) => value as unknown)).toEqual([2]);
   });
 
-  it('gives values memory of their own, so that one that is kept does not keep what came with it', async () => {
+  it("copies values, so that keeping one does not retain the whole response", async () => {
     const { cluster, log, consumer } = start();
     const large = 'y'.repeat(100_000);
     log.write(['small', large, ...Array.from({ length: 2_000 }, (_, i) => `${i}`.padEnd(1_000, 'x'))]);
@@ -297,7 +297,7 @@ describe('reading', () => {
     expect(held[1]).toBe(100_000);
   });
 
-  it('tells where a batch is damaged', async () => {
+  it("reports the offset of a corrupt batch", async () => {
     const { log, poll, take } = start({}, { records: 20 });
     const { bytes } = log.batches[1] as { bytes: Buffer };
     bytes[bytes.length - 2] = (bytes[bytes.length - 2] as number) ^ 1;
@@ -305,10 +305,10 @@ describe('reading', () => {
     await expect(poll()).rejects.toThrow('the broker sent a corrupt batch of t-0 at offset 10');
   });
 
-  it('can pass over a batch that is damaged or not to be inflated', async () => {
+  it("can skip a batch that is corrupt or cannot be decompressed", async () => {
     const { cluster, log, consumer, take } = start({ checkCrcs: false }, { records: 30 });
     const { bytes } = log.batches[1] as { bytes: Buffer };
-    // Says that its records are compressed with zstd.
+    // Marks the records as compressed with zstd.
     bytes[22] = 4;
     expect(await take(10)).toEqual(numbers(0, 10));
     const error = await cluster.until(consumer.poll(1_000).catch((one: unknown) => one));
@@ -328,7 +328,7 @@ describe('reading', () => {
 });
 
 describe('a log that changed', () => {
-  it('is read from where it was cut, once another leader has written over it', async () => {
+  it("is read from the truncation point after a new leader has overwritten it", async () => {
     const { cluster, topic, log, take } = start({}, { brokers: 2, records: 20 });
     await take(20);
     log.truncate(10);
@@ -339,7 +339,7 @@ describe('a log that changed', () => {
     expect(cluster.count('OffsetForLeaderEpoch')).toBeGreaterThan(0);
   });
 
-  it('is an error for those who have no reset policy', async () => {
+  it("is an error without a reset policy", async () => {
     const { topic, log, consumer, cluster, poll } = start({ offsetReset: 'none' }, { records: 20 });
     consumer.seek('t', 0, 0);
     await poll();
@@ -349,7 +349,7 @@ describe('a log that changed', () => {
     expect(String(error)).toContain('The log of t-0 was truncated at offset 10, and the position is 20 of epoch 0');
   });
 
-  it('is asked about no position that still exists', async () => {
+  it("keeps a position that still exists", async () => {
     const { topic, log, take } = start({}, { records: 20 });
     await take(20);
     topic.partitions[0]!.epoch = 5;
@@ -358,7 +358,7 @@ describe('a log that changed', () => {
   });
 
   it.each([['earliest'], ['latest']] as const)(
-    'belongs to another topic of that name, and is read from its start: %s',
+    "is read from the start if its topic was recreated: %s",
     async (offsetReset) => {
       const { cluster, log, poll } = start({ offsetReset });
       await poll();
@@ -376,7 +376,7 @@ describe('a log that changed', () => {
     },
   );
 
-  it('belongs to another topic: without a policy the program has to say where to go on', async () => {
+  it("requires a seek if its topic was recreated and there is no reset policy", async () => {
     const { cluster, consumer, log, poll } = start({ offsetReset: 'none' });
     consumer.seekToBeginning();
     log.write(['a', 'b']);
@@ -389,7 +389,7 @@ describe('a log that changed', () => {
     expect(await poll(5_000)).toEqual(['c']);
   });
 
-  it('is not read again when a broker that is behind tells of it once more', async () => {
+  it("is not read again when a lagging broker reports the old topic", async () => {
     const { cluster, log, poll } = start();
     log.write(['a', 'b']);
     expect(await poll()).toEqual(['a', 'b']);
@@ -406,7 +406,7 @@ describe('a log that changed', () => {
     expect(read).toEqual(['c']);
   });
 
-  it('is read again by a client that comes back from another cluster', async () => {
+  it("is read again by a client that returns from another cluster", async () => {
     const { cluster, log, poll } = start();
     log.write(['a']);
     expect(await poll()).toEqual(['a']);
@@ -426,7 +426,7 @@ describe('a log that changed', () => {
     }
   });
 
-  it('has lost its beginning: the policy says where to go on', async () => {
+  it("follows the reset policy if its oldest records were deleted", async () => {
     const { log, poll, take } = start({ maxPollRecords: 5 }, { records: 10 });
     await poll();
     log.write(numbers(10, 20));
@@ -440,7 +440,7 @@ describe('a log that changed', () => {
 });
 
 describe('brokers that fail', () => {
-  it('die and come back', async () => {
+  it("are used again after they restart", async () => {
     const { cluster, log, take } = start({}, { records: 20 });
     await take(20);
     cluster.kill(1);
@@ -451,7 +451,7 @@ describe('brokers that fail', () => {
   });
 
   it.each(Array.from({ length: 25 }, (_, i) => 3 + i * 5))(
-    'in any way cost neither a record nor bring one twice (seed %i)',
+    "never cause a lost or duplicate record (seed %i)",
     async (seed) => {
       const { cluster, topic, consumer } = start({ maxPollRecords: 9 }, { brokers: 3, partitions: 3 });
       const random = new FakeCluster({ seed }).random;
@@ -506,7 +506,7 @@ describe('brokers that fail', () => {
 });
 
 describe('waking up', () => {
-  it('ends a poll that waits, and the next one when nobody polls', async () => {
+  it("interrupts a waiting poll, or the next poll if none is running", async () => {
     const { cluster, consumer } = start();
     const waiting = consumer.poll(100_000).catch((error: Error) => error);
     await cluster.run(500);
@@ -517,7 +517,7 @@ describe('waking up', () => {
     expect(await cluster.until(consumer.poll(0))).toEqual([]);
   });
 
-  it('one poll at a time, and none behind the end', async () => {
+  it("allows one poll at a time, and none after close", async () => {
     const { cluster, consumer } = start();
     const first = consumer.poll(1_000);
     await expect(consumer.poll(0)).rejects.toThrow('another poll of this consumer is still running');

@@ -1,4 +1,4 @@
-/** Groups of consumers against a real broker in this process: who reads what, when, and from where. */
+/** Consumer groups against a real in-process broker: which member reads which records, and from which offset. */
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { createPartitions } from '../../../src/client/admin/topics.ts';
 import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
@@ -62,7 +62,7 @@ function member(group: string, settings: Partial<ConsumerSettings> = {}): Consum
   return consumer;
 }
 
-/** Everybody polls until it is so. */
+/** Polls all consumers until the condition holds. */
 async function pollUntil(consumers: readonly Consumer[], done: () => boolean): Promise<string[]> {
   const values: string[] = [];
   while (!done()) {
@@ -76,7 +76,7 @@ const names = (partitions: readonly TopicPartition[]) => partitions.map(({ parti
 
 describe('a group', () => {
   it.each(['range', 'roundrobin', 'sticky', 'cooperative-sticky'])(
-    'shares by %s and shares anew when members come and go',
+    "assigns with %s, and reassigns when members join and leave",
     async (assignor) => {
       const topic = await newTopic();
       const [a, b] = [member(topic, { assignors: [assignor] }), member(topic, { assignors: [assignor] })];
@@ -90,7 +90,7 @@ describe('a group', () => {
     },
   );
 
-  it('keeps reading what stays, when it rebalances cooperatively', async () => {
+  it("keeps reading retained partitions during a cooperative rebalance", async () => {
     const topic = await newTopic();
     const heard: string[] = [];
     const listener = (name: string) => ({
@@ -112,10 +112,10 @@ describe('a group', () => {
     expect(heard.filter((line) => line === 'b+2')).toHaveLength(1);
   });
 
-  it('gives everything up before it gives anything out, when it does not', async () => {
+  it("revokes all partitions before assigning any in an eager rebalance", async () => {
     const topic = await newTopic();
     const heard: string[] = [];
-    // There is always a heartbeat under way, also when the member joins again: its answer is of the former generation.
+    // A heartbeat is always in flight, also during the rejoin, so its response belongs to the previous generation.
     const a = member(topic, { assignors: ['range'], heartbeatIntervalMs: 1 });
     a.subscribe([topic], {
       onAssigned: async (list) => void heard.push(`+${list.length}`),
@@ -130,7 +130,7 @@ describe('a group', () => {
     expect(heard.at(-1)).toBe('-2');
   });
 
-  it('goes on where it was, across members and rounds, without a gap', async () => {
+  it("continues without a gap across members and rebalances", async () => {
     const topic = await newTopic(40);
     const first = member(topic, { maxPollRecords: 3 });
     first.subscribe([topic]);
@@ -148,7 +148,7 @@ describe('a group', () => {
     expect(seen.map(Number).sort((x, y) => x - y)).toEqual(Array.from({ length: 40 }, (_, i) => i));
   });
 
-  it('commits what the listener of a revocation has finished', async () => {
+  it("commits records that the revocation listener finished", async () => {
     for (const assignor of ['range', 'cooperative-sticky']) {
       const topic = await newTopic(8);
       const settings = { assignors: [assignor], autoCommitIntervalMs: 3_600_000 };
@@ -184,7 +184,7 @@ describe('a group', () => {
     }
   });
 
-  it('commits nothing that the application was only just given', async () => {
+  it("does not commit records that were only just delivered", async () => {
     const topic = await newTopic(4);
     const first = member(topic, { autoCommitIntervalMs: 0, maxPollRecords: 4 });
     first.subscribe([topic]);
@@ -200,7 +200,7 @@ describe('a group', () => {
     expect(await total()).toBe(4);
   });
 
-  it('keeps the place of a member that reads nothing, so that what comes later is not missed', async () => {
+  it("commits the position of a member that has read nothing, so that later records are not missed", async () => {
     const topic = await newTopic(8);
     const first = member(topic, { offsetReset: 'latest' });
     first.subscribe([topic]);
@@ -215,7 +215,7 @@ describe('a group', () => {
     expect(values).toEqual(['meanwhile']);
   });
 
-  it('follows a pattern as topics come', async () => {
+  it("picks up new topics that match a regex", async () => {
     const prefix = `p${topics++}`;
     const a = member(prefix);
     a.subscribe(new RegExp(`^${prefix}-`));
@@ -225,7 +225,7 @@ describe('a group', () => {
     await pollUntil([a], () => a.assignment.length === 8);
   });
 
-  it('reads a topic that comes after its subscription, long before metadata.max.age.ms', async () => {
+  it("reads a topic created after subscribing, long before metadata.max.age.ms", async () => {
     const own = new ClusterClient({ runtime: nodeRuntime, settings: { bootstrapServers: broker.bootstrapServers } });
     const topic = `t${topics++}`;
     const a = new Consumer(own, { groupId: topic, allowAutoCreate: false });
@@ -240,7 +240,7 @@ describe('a group', () => {
     own.close();
   });
 
-  it('reads new partitions of a topic that the leader of the group does not read', async () => {
+  it("reads new partitions of a topic that the group's leader does not subscribe to", async () => {
     const names = [await newTopic(), await newTopic()] as const;
     const settings = { bootstrapServers: broker.bootstrapServers, metadataMaxAgeMs: 300 };
     const own = names.map(() => new ClusterClient({ runtime: nodeRuntime, settings }));
@@ -257,7 +257,7 @@ describe('a group', () => {
     for (const view of own) view.close();
   });
 
-  it('changes what it reads when it subscribes anew', async () => {
+  it("switches topics when it subscribes again", async () => {
     const [one, two] = [await newTopic(), await newTopic()];
     const a = member(one);
     a.subscribe([one]);
@@ -270,7 +270,7 @@ describe('a group', () => {
     expect(a.assignment).toEqual([]);
   });
 
-  it('takes a static member back with its partitions, without a round', async () => {
+  it("returns a static member's partitions without a rebalance", async () => {
     const topic = await newTopic();
     const settings = { groupInstanceId: 'one', assignors: ['range'] };
     const first = member(topic, settings);
@@ -299,7 +299,7 @@ describe('a group', () => {
     await expect(pollUntil([first], () => false)).rejects.toMatchObject({ code: ErrorCode.FENCED_INSTANCE_ID });
   });
 
-  it('does without a member that does not poll, who hears of it', async () => {
+  it("evicts a member that does not poll, and notifies it", async () => {
     const topic = await newTopic();
     const heard: string[] = [];
     const slow = member(topic, { maxPollIntervalMs: 200, rebalanceTimeoutMs: 5_000 });
@@ -313,7 +313,7 @@ describe('a group', () => {
     const other = member(topic);
     other.subscribe([topic]);
     await pollUntil([other], () => other.assignment.length === 4);
-    // Without a member the coordinator would take its offsets in transactions.
+    // Without a member identity, the coordinator would accept its offsets in transactions.
     expect(groupMetadata(slow)).toEqual(membership);
     await expect(slow.commit([{ topic, partition: 0, offset: 0 }])).rejects.toMatchObject({
       code: ErrorCode.UNKNOWN_MEMBER_ID,
@@ -322,7 +322,7 @@ describe('a group', () => {
     expect(heard[0]).toBe('lost 4');
   });
 
-  it('tells what its listeners throw, and goes on', async () => {
+  it("throws the exceptions of its listeners, and continues", async () => {
     const topic = await newTopic(1);
     const a = member(topic);
     a.subscribe([topic], {
@@ -336,10 +336,10 @@ describe('a group', () => {
   });
 });
 
-describe('alone in a group', () => {
+describe("an exclusive consumer", () => {
   const alone = { exclusive: true, autoCommit: false } as const;
 
-  it('reads before it has joined, and reads nothing twice when it has', async () => {
+  it("reads before it has joined, and repeats no record afterwards", async () => {
     const topic = await newTopic(8);
     const a = member(topic, alone);
     const given: number[] = [];
@@ -348,12 +348,12 @@ describe('alone in a group', () => {
     await producer.send({ topic, partition: 0, value: 'last' });
     while (!values.includes('last')) values.push(...(await a.poll(50)).map(({ value }) => `${value}`));
     expect(values.sort()).toEqual(['0', '1', '2', '3', '4', '5', '6', '7', 'last']);
-    // The group gives what is read already.
+    // The group assigns the partition that is already being read.
     expect(given).toEqual([0]);
     expect(a.assignment).toHaveLength(4);
   });
 
-  it('gives up what the group gives to somebody else after all', async () => {
+  it("gives up partitions that the group assigns to another member", async () => {
     const topic = await newTopic(8);
     const a = member(topic, alone);
     const b = member(topic);
@@ -363,7 +363,7 @@ describe('alone in a group', () => {
     expect([...names(a.assignment), ...names(b.assignment)].sort()).toEqual([0, 1, 2, 3]);
   });
 
-  it('follows a pattern', async () => {
+  it("supports a regex subscription", async () => {
     const topic = await newTopic(4);
     const a = member(topic, alone);
     a.subscribe(new RegExp(`^${topic}(b|)$`));
@@ -375,8 +375,8 @@ describe('alone in a group', () => {
   });
 });
 
-describe('partitions by hand, with a group', () => {
-  it('begin at its offsets and commit to them', async () => {
+describe("manually assigned partitions with a group", () => {
+  it("start at the group's offsets and commit to the group", async () => {
     const topic = await newTopic(8);
     const partitions = [{ topic, partition: 0 }];
     const first = member(topic, { autoCommit: false });
@@ -391,8 +391,8 @@ describe('partitions by hand, with a group', () => {
   });
 });
 
-describe('pieces', () => {
-  it('whose memory is given back are read like others, and hold their own bytes until then', async () => {
+describe("undecoded batches", () => {
+  it("can be recycled, and keep their bytes until then", async () => {
     const topic = await newTopic();
     const size = 40_000;
     const sent = Array.from({ length: 60 }, (_, i) => `${i} `.padEnd(size, String.fromCharCode(97 + (i % 26))));
@@ -412,7 +412,7 @@ describe('pieces', () => {
         return true;
       });
       reader.markConsumed(chunk, chunk.nextOffset);
-      // What was not given back is not written over by what came meanwhile.
+      // Later responses must not overwrite batches that were not recycled.
       if (held !== undefined) expect(held.chunk.records.equals(held.copy)).toBe(true);
       if (held !== undefined) reader.recycle(held.chunk);
       held = { chunk, copy: Buffer.from(chunk.records) };

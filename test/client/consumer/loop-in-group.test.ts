@@ -1,4 +1,4 @@
-/** What a group sees of programs that read record by record, and what is committed of them, with a real broker. */
+/** Group membership and commits of programs that read record by record, against a real broker. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { type Client, type Consumer, type ConsumerOptions, connect } from '../../../src/entry/client.ts';
@@ -34,7 +34,7 @@ function member(topic: string, options: ConsumerOptions = {}): Consumer {
 
 const committed = async (topic: string) => (await client.admin.groupOffsets(topic)).get(`${topic}-0`)?.offset;
 
-/** What a handler does with a record takes its time. */
+/** Simulates the time that a handler needs for a record. */
 const work = (ms: number) => new Promise<void>((resolve) => nodeRuntime.timers.after(ms, resolve));
 
 describe('a loop in a group', () => {
@@ -60,7 +60,7 @@ describe('a loop in a group', () => {
     expect(await committed(topic)).toBe(39);
   });
 
-  it('lets others join between two records', async () => {
+  it("lets other members join between two records", async () => {
     const topic = await newTopic(400, 2);
     const [one, other] = [member(topic), member(topic)];
     one.subscribe([topic]);
@@ -85,7 +85,7 @@ describe('a loop in a group', () => {
   });
 
   it.each(['range', 'cooperative-sticky'])(
-    'revokes each partition once when it is closed meanwhile (%s)',
+    "revokes each partition once if it is closed during a revocation (%s)",
     async (name) => {
       const topic = await newTopic(2, 2);
       const [one, other] = [member(topic, { assignors: [name] }), member(topic, { assignors: [name] })];
@@ -112,7 +112,7 @@ describe('a loop in a group', () => {
     },
   );
 
-  it('does not commit a record that was sought back to', async () => {
+  it("does not commit a record after a seek back to it", async () => {
     const topic = await newTopic(10);
     const consumer = member(topic);
     consumer.subscribe([topic]);
@@ -125,7 +125,7 @@ describe('a loop in a group', () => {
     expect(await committed(topic)).toBe(3);
   });
 
-  it('finishes the record in hand when it is closed from outside, and gets no other', async () => {
+  it("finishes the current record when it is closed from outside, and gets no more", async () => {
     const topic = await newTopic(100);
     const consumer = member(topic);
     consumer.subscribe([topic]);
@@ -150,7 +150,7 @@ describe('a loop in a group', () => {
     expect(await committed(topic)).toBe(6);
   });
 
-  it('gives a slow record as much time as close is told, also the first one', async () => {
+  it("gives a slow record the close timeout, even the first record", async () => {
     const topic = await newTopic(10);
     const consumer = member(topic);
     consumer.subscribe([topic]);
@@ -163,7 +163,7 @@ describe('a loop in a group', () => {
     expect(await committed(topic)).toBe(1);
   });
 
-  it('gives a slow record that time when the whole client is closed', async () => {
+  it("gives a slow record the same time when the whole client is closed", async () => {
     const topic = await newTopic(10);
     const own = connect({ bootstrapServers: broker.bootstrapServers });
     const consumer = own.consumer({ groupId: topic, offsetReset: 'earliest' });
@@ -177,7 +177,7 @@ describe('a loop in a group', () => {
     expect(await committed(topic)).toBe(1);
   });
 
-  it('may still produce what it makes of the record in hand when the whole client is closed', async () => {
+  it("can still produce for the current record when the whole client is closed", async () => {
     const topic = await newTopic(10);
     const own = connect({ bootstrapServers: broker.bootstrapServers });
     const [consumer, producer] = [own.consumer({ groupId: topic, offsetReset: 'earliest' }), own.producer()];
@@ -194,7 +194,7 @@ describe('a loop in a group', () => {
     expect(await committed(topic)).toBe(3);
   });
 
-  it('gives a record again whose handler has thrown or closed the consumer', async () => {
+  it("redelivers a record whose handler threw or closed the consumer", async () => {
     const topic = await newTopic(10);
     const fail = async () => {
       await using consumer = member(topic);
@@ -209,7 +209,7 @@ describe('a loop in a group', () => {
     expect(await committed(topic)).toBe(6);
   });
 
-  it('lets heartbeats and commits through when its handler never waits', async () => {
+  it("lets heartbeats and commits run although its handler never awaits I/O", async () => {
     const topic = await newTopic(100);
     const consumer = member(topic, { autoCommitIntervalMs: 20 });
     consumer.subscribe([topic]);
@@ -228,7 +228,7 @@ describe('a loop in a group', () => {
     await consumer.close();
   });
 
-  it('commits nothing by itself when that is the caller’s, also at the end', async () => {
+  it("commits nothing with autoCommit off, not even on close", async () => {
     const topic = await newTopic(10);
     const consumer = member(topic, { autoCommit: false });
     consumer.subscribe([topic]);
@@ -243,7 +243,7 @@ describe('a loop in a group', () => {
     expect(await committed(topic)).toBe(3);
   });
 
-  it('commits by hand while a cooperative group rebalances', async () => {
+  it("commits manually during a cooperative rebalance", async () => {
     const topic = await newTopic(600, 4);
     const members: Consumer[] = [];
     const reading: Promise<void>[] = [];
@@ -281,7 +281,7 @@ describe('the callback of a commit', () => {
   it.each([
     ['throws', thrown],
     ['rejects', async () => thrown()],
-  ])('that %s is logged, and the consumer goes on', async (_, callback) => {
+  ])("that %s is logged, and the consumer continues", async (_, callback) => {
     const topic = await newTopic(10);
     const line = Promise.withResolvers<string>();
     const ignore = () => undefined;
@@ -300,7 +300,7 @@ describe('the callback of a commit', () => {
 });
 
 describe('polled records', () => {
-  it('are not committed by close unless they were said to be done', async () => {
+  it("are not committed by close unless they were marked as done", async () => {
     const topic = await newTopic(10);
     const consumer = member(topic);
     consumer.subscribe([topic]);
@@ -311,7 +311,7 @@ describe('polled records', () => {
     expect(await committed(topic)).toBe(4);
   });
 
-  it('are committed as far as `done` said, in whichever order it was said', async () => {
+  it("are committed as far as `done` was called, in any order", async () => {
     const topic = await newTopic(10);
     const consumer = member(topic, { autoCommit: false });
     consumer.subscribe([topic]);
@@ -321,14 +321,14 @@ describe('polled records', () => {
     consumer.done(records[1]!);
     await consumer.commit();
     expect(await committed(topic)).toBe(5);
-    // What was sought back to will be returned again, so that a handler that ends later must not count it as done.
+    // Records after a backward seek are delivered again, so a handler that finishes later must not mark them as done.
     consumer.seek(topic, 0, 3);
     consumer.done(records[8]!);
     await consumer.close();
     expect(await committed(topic)).toBe(5);
   });
 
-  it('can be committed by the listener of a revocation', async () => {
+  it("can be committed by the revocation listener", async () => {
     const topic = await newTopic(10);
     const consumer = member(topic, { autoCommit: false });
     consumer.subscribe([topic], { onRevoked: () => consumer.commit() });
@@ -338,7 +338,7 @@ describe('polled records', () => {
   });
 });
 
-it('delivers the records of producers when a client is closed whose consumer fails', async () => {
+it("delivers the producers' records when a client closes and its consumer fails", async () => {
   const topic = await newTopic(1);
   const other = connect({ bootstrapServers: broker.bootstrapServers });
   const producer = other.producer({ lingerMs: 100 });
@@ -354,7 +354,7 @@ it('delivers the records of producers when a client is closed whose consumer fai
   expect((await sent).offset).toBe(1);
 });
 
-it('commits nothing that another loop has in hand', async () => {
+it("does not commit the current record of another loop", async () => {
   const topic = await newTopic(10);
   const consumer = member(topic, { autoCommit: false });
   consumer.subscribe([topic]);

@@ -1,4 +1,4 @@
-/** Consumers of committed records, over a broker of this process: many transactions, most of them aborted. */
+/** read_committed consumers against an in-process broker, with many transactions, most of them aborted. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { type Client, connect } from '../../../src/entry/client.ts';
@@ -18,7 +18,7 @@ afterAll(async () => {
   await broker?.stop();
 });
 
-/** Interleaved transactions of several producers; returns what was committed, in the order of the log. */
+/** Writes interleaved transactions from several producers, and returns the committed values in log order. */
 async function write(topic: string): Promise<string[]> {
   const committed: string[] = [];
   const producers = CODECS.map((compression) =>
@@ -35,7 +35,7 @@ async function write(topic: string): Promise<string[]> {
       );
       if ((round + i) % 4 === 0) committed.push(...values);
     }
-    // They end in another order than they began.
+    // The transactions end in a different order than they began.
     for (const [i, producer] of [...producers.entries()].reverse()) {
       await ((round + i) % 4 === 0 ? producer.commitTransaction() : producer.abortTransaction());
     }
@@ -47,7 +47,7 @@ async function write(topic: string): Promise<string[]> {
 describe('a consumer with readCommitted', () => {
   let committed: readonly string[];
 
-  it('gets every committed record once and in order, and comes to the end behind the last marker', async () => {
+  it("gets every committed record once and in order, and advances past the last marker", async () => {
     await client.createTopics([{ name: 'mixed', partitions: 1 }]);
     committed = await write('mixed');
     const consumer = client.consumer({ readCommitted: true });
@@ -56,7 +56,7 @@ describe('a consumer with readCommitted', () => {
     while (found.length < committed.length) found.push(...(await consumer.poll(5_000)).map(({ value }) => `${value}`));
     expect(found).toEqual(committed);
     const end = (await consumer.endOffsets([{ topic: 'mixed', partition: 0 }])).get('mixed-0')?.offset as number;
-    // The aborted transactions at the end are passed over without a record that would tell of them.
+    // The position must pass the trailing aborted transactions although they yield no record.
     await expect
       .poll(async () => {
         await consumer.poll(10);
@@ -67,7 +67,7 @@ describe('a consumer with readCommitted', () => {
     await consumer.close();
   });
 
-  it('gets the same where the partition is paused behind each record', async () => {
+  it("gets the same records if the partition is paused after each one", async () => {
     const consumer = client.consumer({ readCommitted: true });
     consumer.assign([{ topic: 'mixed', partition: 0, offset: 0 }]);
     const found: string[] = [];
@@ -80,7 +80,7 @@ describe('a consumer with readCommitted', () => {
     expect(found).toEqual(committed);
   });
 
-  it('waits for an open transaction, also with what was committed behind it', async () => {
+  it("waits for an open transaction, also for records committed after its start", async () => {
     await client.createTopics([{ name: 'held', partitions: 1 }]);
     const slow = client.producer({ transactionalId: 'slow' });
     const reader = (readCommitted: boolean) => {

@@ -1,4 +1,4 @@
-/** `for await` over a consumer whose partitions are given by hand, under a clock that the test moves. */
+/** `for await` over a consumer with manual assignment and a manual clock. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { Consumer, WakeupError } from '../../../src/client/consumer/consumer.ts';
 import { RecordDeserializationError } from '../../../src/client/consumer/deserialization-error.ts';
@@ -22,7 +22,7 @@ function start(settings: Partial<ConsumerSettings> = {}, records = 10) {
   const consumer = new Consumer(cluster.view(), { offsetReset: 'earliest', ...settings });
   open.push(consumer);
   consumer.assign([PARTITION]);
-  /** The offsets that the loop hands out, until `body` returns true. */
+  /** Returns the offsets that the loop yields until `body` returns true. */
   const loop = async (body: (record: ConsumerRecord, seen: readonly number[]) => unknown) => {
     const seen: number[] = [];
     for await (const record of consumer) {
@@ -35,7 +35,7 @@ function start(settings: Partial<ConsumerSettings> = {}, records = 10) {
 }
 
 describe('a loop of records', () => {
-  it('gives the record in hand again when it is left', async () => {
+  it("redelivers the current record after the loop exits", async () => {
     const { cluster, loop } = start();
     expect(await cluster.until(loop((_, seen) => seen.length === 3))).toEqual([0, 1, 2]);
     expect(await cluster.until(loop((_, seen) => seen.length === 3))).toEqual([2, 3, 4]);
@@ -46,7 +46,7 @@ describe('a loop of records', () => {
     expect(await cluster.until(loop(() => true))).toEqual([6]);
   });
 
-  it('goes on behind a record that was said to be done', async () => {
+  it("continues after a record that was marked as done", async () => {
     const { cluster, consumer, loop } = start();
     const first = loop((record) => {
       consumer.done(record);
@@ -56,7 +56,7 @@ describe('a loop of records', () => {
     expect(await cluster.until(loop(() => true))).toEqual([4]);
   });
 
-  it('goes where seek says with the next record', async () => {
+  it("applies a seek with the next record", async () => {
     const { cluster, consumer, loop } = start();
     const back = loop(({ offset }, seen) => {
       if (offset === 3 && seen.length === 4) consumer.seek('t', 0, 2);
@@ -70,7 +70,7 @@ describe('a loop of records', () => {
     expect(await cluster.until(ahead)).toEqual([5, 9]);
   });
 
-  it('leaves the place alone that was sought before it was left', async () => {
+  it("keeps a position that was set by seek before the loop exited", async () => {
     const { cluster, consumer, loop } = start();
     const first = loop(({ offset }) => {
       if (offset === 2) consumer.seek('t', 0, 7);
@@ -80,7 +80,7 @@ describe('a loop of records', () => {
     expect(await cluster.until(loop(() => true))).toEqual([7]);
   });
 
-  it('leaves the place alone that was assigned before it was left', async () => {
+  it("keeps a position that was set by assign before the loop exited", async () => {
     const { cluster, consumer, loop } = start();
     const first = loop(() => {
       consumer.assign([{ ...PARTITION, offset: 7 }]);
@@ -90,7 +90,7 @@ describe('a loop of records', () => {
     expect(await cluster.until(loop(() => true))).toEqual([7]);
   });
 
-  it('hands out nothing of a partition behind pause, and all of it behind resume', async () => {
+  it("yields no records of a paused partition, and all of them after resume", async () => {
     const { cluster, consumer, loop } = start();
     const seen: number[] = [];
     const all = loop(({ offset }) => {
@@ -125,7 +125,7 @@ describe('a loop of records', () => {
     expect(await cluster.until(all)).toHaveLength(10);
   });
 
-  it('ends with a WakeupError at the next record, and can be begun again behind the one in hand', async () => {
+  it("throws a WakeupError at the next record, and can be restarted after the current one", async () => {
     const { cluster, consumer, loop } = start();
     const first = loop(({ offset }) => {
       if (offset === 1) consumer.wakeup();
@@ -134,7 +134,7 @@ describe('a loop of records', () => {
     expect(await cluster.until(loop(() => true))).toEqual([2]);
   });
 
-  it('shares its place with polls that its body makes', async () => {
+  it("shares its position with polls in its body", async () => {
     const { cluster, consumer, loop } = start({ maxPollRecords: 3 });
     const polled: number[] = [];
     const all = loop(async ({ offset }) => {
@@ -145,7 +145,7 @@ describe('a loop of records', () => {
     expect(polled).toEqual([2, 3, 4]);
   });
 
-  it('is refused while another one waits for records', async () => {
+  it("is rejected while another loop waits for records", async () => {
     const { cluster, loop } = start({}, 0);
     const first = loop(() => true);
     await expect(loop(() => true)).rejects.toThrow('another poll of this consumer is still running');
@@ -153,7 +153,7 @@ describe('a loop of records', () => {
     expect(await cluster.until(first)).toEqual([0]);
   });
 
-  it('keeps the record in hand when another one is begun meanwhile, and gives it again when it is left', async () => {
+  it("keeps its current record during a nested loop, and redelivers it after exiting", async () => {
     const { cluster, loop } = start();
     const failing = loop(async ({ offset }) => {
       if (offset < 2) return;
@@ -164,14 +164,14 @@ describe('a loop of records', () => {
     expect(await cluster.until(loop(() => true))).toEqual([2]);
   });
 
-  it('shows its records to interceptors, which may leave some out', async () => {
+  it("passes records to interceptors, which may drop some", async () => {
     const { cluster, loop } = start({
       interceptors: [{ onConsume: (records) => records.filter(({ offset }) => offset % 3 === 0) }],
     });
     expect(await cluster.until(loop(({ offset }) => offset === 9))).toEqual([0, 3, 6, 9]);
   });
 
-  it('can be begun again behind a record that cannot be deserialized', async () => {
+  it("can be restarted after a record that cannot be deserialized", async () => {
     const { cluster, log, consumer, loop } = start({ valueDeserializer: serdes.json.deserialize });
     log.write(['no json', '11']);
     const error = await cluster.until(loop(() => false).catch((one: unknown) => one));
@@ -180,14 +180,14 @@ describe('a loop of records', () => {
     expect(await cluster.until(loop(() => true))).toEqual([11]);
   });
 
-  it('answers steps that were asked for at once in their order, as a generator does', async () => {
+  it("resolves concurrent next() calls in order, like a generator", async () => {
     const { cluster, consumer } = start();
     const records = consumer[Symbol.asyncIterator]();
     const steps = await cluster.until(Promise.all([records.next(), records.next(), records.next()]));
     expect(steps.map(({ value }) => value?.offset)).toEqual([0, 1, 2]);
   });
 
-  it('ends a step that waits when it is left from outside', async () => {
+  it("ends a waiting next() when return() is called", async () => {
     const { cluster, consumer } = start({}, 0);
     const records = consumer[Symbol.asyncIterator]();
     const step = records.next();

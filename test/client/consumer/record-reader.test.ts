@@ -1,4 +1,4 @@
-/** What reading does to a partition's state, with a fetcher that has one piece to give. */
+/** How reading changes a partition's state, with a fetcher that holds one chunk. */
 import { describe, expect, it } from 'vitest';
 import type { FetchedPartition } from '../../../src/client/consumer/fetch/fetched-partition.ts';
 import type { Fetcher } from '../../../src/client/consumer/fetch/fetcher.ts';
@@ -7,7 +7,7 @@ import { DEFAULT_CONSUMER_SETTINGS } from '../../../src/client/consumer/settings
 import { TopicPartitionState } from '../../../src/client/consumer/topic-partition-state.ts';
 import { buildBatch, buildControlBatch } from '../../../src/protocol/batch/batch-builder.ts';
 
-/** Two records of a transaction and its end. */
+/** Two transactional records and their marker. */
 function start() {
   const records = [1, 2].map((n) => ({ timestamp: 1, key: null, value: Buffer.from(`${n}`), headers: [] }));
   const producer = { producerId: 7, producerEpoch: 0, isTransactional: true };
@@ -33,8 +33,8 @@ function start() {
   return { state, reader: new RecordReader(fetcher, DEFAULT_CONSUMER_SETTINGS) };
 }
 
-describe('reading behind the last record', () => {
-  it('counts the end of its transaction as consumed when the record is', () => {
+describe("reading past the last record", () => {
+  it("counts the transaction marker as consumed if the record is consumed", () => {
     const { state, reader } = start();
     reader.next();
     reader.next();
@@ -43,7 +43,7 @@ describe('reading behind the last record', () => {
     expect([state.position?.offset, state.consumed?.offset]).toEqual([3, 3]);
   });
 
-  it('leaves what is consumed as it is while a record is still in hand', () => {
+  it("leaves the consumed offset unchanged while a record is being processed", () => {
     const { state, reader } = start();
     while (reader.next() !== undefined);
     expect([state.position?.offset, state.consumed?.offset]).toEqual([3, 0]);

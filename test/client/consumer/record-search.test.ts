@@ -1,4 +1,4 @@
-/** The search refuses whole batches only where no record can match. */
+/** The search skips a batch only if none of its records can match. */
 import { describe, expect, it } from 'vitest';
 import { neededText, RecordSearch } from '../../../src/client/consumer/record-search.ts';
 import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
@@ -36,7 +36,7 @@ describe('a batch', () => {
     timestamp: 1,
   }));
 
-  it.each([CODEC.none, CODEC.gzip])('is refused only when none of its records matches (codec %i)', (compression) => {
+  it.each([CODEC.none, CODEC.gzip])("is skipped only if none of its records matches (codec %i)", (compression) => {
     const batch = buildBatch(records, { compression });
     const patterns = [
       /timeout/u,

@@ -1,4 +1,4 @@
-/** What a program can learn of its consumers while they run. */
+/** The logs, events and counters of consumers. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { afterEach, describe, expect, it } from 'vitest';
 import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
@@ -48,7 +48,7 @@ function listen(name: EventName): unknown[] {
 }
 
 describe('a consumer', () => {
-  it('counts what it reads, and knows how far behind it is', async () => {
+  it("counts the records that it reads, and reports its lag", async () => {
     const { cluster, view, consumer, fill } = start({ maxPollRecords: 2 });
     cluster.topic('t');
     await fill('a', 'b', 'c');
@@ -61,7 +61,7 @@ describe('a consumer', () => {
     expect(view.reporter.metrics.lag).toBe(0);
   });
 
-  it('says that its topic does not exist, and when it does', async () => {
+  it("logs that its topic does not exist, and when it appears", async () => {
     const { cluster, consumer, lines } = start();
     consumer.assign([{ topic: 't', partition: 0 }]);
     await cluster.until(consumer.poll(5_000));
@@ -71,14 +71,14 @@ describe('a consumer', () => {
     expect(lines.slice(1)).toEqual(['kts client kts: partition t-0: available again']);
   });
 
-  it('refuses one topic in place of a list', () => {
+  it("rejects a string in place of a list of topics", () => {
     const { consumer } = start({ groupId: 'g' });
     expect(() => consumer.subscribe('orders' as unknown as string[])).toThrow(
       'subscribe expects a list, not "orders" (a string)',
     );
   });
 
-  it('reads on when an interceptor gives nothing, or a promise that fails', async () => {
+  it("keeps reading if an interceptor returns nothing or a rejected promise", async () => {
     const onConsume = [() => undefined, async () => JSON.parse('{')];
     const interceptors = onConsume.map((one) => ({ onConsume: one })) as unknown as ConsumerSettings['interceptors'];
     const { cluster, consumer, fill } = start({ interceptors });

@@ -1,4 +1,4 @@
-/** Options that are refused, with the line that a program sees; and that the tables hold together. */
+/** The messages for rejected options, and the consistency of the option tables. */
 import { describe, expect, it } from 'vitest';
 import { DEFAULT_CONSUMER_SETTINGS } from '../../../src/client/consumer/settings.ts';
 import { checkOptions } from '../../../src/client/options/check-options.ts';
@@ -42,13 +42,13 @@ const ofProducer = (options: unknown) => refusal(() => connect().producer(option
 const ofConsumer = (options: unknown) => refusal(() => connect().consumer(options as ConsumerOptions));
 const ofShareConsumer = (options: unknown) => refusal(() => connect().shareConsumer(options as ShareConsumerOptions));
 
-it('takes what earlier versions took: no client id, and a level beside a codec without levels', () => {
+it("accepts what earlier versions accepted: an empty client id, and a level for a codec without levels", () => {
   expect(connect({ clientId: '' }).producer({ compression: 'lz4', compressionLevel: 9 }).settings).toMatchObject({
     compressionLevel: 9,
   });
 });
 
-describe('a name that is no option', () => {
+describe("an unknown option name", () => {
   it.each([
     [{ brokers: ['a:1'] }, 'brokers is not an option of connect(); use bootstrapServers, which must be '],
     [{ 'bootstrap.servers': 'a:1' }, 'use bootstrapServers'],
@@ -97,7 +97,7 @@ describe('a name that is no option', () => {
   });
 });
 
-describe('a value that an option cannot have', () => {
+describe("an invalid option value", () => {
   it.each([
     [{ requestTimeoutMs: Number.NaN }, 'requestTimeoutMs must be an integer from 1 to 2147483647, but is NaN'],
     [{ retryBackoffMs: '100' }, 'retryBackoffMs must be a number of at least 0, but is "100" (a string)'],
@@ -140,7 +140,7 @@ describe('a value that an option cannot have', () => {
   ])('of a consumer: %o', (options, line) => expect(ofConsumer(options)).toContain(line));
 });
 
-describe("beside Java's configuration", () => {
+describe("with Java's configuration", () => {
   const makers = [createAdmin, createProducer, createConsumer, createShareConsumer] as const;
 
   it.each(makers)('%o checks logger and warn', (make) => {
@@ -156,7 +156,7 @@ describe("beside Java's configuration", () => {
   });
 
   it.each(['brokers', 'bootstrapServers', 'metadata.broker.list'])(
-    '%s is refused instead of asking localhost',
+    "%s is rejected instead of connecting to localhost",
     (name) => {
       for (const make of makers) {
         expect(refusal(() => make({ [name]: 'a:1' }))).toBe(
@@ -172,13 +172,13 @@ describe("beside Java's configuration", () => {
     [{ groupId: 'g' }, 'groupId is not an option of createAdmin(); groupId is an option of a consumer'],
     [{ colour: 'red' }, 'colour is not an option of createAdmin(); valid options are warn, logger'],
     ['loud', 'createAdmin() expects an options object, not "loud" (a string)'],
-  ])('createAdmin refuses %o', (options, line) => {
+  ])("createAdmin rejects %o", (options, line) => {
     expect(refusal(() => createAdmin({}, options as FromPropertiesOptions))).toContain(line);
   });
 });
 
-describe('what programs give', () => {
-  it('may be undefined, which counts as left out', () => {
+describe("an option value", () => {
+  it("may be undefined, which counts as omitted", () => {
     expect(checkOptions('a consumer', { groupId: undefined, rack: 'a' })).toEqual({ rack: 'a' });
   });
 
@@ -186,7 +186,7 @@ describe('what programs give', () => {
     expect(connect({ bootstrapServers: ['a:1', 'b:2'] }).admin.cluster.settings.bootstrapServers).toBe('a:1,b:2');
   });
 
-  it('may be a short session: heartbeats come three times in it', () => {
+  it("may be a short session timeout, which gets three heartbeats", () => {
     const { settings } = connect().consumer({ groupId: 'g', sessionTimeoutMs: 1_500 });
     expect(settings).toMatchObject({ sessionTimeoutMs: 1_500, heartbeatIntervalMs: 500 });
   });
@@ -195,25 +195,25 @@ describe('what programs give', () => {
 describe('the tables', () => {
   const TABLES: readonly (readonly [string, Readonly<Record<string, Option>>, object])[] = [
     ['connect', CONNECT_OPTIONS, DEFAULT_SETTINGS],
-    // Programs name a codec; the settings have its number.
+    // Programs pass a codec's name, while the settings hold its number.
     ['producer', PRODUCER_OPTIONS, { ...DEFAULT_PRODUCER_SETTINGS, compression: 'none' }],
     ['consumer', CONSUMER_OPTIONS, DEFAULT_CONSUMER_SETTINGS],
     ['share consumer', SHARE_CONSUMER_OPTIONS, DEFAULT_SHARE_CONSUMER_SETTINGS],
   ];
 
-  it.each(TABLES)('of %s take their defaults', (_, table, defaults) => {
+  it.each(TABLES)("of %s accept their defaults", (_, table, defaults) => {
     const refused = Object.entries(defaults).filter(
       ([name, value]) => value !== undefined && !table[name]?.accepts(value),
     );
     expect(refused).toEqual([]);
   });
 
-  it.each(TABLES)('of %s name no two options by the same word', (_, table) => {
+  it.each(TABLES)("of %s use no name for two options", (_, table) => {
     const words = Object.entries(table).flatMap(([name, { aliases }]) => [name, ...aliases]);
     expect(words.filter((word, i) => words.indexOf(word) !== i)).toEqual([]);
   });
 
-  it('know every key of Java that has an effect here, but for those of properties alone', () => {
+  it("list every effective Java key, except those that only properties support", () => {
     const known = new Set(
       TABLES.flatMap(([, table]) => Object.entries(table).flatMap(([name, { aliases }]) => [name, ...aliases])),
     );

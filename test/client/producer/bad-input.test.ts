@@ -1,4 +1,4 @@
-/** What a program gives by mistake ends the promise it was given to, and nothing else. */
+/** Invalid input rejects only the promise of its own call. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { Producer } from '../../../src/client/producer/producer.ts';
 import type { ProducerRecord } from '../../../src/client/producer/record.ts';
@@ -20,7 +20,7 @@ function start(settings: Partial<ProducerSettings> = {}, partitions = 1) {
   return { cluster, producer, log: topic.partitions[0]!.log };
 }
 
-/** Sends the record between two good ones of the same batch, and gives the message of its error. */
+/** Sends the record between two valid ones in the same batch, and returns its error message. */
 async function refusal(record: unknown, settings: Partial<ProducerSettings> = {}): Promise<string> {
   const { cluster, producer, log } = start(settings);
   const send = (one: unknown) => producer.send(one as ProducerRecord).catch((error: Error) => error);
@@ -33,7 +33,7 @@ async function refusal(record: unknown, settings: Partial<ProducerSettings> = {}
   return (wrong as Error).message;
 }
 
-describe('a record from outside', () => {
+describe("an invalid record", () => {
   it.each([
     [{ headers: [{ key: 'attempt', value: 1 }] }, 'header attempt is 1 (a number); it must be a string, bytes or null'],
     [{ headers: [{ key: 'when' }] }, 'header when is undefined; it must be a string, bytes or null'],
@@ -43,11 +43,11 @@ describe('a record from outside', () => {
     [{ headers: { attempt: '1' } }, "headers is an object; it must be a list: [{ key: 'name', value: 'text' }]"],
     [
       { value: 5 },
-      'the value of a record is 5 (a number); it must be a string, bytes or null (set valueSerializer makes',
+      'the value of a record is 5 (a number); it must be a string, bytes or null (set valueSerializer for',
     ],
     [
       { key: { id: 1 } },
-      'the key of a record is an object; it must be a string, bytes or null (set keySerializer makes',
+      'the key of a record is an object; it must be a string, bytes or null (set keySerializer for',
     ],
     [{ value: undefined }, 'a record has no value; it must be a string, bytes or null'],
     [{ value: undefined, messages: [] }, 'to send several records use sendAll(topic, records)'],
@@ -56,11 +56,11 @@ describe('a record from outside', () => {
     [{ partition: 1.5 }, 't has no partition 1.5'],
     [{ partition: '0' }, 't has no partition "0" (a string)'],
     [{ topic: undefined }, 'the topic of a record is undefined; it must be a topic name'],
-  ])('%o is refused by name, and its neighbours are delivered', async (parts, message) => {
+  ])("%o is rejected with a specific message, and its neighbours are delivered", async (parts, message) => {
     expect(await refusal({ topic: 't', value: 'x', ...parts })).toContain(message);
   });
 
-  it('takes no list of messages for a record without a value, whatever the serializer makes of that', async () => {
+  it("is rejected if it has kafkajs's messages instead of a value, even with a serializer", async () => {
     const cluster = new FakeCluster();
     const log = cluster.topic('t').partitions[0]?.log;
     const producer = new Producer(cluster.view(), { valueSerializer: serdes.json.serialize });
@@ -70,14 +70,14 @@ describe('a record from outside', () => {
     await cluster.until(producer.close());
   });
 
-  it('takes headers of any kind of bytes', async () => {
+  it("accepts any typed array as a header value", async () => {
     const { cluster, producer, log } = start();
     const value = new DataView(new Uint8Array([1, 2, 3]).buffer, 1, 2) as unknown as Uint8Array;
     await cluster.until(producer.send({ topic: 't', value: 'x', headers: [{ key: 'h', value }] }));
     expect(log.endOffset).toBe(1);
   });
 
-  it('is refused as a list that is none', async () => {
+  it("is rejected if sendAll gets no list", async () => {
     const { producer } = start();
     const records = 'abc' as unknown as [];
     await expect(producer.sendAll('t', records)).rejects.toThrow(
@@ -86,7 +86,7 @@ describe('a record from outside', () => {
   });
 });
 
-it('says what a record in a list is', async () => {
+it("is described in the error if it is part of a list", async () => {
   const { cluster, producer } = start();
   const records = ['one'] as unknown as [];
   await expect(cluster.until(producer.sendAll('t', records))).rejects.toThrow(
@@ -94,7 +94,7 @@ it('says what a record in a list is', async () => {
   );
 });
 
-describe('functions of the program', () => {
+describe("the program's callbacks", () => {
   const onlyOdd = <T>(odd: () => T) => {
     return (_: unknown, data: unknown) => (data === 'odd' ? odd() : data) as string;
   };
@@ -129,7 +129,7 @@ describe('functions of the program', () => {
     }
   });
 
-  it('interceptors that throw, reject or give nothing change nothing', async () => {
+  it("interceptors that throw, reject or return nothing have no effect", async () => {
     const rejected = async () => {
       throw new Error('late');
     };
@@ -148,7 +148,7 @@ describe('functions of the program', () => {
 describe('a batch that cannot be sealed', () => {
   const NO_SUCH_CODEC = 9;
 
-  it('rejects its records from whatever sealed it: the timer, the next batch, a flush, its expiry', async () => {
+  it("rejects its records, whether the timer, the next batch, a flush or expiry sealed it", async () => {
     const { cluster, producer } = start({ compression: NO_SUCH_CODEC, batchBytes: 100 });
     const outcome = (value: string) => producer.send({ topic: 't', value }).catch((error: Error) => error.message);
     const message = `unknown compression type id ${NO_SUCH_CODEC}`;

@@ -1,4 +1,4 @@
-/** Records encoded in place read back as what they were, at every size of length and delta. */
+/** Records that are encoded in place decode to the same values, for every size of length and delta. */
 
 import { describe, expect, it } from 'vitest';
 import { BatchWriter, type Bytes, batchSizeBound, stampProducer } from '../../../src/client/producer/batch-writer.ts';
@@ -46,7 +46,7 @@ describe('BatchWriter', () => {
     );
   });
 
-  it('takes values alone the same way', () => {
+  it("encodes value-only records identically", () => {
     const writer = writerFor(1 << 20);
     const source = Buffer.from('x'.repeat(70_000));
     const lengths = [0, 1, 23, 24, 25, 63, 64, 127, 128, 8191, 8192, 70_000];
@@ -60,7 +60,7 @@ describe('BatchWriter', () => {
     expect(read.at(-1)?.timestamp).toBe(1005);
   });
 
-  it('says when there is no room, and changes nothing then', () => {
+  it("returns false and changes nothing if the record does not fit", () => {
     const writer = writerFor(100);
     const value = Buffer.from('12345678901234567890');
     expect(writer.appendValue(1, value, 0, 20)).toBe(true);

@@ -1,7 +1,7 @@
 /**
- * Brokers that refuse, hang, lose requests and answers, die and come back: whatever happens, acknowledged records are in
- * the log once and in order, and every record ends within its delivery timeout.
- *   KTS_TEST_SEED
+ * Brokers reject requests, hang, lose requests and responses, die and restart. In every case acknowledged records are
+ * in the log once and in order, and every record completes within its delivery timeout. The seed comes from
+ * KTS_TEST_SEED.
  */
 import { describe, expect, it } from 'vitest';
 import { Producer } from '../../../src/client/producer/producer.ts';
@@ -63,7 +63,7 @@ async function drill(seed: number) {
         )
         .then(() => {
           ended++;
-          // The waits for metadata come before the batch begins.
+          // The wait for metadata precedes the batch's creation.
           expect(cluster.time.monotonicMs() - begun).toBeLessThanOrEqual(DELIVERY_TIMEOUT_MS + 60_000);
         }),
     );
@@ -82,7 +82,7 @@ async function drill(seed: number) {
 }
 
 describe('an idempotent producer', () => {
-  it.each(SEEDS)('keeps what was acknowledged once and in order (seed %i)', async (seed) => {
+  it.each(SEEDS)("writes acknowledged records once and in order (seed %i)", async (seed) => {
     const { topic, acknowledged, ended } = await drill(seed);
     expect(ended).toBe(RECORDS);
     for (const [partition, { log }] of topic.partitions.entries()) {

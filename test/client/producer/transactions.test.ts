@@ -1,4 +1,4 @@
-/** Transactions against brokers in memory: what is committed and taken back, and what the program hears of each error. */
+/** Transactions against in-memory brokers: commits, aborts, and the error that the program sees in each case. */
 import v8 from 'node:v8';
 import vm from 'node:vm';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -37,13 +37,13 @@ type Started = ReturnType<typeof start>;
 
 const outcome = <T>(promise: Promise<T>): Promise<T | Error> => promise.catch((error: Error) => error);
 
-/** A transaction with one record; what becomes of it. */
+/** Runs a transaction with one record, and returns its outcome. */
 function write({ cluster, producer }: Started, value: string): Promise<unknown> {
   return cluster.until(outcome(producer.transaction((tx) => void tx.send({ topic: 't', value }))));
 }
 
 describe.each([0, 1, 2])('with transaction.version %i', (level) => {
-  it('a transaction is seen when it has committed, and never when it was aborted', async () => {
+  it("a transaction is visible after its commit, and never after an abort", async () => {
     const started = start(level);
     const { cluster, producer, transactions } = started;
     const committed = producer.transaction(async (tx) => {
@@ -63,7 +63,7 @@ describe.each([0, 1, 2])('with transaction.version %i', (level) => {
     expect(transactions.visible('t').toSorted()).toEqual(['a0', 'a1', 'b']);
   });
 
-  it('a batch that was lost for good takes the transaction back, and the next one starts cleanly', async () => {
+  it("a batch that fails permanently aborts the transaction, and the next one starts cleanly", async () => {
     const started = start(level);
     const { cluster, transactions } = started;
     await write(started, 'a');
@@ -77,7 +77,7 @@ describe.each([0, 1, 2])('with transaction.version %i', (level) => {
     expect(transactions.visible('t').toSorted()).toEqual(['a', 'b']);
   });
 
-  it('lost answers are asked for again', async () => {
+  it("requests whose responses were lost are retried", async () => {
     const started = start(level);
     const { cluster, transactions } = started;
     const lost = new Set<string>();
@@ -90,7 +90,7 @@ describe.each([0, 1, 2])('with transaction.version %i', (level) => {
     expect(transactions.visible('t').toSorted()).toEqual(['a', 'b', 'c']);
   });
 
-  it('a consumer’s progress is committed with the records, and goes back with them', async () => {
+  it("a consumer's offsets are committed with the records, and rewound with them", async () => {
     const { cluster, producer, transactions, view } = start(level);
     cluster.topic('in').partitions[0]?.log.write(['1', '2', '3']);
     const consumer = new Consumer(view, { groupId: 'g', autoCommit: false });
@@ -133,9 +133,9 @@ describe('an error', () => {
     ['TxnOffsetCommit', ErrorCode.FENCED_INSTANCE_ID, 'aborted', /may be run again/],
     ['EndTxn', ErrorCode.CONCURRENT_TRANSACTIONS, null],
     ['EndTxn', ErrorCode.TRANSACTION_ABORTABLE, 'aborted', /may be run again/],
-    // The coordinator has aborted the transaction for taking too long, and knows the producer still.
+    // The coordinator has aborted the transaction after a timeout, but still knows the producer.
     ['EndTxn', ErrorCode.PRODUCER_FENCED, 'aborted', /open for more than 60000 ms/],
-  ] as const)('of %s, %i, leads to %s', async (name, code, expected, text = /^/) => {
+  ] as const)("from %s with code %i leads to %s", async (name, code, expected, text = /^/) => {
     const started = start(1);
     const { cluster, producer, transactions } = started;
     transactions.refusals.set(name, [code]);
@@ -159,7 +159,7 @@ describe('an error', () => {
     [ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, 'aborted'],
     [ErrorCode.INVALID_PRODUCER_EPOCH, 'aborted'],
     [ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, 'over'],
-  ])('of Produce, %i, leads to %s', async (code, expected) => {
+  ])("from Produce with code %i leads to %s", async (code, expected) => {
     const started = start();
     const fates = [{ code }];
     started.cluster.fate = ({ name }) => (name === 'Produce' ? (fates.shift() ?? 'answer') : 'answer');
@@ -167,7 +167,7 @@ describe('an error', () => {
     expect(started.transactions.visible('t')).toEqual(expected === undefined ? ['a'] : []);
   });
 
-  it('of every code has one of three consequences', () => {
+  it("with any code leads to a retry, an abort or a close", () => {
     const byVerdict = Object.groupBy(Object.entries(ErrorCode), ([, code]) => classifyErrorCode(code));
     expect(byVerdict.close?.map(([name]) => name).toSorted()).toMatchInlineSnapshot(`
       [
@@ -186,7 +186,7 @@ describe('an error', () => {
     expect(byVerdict.abort?.map(([name]) => name)).toContain('TRANSACTION_ABORTABLE');
   });
 
-  it('of the coordinator fails at once the records that wait for their partition, and it is asked no more', async () => {
+  it("from the coordinator immediately fails the records that wait for their partition, without further requests", async () => {
     const { cluster, producer, transactions } = start(1);
     const fenced = Array.from({ length: 20 }, () => ErrorCode.PRODUCER_FENCED);
     transactions.refusals.set('AddPartitionsToTxn', fenced);
@@ -201,7 +201,7 @@ describe('an error', () => {
     expect(cluster.count('AddPartitionsToTxn')).toBe(1);
   });
 
-  it('tells when another producer has taken over the id, for good', async () => {
+  it("is permanent when another producer has taken over the id", async () => {
     const started = start();
     await write(started, 'a');
     started.transactions.isFenced = true;
@@ -213,8 +213,8 @@ describe('an error', () => {
   });
 });
 
-describe('a commit without an answer', () => {
-  /** Copies what a poll brings; the first commit gets no answer, and `whenBack` says what becomes of it. */
+describe("a commit without a response", () => {
+  /** Copies the records of a poll. The first commit gets no response, and `whenBack` decides its outcome. */
   async function copyWithLostCommit(whenBack: (started: Started) => void) {
     const started = start(2, { maxBlockMs: 5_000 });
     const { cluster, producer, transactions, view } = started;
@@ -248,7 +248,7 @@ describe('a commit without an answer', () => {
     expect(seen).toEqual(['1!', '2!', '3!']);
   });
 
-  it('that turns out to be refused brings its records again, and the next transaction with them', async () => {
+  it("that turns out to have failed redelivers its records, and those of the next transaction", async () => {
     const { seen, outcomes } = await copyWithLostCommit(({ transactions }) => {
       transactions.refusals.set('EndTxn', [ErrorCode.PRODUCER_FENCED]);
     });
@@ -270,7 +270,7 @@ describe('a commit without an answer', () => {
   });
 });
 
-it('an aborted transaction is told as such when the group has moved on, and errors of the function as they are', async () => {
+it("reports an abort when the group has rebalanced, and rethrows the function's own errors", async () => {
   const { cluster, producer, view } = start();
   cluster.topic('in').partitions[0]?.log.write(['1']);
   const consumer = new Consumer(view, { groupId: 'g', autoCommit: false });
@@ -286,7 +286,7 @@ it('an aborted transaction is told as such when the group has moved on, and erro
   expect(await cluster.until(outcome(producer.transaction(() => Promise.reject(own))))).toBe(own);
 });
 
-describe('what is refused before any broker is asked', () => {
+describe("a locally rejected call", () => {
   const large = Buffer.alloc(2_000_000);
 
   it.each([
@@ -298,7 +298,7 @@ describe('what is refused before any broker is asked', () => {
     ['a value of a wrong type', { topic: 't', value: {} as string }, expect.any(TypeError)],
     ['a record without a topic', { value: 'x' } as never, expect.any(TypeError)],
     ['a partition that does not come', { topic: 't', partition: 5, value: 'x' }, { outcome: 'aborted' }],
-  ])('takes the transaction back although nothing awaits it: %s', async (_, record, expected) => {
+  ])("aborts the transaction although it is not awaited: %s", async (_, record, expected) => {
     const started = start(2, { maxBlockMs: 2_000 });
     await write(started, 'a');
     const { cluster, producer, transactions } = started;
@@ -322,7 +322,7 @@ describe('what is refused before any broker is asked', () => {
       (tx: Transaction<Data, Data>) => tx.sendAll('t', [{ value: 'x' }, undefined as never, { value: 'y' }]),
     ],
     ['no list', (tx: Transaction<Data, Data>) => tx.sendAll('t', 'x' as never)],
-  ])('takes the transaction back although nothing awaits it: %s', async (_, send) => {
+  ])("aborts the transaction although it is not awaited: %s", async (_, send) => {
     const started = start();
     const { cluster, producer, transactions } = started;
     const transaction = producer.transaction((tx) => {
@@ -337,7 +337,7 @@ describe('what is refused before any broker is asked', () => {
   it.each([
     ['a record', (tx: Transaction<Data, Data>) => tx.send({ topic: 't', value: 'late' })],
     ['offsets', (tx: Transaction<Data, Data>, consumer: Consumer) => tx.sendOffsets(consumer)],
-  ])('takes the transaction back when it comes while the commit waits: %s', async (_, send) => {
+  ])("aborts the transaction if it is made during the commit: %s", async (_, send) => {
     const started = start(2, { lingerMs: 50 });
     const { cluster, producer, transactions, view } = started;
     const consumer = new Consumer(view, { groupId: 'g', autoCommit: false });
@@ -352,7 +352,7 @@ describe('what is refused before any broker is asked', () => {
     expect(transactions.visible('t')).toEqual(['b']);
   });
 
-  it('is told of offsets too', async () => {
+  it("is also reported for offsets", async () => {
     const started = start(2, { maxBlockMs: 2_000 });
     const { cluster, producer, transactions, view } = started;
     const consumer = new Consumer(view, { groupId: 'g' });
@@ -370,7 +370,7 @@ describe('what is refused before any broker is asked', () => {
     expect(transactions.visible('t')).toEqual(['b']);
   });
 
-  it('is no matter of the next transaction where the function has aborted its own', async () => {
+  it("does not affect the next transaction if the function aborted its own", async () => {
     const started = start();
     const { cluster, producer } = started;
     const transaction = producer.transaction(async (tx) => {
@@ -381,7 +381,7 @@ describe('what is refused before any broker is asked', () => {
     expect(await write(started, 'b')).toBeUndefined();
   });
 
-  it('is not committed without the records that closing gave up', async () => {
+  it("prevents a commit without the records that close discarded", async () => {
     const started = start();
     await write(started, 'a');
     const { cluster, producer, transactions } = started;
@@ -394,7 +394,7 @@ describe('what is refused before any broker is asked', () => {
     expect(transactions.offsets.size).toBe(0);
   });
 
-  it('ends no process while the transaction is taken back', async () => {
+  it("causes no unhandled rejection during the abort", async () => {
     const started = start();
     const { cluster, producer } = started;
     const failure = new Error('no answer');
@@ -410,7 +410,7 @@ describe('what is refused before any broker is asked', () => {
     expect(await cluster.until(outcome(transaction))).toBe(failure);
   });
 
-  it('outside of a transaction does no harm to the next one', async () => {
+  it("outside a transaction does not affect the next one", async () => {
     const started = start();
     await write(started, 'a');
     await outcome(started.producer.send({ topic: 't', value: large }));
@@ -418,7 +418,7 @@ describe('what is refused before any broker is asked', () => {
   });
 });
 
-it('a closed producer says that it is closed', async () => {
+it("a closed producer reports that it is closed", async () => {
   const started = start();
   const { cluster, producer } = started;
   const within = producer.transaction(async (tx) => {
@@ -429,8 +429,8 @@ it('a closed producer says that it is closed', async () => {
   await expect(producer.transaction(() => {})).rejects.toThrow('the producer is closed');
 });
 
-describe('the names of Java’s producer', () => {
-  it('do the same one by one', async () => {
+describe("the Java-style methods", () => {
+  it("run a transaction step by step", async () => {
     const { cluster, producer, transactions } = start();
     await cluster.until(producer.initTransactions());
     producer.beginTransaction();
@@ -445,7 +445,7 @@ describe('the names of Java’s producer', () => {
     expect(transactions.offsets).toEqual(new Map([['t-1', 7]]));
   });
 
-  it('say what is out of turn', async () => {
+  it("reject calls in the wrong state", async () => {
     const { cluster, producer } = start();
     expect(() => producer.beginTransaction()).toThrow('the producer is not ready for transactions');
     await cluster.until(producer.initTransactions());
@@ -473,7 +473,7 @@ describe('the names of Java’s producer', () => {
     expect(transactions.visible('t')).toEqual(['b']);
   });
 
-  it('do not abort what may be committed', async () => {
+  it("do not abort a transaction that may be committed", async () => {
     const { cluster, producer, transactions } = start(2, { maxBlockMs: 5_000 });
     await cluster.until(producer.initTransactions());
     producer.beginTransaction();
@@ -493,7 +493,7 @@ describe('the names of Java’s producer', () => {
   });
 });
 
-it('a transaction ends once, whatever is called while it does', async () => {
+it("a transaction ends once, whatever is called while it ends", async () => {
   const { cluster, producer, transactions } = start();
   const others: Promise<unknown>[] = [];
   let ends = 0;
@@ -507,7 +507,7 @@ it('a transaction ends once, whatever is called while it does', async () => {
   expect(transactions.visible('t')).toEqual(['a']);
 });
 
-it('a batch whose fate is unknown at the abort does not disturb the next transaction', async () => {
+it("a batch with an unknown outcome at the abort does not affect the next transaction", async () => {
   const { cluster, producer, transactions } = start(1);
   await cluster.until(producer.transaction((tx) => void tx.send({ topic: 't', partition: 0, value: 'a' })));
   cluster.latencyMs = 50;
@@ -515,7 +515,7 @@ it('a batch whose fate is unknown at the abort does not disturb the next transac
   const thrown = new Error('of the program');
   const aborted = producer.transaction(async (tx) => {
     void tx.send({ topic: 't', partition: 0, value: 'lost' });
-    // Its request is under way by then.
+    // By then its request is in flight.
     await new Promise<void>((resolve) => cluster.time.after(80, resolve));
     throw thrown;
   });
@@ -526,7 +526,7 @@ it('a batch whose fate is unknown at the abort does not disturb the next transac
   expect(transactions.visible('t').toSorted()).toEqual(['a', 'b']);
 });
 
-it('offsets that are refused need no new epoch, which brokers before Kafka 2.5 could not give', async () => {
+it("rejected offsets need no new epoch, which brokers before Kafka 2.5 cannot provide", async () => {
   const started = start(0);
   started.cluster.newest.set('InitProducerId', 2);
   started.transactions.refusals.set('TxnOffsetCommit', [ErrorCode.GROUP_AUTHORIZATION_FAILED]);
@@ -537,7 +537,7 @@ it('offsets that are refused need no new epoch, which brokers before Kafka 2.5 c
   expect(await write(started, 'b')).toBeUndefined();
 });
 
-it('closing takes an open transaction back', async () => {
+it("closing aborts an open transaction", async () => {
   const { cluster, producer, transactions } = start();
   await cluster.until(producer.initTransactions());
   producer.beginTransaction();
@@ -547,7 +547,7 @@ it('closing takes an open transaction back', async () => {
   expect(transactions.visible('t')).toEqual([]);
 });
 
-it('a consumer that commits by itself is refused', async () => {
+it("a consumer with autoCommit is rejected", async () => {
   const { cluster, producer, view } = start();
   const consumer = new Consumer(view, { groupId: 'g' });
   open.push(consumer);
@@ -555,7 +555,7 @@ it('a consumer that commits by itself is refused', async () => {
   expect(await cluster.until(outcome(transaction))).toMatchObject({ hint: 'create it with autoCommit: false' });
 });
 
-it('forgets a consumer that was closed, with the records that it holds', async () => {
+it("releases a closed consumer and its records for garbage collection", async () => {
   const started = start();
   const { cluster, producer, view } = started;
   const copy = async () => {

@@ -1,4 +1,4 @@
-/** A share group of one topic: the brokers of a FakeCluster lock records, and free those that are released. */
+/** A share group with one topic, in which the brokers of a FakeCluster lock records and free released ones. */
 
 import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
@@ -60,7 +60,7 @@ export class FakeShareGroup {
     return { errorCode: 0, memberId, memberEpoch: 1, heartbeatIntervalMs: this.heartbeatIntervalMs, assignment };
   }
 
-  /** Undefined when the request has the right epoch. */
+  /** Returns undefined if the request has the expected epoch. */
   #session({ broker, body }: FakeRequest): object | undefined {
     const { shareSessionEpoch: epoch } = body;
     const expected = this.sessions.get(broker);

@@ -1,4 +1,4 @@
-/** Share consumers as programs create them. */
+/** Share consumers created through the public API. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { connect, createAdmin, createShareConsumer, ResourceType } from '../../../src/entry/client.ts';
@@ -11,8 +11,8 @@ beforeAll(async () => {
 
 afterAll(() => broker?.stop());
 
-describe('a share consumer of a program', () => {
-  it('gets the records of a broker, and closes with its client', async () => {
+describe("a share consumer from the public API", () => {
+  it("receives records from a broker, and closes with its client", async () => {
     const client = connect({ bootstrapServers: broker.bootstrapServers });
     const admin = createAdmin({ 'bootstrap.servers': broker.bootstrapServers });
     const resource = { type: ResourceType.group, name: 'workers' };
@@ -28,7 +28,7 @@ describe('a share consumer of a program', () => {
     await expect(consumer.poll(0)).rejects.toThrow('the consumer is closed');
   });
 
-  it("takes Java's configuration, and refuses what share groups do not have", async () => {
+  it("accepts Java's configuration, and rejects keys that share groups do not support", async () => {
     const properties = { 'bootstrap.servers': broker.bootstrapServers, 'group.id': 'workers' };
     const consumer = createShareConsumer({ ...properties, 'share.acknowledgement.mode': 'explicit' });
     expect(consumer.settings).toMatchObject({ groupId: 'workers', acknowledgement: 'explicit' });

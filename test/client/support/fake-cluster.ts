@@ -1,6 +1,6 @@
 /**
- * Brokers at the end of the client's links, in memory and under a clock that the test moves. They keep logs, refuse
- * sequences as Kafka does, and meet each request with the fate that the test gives it.
+ * In-memory brokers behind the client's links, under a manual clock. They keep logs, check sequence numbers as Kafka
+ * does, and handle each request with the fate that the test chooses.
  */
 
 import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
@@ -18,7 +18,10 @@ import { MemorySockets } from '../../support/memory-sockets.ts';
 import { answerOf } from './fake-handlers.ts';
 import { FakeLog } from './fake-log.ts';
 
-/** What happens to a request: answered; refused with a code; lost before or behind its work; never answered, likewise. */
+/**
+ * What happens to a request: it succeeds, fails with a code, or is lost or left hanging before or after it takes
+ * effect.
+ */
 export type Fate =
   | 'answer'
   | 'lose'
@@ -29,7 +32,7 @@ export type Fate =
 
 export interface FakeRequest {
   readonly broker: number;
-  /** Like `Produce`. */
+  /** The API name, such as `Produce`. */
   readonly name: string;
   readonly version: number;
   // biome-ignore lint/suspicious/noExplicitAny: requests of every kind; each handler knows its own
@@ -56,22 +59,22 @@ export class FakeCluster {
   readonly brokers = new Set<number>();
   readonly links = new Set<FakeLink>();
   readonly requests: FakeRequest[] = [];
-  /** The frames of requests without an answer. */
+  /** The frames of requests that expect no response. */
   readonly unanswered: Buffer[] = [];
   readonly fetchSessions = new Map<
     number,
     { readonly broker: number; epoch: number; readonly asked: Map<string, unknown> }
   >();
-  /** Brokers at whose address another cluster has a node by now, which tells those who expect another one. */
+  /** Brokers whose address now belongs to another cluster's node, which rejects clients that expect the old one. */
   readonly strangers = new Set<number>();
   clusterId = 'fake';
   hasSessions = true;
   nextSessionId = 1;
   nextProducerId = 1000;
   latencyMs = 1;
-  /** The newest version that the brokers have of an API, where it is not ours: `ListOffsets` to 5; -1 where they have none. */
+  /** Overrides the newest version that the brokers support, by API name. -1 removes the API. */
   readonly newest = new Map<string, number>();
-  /** Answers of the test's own, by the name of the request: they go before the others. */
+  /** The test's own handlers by API name. They take precedence over the built-in ones. */
   readonly answers = new Map<string, (request: FakeRequest) => object>();
   fate: (request: FakeRequest) => Fate = () => 'answer';
 
@@ -121,7 +124,7 @@ export class FakeCluster {
     return link;
   };
 
-  /** Its connections end; nothing is lost but what was under way. */
+  /** Closes the broker's connections. Only requests in flight are lost. */
   kill(broker: number): void {
     this.brokers.delete(broker);
     for (const [id, session] of this.fetchSessions) if (session.broker === broker) this.fetchSessions.delete(id);
@@ -139,12 +142,12 @@ export class FakeCluster {
     return this.requests.filter((request) => request.name === name).length;
   }
 
-  /** Lets what is ready happen, without time passing. */
+  /** Runs everything that is ready, without advancing time. */
   async settle(): Promise<void> {
     for (let i = 0; i < 4; i++) await new Promise((resolve) => setImmediate(resolve));
   }
 
-  /** Time passes, step by step. */
+  /** Advances time in steps. */
   async run(ms: number, stepMs = 10): Promise<void> {
     await this.settle();
     for (let left = ms; left > 0; left -= stepMs) {
@@ -153,7 +156,7 @@ export class FakeCluster {
     }
   }
 
-  /** Time passes until the promise ends, up to `limitMs`. */
+  /** Advances time until the promise settles, up to `limitMs`. */
   async until<T>(promise: Promise<T>, limitMs = 300_000, stepMs = 10): Promise<T> {
     let isOver = false;
     const over = promise.then(
@@ -188,7 +191,7 @@ export class FakeLink implements Link {
   readonly #onClosed: LinkOptions['onClosed'];
   readonly #onRequest: LinkOptions['onRequest'];
   readonly #waiting = new Set<Waiting>();
-  /** Requests of one connection are worked on one after the other. */
+  /** The requests of one connection are processed in sequence. */
   #busy: Promise<void> = Promise.resolve();
   #closed: LinkError | undefined;
 
@@ -210,7 +213,7 @@ export class FakeLink implements Link {
     return validVersions === null || newest < 0 ? undefined : Math.min(validVersions.max, newest, limit);
   }
 
-  /** Brokers have an API that clients look for by its key when the test answers it. */
+  /** An API that clients look up by key is supported if the test has a handler for it. */
   range(apiKey: number): VersionRange | undefined {
     const name = apiOf(apiKey)?.name ?? '';
     return this.#cluster.answers.has(name) ? { min: 0, max: 0 } : undefined;
@@ -276,7 +279,7 @@ export class FakeLink implements Link {
       this.fail('connection reset');
       return;
     }
-    // Nothing behind it is worked on either.
+    // Later requests on this connection are blocked too.
     if (fate === 'hang') return new Promise(() => undefined);
     const code = typeof fate === 'object' ? fate.code : 0;
     const isDone = typeof fate !== 'object' || fate.done === true;

@@ -1,7 +1,7 @@
 /** A classic group whose only member is the consumer of the test. */
 import type { FakeCluster } from './fake-cluster.ts';
 
-/** The coordinator of a group with one member. It answers commits with these codes, and then takes them. */
+/** The coordinator of a one-member group. It fails commits with these codes, and accepts them afterwards. */
 export function coordinate(cluster: FakeCluster, commitCodes: number[] = []): void {
   const { answers: results } = cluster;
   results.set('FindCoordinator', () => ({

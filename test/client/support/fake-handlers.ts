@@ -1,4 +1,4 @@
-/** What the brokers of a FakeCluster answer. */
+/** The request handlers of a FakeCluster's brokers. */
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import type { FakeCluster, FakePartition, FakeRequest, FakeTopic } from './fake-cluster.ts';
 
@@ -61,7 +61,7 @@ function metadata(cluster: FakeCluster, { body }: FakeRequest): object {
   };
 }
 
-/** As brokers of ZooKeeper's time: the controller alone makes them. */
+/** As with ZooKeeper-mode brokers, only the controller creates topics. */
 function createTopics(cluster: FakeCluster, { broker, body }: FakeRequest): object {
   const errorCode = broker === [...cluster.brokers][0] ? 0 : ErrorCode.NOT_CONTROLLER;
   return { topics: body.topics.map(({ name }: { name: string }) => ({ name, errorCode, errorMessage: null })) };
@@ -102,7 +102,7 @@ interface Asked {
   readonly partitionMaxBytes: number;
 }
 
-/** The session's partitions as this request leaves them; a number is the error of the whole request. */
+/** Returns the session's partitions after this request, or the error code of the whole request. */
 function sessionOf(
   cluster: FakeCluster,
   { broker, body }: FakeRequest,
@@ -191,7 +191,7 @@ function listOffsets(cluster: FakeCluster, request: FakeRequest): object {
   };
 }
 
-/** Where the batches of an epoch end. */
+/** Returns the end offset of a leader epoch. */
 function offsetForLeaderEpoch(cluster: FakeCluster, request: FakeRequest): object {
   return {
     topics: request.body.topics.map(

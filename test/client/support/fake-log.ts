@@ -1,4 +1,4 @@
-/** A partition's log: whole batches, and the sequences of the last five of each producer, as Kafka remembers them. */
+/** A partition's log: complete batches, and the sequence numbers of each producer's last five, as Kafka keeps them. */
 import {
   baseSequenceAt,
   crcMatches,
@@ -64,7 +64,7 @@ export class FakeLog {
     return undefined;
   }
 
-  /** What it knew of producers is gone, as after its records grew too old. */
+  /** Drops all producer state, as retention does. */
   forgetProducers(): void {
     this.#producers.clear();
   }
@@ -86,13 +86,13 @@ export class FakeLog {
     return Buffer.concat(found);
   }
 
-  /** Records as a producer without an identity would leave them, one batch. */
+  /** Appends one batch, as a non-idempotent producer would. */
   write(values: readonly string[], { epoch = 0, timestamp = 1_700_000_000_000 } = {}): void {
     const bytes = buildBatch(values.map((value) => ({ timestamp, key: null, value: Buffer.from(value), headers: [] })));
     this.append(bytes, epoch);
   }
 
-  /** The first offset of a batch that is not older; -1 when there is none. */
+  /** Returns the base offset of the first batch at or after the timestamp, or -1. */
   byTime(timestamp: number): number {
     return this.batches.find(({ bytes }) => maxTimestampAt(bytes, 0) >= timestamp)?.offset ?? -1;
   }

@@ -1,6 +1,6 @@
 /**
- * A transaction coordinator for a FakeCluster, small enough to be believed: identities and epochs, the partitions of the
- * open transaction, and what a reader of committed records would see. It throws when a client breaks the protocol.
+ * A minimal transaction coordinator for a FakeCluster: producer ids and epochs, the partitions of the open transaction,
+ * and the view of a read_committed consumer. It throws if a client violates the protocol.
  */
 import { isTransactionalAt, producerEpochAt, producerIdAt } from '../../../src/protocol/batch/batch.ts';
 import { readRecords } from '../../../src/protocol/batch/record.ts';
@@ -11,7 +11,7 @@ interface Known {
   producerId: number;
   epoch: number;
   partitions: Set<string>;
-  /** The answer to the last end, for a client that asks again. */
+  /** The last completed transaction, for a client that retries EndTxn. */
   ended: { readonly epoch: number; readonly isCommit: boolean } | undefined;
   offsets: Map<string, number>;
 }
@@ -19,10 +19,10 @@ interface Known {
 export class FakeTransactions {
   /** `transaction.version`. */
   readonly level: number;
-  /** Codes for the next requests of a name, one after the other; 0 answers. */
+  /** The error codes for successive requests of each API. 0 means success. */
   readonly refusals = new Map<string, number[]>();
   readonly offsets = new Map<string, number>();
-  /** Another producer has taken over: every renewal is refused. */
+  /** Whether another producer has taken over, so that every renewal is rejected. */
   isFenced = false;
   readonly #cluster: FakeCluster;
   readonly #ids = new Map<string, Known>();
@@ -62,7 +62,7 @@ export class FakeTransactions {
     answer('EndTxn', ({ body }) => this.#end(body), plain);
   }
 
-  /** What a reader of committed records sees of a topic. */
+  /** Returns the values that a read_committed consumer sees in a topic. */
   visible(topic: string): string[] {
     const batches = this.#cluster.topics.get(topic)?.partitions.flatMap(({ log }) => log.batches) ?? [];
     return batches.flatMap(({ bytes }) =>

@@ -1,4 +1,4 @@
-/** For `node --import`: `kts/client` and the like are this tree's sources, as they are the package's files for its users. */
+/** A hook for `node --import` that resolves `kts`, `kts/client` and `kts/broker` to the sources in this tree. */
 import { registerHooks } from 'node:module';
 
 registerHooks({

@@ -1,4 +1,4 @@
-/** A client pushes its metrics to brokers that want them, and no user hears of it (KIP-714). */
+/** A client pushes its metrics to brokers that request them, without affecting the program (KIP-714). */
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
@@ -15,7 +15,7 @@ import { FakeCluster } from '../support/fake-cluster.ts';
 const ID = 'p8IZ3nGdT7mq1g9zHkY6Vw';
 const INTERVAL_MS = 10_000;
 const FIRST_MS = 1_000;
-/** Half an interval to one and a half pass before the first push. */
+/** The first push comes after 0.5 to 1.5 intervals. */
 const SPREAD_MS = 1.5 * INTERVAL_MS;
 
 const WANTED = {
@@ -31,7 +31,7 @@ const WANTED = {
 
 const ends: (() => void)[] = [];
 
-/** They are loaded by the first push, for which the clock of these tests does not wait. */
+/** Preload the modules that the first push imports, because the manual clock does not wait for imports. */
 beforeAll(async () => {
   await import('../../../src/client/telemetry/client-metric-set.ts');
   await import('../../../src/client/telemetry/metrics-pusher.ts');
@@ -60,7 +60,7 @@ function valuesOf({ compressionType, metrics }: { compressionType: number; metri
 }
 
 describe('a client whose broker wants metrics', () => {
-  it('pushes them at the interval, compressed as the broker likes it best', async () => {
+  it("pushes them at the interval, with the broker's preferred compression", async () => {
     const { cluster, producer, pushes } = await start();
     await cluster.run(FIRST_MS + SPREAD_MS, 100);
     expect(cluster.count('GetTelemetrySubscriptions')).toBe(1);
@@ -74,7 +74,7 @@ describe('a client whose broker wants metrics', () => {
     expect(valuesOf(pushes()[1]).get('producer.record.send.rate')).toBeCloseTo(0.2, 1);
   });
 
-  it('tells what was added when the broker asks for that, and only the metrics that it asks for', async () => {
+  it("sends deltas if the broker asks for them, and only the requested metrics", async () => {
     const { cluster, pushes } = await start({
       deltaTemporality: true,
       requestedMetrics: ['org.apache.kafka.producer.record.s'],
@@ -85,7 +85,7 @@ describe('a client whose broker wants metrics', () => {
     expect(told.map((values) => values.get('producer.record.send.total')).slice(0, 2)).toEqual([1, 0]);
   });
 
-  it('pushes once more when it is closed, and waits for nothing', async () => {
+  it("pushes once more on close, without waiting", async () => {
     const { cluster, view } = await start();
     await cluster.run(FIRST_MS + 100);
     view.close();
@@ -97,7 +97,7 @@ describe('a client whose broker wants metrics', () => {
     expect(valuesOf(last).get('producer.record.send.total')).toBe(1);
   });
 
-  it('says of its consumers how far behind they are, and to which group they belong', async () => {
+  it("reports the lag and the group of its consumers", async () => {
     const { cluster, view, producer, pushes } = await start();
     const consumer = new Consumer(view, { groupId: 'g', autoCommit: false });
     consumer.assign([{ topic: 't', partition: 0, offset: 0 }]);
@@ -118,7 +118,7 @@ describe('a client whose broker wants metrics', () => {
   });
 });
 
-it('a client keeps the last figures of those that were closed, and nothing else of them', async () => {
+it("a client keeps only the final figures of closed consumers", async () => {
   const { cluster, view, producer } = await start();
   const { participants } = view.reporter;
   await cluster.until(new Producer(view).close());
@@ -133,7 +133,7 @@ it('a client keeps the last figures of those that were closed, and nothing else 
   expect([participants.takeIdleRatio('consumer'), participants.takeIdleRatio('consumer')]).toEqual([0.5, 0]);
 });
 
-it('an admin client tells of its connections', async () => {
+it("an admin client reports its connections", async () => {
   const { cluster, view, pushes } = await start({ requestedMetrics: ['org.apache.kafka.admin.'] });
   view.telemetry.opened({ kind: 'admin.client', labels: {} });
   await cluster.run(FIRST_MS + SPREAD_MS, 100);
@@ -152,7 +152,7 @@ describe('the pushing of metrics', () => {
     ['UNKNOWN_SUBSCRIPTION_ID', 2],
     ['TELEMETRY_TOO_LARGE', 2],
     ['INVALID_RECORD', 1],
-  ] as const)('takes %s for an answer', async (name, questions) => {
+  ] as const)("handles the response %s", async (name, questions) => {
     const { cluster, pushes } = await start();
     cluster.answers.set('PushTelemetry', () => ({ errorCode: pushes().length === 1 ? ErrorCode[name] : 0 }));
     await cluster.run(FIRST_MS + SPREAD_MS + 3 * INTERVAL_MS, 100);
@@ -160,7 +160,7 @@ describe('the pushing of metrics', () => {
     expect(pushes().length > 1).toBe(questions > 1);
   });
 
-  it('goes on over another connection when one was lost', async () => {
+  it("continues on another connection when one is lost", async () => {
     const { cluster, producer, pushes } = await start();
     await cluster.run(FIRST_MS + SPREAD_MS, 100);
     cluster.kill(1);
@@ -174,7 +174,7 @@ describe('the pushing of metrics', () => {
   it.each([
     ['the broker does not receive metrics', {}, true],
     ['the program does not want it', { metricsPush: false }, false],
-  ])('asks nothing when %s', async (_why, settings, isRemoved) => {
+  ])("sends no request when %s", async (_why, settings, isRemoved) => {
     const { cluster, view } = await start({}, settings);
     if (isRemoved) for (const name of ['GetTelemetrySubscriptions', 'PushTelemetry']) cluster.answers.delete(name);
     await cluster.run(60_000, 1_000);
@@ -183,7 +183,7 @@ describe('the pushing of metrics', () => {
     expect(cluster.unanswered).toEqual([]);
   });
 
-  it('asks nothing for a client that ends soon', async () => {
+  it("sends no request for a short-lived client", async () => {
     const { cluster, view } = await start();
     view.close();
     await cluster.run(60_000, 1_000);
@@ -193,7 +193,7 @@ describe('the pushing of metrics', () => {
 });
 
 describe('the id of a client', () => {
-  it('is the one under which it pushes, and is asked for once', async () => {
+  it("is the one used for pushes, and is requested once", async () => {
     const { cluster, producer, pushes } = await start();
     expect(await cluster.until(clientInstanceId(producer))).toBe(ID);
     expect(await cluster.until(clientInstanceId({ admin: producer }))).toBe(ID);
@@ -202,7 +202,7 @@ describe('the id of a client', () => {
     expect(pushes()[0]).toMatchObject({ clientInstanceId: ID });
   });
 
-  it('is refused where no metrics are pushed', async () => {
+  it("is rejected if metrics push is disabled", async () => {
     const silent = await start({}, { metricsPush: false });
     await expect(clientInstanceId(silent.producer)).rejects.toThrow('metrics push is disabled for this client');
     const { cluster, producer } = await start();

@@ -1,4 +1,4 @@
-/** What the package promises in package.json and in the lock file; scripts/check-package.mjs tries the tarball itself. */
+/** Checks package.json and the lock file. scripts/check-package.mjs tests the tarball itself. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -22,7 +22,7 @@ const lock = JSON.parse(read('package-lock.json')) as {
 };
 
 describe('the manifest', () => {
-  it('opens four doors and no other', () => {
+  it("has exactly four exports", () => {
     expect(Object.keys(manifest.exports)).toEqual(['.', './client', './broker', './package.json']);
   });
 
@@ -34,7 +34,7 @@ describe('the manifest', () => {
     );
   });
 
-  it('names exact versions', () => {
+  it("pins exact versions", () => {
     const all = { ...manifest.dependencies, ...manifest.optionalDependencies, ...manifest.devDependencies };
     expect(Object.entries(all).filter(([, version]) => !/^\d+\.\d+\.\d+$/.test(version))).toEqual([]);
   });
@@ -58,7 +58,7 @@ describe('the lock file', () => {
 });
 
 describe('the README', () => {
-  it('never tells to install the name that belongs to somebody else', () => {
+  it("never suggests installing the npm name that belongs to another package", () => {
     expect(read('README.md')).not.toMatch(/npm (?:i|install|add)(?: -\S+)* kts\b|npx kts@/);
   });
 });

@@ -1,4 +1,4 @@
-/** Programs that read what commands print find what they found with earlier versions. */
+/** Scripts that parse command output keep working with this version. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** What was promised to the users of earlier versions is still there. The fields of types are held by promised/fields.ts. */
+/** The released API is still available. promised/fields.ts checks the fields of types. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -7,7 +7,7 @@ import { type Surface, surface } from './promised/surface.ts';
 
 const today = await surface();
 
-/** Every path of `old` that `now` lacks or has with another value. */
+/** Returns every path of `old` that is missing from `now` or has another value. */
 function missing(old: unknown, now: unknown, at = ''): readonly string[] {
   if (Array.isArray(old))
     return old.filter((name) => !(now as readonly unknown[])?.includes(name)).map((name) => `${at} ${name}`);
@@ -31,7 +31,7 @@ describe.each(['d51729f', '7f3471f5'])('programs and scripts that worked with co
     expect(missing(promised.objects, today.objects)).toEqual([]);
   });
 
-  it('find every command with its options, which take what they took', () => {
+  it("find every command with its options and their arity", () => {
     expect(missing(promised.options, today.options)).toEqual([]);
   });
 
@@ -39,7 +39,7 @@ describe.each(['d51729f', '7f3471f5'])('programs and scripts that worked with co
     expect(missing(promised.exitCodes, today.exitCodes)).toEqual([]);
   });
 
-  it('would fail here if something were gone', () => {
+  it("would fail here if something were removed", () => {
     expect(missing({ a: ['x'], b: { '--c': 'none' } }, { a: [], b: { '--c': 'required' } })).toEqual([
       ' a x',
       ' b --c: none is now required',

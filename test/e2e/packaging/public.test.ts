@@ -1,4 +1,4 @@
-/** The public surface, together: a broker in this process, and the client against it. */
+/** The public API end to end: an embedded broker and a client connected to it. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Broker, type Client, connect, KafkaError, startBroker } from '../../../src/entry/index.ts';
 
@@ -34,18 +34,18 @@ describe('the package as a program uses it', () => {
     [{ 'log.dirs': 'data' }, 'log.dirs is not an option of startBroker(); did you mean dataDirectory?'],
     [{ prot: 9092 }, 'prot is not an option of startBroker(); did you mean port?'],
     [{ properties: { 'log.dirs': ['data'] } }, 'property log.dirs must be a string, number or boolean'],
-    // The node itself reads the number, and refuses it.
+    // The node itself validates the number.
     [{ properties: { 'num.partitions': 0 } }, 'num.partitions'],
-  ])('refuses to start a broker with %j', async (options, message) => {
+  ])("rejects broker options %j", async (options, message) => {
     await expect(startBroker(options as object)).rejects.toThrow(message);
   });
 
-  it('starts a broker in spite of an option that is for something else', async () => {
+  it("ignores an unrelated option when it starts a broker", async () => {
     await using broker = await startBroker({ retries: 3 } as object);
     expect(broker.bootstrapServers).toMatch(/:\d+$/);
   });
 
-  it('tells what an error is about', async () => {
+  it("adds the topic or group to an error", async () => {
     const admin = client.admin;
     expect((await admin.deleteTopics(['none'])).get('none')).toMatchObject({
       errorName: 'UNKNOWN_TOPIC_OR_PARTITION',
@@ -59,7 +59,7 @@ describe('the package as a program uses it', () => {
   });
 
   for (const compression of ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const) {
-    it(`produces with ${compression} and consumes in a group, which goes on where it was`, async () => {
+    it(`produces with ${compression} and consumes in a group that resumes at its offset`, async () => {
       const topic = `orders-${compression}`;
       await client.createTopics([{ name: topic, partitions: 1 }]);
       const producer = client.producer({ compression });
@@ -73,7 +73,7 @@ describe('the package as a program uses it', () => {
     });
   }
 
-  it('is gone at the end of its block, with its directory', async () => {
+  it("stops the broker at the end of its block", async () => {
     let address = '';
     {
       await using other = await startBroker();

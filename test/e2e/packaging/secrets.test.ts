@@ -1,6 +1,6 @@
 /**
- * One run of a node with TLS and every kind of log-in, right and wrong. Nothing that the node, the commands and the library
- * say holds a secret of it, neither does the list of processes, nor a file that others may read.
+ * Runs a node with TLS and every SASL mechanism, with valid and invalid credentials. No secret may appear in the output
+ * of the node, the commands or the library, in the process list, or in a file that other users can read.
  */
 import { once } from 'node:events';
 import fs from 'node:fs';
@@ -39,7 +39,7 @@ afterAll(async () => {
   fs.rmSync(run.home, { recursive: true, force: true });
 });
 
-/** Users and configs with secrets, and what is shown of them. */
+/** Creates users and configs with secrets, and describes them. */
 async function configure(admin: string): Promise<void> {
   const alter = async (...words: string[]) => {
     expect(await run.kts(['configs', '--alter', ...words], { as: admin })).toMatchObject({ exitCode: 0 });
@@ -64,7 +64,7 @@ async function configure(admin: string): Promise<void> {
   await run.kts(['configs', '--describe', '--broker', '1', '--all', '--output', 'json'], { as: admin });
 }
 
-/** With each mechanism, by commands: once let in, once refused. */
+/** Authenticates a command with each mechanism, once successfully and once not. */
 async function logIn(adminPassword: string): Promise<void> {
   const known = (name: string) => run.secrets.find((one) => one.name === name)?.value ?? '';
   const wrong = run.secret('a wrong password');
@@ -74,7 +74,7 @@ async function logIn(adminPassword: string): Promise<void> {
     run.withToken(run.token('a valid token', 1)),
   ];
   for (const as of right) {
-    // A broker knows of a user a moment after the controller.
+    // A broker learns of a user shortly after the controller.
     await vi.waitFor(async () => expect((await run.kts(['topics', '--list'], { as })).exitCode).toBe(0), 30_000);
   }
   const refused = [
@@ -92,7 +92,7 @@ async function logIn(adminPassword: string): Promise<void> {
   await logInFromProgram(adminPassword, wrong);
 }
 
-/** An identity provider that knows no such client, and a store that another password opens. */
+/** Fails before authentication: an identity provider rejects the client, and a store has another password. */
 async function failBeforeLogIn(): Promise<void> {
   const provider = createServer((_, answer) => answer.writeHead(401).end('{"error":"invalid_client"}'));
   await once(provider.listen(0, '127.0.0.1'), 'listening');
@@ -103,12 +103,12 @@ async function failBeforeLogIn(): Promise<void> {
   expect(unknown).toMatchObject({ exitCode: REFUSED, stderr: expect.stringContaining('invalid_client') });
   provider.close();
   const closed = run.withPassword('PLAIN', 'admin', run.secret('the password for no store'));
-  // The later of two lines with a key counts.
+  // The last line with a given key wins.
   fs.appendFileSync(closed, `ssl.truststore.password=${run.secret('the password of no store')}\n`);
   expect((await run.kts(['topics', '--list'], { as: closed })).stderr).toContain('truststore');
 }
 
-/** What a program would log of the client, and of its errors. */
+/** Collects what a program would log about the client and its errors. */
 async function logInFromProgram(password: string, wrong: string): Promise<void> {
   const tls = { ca: fs.readFileSync(run.path('tls/alice/authority.pem'), 'utf8') };
   const lines: string[] = [];
@@ -131,7 +131,7 @@ async function logInFromProgram(password: string, wrong: string): Promise<void> 
   }
 }
 
-/** A delegation token is shown to whom it is made for, and nowhere else. */
+/** A delegation token is shown only to the user who creates it. */
 async function useToken(admin: string): Promise<void> {
   const made = await run.kts(['delegation-tokens', '--create', '--output', 'json'], { as: admin });
   run.said.pop();
@@ -147,7 +147,7 @@ async function useToken(admin: string): Promise<void> {
   }
 }
 
-/** Commands that read files with secrets, whole ones and a broken one. */
+/** Runs commands that read files with secrets, both valid and malformed. */
 async function lookAtFiles(): Promise<void> {
   await run.kts(['server-start', run.path('server.properties'), '--show-config']);
   const folder = run.path('config/kts');
@@ -161,7 +161,7 @@ async function lookAtFiles(): Promise<void> {
   expect((await run.kts(['profile', 'list', '--output', 'json'])).exitCode).toBe(0);
 }
 
-it('finds what was planted', () => {
+it("detects a planted secret", () => {
   const [{ value } = { value: '' }] = run.secrets.slice(-1);
   for (const text of [value, Buffer.from(`\0admin\0${value}`).toString('base64'), encodeURIComponent(`${value} `)]) {
     expect(leaksIn(`… ${text} …`)).toEqual(['the password of a profile']);
@@ -169,12 +169,12 @@ it('finds what was planted', () => {
   expect(run.secrets.length).toBeGreaterThan(14);
 });
 
-it('commands and programs are told no secret', () => {
+it("commands and programs print no secret", () => {
   expect(run.said.length).toBeGreaterThan(20);
   expect(run.said.flatMap(([what, text]) => leaksIn(text).map((name) => `${what}: ${name}`))).toEqual([]);
 });
 
-it('the log of a node has none, however much it tells', () => {
+it("the node's log has no secret at any log level", () => {
   const logs = fs.readdirSync(run.path('logs'));
   const written = logs.map((name) => fs.readFileSync(run.path('logs', name)));
   const text = Buffer.concat([...written, ...run.printed]).toString();
@@ -183,13 +183,13 @@ it('the log of a node has none, however much it tells', () => {
   expect(leaksIn(text)).toEqual([]);
 });
 
-it('the list of processes has none', () => {
+it("the process list has no secret", () => {
   const node = ownProcesses().find(({ pid }) => pid === run.pid);
   expect(node?.words.join(' ')).toContain(run.path('server.properties'));
   expect(leaksIn(node?.words.join('\n') ?? '')).toEqual([]);
 });
 
-it('files that others may read have none', () => {
+it("files that other users can read have no secret", () => {
   const files = [...run.readable()];
   expect(files.length).toBeGreaterThan(0);
   expect(files.flatMap((file) => leaksIn(fs.readFileSync(file, 'latin1')).map((name) => `${file}: ${name}`))).toEqual(

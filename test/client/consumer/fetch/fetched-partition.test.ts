@@ -1,4 +1,4 @@
-/** The walk over what a Fetch brought: what is passed over, where it stops, where it goes on. */
+/** Iteration over fetched records: what is skipped, where it stops, and where it resumes. */
 import { describe, expect, it } from 'vitest';
 import {
   ChunkReader,
@@ -66,13 +66,13 @@ function read(fetched: FetchedPartition): string[] {
   return seen;
 }
 
-describe('what is read', () => {
-  it('begins at the offset that was asked for, inside a batch', () => {
+describe("reading fetched records", () => {
+  it("starts at the requested offset inside a batch", () => {
     const fetched = chunk([batch({ from: 10, values: ['a', 'b', 'c'], compression: CODEC.gzip })], { offset: 11 });
     expect(read(fetched)).toEqual(['11=b', '12=c']);
   });
 
-  it('leaves out aborted transactions and markers, and nothing else', () => {
+  it("skips only aborted transactions and markers", () => {
     const batches = [
       batch({ from: 0, values: ['kept'], producerId: 7, isTransactional: true }),
       batch({ from: 1, values: ['gone'], producerId: 8, isTransactional: true }),
@@ -90,7 +90,7 @@ describe('what is read', () => {
     expect(read(chunk(batches))).toEqual(['0=kept', '1=gone', '2=plain', '4=again']);
   });
 
-  it('ends before a batch that is not whole', () => {
+  it("stops before an incomplete batch", () => {
     const whole = batch({ from: 0, values: ['a'] });
     const cut = batch({ from: 1, values: ['b'] }).subarray(0, 40);
     const reader = new ChunkReader(chunk([whole, cut]), true);
@@ -99,7 +99,7 @@ describe('what is read', () => {
     expect(reader.nextOffset).toBe(1);
   });
 
-  it('goes on where it was left', () => {
+  it("resumes where it stopped", () => {
     const fetched = chunk([batch({ from: 0, values: ['a', 'b'] }), batch({ from: 2, values: ['c'], epoch: 4 })]);
     const next = visitRecords(fetched, true, () => false);
     expect(next).toBe(1);
@@ -111,13 +111,13 @@ describe('what is read', () => {
     expect([reader.nextOffset, reader.leaderEpoch]).toEqual([3, 4]);
   });
 
-  it('counts on behind batches of which nothing is handed out', () => {
+  it("advances past batches that yield no records", () => {
     const reader = new ChunkReader(chunk([marker(0, 8, 'commit'), marker(1, 8, 'commit')]), true);
     expect(reader.next()).toBeUndefined();
     expect(reader.nextOffset).toBe(2);
   });
 
-  it('tells of a damaged batch, unless checksums are not wanted', () => {
+  it("reports a corrupt batch unless checksums are disabled", () => {
     const corrupt = batch({ from: 0, values: ['abc'] });
     corrupt[corrupt.length - 2] = 120;
     expect(() => read(chunk([corrupt]))).toThrow('corrupt batch of t-0 at offset 0');

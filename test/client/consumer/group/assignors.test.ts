@@ -1,4 +1,4 @@
-/** Assignments are those of Kafka's assignors; every partition has exactly one reader. */
+/** Assignments match those of Kafka's assignors, and every partition has exactly one owner. */
 
 import { describe, expect, it } from 'vitest';
 import { type AssignmentMember, range, roundrobin } from '../../../../src/client/consumer/group/assignors.ts';
@@ -15,7 +15,7 @@ function text(assignment: ReturnType<typeof range>): Record<string, string> {
 }
 
 describe('range', () => {
-  it('gives neighbours to each, topic by topic, the rest to the first', () => {
+  it("assigns contiguous ranges per topic, with the remainder to the first members", () => {
     const members = [member('b', 't', 'u'), member('a', 't', 'u')];
     expect(
       text(
@@ -30,11 +30,11 @@ describe('range', () => {
     ).toEqual({ a: 't0 t1 u0 u1', b: 't2 u2' });
   });
 
-  it('leaves members without a share when there are too few partitions', () => {
+  it("leaves some members without partitions if there are too few", () => {
     expect(text(range([member('a', 't'), member('b', 't')], new Map([['t', 1]])))).toEqual({ a: 't0', b: '' });
   });
 
-  it('orders static members by their instance', () => {
+  it("orders static members by instance id", () => {
     const members = [
       { memberId: 'a', instanceId: 'z', topics: ['t'] },
       { memberId: 'b', instanceId: 'y', topics: ['t'] },
@@ -44,7 +44,7 @@ describe('range', () => {
 });
 
 describe('roundrobin', () => {
-  it('deals the partitions of all topics out one by one', () => {
+  it("assigns the partitions of all topics in turn", () => {
     const members = [member('a', 't', 'u'), member('b', 't', 'u')];
     expect(
       text(

@@ -5,7 +5,7 @@ import type { TopicPartition } from '../../../../src/client/offsets.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { FakeCluster, type FakeRequest } from '../../support/fake-cluster.ts';
 
-/** A coordinator with one member, which assigns what the test says. */
+/** A coordinator with one member, which assigns the partitions that the test specifies. */
 function start() {
   const fake = new FakeCluster();
   const { id: topicId } = fake.topic('t', 3);
@@ -46,7 +46,7 @@ function start() {
 const ownedIn = (body: FakeRequest['body']) => body.topicPartitions?.[0]?.partitions ?? null;
 
 describe('a consumer whose partitions the coordinator assigns', () => {
-  it('joins with its topics, and confirms what it was given', async () => {
+  it("joins with its topics, and acknowledges its assignment", async () => {
     const { group, consumer, events, poll } = start();
     await poll();
     expect(consumer.assignment.map(({ partition }) => partition)).toEqual([0, 1]);
@@ -57,7 +57,7 @@ describe('a consumer whose partitions the coordinator assigns', () => {
     expect(ownedIn(group.heard[1])).toEqual([0, 1]);
   });
 
-  it('gives a partition up before it says so', async () => {
+  it("revokes a partition before it reports the revocation", async () => {
     const { group, events, poll } = start();
     await poll();
     await poll();
@@ -81,7 +81,7 @@ describe('a consumer whose partitions the coordinator assigns', () => {
     expect(events).toEqual(['assigned 0,1', 'lost 0,1', 'assigned 0,1']);
   });
 
-  it('is no member while it still holds partitions that it has lost, and says so in transactions', async () => {
+  it("does not rejoin while it holds lost partitions, and keeps its old identity in transactions", async () => {
     const { fake, group, consumer, events, poll } = start();
     await poll();
     await poll();
@@ -108,7 +108,7 @@ describe('a consumer whose partitions the coordinator assigns', () => {
     expect(consumer.assignment).toHaveLength(2);
   });
 
-  it('hears of its partitions although the coordinator could not answer when it gave them', async () => {
+  it("receives its assignment even if the heartbeat that first carried it failed", async () => {
     const { fake, group, consumer, poll } = start();
     await poll();
     await poll();
@@ -123,7 +123,7 @@ describe('a consumer whose partitions the coordinator assigns', () => {
     expect(consumer.assignment).toHaveLength(3);
   });
 
-  it('tells the program nothing when the coordinator repeats what is assigned', async () => {
+  it("does not call listeners when the coordinator repeats the assignment", async () => {
     const { fake, group, events, poll } = start();
     await poll();
     await poll();
@@ -138,7 +138,7 @@ describe('a consumer whose partitions the coordinator assigns', () => {
     expect(events).toEqual(['assigned 0,1']);
   });
 
-  it('tries again with the next poll after a refusal', async () => {
+  it("retries with the next poll after an error", async () => {
     const { fake, consumer, poll } = start();
     const heartbeat = fake.answers.get('ConsumerGroupHeartbeat') as (request: FakeRequest) => object;
     fake.answers.set('ConsumerGroupHeartbeat', () => {
@@ -151,7 +151,7 @@ describe('a consumer whose partitions the coordinator assigns', () => {
     expect(consumer.assignment).toHaveLength(2);
   });
 
-  it('says that it leaves', async () => {
+  it("leaves the group on close", async () => {
     const { fake, group, consumer, poll } = start();
     await poll();
     await fake.until(consumer.close());

@@ -1,4 +1,4 @@
-// A program with a broker inside: the installed command writes to it and reads from it.
+// Starts an embedded broker, and uses the installed command to write to it and read from it.
 import { spawn } from 'node:child_process';
 import process from 'node:process';
 import { startBroker } from 'kts/broker';

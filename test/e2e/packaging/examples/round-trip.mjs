@@ -1,4 +1,4 @@
-// What the examples for the test runners share: any client will do, here kafkajs.
+// The scenario that the test runner examples share. Any client works; this one uses kafkajs.
 import kafkajs from 'kafkajs';
 
 export async function roundTrip(broker) {

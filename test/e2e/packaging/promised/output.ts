@@ -1,10 +1,10 @@
 /**
- * What commands print for programs that read it, as plain data: of JSON each path with its type, of CSV each column with its
- * place. Recorded once for each version whose users were given a promise; later versions may print more beside it.
+ * Records the shape of machine-readable output: each JSON path with its type, and each CSV column with its position. It
+ * is recorded once per release; later versions may add to it.
  */
 import type { ToolOptions, ToolRun } from '../../../support/run-tool.ts';
 
-/** In their order, against a broker of their own. */
+/** Run in order against a fresh broker. */
 const LINES = [
   'topics --create orders --partitions 2 --config retention.ms=60000 --output json',
   'topics --create orders --output json',
@@ -106,7 +106,7 @@ export async function printedData(
 function partsOf(line: string, stdout: string): readonly string[] {
   if (line.endsWith('csv')) return (stdout.split('\n')[0] ?? '').split(',').map((name, at) => `column ${at}: ${name}`);
   if (!/^export|json$/.test(line) || stdout === '') return [];
-  // Records are a line each.
+  // Record commands print one JSON value per line.
   const text = /^(console-consumer|tail|grep|export) /.test(line)
     ? `[${stdout.trimEnd().split('\n').join(',')}]`
     : stdout;

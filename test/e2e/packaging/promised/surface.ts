@@ -1,6 +1,6 @@
 /**
- * What the package offers to programs and scripts, as plain data: exports with their members, commands with their options,
- * exit codes. Recorded once for each version whose users were given a promise; later versions must have all of it.
+ * Describes the package's public surface as plain data: exports with their members, commands with their options, and
+ * exit codes. It is recorded once per release, and later versions must keep all of it.
  */
 
 import { EXIT } from '../../../../src/base/kts-error.ts';
@@ -11,11 +11,11 @@ import * as client from '../../../../src/entry/client.ts';
 import * as index from '../../../../src/entry/index.ts';
 
 export interface Surface {
-  /** By module: each export, and the names that can be used on it. */
+  /** For each module, its exports and their members. */
   readonly exports: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
-  /** What `connect` and its like give out, by what it is. */
+  /** The members of the client and of the objects that it creates. */
   readonly objects: Readonly<Record<string, readonly string[]>>;
-  /** By tool (and subcommand): each option with what it takes. */
+  /** For each command and subcommand, its options and their arity. */
   readonly options: Readonly<Record<string, Readonly<Record<string, string>>>>;
   readonly exitCodes: Readonly<Record<string, number>>;
 }
@@ -33,7 +33,7 @@ function exportsOf(module: object): Record<string, readonly string[]> {
   return Object.fromEntries(Object.entries(module).map(([name, value]) => [name, usableOn(value)]));
 }
 
-/** Static members of a class or object, and behind `#` those of its instances. */
+/** Returns the static members of a class or object, and its instance members prefixed with `#`. */
 function usableOn(value: unknown): readonly string[] {
   if (typeof value === 'object' && value !== null) return Object.keys(value).sort();
   if (typeof value !== 'function') return [];

@@ -1,6 +1,6 @@
 /**
- * A node of the build with TLS and every kind of log-in, and the commands that are run against it. It knows all secrets that
- * it has used and everything that was printed.
+ * Runs a built node with TLS and every SASL mechanism, and commands against it. Records every secret that it uses and
+ * everything that is printed.
  */
 import { spawn } from 'node:child_process';
 import { generateKeyPairSync, type KeyObject, randomBytes, sign } from 'node:crypto';
@@ -29,9 +29,9 @@ type Keys = Readonly<Record<string, string>>;
 export class SecuredRun {
   readonly home = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-secrets-'));
   readonly secrets: Secret[] = [];
-  /** What was printed, by what printed it. */
+  /** The printed text, with its source. */
   readonly said: (readonly [what: string, text: string])[] = [];
-  /** By the node. */
+  /** The node's output. */
   readonly printed: Buffer[] = [];
   readonly #tokenKeys = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   address = '';
@@ -41,7 +41,7 @@ export class SecuredRun {
     return path.join(this.home, ...names);
   }
 
-  /** A new secret, or one that was made elsewhere. */
+  /** Registers a new secret, or one that was created elsewhere. */
   secret(name: string, value = `${name} & 100%/+~ ${randomBytes(6).toString('hex')}`): string {
     this.secrets.push({ name, value });
     return value;
@@ -53,7 +53,7 @@ export class SecuredRun {
     return this.path(name);
   }
 
-  /** Runs a command in this process, against the node when `as` names who asks. */
+  /** Runs a command in this process. With `as`, it connects to the node as that user. */
   async kts(words: readonly string[], { as, ...options }: ToolOptions & { readonly as?: string } = {}) {
     const login = as === undefined ? [] : ['--bootstrap-server', this.address, '--command-config', as];
     const env = { HOME: this.home, XDG_CONFIG_HOME: this.path('config') };
@@ -66,7 +66,7 @@ export class SecuredRun {
     this.said.push([what, `${stdout}${stderr}`]);
   }
 
-  /** Certificates of the node and of the user alice, and the passwords and keys among them. */
+  /** Creates certificates for the node and the user alice, and registers their passwords and keys as secrets. */
   async makeCertificates(): Promise<void> {
     await this.kts(['certificates', 'create', this.path('tls'), '--host', 'localhost', '--user', 'alice']);
     for (const file of ['localhost/server', 'alice/client']) {
@@ -82,7 +82,7 @@ export class SecuredRun {
     return Object.fromEntries(parseProperties(fs.readFileSync(this.path('tls', `${file}.properties`))));
   }
 
-  /** The file of a client that logs in. */
+  /** Writes the properties file of an authenticating client. */
   client(name: string, mechanism: string, keys: Keys): string {
     const stores = this.#storesOf('alice/client');
     const login = { 'security.protocol': 'SASL_SSL', 'sasl.mechanism': mechanism };
@@ -95,7 +95,7 @@ export class SecuredRun {
     return this.client(`${username}-${randomBytes(4).toString('hex')}`, mechanism, { 'sasl.jaas.config': jaas });
   }
 
-  /** A client of OAUTHBEARER whose tokens come from there. */
+  /** Writes the properties of an OAUTHBEARER client that gets its tokens from `url`. */
   withToken(url: string, keys: Keys = {}): string {
     return this.client(`bearer-${randomBytes(4).toString('hex')}`, 'OAUTHBEARER', {
       'sasl.jaas.config': `${module.BEARER};`,
@@ -105,7 +105,7 @@ export class SecuredRun {
     });
   }
 
-  /** A token of alice in a file, signed as an identity provider does it, that ends after so many days. */
+  /** Writes a signed token for alice that expires after `days`, as an identity provider would issue it. */
   token(name: string, days: number): string {
     const now = Math.floor(Date.now() / 1000);
     const claims = { sub: 'alice', iat: now - 2 * DAY_SECONDS, exp: now + days * DAY_SECONDS };
@@ -117,7 +117,7 @@ export class SecuredRun {
     return pathToFileURL(this.path(name)).href;
   }
 
-  /** The node has one of its secrets among its words. */
+  /** Starts the node, with one of its secrets on the command line. */
   async start(adminPassword: string): Promise<void> {
     const keys = { keys: [{ ...this.#tokenKeys.publicKey.export({ format: 'jwk' }), kid: 'k' }] };
     fs.writeFileSync(this.path('keys.json'), JSON.stringify(keys));
@@ -136,7 +136,8 @@ export class SecuredRun {
     await this.kts(['storage', 'format', '--standalone', '-t', 'MkU3OEVBNTcwNTJENDM2Qg', '-c', file, '-S', alice]);
     const words = [BIN, 'server-start', file, '--override', `ssl.key.password=${keyPassword}`];
     const KAFKA_OPTS = `-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=${url}`;
-    // Others may read what the node does not hide itself, whatever the tests are run with. Without its reader the node ends.
+    // A fixed umask makes files readable unless the node restricts them itself. The node exits if its output is no
+    // longer read.
     const node = spawn('sh', ['-c', 'umask 022; exec "$@"', 'sh', process.execPath, ...words], {
       env: { ...process.env, HOME: this.home, LOG_DIR: this.path('logs'), KAFKA_OPTS },
     });
@@ -182,7 +183,7 @@ export class SecuredRun {
     }
   }
 
-  /** The files below the home that others may read. */
+  /** Yields the files under the home directory that other users can read. */
   *readable(folder = this.home): Generator<string> {
     for (const entry of fs.readdirSync(folder, { withFileTypes: true })) {
       const file = path.join(folder, entry.name);

@@ -1,0 +1,176 @@
+/** Generates docs/reference/client-api.md from the sources, and checks that the public API is documented. */
+import path from 'node:path';
+import { expect, it } from 'vitest';
+import { DEFAULT_CONSUMER_SETTINGS } from '../../src/client/consumer/settings.ts';
+import type { Option } from '../../src/client/options/option.ts';
+import {
+  CONNECT_OPTIONS,
+  CONSUMER_OPTIONS,
+  PRODUCER_OPTIONS,
+  SHARE_CONSUMER_OPTIONS,
+} from '../../src/client/options/option-tables.ts';
+import { DEFAULT_PRODUCER_SETTINGS } from '../../src/client/producer/settings.ts';
+import { DEFAULT_SETTINGS } from '../../src/client/settings.ts';
+import { DEFAULT_SHARE_CONSUMER_SETTINGS } from '../../src/client/share-consumer/settings.ts';
+import * as root from '../../src/entry/index.ts';
+import { type Declaration, declarationOf, exportsOf, type Member } from './support/declarations.ts';
+
+const source = (file: string) => path.join(import.meta.dirname, '../../src', file);
+const EXPORTS = ['client', 'broker']
+  .flatMap((entry) => exportsOf(source(`entry/${entry}.ts`)))
+  .sort((a, b) => a.name.localeCompare(b.name, 'en'));
+const exported = (name: string) => EXPORTS.find((one) => one.name === name) as Declaration;
+
+const OBJECTS = ['Client', 'Producer', 'Transaction', 'Consumer', 'ShareConsumer', 'Admin', 'Broker'];
+/** Public only because other parts of kts use them. */
+const INTERNAL = ['cluster', 'coordinators'];
+const OTHER_OPTIONS = [
+  ...['TlsSettings', 'PasswordLogin', 'TokenLogin', 'FromPropertiesOptions', 'BrokerOptions', 'NewTopic', 'NewToken'],
+  ...['ElectionOptions', 'ProposalOptions', 'ReassignOptions', 'TransactionFilter'],
+];
+
+interface OptionGroup {
+  readonly title: string;
+  readonly rows: Readonly<Record<string, Option>>;
+  readonly defaults: object;
+  /** The interfaces that document the options. The first one that has TSDoc for an option is used. */
+  readonly interfaces: readonly Declaration[];
+}
+
+const OPTION_GROUPS: readonly OptionGroup[] = [
+  {
+    title: 'Connection options',
+    rows: CONNECT_OPTIONS,
+    defaults: { ...DEFAULT_SETTINGS, tls: false },
+    interfaces: [
+      exported('ConnectOptions'),
+      declarationOf(source('client/options/security-options.ts'), 'SecurityOptions'),
+      exported('ClientSettings'),
+    ],
+  },
+  {
+    title: 'Producer options',
+    rows: PRODUCER_OPTIONS,
+    defaults: { ...DEFAULT_PRODUCER_SETTINGS, acks: 'all', compression: 'none' },
+    interfaces: [
+      declarationOf(source('client/options/producer-options.ts'), 'AnyProducerOptions'),
+      exported('ProducerSettings'),
+    ],
+  },
+  {
+    title: 'Consumer options',
+    rows: CONSUMER_OPTIONS,
+    defaults: DEFAULT_CONSUMER_SETTINGS,
+    interfaces: [exported('ConsumerSettings')],
+  },
+  {
+    title: 'Share consumer options',
+    rows: SHARE_CONSUMER_OPTIONS,
+    defaults: DEFAULT_SHARE_CONSUMER_SETTINGS,
+    interfaces: [exported('ShareConsumerSettings')],
+  },
+];
+
+const code = (text: string) => (text === '' ? '' : `\`${text}\``);
+const isDeprecated = ({ doc }: Pick<Member, 'doc'>) => doc.startsWith('@deprecated');
+const membersOf = (name: string) => exported(name).members.filter((member) => !INTERNAL.includes(member.name));
+const callOf = ({ name, parameters }: Member) => code(parameters ? `${name}(${parameters.join(', ')})` : name);
+
+function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
+  const line = (cells: readonly string[]) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
+  return [line(head), `|${'---|'.repeat(head.length)}`, ...rows.map(line)].join('\n');
+}
+
+function optionsOf({ rows, defaults, interfaces }: OptionGroup) {
+  const members = interfaces.flatMap((one) => one.members);
+  return Object.entries(rows).map(([name, row]) => {
+    const doc = members.find((member) => member.name === name && member.doc !== '')?.doc ?? '';
+    return { name, row, doc, fallback: (defaults as Record<string, unknown>)[name] };
+  });
+}
+
+function optionSection(group: OptionGroup): string[] {
+  const rows = optionsOf(group)
+    .filter((option) => !isDeprecated(option))
+    .map(({ name, row, doc, fallback }) => [
+      code(name),
+      fallback === undefined ? 'none' : code(JSON.stringify(fallback).replaceAll('"', "'").replaceAll(',', ', ')),
+      `${doc} Must be ${row.expected}.`,
+      code(row.aliases.find((alias) => alias.includes('.')) ?? ''),
+    ]);
+  return [`### ${group.title}`, table(['Option', 'Default', 'Description', 'Equivalent property'], rows)];
+}
+
+function memberTable(head: readonly string[], members: readonly Member[]): string {
+  const current = members.filter((member) => !isDeprecated(member));
+  const rows = current.map((member) => [callOf(member), code(member.type), member.doc]);
+  return table(head, rows);
+}
+
+function memberSection(name: string, head: readonly string[]): string[] {
+  return [`### ${name}`, exported(name).doc, memberTable(head, membersOf(name))];
+}
+
+function page(): string {
+  const rest = EXPORTS.filter((one) => !isDeprecated(one) && ![...OBJECTS, ...OTHER_OPTIONS].includes(one.name));
+  const ofKind = (...kinds: Declaration['kind'][]) => rest.filter(({ kind }) => kinds.includes(kind));
+  const isAdminFunction = ({ parameters }: Member) => parameters?.[0] === 'admin';
+  const fieldsOf = ({ name, members }: Declaration) =>
+    /(?:Settings|Options)$/.test(name)
+      ? ''
+      : members.flatMap((member) => (isDeprecated(member) ? [] : code(member.name))).join(', ');
+  const summary = (one: Declaration) => [code(one.name), one.doc, fieldsOf(one)];
+  const deprecated = [
+    ...EXPORTS,
+    ...EXPORTS.flatMap(({ name, members }) => members.map((one) => ({ ...one, name: `${name}.${one.name}` }))),
+  ].filter(isDeprecated);
+  const functionHead = ['Function', 'Returns', 'Description'];
+  const blocks = [
+    '# Client API',
+    '<!-- Generated from the sources by `npx vitest run test/client/reference.test.ts -u`. Do not edit. -->',
+    'Every export of `kts/client` and `kts/broker`, with options and defaults. The root export, `kts`, has all of them.\n' +
+      'For an introduction, see [the client guide](../guides/client.md) and\n' +
+      '[testing with the embedded broker](../guides/embedded-broker.md).',
+    ['Options', 'Objects', 'Functions', 'Admin functions', 'Errors', 'Constants', 'Types', 'Deprecated names']
+      .map((title) => `[${title}](#${title.toLowerCase().replace(' ', '-')})`)
+      .join(' · '),
+    '## Options',
+    'Times are in milliseconds. The last column is the Java or librdkafka property with the same purpose.',
+    ...OPTION_GROUPS.flatMap(optionSection),
+    ...OTHER_OPTIONS.flatMap((name) => memberSection(name, ['Field', 'Type', 'Description'])),
+    '## Objects',
+    'All of them except `Transaction` support `await using`. A `Consumer` also supports `for await`.',
+    ...OBJECTS.flatMap((name) => memberSection(name, ['Member', 'Type or result', 'Description'])),
+    '## Functions',
+    memberTable(functionHead, ofKind('function').filter((one) => !isAdminFunction(one))),
+    '## Admin functions',
+    'Pass `client.admin` as the first argument.',
+    memberTable(functionHead, ofKind('function').filter(isAdminFunction)),
+    '## Errors',
+    table(['Class', 'Description', 'Own fields'], ofKind('class').map(summary)),
+    '## Constants',
+    table(['Constant', 'Description'], ofKind('const').map(({ name, doc }) => [code(name), doc])),
+    '## Types',
+    table(['Type', 'Description', 'Fields'], ofKind('interface', 'type').map(summary)),
+    '## Deprecated names',
+    'These names continue to work.',
+    table(['Name', 'Replacement'], deprecated.map(({ name, doc }) => [code(name), doc.replace('@deprecated ', '')])),
+  ];
+  return `${blocks.join('\n\n')}\n`;
+}
+
+it('finds every value that the package exports', () => {
+  expect(Object.keys(root).filter((name) => exported(name) === undefined)).toEqual([]);
+});
+
+it('has TSDoc for every export, method and option', () => {
+  const members = [...OBJECTS, ...OTHER_OPTIONS].flatMap((owner) =>
+    membersOf(owner).map(({ name, doc }) => ({ name: `${owner}.${name}`, doc })),
+  );
+  const all = [...EXPORTS, ...members, ...OPTION_GROUPS.flatMap(optionsOf)];
+  expect(all.filter(({ doc }) => doc === '').map(({ name }) => name)).toEqual([]);
+});
+
+it('matches docs/reference/client-api.md', async () => {
+  await expect(page()).toMatchFileSnapshot('../../docs/reference/client-api.md');
+});
