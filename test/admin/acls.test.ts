@@ -8,7 +8,7 @@ const entry = (operation: AclEntry['operation'], principal = 'User:a'): AclEntry
   return { principal, host: '*', operation, permission: 'ALLOW' };
 };
 
-it("restricts each operation to certain resource types, and allows ALL on every type", () => {
+it('restricts each operation to certain resource types, and allows ALL on every type', () => {
   const topic = { resource: resource('TOPIC'), entries: [entry('READ'), entry('ALL')] };
   const cluster = { resource: resource('CLUSTER'), entries: [entry('ALL'), entry('READ')] };
   expect(unsupportedAcl([topic])).toBeUndefined();
@@ -16,7 +16,7 @@ it("restricts each operation to certain resource types, and allows ALL on every 
   expect(unsupportedAcl([topic, cluster])).toEqual({ type: 'CLUSTER', operation: 'READ' });
 });
 
-describe("the permissions that clients need", () => {
+describe('the permissions that clients need', () => {
   const both = { producer: true, consumer: true, idempotent: false };
 
   it.each([
@@ -26,12 +26,12 @@ describe("the permissions that clients need", () => {
     ['CLUSTER', both, []],
     ['CLUSTER', { ...both, idempotent: true }, ['IDEMPOTENT_WRITE']],
     ['CLUSTER', { producer: false, consumer: true, idempotent: true }, []],
-  ] as const)("on a %s, as %o: %o", (type, roles, operations) => {
+  ] as const)('on a %s, as %o: %o', (type, roles, operations) => {
     expect(operationsOfRoles(type, roles)).toEqual(operations);
   });
 });
 
-it("groups ACLs by resource, sorted and without duplicates", () => {
+it('groups ACLs by resource, sorted and without duplicates', () => {
   const acls = [
     { resource: resource('TOPIC', 'b'), entry: entry('WRITE') },
     { resource: resource('TOPIC', 'a'), entry: entry('READ', 'User:b') },
@@ -48,7 +48,7 @@ it("groups ACLs by resource, sorted and without duplicates", () => {
   expect(aclsByResource(acls.toReversed())).toEqual(groups);
 });
 
-it("removes all ACLs of a resource that is given without entries", () => {
+it('removes all ACLs of a resource that is given without entries', () => {
   const topic = resource('TOPIC');
   expect(filtersOf({ resource: topic, entries: [] })).toEqual([{ resource: topic }]);
   expect(filtersOf({ resource: topic, entries: [entry('READ')] })).toEqual([{ resource: topic, entry: entry('READ') }]);

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { ActivityWatch } from '../../src/admin/cluster-activity.ts';
 import { FakeCluster } from '../client/support/fake-cluster.ts';
 
-it("reports a hung broker, and still reports the others", async () => {
+it('reports a hung broker, and still reports the others', async () => {
   const fake = new FakeCluster({ brokers: 2 });
   const { partitions } = fake.topic('t', 2);
   for (const [i, partition] of partitions.entries()) {

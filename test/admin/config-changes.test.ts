@@ -54,7 +54,7 @@ describe('a change of quotas or credentials', () => {
       changes({ [SCRAM]: 'password=x' }, 'producer_byte_rate'),
       { fault: 'quotas beside credentials' },
     ],
-  ])("rejects %s", async (_, entities, wanted, fault) => {
+  ])('rejects %s', async (_, entities, wanted, fault) => {
     expect(await alter(entities, wanted)).toEqual(fault);
     expect(cluster.requests).toEqual([]);
   });
@@ -119,7 +119,7 @@ describe('a quota', () => {
     expect(altered).toEqual([]);
   });
 
-  it("can be removed only if it is set", async () => {
+  it('can be removed only if it is set', async () => {
     const wanted = changes({}, 'request_percentage', 'consumer_byte_rate');
     expect(await alter(USER, wanted)).toEqual({ fault: 'quotas are not set', keys: ['consumer_byte_rate'] });
     expect(await alter(USER, changes({}, 'request_percentage'))).toBeNull();
@@ -128,13 +128,13 @@ describe('a quota', () => {
 });
 
 describe('a change of configs', () => {
-  it("sends the keys to set and to remove", async () => {
+  it('sends the keys to set and to remove', async () => {
     cluster.configs.set('2 a', new Map([['retention.ms', '1']]));
     expect(await alter(of('topics', 'a'), changes({ 'segment.ms': '5' }, 'retention.ms'))).toBeNull();
     expect([...(cluster.configs.get('2 a') ?? [])]).toEqual([['segment.ms', '5']]);
   });
 
-  it("requires the named broker to exist, unless it changes the default", async () => {
+  it('requires the named broker to exist, unless it changes the default', async () => {
     const wanted = changes({ 'log.cleaner.threads': '2' });
     const known = ['1', '2', '3'];
     expect(await alter(of('brokers', '4'), wanted)).toEqual({ fault: 'unknown broker', id: '4', known });
@@ -143,7 +143,7 @@ describe('a change of configs', () => {
     expect([...cluster.configs.keys()]).toEqual(['4 3', '4 ']);
   });
 
-  it("reports unknown loggers", async () => {
+  it('reports unknown loggers', async () => {
     cluster.answers.set('DescribeConfigs', () => {
       const config = { name: 'kafka', value: 'INFO', readOnly: false, isSensitive: false, synonyms: [] };
       const result = { errorCode: 0, errorMessage: null, resourceType: 8, resourceName: '1', configs: [config] };

@@ -36,12 +36,12 @@ it.each<[ElectionKind, partition: number, outcome: string]>([
   ['unclean', 1, 'not needed'],
   ['unclean', 4, 'elected'],
   ['unclean', 5, 'ELIGIBLE_LEADERS_NOT_AVAILABLE'],
-])("predicts a %s election of partition %i as: %s", async (kind, partition, outcome) => {
+])('predicts a %s election of partition %i as: %s', async (kind, partition, outcome) => {
   expect(await predictResults(kind, partition)).toBe(outcome);
   expect(cluster.count('ElectLeaders')).toBe(0);
 });
 
-it("lists only the partitions that need an election when none are named", async () => {
+it('lists only the partitions that need an election when none are named', async () => {
   const found = await cluster.until(runLeaderElection(cluster.admin, { kind: 'unclean', validateOnly: true }));
   expect(found).toMatchObject({ elected: [{ topic: 'a-b', partition: 4 }], notNeeded: [], failed: [{ partition: 5 }] });
 });

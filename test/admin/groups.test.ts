@@ -20,7 +20,7 @@ beforeEach(() => {
   cluster.groups.set('busy', { state: 'Stable', committed: [] });
 });
 
-it("reports the lag of each partition whose log end offset is known, in order", async () => {
+it('reports the lag of each partition whose log end offset is known, in order', async () => {
   const { lag, partitions } = await cluster.until(groupLag(cluster.admin, 'g'));
   expect(lag).toBe(2);
   expect(partitions.map((one) => [one.topic, one.partition, one.currentOffset, one.logEndOffset, one.lag])).toEqual([
@@ -30,13 +30,13 @@ it("reports the lag of each partition whose log end offset is known, in order", 
   ]);
 });
 
-it("rejects a lag request for an unknown group", async () => {
+it('rejects a lag request for an unknown group', async () => {
   await expect(cluster.until(groupLag(cluster.admin, 'none'))).rejects.toMatchObject({
     code: ErrorCode.GROUP_ID_NOT_FOUND,
   });
 });
 
-it("predicts that a non-empty group and an unknown group cannot be deleted", async () => {
+it('predicts that a non-empty group and an unknown group cannot be deleted', async () => {
   const groups = ['g', 'busy', 'none'];
   const found = await cluster.until(deleteConsumerGroups(cluster.admin, groups, { validateOnly: true }));
   expect(found).toMatchObject({
@@ -49,7 +49,7 @@ it("predicts that a non-empty group and an unknown group cannot be deleted", asy
   expect(cluster.count('DeleteGroups')).toBe(0);
 });
 
-it("selects all partitions of a topic unless some are named", async () => {
+it('selects all partitions of a topic unless some are named', async () => {
   const topics = [{ topic: 'gone' }, { topic: 'a' }, { topic: 'a', partitions: [9] }];
   const offsets = deleteConsumerGroupOffsets(cluster.admin, 'g', topics, { validateOnly: true });
   const { partitions } = await cluster.until(offsets);

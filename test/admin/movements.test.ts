@@ -7,14 +7,14 @@ const under = [
   { topic: 'b', partition: 1, replicas: [1, 3], adding: [3], removing: [] },
 ];
 
-it("throttles from the current replicas to the new ones", () => {
+it('throttles from the current replicas to the new ones', () => {
   const planned = [{ topic: 'c', partition: 0, replicas: [2, 3] }];
   expect(movements([], planned, new Map([['c-0', [1, 2]]]))).toEqual([
     { topic: 'c', partition: 0, sources: [1, 2], destinations: [3] },
   ]);
 });
 
-it("keeps the original sources when a second plan moves the same partition", () => {
+it('keeps the original sources when a second plan moves the same partition', () => {
   const planned = [{ topic: 'a', partition: 0, replicas: [6, 1] }];
   expect(movements(under, planned, new Map([['a-0', [4, 5, 1, 2]]]))).toEqual([
     { topic: 'a', partition: 0, sources: [1, 2], destinations: [6] },

@@ -22,7 +22,7 @@ beforeEach(() => {
 
 const plan = (options: ResetOptions, group = 'g') => cluster.until(planOffsetReset(cluster.admin, group, options));
 
-describe("a planned offset", () => {
+describe('a planned offset', () => {
   it.each<[ResetTarget, offset: number, requested: number | null]>([
     ['earliest', 2, 2],
     ['latest', 7, 7],
@@ -41,18 +41,18 @@ describe("a planned offset", () => {
     [{ timestamp: YOUNG + 1 }, 7, null],
     [{ timestamp: -1 }, 2, 2],
     [{ durationMs: Number.MAX_SAFE_INTEGER }, 2, 2],
-  ])("for %o is %i, with %s requested", async (to, offset, requested) => {
+  ])('for %o is %i, with %s requested', async (to, offset, requested) => {
     const offsets = [{ topic: 'a', partition: 0, offset, requested }];
     expect(await plan({ to })).toEqual({ outcome: 'planned', group: 'g', offsets });
   });
 
-  it("is the log end offset for the target \"current\" without a committed offset", async () => {
+  it('is the log end offset for the target "current" without a committed offset', async () => {
     expect(await plan({ to: 'current', topics: [{ topic: 'a' }] })).toMatchObject({
       offsets: [{ offset: 4 }, { partition: 1, offset: 0, requested: 0 }],
     });
   });
 
-  it("can be given per partition", async () => {
+  it('can be given per partition', async () => {
     const offsets = [
       { topic: 'a', partition: 1, offset: 9 },
       { topic: 'a', partition: 0, offset: 3 },
@@ -60,7 +60,7 @@ describe("a planned offset", () => {
     expect(await plan({ offsets })).toMatchObject({ offsets: [{ requested: 9, offset: 0 }, { offset: 3 }] });
   });
 
-  it("can be planned for a group that does not exist yet", async () => {
+  it('can be planned for a group that does not exist yet', async () => {
     expect(await plan({ to: 'latest', topics: [{ topic: 'a', partitions: [0] }] }, 'new')).toMatchObject({
       outcome: 'planned',
       offsets: [{ partition: 0, offset: 7 }],
@@ -68,7 +68,7 @@ describe("a planned offset", () => {
   });
 });
 
-describe("a reset is rejected", () => {
+describe('a reset is rejected', () => {
   it('for a group with members', async () => {
     cluster.groups.set('busy', { state: 'Stable', committed: [] });
     expect(await plan({ to: 'latest' }, 'busy')).toEqual({
@@ -78,7 +78,7 @@ describe("a reset is rejected", () => {
     });
   });
 
-  it("for an unknown topic or partition", async () => {
+  it('for an unknown topic or partition', async () => {
     expect(await plan({ to: 'latest', topics: [{ topic: 'b' }] })).toMatchObject({
       outcome: 'unknown topic',
       topic: 'b',
@@ -92,14 +92,14 @@ describe("a reset is rejected", () => {
     });
   });
 
-  it("for a leaderless partition, which is not reported as unknown", async () => {
+  it('for a leaderless partition, which is not reported as unknown', async () => {
     cluster.place('led', [{ replicas: [1], leader: -1 }]);
     await expect(plan({ to: 'latest', topics: [{ topic: 'led' }] })).rejects.toThrow(
       'led-0 has no leader that answers',
     );
   });
 
-  it("for a shift without a committed offset", async () => {
+  it('for a shift without a committed offset', async () => {
     expect(await plan({ to: { shiftBy: 1 }, topics: [{ topic: 'a' }] })).toEqual({
       outcome: 'nothing committed',
       partitions: [{ topic: 'a', partition: 1 }],

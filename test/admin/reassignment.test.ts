@@ -32,18 +32,18 @@ describe('a plan', () => {
     ['without replicas', [to(1), { ...to(), partition: 1 }], { fault: 'no replicas', partition: { partition: 1 } }],
     ['with a partition twice', [to(1), to(2)], { fault: 'repeated partitions', partitions: [to(2)] }],
     ['with a broker twice', [to(1, 2, 1)], { fault: 'repeated replicas', partitions: [to(1)] }],
-  ])("is rejected: %s", (_, partitions, fault) => {
+  ])('is rejected: %s', (_, partitions, fault) => {
     expect(planFault({ partitions })).toMatchObject(fault);
   });
 
-  it("is valid with one partition on one broker", () => expect(planFault({ partitions: [to(0)] })).toBeNull());
+  it('is valid with one partition on one broker', () => expect(planFault({ partitions: [to(0)] })).toBeNull());
 
-  it("reports each duplicate once", () => {
+  it('reports each duplicate once', () => {
     expect(repeated([1, 2, 1, 3, 1, 2])).toEqual([1, 2]);
     expect(repeated([])).toEqual([]);
   });
 
-  it("lets the broker choose the directory if none is named", () => {
+  it('lets the broker choose the directory if none is named', () => {
     const moves = [{ topic: 'a', partition: 0, brokerId: 2, directory: '/d2' }];
     const partitions = [{ ...to(3), partition: 1 }, to(1, 2)];
     expect(planFile({ partitions, moves })).toEqual({
@@ -60,7 +60,7 @@ describe('a proposal', () => {
   const propose = (options: object = {}) =>
     cluster.until(proposeReassignment(cluster.admin, { topics: ['a'], ...options }));
 
-  it("keeps the replication factor, and includes a rollback plan with directories", async () => {
+  it('keeps the replication factor, and includes a rollback plan with directories', async () => {
     const found = await propose({ brokers: [1, 3, 9] });
     if (found.outcome !== 'proposed') throw new Error(found.outcome);
     expect(found.proposed.partitions.map(({ replicas }) => replicas.toSorted())).toEqual([
@@ -72,22 +72,23 @@ describe('a proposal', () => {
     expect(found.current.moves).toContainEqual({ topic: 'a', partition: 1, brokerId: 3, directory: '/d1' });
   });
 
-  it("is rejected for unknown topics and for too few brokers", async () => {
+  it('is rejected for unknown topics and for too few brokers', async () => {
     expect(await propose({ topics: ['a', 'b'] })).toEqual({ outcome: 'unknown topics', topics: ['b'] });
     const few = { outcome: 'too few brokers', topic: 'a', replicationFactor: 2 };
     expect(await propose({ brokers: [3] })).toMatchObject(few);
   });
 
-  it("requires racks on all brokers or on none, unless rackAware is off", async () => {
+  it('requires racks on all brokers or on none, unless rackAware is off', async () => {
     cluster.racks.set(1, 'r1');
     expect(await propose()).toMatchObject({ outcome: 'racks in part' });
     expect(await propose({ rackAware: false })).toMatchObject({ outcome: 'proposed' });
+    expect(await propose({ heedsRacks: false })).toMatchObject({ outcome: 'proposed' });
     expect(await propose({ brokers: [2, 3] })).toMatchObject({ outcome: 'proposed' });
   });
 });
 
 describe('a reassignment', () => {
-  it("is rejected before anything is changed", async () => {
+  it('is rejected before anything is changed', async () => {
     expect(await start(planOf())).toEqual({ outcome: 'invalid plan', fault: { fault: 'no partitions' } });
     expect(await start(planOf(to(1, 8, 9)))).toMatchObject({ outcome: 'unknown brokers', brokers: [8, 9] });
     expect(await start(planOf({ ...to(1), topic: 'b' }))).toEqual({ outcome: 'unknown topics', topics: ['b'] });
@@ -97,7 +98,7 @@ describe('a reassignment', () => {
     expect(cluster.count('IncrementalAlterConfigs')).toBe(0);
   });
 
-  it("starts beside an ongoing reassignment only with the additional option", async () => {
+  it('starts beside an ongoing reassignment only with the additional option', async () => {
     cluster.moving = [{ name: 'a', partitions: [ON_ITS_WAY] }];
     expect(await start(planOf(to(1, 3)))).toMatchObject({
       outcome: 'already under way',
@@ -106,7 +107,7 @@ describe('a reassignment', () => {
     expect(await start(planOf(to(1, 3)), { additional: true })).toEqual({ outcome: 'started' });
   });
 
-  it("changes nothing in a dry run, and reports the rollback plan", async () => {
+  it('changes nothing in a dry run, and reports the rollback plan', async () => {
     const steps: ReassignmentStep[] = [];
     const options = { validateOnly: true, throttle: 5, onStep: (step: ReassignmentStep) => steps.push(step) };
     expect(await start(planOf(to(3, 1)), options)).toEqual({ outcome: 'possible' });
@@ -114,7 +115,7 @@ describe('a reassignment', () => {
     expect(cluster.configs.size).toBe(0);
   });
 
-  it("throttles the moving replicas until the throttles are cleared", async () => {
+  it('throttles the moving replicas until the throttles are cleared', async () => {
     const plan = planOf(to(3, 1));
     expect(await start(plan, { throttle: 0 })).toEqual({ outcome: 'started' });
     expect(Object.fromEntries(cluster.configs.get('2 a') ?? [])).toEqual({
@@ -127,7 +128,7 @@ describe('a reassignment', () => {
     expect([...cluster.configs.values()].every((configs) => configs.size === 0)).toBe(true);
   });
 
-  it("sets the throttles of many topics in one request", async () => {
+  it('sets the throttles of many topics in one request', async () => {
     const names = Array.from({ length: 3_000 }, (_, i) => `many-${i}`);
     for (const name of names) cluster.place(name, [{ replicas: [1] }]);
     const plan = planOf(...names.map((topic) => ({ topic, partition: 0, replicas: [2] })));
@@ -137,7 +138,7 @@ describe('a reassignment', () => {
     expect(cluster.count('IncrementalAlterConfigs')).toBeLessThan(12);
   });
 
-  it("reports the partitions that the controller rejected", async () => {
+  it('reports the partitions that the controller rejected', async () => {
     cluster.refusals.set('a-1', ErrorCode.INVALID_REPLICA_ASSIGNMENT);
     const refused = await start(planOf(to(3), { ...to(3), partition: 1 }));
     expect(refused).toMatchObject({ outcome: 'refused', partitions: [{ topic: 'a', partition: 1 }] });
@@ -157,13 +158,13 @@ describe('the move of a replica to another directory', () => {
     });
   });
 
-  it("waits until the replica exists", async () => {
+  it('waits until the replica exists', async () => {
     codes = [ErrorCode.REPLICA_NOT_AVAILABLE, ErrorCode.REPLICA_NOT_AVAILABLE];
     expect(await start(plan)).toEqual({ outcome: 'started' });
     expect(cluster.count('AlterReplicaLogDirs')).toBe(3);
   });
 
-  it("fails at the timeout, and immediately if it is rejected", async () => {
+  it('fails at the timeout, and immediately if it is rejected', async () => {
     codes = Array.from({ length: 100 }, () => ErrorCode.REPLICA_NOT_AVAILABLE);
     expect(await start(plan, { timeoutMs: 200 })).toEqual({ outcome: 'moves timed out', moves: [move] });
     codes = [ErrorCode.LOG_DIR_NOT_FOUND];
@@ -184,7 +185,7 @@ describe('the move of a replica to another directory', () => {
     expect(progress.anyInProgress).toBe(state === 'in progress' || state === 'elsewhere');
   });
 
-  it("has an unknown state while its broker is down", async () => {
+  it('has an unknown state while its broker is down', async () => {
     cluster.kill(3);
     const away = { ...plan, moves: [{ ...move, brokerId: 3 }] };
     const progress = await cluster.until(reassignmentProgress(cluster.admin, away));
@@ -196,7 +197,7 @@ describe('the progress of a partition', () => {
   const stateOf = async (plan: ReassignmentPlan) =>
     (await cluster.until(reassignmentProgress(cluster.admin, plan))).partitions.map(({ state }) => state);
 
-  it("is derived from ongoing reassignments, then from the replicas and their order", async () => {
+  it('is derived from ongoing reassignments, then from the replicas and their order', async () => {
     expect(await stateOf(planOf(to(1, 2)))).toEqual(['complete']);
     expect(await stateOf(planOf(to(2, 1)))).toEqual(['differs']);
     expect(await stateOf(planOf({ ...to(1), topic: 'gone' }))).toEqual(['differs']);
@@ -205,8 +206,8 @@ describe('the progress of a partition', () => {
   });
 });
 
-describe("a cancelled reassignment", () => {
-  it("lists only the partitions that were moving", async () => {
+describe('a cancelled reassignment', () => {
+  it('lists only the partitions that were moving', async () => {
     const steps: ReassignmentStep[] = [];
     cluster.moving = [{ name: 'a', partitions: [ON_ITS_WAY] }];
     const plan = planOf(to(3, 2), { ...to(1, 2), partition: 1 });
@@ -217,7 +218,7 @@ describe("a cancelled reassignment", () => {
     expect(asked?.body.topics).toMatchObject([{ partitions: [{ partitionIndex: 0, replicas: null }] }]);
   });
 
-  it("reports the rejected partitions and the total count", async () => {
+  it('reports the rejected partitions and the total count', async () => {
     cluster.moving = [{ name: 'a', partitions: [ON_ITS_WAY] }];
     cluster.refusals.set('a-0', ErrorCode.NO_REASSIGNMENT_IN_PROGRESS);
     expect(await cluster.until(cancelReassignment(cluster.admin, planOf(to(3, 2))))).toMatchObject({

@@ -13,7 +13,7 @@ const held = (highWatermark: number, ...batches: readonly Buffer[]) => ({
   records: Buffer.concat(batches),
 });
 
-it("finds no mismatch in equal replicas, up to the end of the shortest", () => {
+it('finds no mismatch in equal replicas, up to the end of the shortest', () => {
   const [a, b, c] = [batch('a', 0), batch('b', 1), batch('c', 2)];
   const replicas = new Map([
     [1, held(3, a, b, c)],
@@ -23,7 +23,7 @@ it("finds no mismatch in equal replicas, up to the end of the shortest", () => {
   expect(compareReplicas(new Map([[1, held(1, a, b)]]), 0)).toEqual({ nextOffset: 1, mismatches: [] });
 });
 
-it("names both replicas when checksums or offsets differ", () => {
+it('names both replicas when checksums or offsets differ', () => {
   const checksums = compareReplicas(
     new Map([
       [1, held(9, batch('a', 0), batch('b', 1))],

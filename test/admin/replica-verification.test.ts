@@ -4,7 +4,7 @@ import { ReplicaVerification } from '../../src/admin/replica-verification.ts';
 import { OffsetSpec } from '../../src/client/offsets.ts';
 import { AdminCluster } from './support/admin-cluster.ts';
 
-it("skips records that retention has deleted", async () => {
+it('skips records that retention has deleted', async () => {
   const cluster = new AdminCluster();
   cluster.place('a', [{ replicas: [1] }]);
   const log = cluster.topics.get('a')?.partitions[0]?.log;

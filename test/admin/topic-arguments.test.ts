@@ -6,7 +6,7 @@ const ALL = ['orders', 'orders-eu', 'orders.us', 'payments', '__consumer_offsets
   return { name, id: '', isInternal: name.startsWith('__'), partitions: 1, replicationFactor: 1 };
 });
 
-describe("a topic argument", () => {
+describe('a topic argument', () => {
   it.each([
     ['orders', ['orders']],
     ['orders-*', ['orders-eu']],
@@ -24,7 +24,7 @@ describe("a topic argument", () => {
     expect(missing).toEqual(expected.length === 0 ? [word] : []);
   });
 
-  it("selects each topic once when combined with another argument", () => {
+  it('selects each topic once when combined with another argument', () => {
     expect(topicsOfWords(ALL, ['orders*', 'orders']).topics).toHaveLength(3);
   });
 });

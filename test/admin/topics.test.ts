@@ -21,7 +21,7 @@ it.each([
   expect(found.map(({ name }) => name)).toEqual(names);
 });
 
-it("selects all topics in order without a pattern, and internal ones unless they are excluded", () => {
+it('selects all topics in order without a pattern, and internal ones unless they are excluded', () => {
   const topics = ['b', '__b', 'a'].map((name) => ({ name, id: '', isInternal: name.startsWith('__') }));
   const names = (excludeInternal: boolean) =>
     matchingTopics(topics, undefined, { excludeInternal }).map(({ name }) => name);
@@ -33,11 +33,11 @@ it.each([
   ['a.b', 'a\\.b'],
   ['a.b,c.*', 'a\\.b,c.*'],
   ['a.c', 'a.c'],
-])("%s selects only the topic of that name if it exists", (pattern, expected) => {
+])('%s selects only the topic of that name if it exists', (pattern, expected) => {
   expect(withNamesAsTheyAre(pattern, [{ name: 'a.b', id: '', isInternal: false }])).toBe(expected);
 });
 
-it("throws a SyntaxError for an invalid regex", () => {
+it('throws a SyntaxError for an invalid regex', () => {
   expect(() => topicPattern('a(')).toThrow(SyntaxError);
 });
 
@@ -46,7 +46,7 @@ it.each<[PartitionProblem, partitions: readonly number[]]>([
   ['at-min-isr', [1]],
   ['under-min-isr', [2, 3]],
   ['unavailable', [3]],
-])("finds the %s partitions %o", async (trouble, partitions) => {
+])('finds the %s partitions %o', async (trouble, partitions) => {
   const cluster = new AdminCluster();
   cluster.place('a', [
     { replicas: [1, 2, 3] },

@@ -50,7 +50,7 @@ describe('the example', () => {
   const files = globSync('examples/*.ts', { cwd: ROOT }).sort();
   it('is one of several', () => expect(files.length).toBeGreaterThan(5));
 
-  it.each(files)("%s prints the documented output and exits", async (file) => {
+  it.each(files)('%s prints the documented output and exits', async (file) => {
     const text = readFileSync(path.join(ROOT, file), 'utf8');
     const expected = /\/\* prints\n([\s\S]*?)\*\/\s*$/.exec(text)?.[1];
     expect(expected, 'it says what it prints').toBeDefined();
@@ -65,7 +65,7 @@ describe('the program in the README', () => {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'kts-readme-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  it("reads the record that it wrote, and exits", async () => {
+  it('reads the record that it wrote, and exits', async () => {
     const text = /^```js\n([\s\S]*?)^```/m.exec(readFileSync(path.join(ROOT, 'README.md'), 'utf8'))?.[1] ?? '';
     const file = path.join(folder, 'program.mjs');
     writeFileSync(file, text);

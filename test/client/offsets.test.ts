@@ -34,7 +34,7 @@ describe('a partition that does not exist', () => {
     });
   }
 
-  it("is retried briefly, because it may be new", async () => {
+  it('is retried briefly, because it may be new', async () => {
     const cluster = new FakeCluster();
     const results = listOffsets(cluster.view(), [{ topic: 'a', partition: 0, timestamp: OffsetSpec.latest }]);
     await cluster.run(300);
@@ -55,7 +55,7 @@ it("names the broker when a partition's leader is unresponsive", async () => {
   await expect(cluster.until(asked)).rejects.toMatchObject({ ...told, cause: { exitCode: EXIT.unreachable } });
 });
 
-it("does not send an older broker a special timestamp that it would treat as a time", async () => {
+it('does not send an older broker a special timestamp that it would treat as a time', async () => {
   const cluster = new FakeCluster();
   cluster.topic('a', 2);
   cluster.newest.set('ListOffsets', 5);
@@ -68,7 +68,7 @@ it("does not send an older broker a special timestamp that it would treat as a t
   expect(results.get('a-1')).toMatchObject({ errorCode: 0, offset: 0 });
 });
 
-it("matches results to queries without a linear search", async () => {
+it('matches results to queries without a linear search', async () => {
   const cluster = new FakeCluster();
   cluster.topic('a', 2_000);
   let reads = 0;

@@ -142,19 +142,28 @@ function page(): string {
     'All of them except `Transaction` support `await using`. A `Consumer` also supports `for await`.',
     ...OBJECTS.flatMap((name) => memberSection(name, ['Member', 'Type or result', 'Description'])),
     '## Functions',
-    memberTable(functionHead, ofKind('function').filter((one) => !isAdminFunction(one))),
+    memberTable(
+      functionHead,
+      ofKind('function').filter((one) => !isAdminFunction(one)),
+    ),
     '## Admin functions',
     'Pass `client.admin` as the first argument.',
     memberTable(functionHead, ofKind('function').filter(isAdminFunction)),
     '## Errors',
     table(['Class', 'Description', 'Own fields'], ofKind('class').map(summary)),
     '## Constants',
-    table(['Constant', 'Description'], ofKind('const').map(({ name, doc }) => [code(name), doc])),
+    table(
+      ['Constant', 'Description'],
+      ofKind('const').map(({ name, doc }) => [code(name), doc]),
+    ),
     '## Types',
     table(['Type', 'Description', 'Fields'], ofKind('interface', 'type').map(summary)),
     '## Deprecated names',
     'These names continue to work.',
-    table(['Name', 'Replacement'], deprecated.map(({ name, doc }) => [code(name), doc.replace('@deprecated ', '')])),
+    table(
+      ['Name', 'Replacement'],
+      deprecated.map(({ name, doc }) => [code(name), doc.replace('@deprecated ', '')]),
+    ),
   ];
   return `${blocks.join('\n\n')}\n`;
 }

@@ -70,7 +70,7 @@ describe('the types of records', () => {
     expect(same<Buffer | null>()<RecordOf<typeof bare>['value']>()).toBe(true);
   });
 
-  it("are the return types of the deserializers", () => {
+  it('are the return types of the deserializers', () => {
     const orders = client.consumer({ groupId: 'g', valueDeserializer: orderOf });
     expect(same<Order | null>()<RecordOf<typeof orders>['value']>()).toBe(true);
     expect(same<Buffer | null>()<RecordOf<typeof orders>['key']>()).toBe(true);
@@ -81,7 +81,7 @@ describe('the types of records', () => {
     expect(same<string | null>()<RecordOf<typeof named>['key']>()).toBe(true);
   });
 
-  it("of a producer are strings and bytes, or the argument types of the serializers", () => {
+  it('of a producer are strings and bytes, or the argument types of the serializers', () => {
     const producer = client.producer<string, Order>({ valueSerializer: serdes.json.serialize });
     const record: ProducerRecord<string, Order> = { topic: 't', key: 'k', value: { item: 'tea' } };
     expect(same<Parameters<typeof producer.send>[0]>()<typeof record>()).toBe(true);

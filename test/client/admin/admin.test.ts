@@ -46,7 +46,7 @@ afterAll(async () => {
 });
 
 describe('topics and partitions', () => {
-  it("are created, extended, described by name and id, and deleted, with a result for each", async () => {
+  it('are created, extended, described by name and id, and deleted, with a result for each', async () => {
     const made = await admin.createTopics([
       { name: 'a', partitions: 2 },
       { name: 'b', assignment: [[1], [1], [1]] },
@@ -76,7 +76,7 @@ describe('topics and partitions', () => {
     expect([...deleted.values()].map((error) => error?.code ?? 0)).toEqual([0, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]);
   });
 
-  it("report their offsets, and have records deleted", async () => {
+  it('report their offsets, and have records deleted', async () => {
     await client.producer().sendAll(
       'a',
       Array.from({ length: 10 }, () => ({ partition: 1, value: 'x', timestamp: 5_000 })),
@@ -95,7 +95,7 @@ describe('topics and partitions', () => {
 });
 
 describe('configs', () => {
-  it("are changed individually and report their source", async () => {
+  it('are changed individually and report their source', async () => {
     const resource = { type: ResourceType.topic, name: 'a' };
     const set = (operation: 0 | 1, value: string | null) =>
       admin.alterConfigs([{ resource, name: 'max.message.bytes', operation, value }]);
@@ -111,7 +111,7 @@ describe('configs', () => {
 });
 
 describe('groups', () => {
-  it("are listed, described, reset, emptied and deleted", async () => {
+  it('are listed, described, reset, emptied and deleted', async () => {
     const consumer = client.consumer({ groupId: 'g', offsetReset: 'earliest', heartbeatIntervalMs: 50 });
     consumer.subscribe(['a']);
     while ((await consumer.poll(200)).length === 0);
@@ -133,7 +133,7 @@ describe('groups', () => {
 });
 
 describe('the cluster', () => {
-  it("reports its nodes, quorum, features and log directories", async () => {
+  it('reports its nodes, quorum, features and log directories', async () => {
     expect(await admin.describeCluster()).toMatchObject({
       clusterId: broker.clusterId,
       nodes: [{ id: 1, isFenced: false }],
@@ -150,7 +150,7 @@ describe('the cluster', () => {
 });
 
 describe("Java's properties", () => {
-  it("create a producer, a consumer and an admin client with their own connections", async () => {
+  it('create a producer, a consumer and an admin client with their own connections', async () => {
     const lines: string[] = [];
     const options = { warn: (line: string) => void lines.push(line) };
     const server = broker.bootstrapServers;
@@ -182,7 +182,7 @@ describe("Java's properties", () => {
     ]);
   });
 
-  it("are ignored if their value is unset", async () => {
+  it('are ignored if their value is unset', async () => {
     const unset = { 'group.id': undefined, 'client.id': null, 'max.poll.records': undefined };
     const properties = { 'bootstrap.servers': broker.bootstrapServers, ...unset };
     for (const given of [properties, new Map(Object.entries(properties))]) {
@@ -198,8 +198,8 @@ describe("Java's properties", () => {
   });
 });
 
-describe("the admin functions", () => {
-  it("list and describe transactions, and fence a hung producer", async () => {
+describe('the admin functions', () => {
+  it('list and describe transactions, and fence a hung producer', async () => {
     await admin.createTopics([{ name: 'paid' }]);
     const producer = client.producer({ transactionalId: 'till-1' });
     await producer.initTransactions();
@@ -219,7 +219,7 @@ describe("the admin functions", () => {
     await producer.close();
   });
 
-  it("describe and rewind a share group", async () => {
+  it('describe and rewind a share group', async () => {
     await admin.createTopics([{ name: 'jobs' }]);
     const consumer = client.shareConsumer({ groupId: 'workers' });
     consumer.subscribe(['jobs']);

@@ -8,7 +8,7 @@ import { FakeCluster } from '../support/fake-cluster.ts';
 const BOOTSTRAP = { bootstrapServers: 'b1:9092,b2:9092,b3:9092' };
 const idsOf = (groups: readonly { readonly id: string }[]) => groups.map(({ id }) => id);
 
-it("skips a broker that leaves the cluster during the request", async () => {
+it('skips a broker that leaves the cluster during the request', async () => {
   const cluster = new FakeCluster({ brokers: 3 });
   cluster.fate = ({ name, broker }) => {
     if (name !== 'ListGroups' || broker !== 2) return 'answer';
@@ -18,7 +18,7 @@ it("skips a broker that leaves the cluster during the request", async () => {
   expect(idsOf(await cluster.until(listGroups(cluster.view(BOOTSTRAP)), 5_000))).toEqual(['g1', 'g3']);
 });
 
-it("waits for a coordinator that is loading its groups", async () => {
+it('waits for a coordinator that is loading its groups', async () => {
   const cluster = new FakeCluster({ brokers: 2 });
   const isLoading = () => cluster.count('ListGroups') < 6;
   cluster.fate = ({ name, broker }) => {
@@ -29,7 +29,7 @@ it("waits for a coordinator that is loading its groups", async () => {
   expect(idsOf(await cluster.until(listGroups(cluster.view(BOOTSTRAP)), 5_000))).toEqual(['g1', 'g2']);
 });
 
-it("names the unresponsive broker on timeout", async () => {
+it('names the unresponsive broker on timeout', async () => {
   const cluster = new FakeCluster({ brokers: 2 });
   cluster.fate = ({ name, broker }) => (name === 'ListGroups' && broker === 2 ? 'lose' : 'answer');
   const view = cluster.view({ ...BOOTSTRAP, apiTimeoutMs: 3_000 });
@@ -38,7 +38,7 @@ it("names the unresponsive broker on timeout", async () => {
   expect((failure as Error).message).toBe('broker 2 at b2:9092 does not answer: connection reset');
 });
 
-it("names that broker even if the last attempt leaves no time for the others", async () => {
+it('names that broker even if the last attempt leaves no time for the others', async () => {
   const cluster = new FakeCluster({ brokers: 2 });
   cluster.fate = ({ name, broker }) => {
     const hangs = broker === 2 || cluster.count('ListGroups') > 2;

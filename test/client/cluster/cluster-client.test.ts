@@ -16,7 +16,7 @@ function outcome<T>(promise: Promise<T>): Promise<T | Error> {
 }
 
 describe('finding brokers', () => {
-  it("tries the bootstrap addresses in turn, and then the known brokers", async () => {
+  it('tries the bootstrap addresses in turn, and then the known brokers', async () => {
     const cluster = new FakeCluster({ brokers: 3 });
     const view = cluster.view({ bootstrapServers: 'b9:9092,b2:9092' });
     await cluster.until(view.refresh([]));
@@ -26,7 +26,7 @@ describe('finding brokers', () => {
     expect(cluster.requests.at(-1)?.broker).not.toBe(2);
   });
 
-  it("rebootstraps when no known broker is left, unless that is disabled", async () => {
+  it('rebootstraps when no known broker is left, unless that is disabled', async () => {
     for (const [metadataRecovery, isFound] of [
       ['rebootstrap', true],
       ['none', false],
@@ -59,7 +59,7 @@ describe('finding brokers', () => {
     }
   });
 
-  it("suggests a fix when a proxy changes all broker ids", async () => {
+  it('suggests a fix when a proxy changes all broker ids', async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const view = cluster.view({ bootstrapServers: 'b1:9092', apiTimeoutMs: 3_000 });
     cluster.strangers.add(1).add(2);
@@ -69,7 +69,7 @@ describe('finding brokers', () => {
     expect(error.hint).toContain('metadata.cluster.check.enable=false');
   });
 
-  it("rebootstraps when a moved cluster tells it to", async () => {
+  it('rebootstraps when a moved cluster tells it to', async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const view = cluster.view({ bootstrapServers: 'b2:9092' });
     await cluster.until(view.refresh([]));
@@ -82,7 +82,7 @@ describe('finding brokers', () => {
     expect(view.metadata.brokers.length).toBe(2);
   });
 
-  it("times out with the addresses and the cause", async () => {
+  it('times out with the addresses and the cause', async () => {
     const cluster = new FakeCluster({ brokers: 0 });
     const view = cluster.view({ bootstrapTimeoutMs: 2_000 });
     const begun = cluster.time.nowMs();
@@ -92,7 +92,7 @@ describe('finding brokers', () => {
     expect(cluster.time.nowMs() - begun).toBeLessThan(2_200);
   });
 
-  it("times out just as soon when one of two addresses drops packets", async () => {
+  it('times out just as soon when one of two addresses drops packets', async () => {
     const cluster = new FakeCluster({ brokers: 0 });
     const view = cluster.view({ bootstrapServers: 'b1:9092,b2:9092', bootstrapTimeoutMs: 2_000 });
     const open = cluster.openLink;
@@ -104,7 +104,7 @@ describe('finding brokers', () => {
     expect(await cluster.until(outcome(view.refresh([])), 3_500)).toBeInstanceOf(UnreachableError);
   });
 
-  it("names the broker that the call was sent to", async () => {
+  it('names the broker that the call was sent to', async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const view = cluster.view({ bootstrapServers: 'b1:9092,b2:9092' });
     await cluster.until(view.refresh([]));
@@ -117,7 +117,7 @@ describe('finding brokers', () => {
     );
   });
 
-  it("finds the new controller when the old one has died", async () => {
+  it('finds the new controller when the old one has died', async () => {
     const cluster = new FakeCluster({ brokers: 3 });
     const view = cluster.view({ bootstrapServers: 'b1:9092,b2:9092,b3:9092' });
     await cluster.until(view.call(METADATA, NO_TOPICS, { node: 'controller' }));
@@ -127,7 +127,7 @@ describe('finding brokers', () => {
     expect(cluster.requests.at(-1)?.broker).toBe(2);
   });
 
-  it("names an unresponsive controller, and sends no Metadata request to other controllers", async () => {
+  it('names an unresponsive controller, and sends no Metadata request to other controllers', async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const view = cluster.view({ bootstrapServers: 'b1:9092', apiTimeoutMs: 3_000 });
     view.metadata.learnControllers([{ id: 2, host: 'b2', port: 9092, rack: null }]);
@@ -137,7 +137,7 @@ describe('finding brokers', () => {
     expect(cluster.requests).toEqual([]);
   });
 
-  it("names the unresponsive controller while other nodes respond", async () => {
+  it('names the unresponsive controller while other nodes respond', async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const view = cluster.view({ bootstrapServers: 'b1:9092,b2:9092', apiTimeoutMs: 3_000 });
     await cluster.until(view.refresh([]));
@@ -146,7 +146,7 @@ describe('finding brokers', () => {
     expect((answer as Error).message).toBe('broker 1 at b1:9092 does not answer: connection reset');
   });
 
-  it("keeps the known brokers when a fenced broker lists none", async () => {
+  it('keeps the known brokers when a fenced broker lists none', async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const view = cluster.view({ metadataRecovery: 'none' });
     await cluster.until(view.refresh([]));
@@ -158,7 +158,7 @@ describe('finding brokers', () => {
     expect(view.metadata.brokers.map(({ id }) => id)).toEqual([2]);
   });
 
-  it("switches to another broker when one stops responding", async () => {
+  it('switches to another broker when one stops responding', async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const view = cluster.view({ bootstrapServers: 'b1:9092,b2:9092' });
     await cluster.until(view.refresh([]));
@@ -170,7 +170,7 @@ describe('finding brokers', () => {
     expect(cluster.requests.at(-1)?.broker).toBe(2);
   });
 
-  it("tries the next address while a connected one stays silent", async () => {
+  it('tries the next address while a connected one stays silent', async () => {
     const cluster = new FakeCluster({ brokers: 3 });
     const view = cluster.view({ bootstrapServers: 'b1:9092,b2:9092,b3:9092' });
     const open = cluster.openLink;
@@ -179,7 +179,7 @@ describe('finding brokers', () => {
     expect(cluster.requests.at(-1)?.broker).toBe(3);
   });
 
-  it("retries failed addresses while it still waits for a silent one", async () => {
+  it('retries failed addresses while it still waits for a silent one', async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const view = cluster.view({ bootstrapServers: 'b1:9092,b2:9092' });
     const open = cluster.openLink;
@@ -192,7 +192,7 @@ describe('finding brokers', () => {
     expect(cluster.requests.at(-1)?.broker).toBe(2);
   });
 
-  it("authenticates only once when one address rejects it and another is silent", async () => {
+  it('authenticates only once when one address rejects it and another is silent', async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const view = cluster.view({ bootstrapServers: 'b1:9092,b2:9092' });
     let logIns = 0;
@@ -207,7 +207,7 @@ describe('finding brokers', () => {
     expect(logIns).toBe(1);
   });
 
-  it("does not wait for a broker that has left the cluster", async () => {
+  it('does not wait for a broker that has left the cluster', async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const { runtime, openLink } = cluster;
     const view = new ClusterClient({
@@ -224,7 +224,7 @@ describe('finding brokers', () => {
     expect(await cluster.until(answer, 2_100)).toMatchObject({ message: 'broker 2 is not in the cluster' });
   });
 
-  it("does not consider a broker gone while no metadata is available", async () => {
+  it('does not consider a broker gone while no metadata is available', async () => {
     const cluster = new FakeCluster({ brokers: 0 });
     const { runtime, openLink } = cluster;
     const settings = { bootstrapServers: 'b1:9092', bootstrapTimeoutMs: 10_000 };
@@ -233,7 +233,7 @@ describe('finding brokers', () => {
     expect(error).toMatchObject({ message: 'no broker answers at b1:9092: connection refused' });
   });
 
-  it("honours the deadline when a process accepts connections but never responds", async () => {
+  it('honours the deadline when a process accepts connections but never responds', async () => {
     const cluster = new FakeCluster();
     const view = cluster.view({ apiTimeoutMs: 3_000 });
     cluster.openLink = () => new Promise(() => {});
@@ -241,7 +241,7 @@ describe('finding brokers', () => {
     expect(error).toMatchObject({ message: 'no broker answers at b1:9092: no answer within 3050 ms' });
   });
 
-  it("honours the retry limit", async () => {
+  it('honours the retry limit', async () => {
     const cluster = new FakeCluster();
     const view = cluster.view({ retries: 2 });
     cluster.fate = () => 'lose';
@@ -249,7 +249,7 @@ describe('finding brokers', () => {
     expect(cluster.requests).toHaveLength(3);
   });
 
-  it("backs off from an address for longer after each failure", async () => {
+  it('backs off from an address for longer after each failure', async () => {
     const cluster = new FakeCluster({ brokers: 0 });
     let attempts = 0;
     const view = cluster.view({
@@ -269,7 +269,7 @@ describe('finding brokers', () => {
     expect(attempts).toBeLessThan(15);
   });
 
-  it("keeps a connection open when a single call times out", async () => {
+  it('keeps a connection open when a single call times out', async () => {
     const cluster = new FakeCluster();
     const view = cluster.view();
     await cluster.until(view.refresh([]));
@@ -285,7 +285,7 @@ describe('finding brokers', () => {
     expect(cluster.links.size).toBe(1);
   });
 
-  it("requests the metadata of several topics together", async () => {
+  it('requests the metadata of several topics together', async () => {
     const cluster = new FakeCluster();
     for (const name of ['a', 'b', 'c']) cluster.topic(name);
     const view = cluster.view();
@@ -294,7 +294,7 @@ describe('finding brokers', () => {
     expect(view.metadata.topic('c')?.partitions).toHaveLength(1);
   });
 
-  it("ignores a leader with an older epoch", async () => {
+  it('ignores a leader with an older epoch', async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const topic = cluster.topic('a');
     const view = cluster.view();

@@ -5,7 +5,7 @@ import { FakeCluster } from '../support/fake-cluster.ts';
 
 const NAMES = [{ name: 'a' }];
 
-it("goes to the controller after another broker returns NOT_CONTROLLER", async () => {
+it('goes to the controller after another broker returns NOT_CONTROLLER', async () => {
   const cluster = new FakeCluster({ brokers: 3 });
   const view = cluster.view({ bootstrapServers: 'b2:9092' });
   expect((await cluster.until(createTopics(view, NAMES))).get('a')).toBeNull();
@@ -16,7 +16,7 @@ it("goes to the controller after another broker returns NOT_CONTROLLER", async (
   ]);
 });
 
-it("goes to the new controller when the known one is gone", async () => {
+it('goes to the new controller when the known one is gone', async () => {
   const cluster = new FakeCluster({ brokers: 3 });
   const view = cluster.view({ bootstrapServers: 'b3:9092' });
   await cluster.until(view.refresh([]));

@@ -21,7 +21,7 @@ it("fails with the brokers' error, not an unreachable error, if no coordinator i
 });
 
 it.each(['classic', 'consumer'] as const)(
-  "keeps retrying while a consumer polls (%s), because the coordinator may return",
+  'keeps retrying while a consumer polls (%s), because the coordinator may return',
   async (groupProtocol) => {
     const cluster = new FakeCluster();
     const errorCode = ErrorCode.COORDINATOR_NOT_AVAILABLE;
@@ -40,7 +40,7 @@ it.each(['classic', 'consumer'] as const)(
   },
 );
 
-it("finds the coordinator at its new address without another metadata refresh", async () => {
+it('finds the coordinator at its new address without another metadata refresh', async () => {
   const cluster = new FakeCluster({ brokers: 2 });
   let host = 'b1';
   const node = () => ({ nodeId: 7, host, port: 9092 });
@@ -56,7 +56,7 @@ it("finds the coordinator at its new address without another metadata refresh", 
   expect(await offsets()).toEqual(new Map());
 });
 
-it("blames the unresponsive coordinator, not the brokers that were last asked for a new one", async () => {
+it('blames the unresponsive coordinator, not the brokers that were last asked for a new one', async () => {
   const cluster = new FakeCluster({ brokers: 2 });
   const found = { key: 'g', nodeId: 2, host: 'b2', port: 9092, errorCode: 0 };
   cluster.answers.set('FindCoordinator', () => ({ coordinators: [found] }));

@@ -72,7 +72,7 @@ const ROWS: readonly Row[] = [
 describe.each(ROWS)('$request.name', ({ request, value, old }) => {
   const { min, max } = request.validVersions as { min: number; max: number };
 
-  it("can be encoded in every version", () => {
+  it('can be encoded in every version', () => {
     for (let version = min; version <= max; version++) {
       const bytes = encodeMessage(request, version, toOldRequest(request.apiKey, version, value));
       expect(decodeMessage(request, version, bytes)).toMatchObject(old[version] ?? {});
@@ -80,8 +80,8 @@ describe.each(ROWS)('$request.name', ({ request, value, old }) => {
   });
 });
 
-describe("a value that an old version cannot express", () => {
-  it("is rejected instead of dropped", () => {
+describe('a value that an old version cannot express', () => {
+  it('is rejected instead of dropped', () => {
     const several = { coordinatorKeys: ['g', 'h'], keyType: 0 };
     const { apiKey } = findCoordinatorRequest;
     expect(() => encodeMessage(findCoordinatorRequest, 3, toOldRequest(apiKey, 3, several))).toThrow(MissingFieldError);
@@ -90,8 +90,8 @@ describe("a value that an old version cannot express", () => {
   });
 });
 
-describe("responses of old versions", () => {
-  it("have the coordinator and the offsets in the same fields as the newest version", () => {
+describe('responses of old versions', () => {
+  it('have the coordinator and the offsets in the same fields as the newest version', () => {
     const found = { errorCode: 0, errorMessage: null, nodeId: 3, host: 'h', port: 9 };
     const coordinator = decodeMessage(findCoordinatorResponse, 3, encodeMessage(findCoordinatorResponse, 3, found));
     expect(toNewResponse(10, 3, coordinator, { coordinatorKeys: ['g'] }).coordinators).toEqual([

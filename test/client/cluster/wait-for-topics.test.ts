@@ -19,7 +19,7 @@ it('waits for a broker that knows the topic and its leaders', async () => {
   await cluster.until(waiting, 1_500);
 });
 
-it("stops waiting after a timeout, since the topic exists", async () => {
+it('stops waiting after a timeout, since the topic exists', async () => {
   const cluster = new FakeCluster();
   await cluster.until(waitForTopics(cluster.view(), ['late']), 6_000);
   cluster.brokers.clear();

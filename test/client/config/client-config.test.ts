@@ -109,8 +109,8 @@ function asText(_: string, value: unknown): unknown {
   return typeof value === 'function' ? String(value) : value;
 }
 
-describe("the settings that keys map to", () => {
-  it("are all used by the client", () => {
+describe('the settings that keys map to', () => {
+  it('are all used by the client', () => {
     const root = new URL('../../../src/client/', import.meta.url);
     const files = globSync('**/*.ts', { cwd: root }).filter(
       (path) => !path.startsWith('config/') && !path.endsWith('settings.ts'),
@@ -127,7 +127,7 @@ describe("the settings that keys map to", () => {
   });
 });
 
-describe("the group protocol", () => {
+describe('the group protocol', () => {
   const refusal = (entries: Record<string, string>) => () => settingsOf('consumer', entries);
 
   it("decides which keys are allowed, with Kafka's messages", () => {
@@ -141,7 +141,7 @@ describe("the group protocol", () => {
 });
 
 describe('a report', () => {
-  it("suggests the closest key for an unknown one, and ignores keys of other client types", () => {
+  it('suggests the closest key for an unknown one, and ignores keys of other client types', () => {
     const values = clientValues(
       'consumer',
       properties({ 'max.pol.records': '5', 'linger.ms': '3', 'internal.leave.group.on.close': 'true' }),
@@ -151,7 +151,7 @@ describe('a report', () => {
     ]);
   });
 
-  it("is empty for keys that are set to their default", () => {
+  it('is empty for keys that are set to their default', () => {
     expect(clientReport(clientValues('producer', properties({ 'send.buffer.bytes': '131072' })))).toEqual([]);
   });
 });
@@ -183,7 +183,7 @@ describe('conflicts', () => {
     expect(() => settingsOf(kind, entries as Record<string, string>)).toThrow(text);
   });
 
-  it("turn idempotence off unless it was requested explicitly", () => {
+  it('turn idempotence off unless it was requested explicitly', () => {
     expect(settingsOf('producer', { acks: '1' })).toMatchObject({ acks: 1, idempotent: false });
     expect(settingsOf('producer', { retries: '0' })).toMatchObject({ idempotent: false });
     const many = { 'max.in.flight.requests.per.connection': '10' };

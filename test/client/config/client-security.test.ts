@@ -1,4 +1,4 @@
-/** Java's keys for TLS and SASL: each that claims an effect is asked for, and what is wrong is said in one line. */
+/** Java's TLS and SASL keys: every key that claims an effect is read, and errors are one line. */
 import { describe, expect, it } from 'vitest';
 import { clientValues } from '../../../src/client/config/client-config.ts';
 import { javaSecurity } from '../../../src/client/config/client-security.ts';
@@ -46,12 +46,12 @@ describe('keys', () => {
     [login('SCRAM-SHA-512', `${SCRAM} username=a;`), 'the JAAS configuration for SCRAM-SHA-512 has no password'],
     [login('PLAIN', `${PLAIN}; ${SCRAM};`), 'JAAS config property contains 2 login modules, should be 1 module'],
     [{ 'sasl.mechanism': 'PLAIN' }, "Could not find a 'KafkaClient' entry in the JAAS configuration."],
-  ])('%j are refused', async (entries, message) => {
+  ])('%j are rejected', async (entries, message) => {
     await expect(secured(entries).made).rejects.toThrow(message);
   });
 });
 
-it('credentials may stand in the file that KAFKA_OPTS names', async () => {
+it('reads credentials from the JAAS file named in KAFKA_OPTS', async () => {
   const options = '-Xmx1G -Djava.security.auth.login.config=/etc/jaas.conf';
   const { 'sasl.jaas.config': _, ...rest } = login('PLAIN', '');
   const holding = (section: string) => {

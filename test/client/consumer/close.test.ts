@@ -5,7 +5,7 @@ import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { FakeCluster } from '../support/fake-cluster.ts';
 import { coordinate } from '../support/fake-group.ts';
 
-it("leaves its group only after pending commits have completed", async () => {
+it('leaves its group only after pending commits have completed', async () => {
   const cluster = new FakeCluster();
   cluster.topic('t').partitions[0]!.log.write(['a', 'b']);
   coordinate(cluster, [ErrorCode.REBALANCE_IN_PROGRESS]);
@@ -19,7 +19,7 @@ it("leaves its group only after pending commits have completed", async () => {
   expect(names).toEqual(['OffsetCommit', 'OffsetCommit', 'LeaveGroup']);
 });
 
-it("leaves its group even if the timeout expires during a listener", async () => {
+it('leaves its group even if the timeout expires during a listener', async () => {
   const cluster = new FakeCluster();
   cluster.topic('t');
   coordinate(cluster);

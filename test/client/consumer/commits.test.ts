@@ -60,7 +60,7 @@ it("commits a partition's consumed records when the assignment replaces it", asy
   expect(await poll()).toHaveLength(1);
 });
 
-it("continues after the consumed records when a partition is unassigned and assigned again", async () => {
+it('continues after the consumed records when a partition is unassigned and assigned again', async () => {
   const { cluster, consumer, commits, poll } = start();
   cluster.answers.set('OffsetFetch', () => {
     const partitions = (commits.at(-1) ?? []).map(([partitionIndex, committedOffset]) => {
@@ -88,7 +88,7 @@ it("commits an idle partition's offset again before the brokers expire it", asyn
   expect(commits.at(-1)).toEqual([[0, 2]]);
 });
 
-it("merges commits that are requested faster than the coordinator responds", async () => {
+it('merges commits that are requested faster than the coordinator responds', async () => {
   const { cluster, consumer, commits, poll } = start();
   consumer.assign([{ topic: 't', partition: 0 }]);
   const [first, second] = await poll();
@@ -124,7 +124,7 @@ it("does not let sends that wait for replicas block the same client's commits", 
 it.each([
   ['has', 0],
   ['had', 2],
-])("omits from a queued commit a partition that another member %s by now", async (_, partitionsBack) => {
+])('omits from a queued commit a partition that another member %s by now', async (_, partitionsBack) => {
   const { cluster, client, commits } = start({ brokers: 2 });
   const own = [...cluster.answers];
   coordinate(cluster);
@@ -176,7 +176,7 @@ it.each([
     Array<number>(99).fill(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION),
     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ],
-])("retries a commit briefly for an unknown topic: %s", async (_, codes, outcome) => {
+])('retries a commit briefly for an unknown topic: %s', async (_, codes, outcome) => {
   const { cluster, consumer, poll } = start();
   coordinate(cluster, codes);
   consumer.assign([{ topic: 't', partition: 0 }]);
@@ -189,7 +189,7 @@ it.each([
   expect(await cluster.until(committed, 3_000)).toBe(outcome);
 });
 
-it("omits reassigned partitions from a retried commit", async () => {
+it('omits reassigned partitions from a retried commit', async () => {
   const { cluster, client } = start();
   const codes = Array<number>(20).fill(ErrorCode.REQUEST_TIMED_OUT);
   coordinate(cluster, codes);
@@ -213,7 +213,7 @@ it("omits reassigned partitions from a retried commit", async () => {
   expect(await cluster.until(committed)).toBe(ErrorCode.REBALANCE_IN_PROGRESS);
 });
 
-it("commits the rewound position of a partition that a rebalance retained", async () => {
+it('commits the rewound position of a partition that a rebalance retained', async () => {
   const { cluster, client } = start();
   const codes: number[] = [];
   coordinate(cluster, codes);
@@ -244,7 +244,7 @@ it("commits the rewound position of a partition that a rebalance retained", asyn
   });
 });
 
-it("commits offsets for the topic that was read, not for a recreated one", async () => {
+it('commits offsets for the topic that was read, not for a recreated one', async () => {
   const { cluster, consumer, poll } = start();
   const { id } = cluster.topics.get('t') as { readonly id: string };
   consumer.assign([{ topic: 't', partition: 0 }]);

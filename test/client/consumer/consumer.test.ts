@@ -37,14 +37,14 @@ function numbers(from: number, to: number): string[] {
   return Array.from({ length: to - from }, (_, i) => `${from + i}`);
 }
 
-it("moves to the offset of a new assignment, although later records were already fetched", async () => {
+it('moves to the offset of a new assignment, although later records were already fetched', async () => {
   const { consumer, poll } = start({ maxPollRecords: 2 }, { records: 30 });
   expect(await poll()).toEqual(['0', '1']);
   consumer.assign([{ topic: 't', partition: 0, offset: 25 }]);
   expect(await poll()).toEqual(['25', '26']);
 });
 
-it("reads messages in the formats before Kafka 0.11, which brokers send unconverted", async () => {
+it('reads messages in the formats before Kafka 0.11, which brokers send unconverted', async () => {
   const { log, take } = start();
   for (const { bytes, records } of OLD_MESSAGES) {
     const [offset] = records[0] as readonly [number, ...unknown[]];
@@ -57,7 +57,7 @@ it("reads messages in the formats before Kafka 0.11, which brokers send unconver
   expect(await take(old.length + 1)).toEqual([...old, 'today']);
 });
 
-it("throws instead of waiting forever without a subscription or assignment", async () => {
+it('throws instead of waiting forever without a subscription or assignment', async () => {
   const { cluster } = start();
   const consumer = new Consumer(cluster.view());
   open.push(consumer);
@@ -66,7 +66,7 @@ it("throws instead of waiting forever without a subscription or assignment", asy
   await expect(cluster.until(consumer[Symbol.asyncIterator]().next())).rejects.toThrow(refusal);
 });
 
-it("stops sending requests when its client closes", async () => {
+it('stops sending requests when its client closes', async () => {
   const { cluster, consumer, poll } = start({}, { records: 10 });
   await poll();
   const view = consumer.cluster;
@@ -87,7 +87,7 @@ it.each([
   ['resume', 't', 'resume expects a list of { topic, partition }, such as consumer.assignment'],
   ['seek', 'u', 'u-undefined is not assigned; with subscribe(), wait for onAssigned'],
   ['subscribe', ['t', /^u-/], 'subscribe expects topic names or a single regex such as /^(a|b-.*)$/, not /^u-/'],
-] as const)("rejects %s(%j), which would otherwise have no effect", (call, given, message) => {
+] as const)('rejects %s(%j), which would otherwise have no effect', (call, given, message) => {
   const { consumer } = start();
   const calls = consumer as unknown as Record<string, (...given: unknown[]) => void>;
   expect(() => calls[call]?.(given, undefined, 0)).toThrow(message);
@@ -108,8 +108,8 @@ it("closes its own connections, and leaves the client's others open", async () =
   expect(cluster.links.size).toBe(before);
 });
 
-describe("the offset -1", () => {
-  it("means the end wherever an offset is accepted", async () => {
+describe('the offset -1', () => {
+  it('means the end wherever an offset is accepted', async () => {
     const { cluster, consumer, log, poll } = start({}, { records: 10 });
     const after = { topic: 't', partition: 0, timestamp: cluster.time.nowMs() + 1_000 };
     const { offset } = (await cluster.until(consumer.offsetsForTimes([after]))).get('t-0')!;
@@ -124,7 +124,7 @@ describe("the offset -1", () => {
     expect(await cluster.until(consumer.position('t', 0))).toBe(11);
   });
 
-  it("is the lowest valid offset", () => {
+  it('is the lowest valid offset', () => {
     const { consumer } = start();
     expect(() => consumer.seek('t', 0, -2)).toThrow(new RangeError('-2 is not a valid offset'));
     expect(() => consumer.assign([{ topic: 't', partition: 0, offset: Number.NaN }])).toThrow(
@@ -134,7 +134,7 @@ describe("the offset -1", () => {
 });
 
 describe('reading', () => {
-  it("returns all records in order, max.poll.records at a time", async () => {
+  it('returns all records in order, max.poll.records at a time', async () => {
     const { poll, consumer } = start({ maxPollRecords: 7 }, { records: 30 });
     expect(await poll()).toEqual(numbers(0, 7));
     expect(await consumer.position('t', 0)).toBe(7);
@@ -148,7 +148,7 @@ describe('reading', () => {
     ['latest', 30],
     [{ durationMs: 5_000 }, 20],
     [{ durationMs: 0 }, 30],
-  ] as const)("starts with auto.offset.reset %j at offset %i", async (offsetReset, expected) => {
+  ] as const)('starts with auto.offset.reset %j at offset %i', async (offsetReset, expected) => {
     const { cluster, log, consumer } = start({ offsetReset }, { records: 20 });
     await cluster.run(100_000, 10_000);
     log.write(numbers(20, 30), { timestamp: cluster.time.nowMs() - 1_000 });
@@ -159,7 +159,7 @@ describe('reading', () => {
     expect(await cluster.until(other.position('t', 0))).toBe(expected);
   });
 
-  it("starts at the requested time, not at the end, after the leader was unavailable", async () => {
+  it('starts at the requested time, not at the end, after the leader was unavailable', async () => {
     const { cluster, topic, log, consumer } = start({ offsetReset: { durationMs: 60_000 } });
     log.write(numbers(0, 10), { timestamp: cluster.time.nowMs() });
     const partition = topic.partitions[0]!;
@@ -170,13 +170,13 @@ describe('reading', () => {
     expect(await cluster.until(position)).toBe(0);
   });
 
-  it("throws if it has neither an offset nor a reset policy", async () => {
+  it('throws if it has neither an offset nor a reset policy', async () => {
     const { cluster, consumer } = start({ offsetReset: 'none' }, { records: 10 });
     const error = await cluster.until(consumer.poll(1_000).catch((one: Error) => one));
     expect(String(error)).toContain('Undefined offset with no reset policy for partitions: [t-0]');
   });
 
-  it("discards prefetched records on seek", async () => {
+  it('discards prefetched records on seek', async () => {
     const { consumer, poll } = start({ maxPollRecords: 5 }, { records: 30 });
     await poll();
     consumer.seek('t', 0, 25);
@@ -188,7 +188,7 @@ describe('reading', () => {
     expect(await consumer.position('t', 0)).toBe(30);
   });
 
-  it("returns no records from paused partitions, and loses none", async () => {
+  it('returns no records from paused partitions, and loses none', async () => {
     const { cluster, topic, consumer, poll, take } = start({ maxPollRecords: 3 }, { partitions: 2, records: 20 });
     topic.partitions[1]?.log.write(['x', 'y']);
     const first = await poll();
@@ -202,7 +202,7 @@ describe('reading', () => {
     void cluster;
   });
 
-  it("does not fetch again when a partition is paused and resumed for each record", async () => {
+  it('does not fetch again when a partition is paused and resumed for each record', async () => {
     const { cluster, consumer } = start({ maxPollRecords: 1 }, { partitions: 2, records: 20 });
     const seen: string[] = [];
     const fetches = () => cluster.requests.filter(({ name }) => name === 'Fetch').length;
@@ -222,7 +222,7 @@ describe('reading', () => {
     expect(seen).toEqual(numbers(0, 20));
   });
 
-  it("does linear work when all partitions are paused, resumed and repositioned", async () => {
+  it('does linear work when all partitions are paused, resumed and repositioned', async () => {
     const count = 500;
     const { consumer, poll } = start({}, { partitions: count, records: 0 });
     await poll();
@@ -240,7 +240,7 @@ describe('reading', () => {
     expect(looks).toBeLessThan(10 * count);
   });
 
-  it("sends only changes once a fetch session is open", async () => {
+  it('sends only changes once a fetch session is open', async () => {
     const { cluster, topic, take, poll } = start({}, { partitions: 3, records: 10 });
     await take(10);
     await poll(2_000);
@@ -254,7 +254,7 @@ describe('reading', () => {
     expect(fetches().filter(({ sessionEpoch }) => sessionEpoch === 0)).toHaveLength(1);
   });
 
-  it("opens a new session when the broker has evicted it", async () => {
+  it('opens a new session when the broker has evicted it', async () => {
     const { cluster, log, take } = start({}, { records: 10 });
     await take(10);
     cluster.fetchSessions.clear();
@@ -262,7 +262,7 @@ describe('reading', () => {
     expect(await take(1)).toEqual(['10']);
   });
 
-  it("works with brokers that have no sessions", async () => {
+  it('works with brokers that have no sessions', async () => {
     const { cluster, log, take } = start({}, { records: 10 });
     cluster.hasSessions = false;
     await take(10);
@@ -270,7 +270,7 @@ describe('reading', () => {
     expect(await take(1)).toEqual(['10']);
   });
 
-  it("deserializes values, and stops at one that cannot be deserialized", async () => {
+  it('deserializes values, and stops at one that cannot be deserialized', async () => {
     const { log, consumer, cluster } = start({ valueDeserializer: serdes.json.deserialize });
     log.write(['{"a":1}', 'no json', '2']);
     const values = (await cluster.until(consumer.poll(1_000))).map(({ value }) => value as unknown);
@@ -286,7 +286,7 @@ describe('reading', () => {
     expect((await cluster.until(consumer.poll(1_000))).map(({ value }) => value as unknown)).toEqual([2]);
   });
 
-  it("copies values, so that keeping one does not retain the whole response", async () => {
+  it('copies values, so that keeping one does not retain the whole response', async () => {
     const { cluster, log, consumer } = start();
     const large = 'y'.repeat(100_000);
     log.write(['small', large, ...Array.from({ length: 2_000 }, (_, i) => `${i}`.padEnd(1_000, 'x'))]);
@@ -297,7 +297,7 @@ describe('reading', () => {
     expect(held[1]).toBe(100_000);
   });
 
-  it("reports the offset of a corrupt batch", async () => {
+  it('reports the offset of a corrupt batch', async () => {
     const { log, poll, take } = start({}, { records: 20 });
     const { bytes } = log.batches[1] as { bytes: Buffer };
     bytes[bytes.length - 2] = (bytes[bytes.length - 2] as number) ^ 1;
@@ -305,7 +305,7 @@ describe('reading', () => {
     await expect(poll()).rejects.toThrow('the broker sent a corrupt batch of t-0 at offset 10');
   });
 
-  it("can skip a batch that is corrupt or cannot be decompressed", async () => {
+  it('can skip a batch that is corrupt or cannot be decompressed', async () => {
     const { cluster, log, consumer, take } = start({ checkCrcs: false }, { records: 30 });
     const { bytes } = log.batches[1] as { bytes: Buffer };
     // Marks the records as compressed with zstd.
@@ -328,7 +328,7 @@ describe('reading', () => {
 });
 
 describe('a log that changed', () => {
-  it("is read from the truncation point after a new leader has overwritten it", async () => {
+  it('is read from the truncation point after a new leader has overwritten it', async () => {
     const { cluster, topic, log, take } = start({}, { brokers: 2, records: 20 });
     await take(20);
     log.truncate(10);
@@ -339,7 +339,7 @@ describe('a log that changed', () => {
     expect(cluster.count('OffsetForLeaderEpoch')).toBeGreaterThan(0);
   });
 
-  it("is an error without a reset policy", async () => {
+  it('is an error without a reset policy', async () => {
     const { topic, log, consumer, cluster, poll } = start({ offsetReset: 'none' }, { records: 20 });
     consumer.seek('t', 0, 0);
     await poll();
@@ -349,7 +349,7 @@ describe('a log that changed', () => {
     expect(String(error)).toContain('The log of t-0 was truncated at offset 10, and the position is 20 of epoch 0');
   });
 
-  it("keeps a position that still exists", async () => {
+  it('keeps a position that still exists', async () => {
     const { topic, log, take } = start({}, { records: 20 });
     await take(20);
     topic.partitions[0]!.epoch = 5;
@@ -358,7 +358,7 @@ describe('a log that changed', () => {
   });
 
   it.each([['earliest'], ['latest']] as const)(
-    "is read from the start if its topic was recreated: %s",
+    'is read from the start if its topic was recreated: %s',
     async (offsetReset) => {
       const { cluster, log, poll } = start({ offsetReset });
       await poll();
@@ -376,7 +376,7 @@ describe('a log that changed', () => {
     },
   );
 
-  it("requires a seek if its topic was recreated and there is no reset policy", async () => {
+  it('requires a seek if its topic was recreated and there is no reset policy', async () => {
     const { cluster, consumer, log, poll } = start({ offsetReset: 'none' });
     consumer.seekToBeginning();
     log.write(['a', 'b']);
@@ -389,7 +389,7 @@ describe('a log that changed', () => {
     expect(await poll(5_000)).toEqual(['c']);
   });
 
-  it("is not read again when a lagging broker reports the old topic", async () => {
+  it('is not read again when a lagging broker reports the old topic', async () => {
     const { cluster, log, poll } = start();
     log.write(['a', 'b']);
     expect(await poll()).toEqual(['a', 'b']);
@@ -406,7 +406,7 @@ describe('a log that changed', () => {
     expect(read).toEqual(['c']);
   });
 
-  it("is read again by a client that returns from another cluster", async () => {
+  it('is read again by a client that returns from another cluster', async () => {
     const { cluster, log, poll } = start();
     log.write(['a']);
     expect(await poll()).toEqual(['a']);
@@ -426,7 +426,7 @@ describe('a log that changed', () => {
     }
   });
 
-  it("follows the reset policy if its oldest records were deleted", async () => {
+  it('follows the reset policy if its oldest records were deleted', async () => {
     const { log, poll, take } = start({ maxPollRecords: 5 }, { records: 10 });
     await poll();
     log.write(numbers(10, 20));
@@ -440,7 +440,7 @@ describe('a log that changed', () => {
 });
 
 describe('brokers that fail', () => {
-  it("are used again after they restart", async () => {
+  it('are used again after they restart', async () => {
     const { cluster, log, take } = start({}, { records: 20 });
     await take(20);
     cluster.kill(1);
@@ -451,7 +451,7 @@ describe('brokers that fail', () => {
   });
 
   it.each(Array.from({ length: 25 }, (_, i) => 3 + i * 5))(
-    "never cause a lost or duplicate record (seed %i)",
+    'never cause a lost or duplicate record (seed %i)',
     async (seed) => {
       const { cluster, topic, consumer } = start({ maxPollRecords: 9 }, { brokers: 3, partitions: 3 });
       const random = new FakeCluster({ seed }).random;
@@ -506,7 +506,7 @@ describe('brokers that fail', () => {
 });
 
 describe('waking up', () => {
-  it("interrupts a waiting poll, or the next poll if none is running", async () => {
+  it('interrupts a waiting poll, or the next poll if none is running', async () => {
     const { cluster, consumer } = start();
     const waiting = consumer.poll(100_000).catch((error: Error) => error);
     await cluster.run(500);
@@ -517,7 +517,7 @@ describe('waking up', () => {
     expect(await cluster.until(consumer.poll(0))).toEqual([]);
   });
 
-  it("allows one poll at a time, and none after close", async () => {
+  it('allows one poll at a time, and none after close', async () => {
     const { cluster, consumer } = start();
     const first = consumer.poll(1_000);
     await expect(consumer.poll(0)).rejects.toThrow('another poll of this consumer is still running');

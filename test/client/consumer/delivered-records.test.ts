@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { DeliveredRecords } from '../../../src/client/consumer/delivered-records.ts';
 import { TopicPartitionState } from '../../../src/client/consumer/topic-partition-state.ts';
 
-it("keeps one entry per partition across rebalances, and remembers that it was lost", () => {
+it('keeps one entry per partition across rebalances, and remembers that it was lost', () => {
   const delivered = new DeliveredRecords(true);
   const again = () => new TopicPartitionState({ topic: 't', partition: 0 });
   const first = again();
@@ -15,7 +15,7 @@ it("keeps one entry per partition across rebalances, and remembers that it was l
   expect(delivered.lost).toMatchObject({ topic: 't', partition: 0 });
 });
 
-it("does not scan all partitions for each partition", () => {
+it('does not scan all partitions for each partition', () => {
   const count = 1_000;
   const delivered = new DeliveredRecords(true);
   let reads = 0;

@@ -76,7 +76,7 @@ const names = (partitions: readonly TopicPartition[]) => partitions.map(({ parti
 
 describe('a group', () => {
   it.each(['range', 'roundrobin', 'sticky', 'cooperative-sticky'])(
-    "assigns with %s, and reassigns when members join and leave",
+    'assigns with %s, and reassigns when members join and leave',
     async (assignor) => {
       const topic = await newTopic();
       const [a, b] = [member(topic, { assignors: [assignor] }), member(topic, { assignors: [assignor] })];
@@ -90,7 +90,7 @@ describe('a group', () => {
     },
   );
 
-  it("keeps reading retained partitions during a cooperative rebalance", async () => {
+  it('keeps reading retained partitions during a cooperative rebalance', async () => {
     const topic = await newTopic();
     const heard: string[] = [];
     const listener = (name: string) => ({
@@ -112,7 +112,7 @@ describe('a group', () => {
     expect(heard.filter((line) => line === 'b+2')).toHaveLength(1);
   });
 
-  it("revokes all partitions before assigning any in an eager rebalance", async () => {
+  it('revokes all partitions before assigning any in an eager rebalance', async () => {
     const topic = await newTopic();
     const heard: string[] = [];
     // A heartbeat is always in flight, also during the rejoin, so its response belongs to the previous generation.
@@ -130,7 +130,7 @@ describe('a group', () => {
     expect(heard.at(-1)).toBe('-2');
   });
 
-  it("continues without a gap across members and rebalances", async () => {
+  it('continues without a gap across members and rebalances', async () => {
     const topic = await newTopic(40);
     const first = member(topic, { maxPollRecords: 3 });
     first.subscribe([topic]);
@@ -148,7 +148,7 @@ describe('a group', () => {
     expect(seen.map(Number).sort((x, y) => x - y)).toEqual(Array.from({ length: 40 }, (_, i) => i));
   });
 
-  it("commits records that the revocation listener finished", async () => {
+  it('commits records that the revocation listener finished', async () => {
     for (const assignor of ['range', 'cooperative-sticky']) {
       const topic = await newTopic(8);
       const settings = { assignors: [assignor], autoCommitIntervalMs: 3_600_000 };
@@ -184,7 +184,7 @@ describe('a group', () => {
     }
   });
 
-  it("does not commit records that were only just delivered", async () => {
+  it('does not commit records that were only just delivered', async () => {
     const topic = await newTopic(4);
     const first = member(topic, { autoCommitIntervalMs: 0, maxPollRecords: 4 });
     first.subscribe([topic]);
@@ -200,7 +200,7 @@ describe('a group', () => {
     expect(await total()).toBe(4);
   });
 
-  it("commits the position of a member that has read nothing, so that later records are not missed", async () => {
+  it('commits the position of a member that has read nothing, so that later records are not missed', async () => {
     const topic = await newTopic(8);
     const first = member(topic, { offsetReset: 'latest' });
     first.subscribe([topic]);
@@ -215,7 +215,7 @@ describe('a group', () => {
     expect(values).toEqual(['meanwhile']);
   });
 
-  it("picks up new topics that match a regex", async () => {
+  it('picks up new topics that match a regex', async () => {
     const prefix = `p${topics++}`;
     const a = member(prefix);
     a.subscribe(new RegExp(`^${prefix}-`));
@@ -225,7 +225,7 @@ describe('a group', () => {
     await pollUntil([a], () => a.assignment.length === 8);
   });
 
-  it("reads a topic created after subscribing, long before metadata.max.age.ms", async () => {
+  it('reads a topic created after subscribing, long before metadata.max.age.ms', async () => {
     const own = new ClusterClient({ runtime: nodeRuntime, settings: { bootstrapServers: broker.bootstrapServers } });
     const topic = `t${topics++}`;
     const a = new Consumer(own, { groupId: topic, allowAutoCreate: false });
@@ -257,7 +257,7 @@ describe('a group', () => {
     for (const view of own) view.close();
   });
 
-  it("switches topics when it subscribes again", async () => {
+  it('switches topics when it subscribes again', async () => {
     const [one, two] = [await newTopic(), await newTopic()];
     const a = member(one);
     a.subscribe([one]);
@@ -299,7 +299,7 @@ describe('a group', () => {
     await expect(pollUntil([first], () => false)).rejects.toMatchObject({ code: ErrorCode.FENCED_INSTANCE_ID });
   });
 
-  it("evicts a member that does not poll, and notifies it", async () => {
+  it('evicts a member that does not poll, and notifies it', async () => {
     const topic = await newTopic();
     const heard: string[] = [];
     const slow = member(topic, { maxPollIntervalMs: 200, rebalanceTimeoutMs: 5_000 });
@@ -322,7 +322,7 @@ describe('a group', () => {
     expect(heard[0]).toBe('lost 4');
   });
 
-  it("throws the exceptions of its listeners, and continues", async () => {
+  it('throws the exceptions of its listeners, and continues', async () => {
     const topic = await newTopic(1);
     const a = member(topic);
     a.subscribe([topic], {
@@ -336,10 +336,10 @@ describe('a group', () => {
   });
 });
 
-describe("an exclusive consumer", () => {
+describe('an exclusive consumer', () => {
   const alone = { exclusive: true, autoCommit: false } as const;
 
-  it("reads before it has joined, and repeats no record afterwards", async () => {
+  it('reads before it has joined, and repeats no record afterwards', async () => {
     const topic = await newTopic(8);
     const a = member(topic, alone);
     const given: number[] = [];
@@ -353,7 +353,7 @@ describe("an exclusive consumer", () => {
     expect(a.assignment).toHaveLength(4);
   });
 
-  it("gives up partitions that the group assigns to another member", async () => {
+  it('gives up partitions that the group assigns to another member', async () => {
     const topic = await newTopic(8);
     const a = member(topic, alone);
     const b = member(topic);
@@ -363,7 +363,7 @@ describe("an exclusive consumer", () => {
     expect([...names(a.assignment), ...names(b.assignment)].sort()).toEqual([0, 1, 2, 3]);
   });
 
-  it("supports a regex subscription", async () => {
+  it('supports a regex subscription', async () => {
     const topic = await newTopic(4);
     const a = member(topic, alone);
     a.subscribe(new RegExp(`^${topic}(b|)$`));
@@ -375,7 +375,7 @@ describe("an exclusive consumer", () => {
   });
 });
 
-describe("manually assigned partitions with a group", () => {
+describe('manually assigned partitions with a group', () => {
   it("start at the group's offsets and commit to the group", async () => {
     const topic = await newTopic(8);
     const partitions = [{ topic, partition: 0 }];
@@ -391,8 +391,8 @@ describe("manually assigned partitions with a group", () => {
   });
 });
 
-describe("undecoded batches", () => {
-  it("can be recycled, and keep their bytes until then", async () => {
+describe('undecoded batches', () => {
+  it('can be recycled, and keep their bytes until then', async () => {
     const topic = await newTopic();
     const size = 40_000;
     const sent = Array.from({ length: 60 }, (_, i) => `${i} `.padEnd(size, String.fromCharCode(97 + (i % 26))));

@@ -60,7 +60,7 @@ describe('a loop in a group', () => {
     expect(await committed(topic)).toBe(39);
   });
 
-  it("lets other members join between two records", async () => {
+  it('lets other members join between two records', async () => {
     const topic = await newTopic(400, 2);
     const [one, other] = [member(topic), member(topic)];
     one.subscribe([topic]);
@@ -85,7 +85,7 @@ describe('a loop in a group', () => {
   });
 
   it.each(['range', 'cooperative-sticky'])(
-    "revokes each partition once if it is closed during a revocation (%s)",
+    'revokes each partition once if it is closed during a revocation (%s)',
     async (name) => {
       const topic = await newTopic(2, 2);
       const [one, other] = [member(topic, { assignors: [name] }), member(topic, { assignors: [name] })];
@@ -112,7 +112,7 @@ describe('a loop in a group', () => {
     },
   );
 
-  it("does not commit a record after a seek back to it", async () => {
+  it('does not commit a record after a seek back to it', async () => {
     const topic = await newTopic(10);
     const consumer = member(topic);
     consumer.subscribe([topic]);
@@ -125,7 +125,7 @@ describe('a loop in a group', () => {
     expect(await committed(topic)).toBe(3);
   });
 
-  it("finishes the current record when it is closed from outside, and gets no more", async () => {
+  it('finishes the current record when it is closed from outside, and gets no more', async () => {
     const topic = await newTopic(100);
     const consumer = member(topic);
     consumer.subscribe([topic]);
@@ -150,7 +150,7 @@ describe('a loop in a group', () => {
     expect(await committed(topic)).toBe(6);
   });
 
-  it("gives a slow record the close timeout, even the first record", async () => {
+  it('gives a slow record the close timeout, even the first record', async () => {
     const topic = await newTopic(10);
     const consumer = member(topic);
     consumer.subscribe([topic]);
@@ -163,7 +163,7 @@ describe('a loop in a group', () => {
     expect(await committed(topic)).toBe(1);
   });
 
-  it("gives a slow record the same time when the whole client is closed", async () => {
+  it('gives a slow record the same time when the whole client is closed', async () => {
     const topic = await newTopic(10);
     const own = connect({ bootstrapServers: broker.bootstrapServers });
     const consumer = own.consumer({ groupId: topic, offsetReset: 'earliest' });
@@ -177,7 +177,7 @@ describe('a loop in a group', () => {
     expect(await committed(topic)).toBe(1);
   });
 
-  it("can still produce for the current record when the whole client is closed", async () => {
+  it('can still produce for the current record when the whole client is closed', async () => {
     const topic = await newTopic(10);
     const own = connect({ bootstrapServers: broker.bootstrapServers });
     const [consumer, producer] = [own.consumer({ groupId: topic, offsetReset: 'earliest' }), own.producer()];
@@ -194,7 +194,7 @@ describe('a loop in a group', () => {
     expect(await committed(topic)).toBe(3);
   });
 
-  it("redelivers a record whose handler threw or closed the consumer", async () => {
+  it('redelivers a record whose handler threw or closed the consumer', async () => {
     const topic = await newTopic(10);
     const fail = async () => {
       await using consumer = member(topic);
@@ -209,7 +209,7 @@ describe('a loop in a group', () => {
     expect(await committed(topic)).toBe(6);
   });
 
-  it("lets heartbeats and commits run although its handler never awaits I/O", async () => {
+  it('lets heartbeats and commits run although its handler never awaits I/O', async () => {
     const topic = await newTopic(100);
     const consumer = member(topic, { autoCommitIntervalMs: 20 });
     consumer.subscribe([topic]);
@@ -228,7 +228,7 @@ describe('a loop in a group', () => {
     await consumer.close();
   });
 
-  it("commits nothing with autoCommit off, not even on close", async () => {
+  it('commits nothing with autoCommit off, not even on close', async () => {
     const topic = await newTopic(10);
     const consumer = member(topic, { autoCommit: false });
     consumer.subscribe([topic]);
@@ -243,7 +243,7 @@ describe('a loop in a group', () => {
     expect(await committed(topic)).toBe(3);
   });
 
-  it("commits manually during a cooperative rebalance", async () => {
+  it('commits manually during a cooperative rebalance', async () => {
     const topic = await newTopic(600, 4);
     const members: Consumer[] = [];
     const reading: Promise<void>[] = [];
@@ -281,7 +281,7 @@ describe('the callback of a commit', () => {
   it.each([
     ['throws', thrown],
     ['rejects', async () => thrown()],
-  ])("that %s is logged, and the consumer continues", async (_, callback) => {
+  ])('that %s is logged, and the consumer continues', async (_, callback) => {
     const topic = await newTopic(10);
     const line = Promise.withResolvers<string>();
     const ignore = () => undefined;
@@ -300,7 +300,7 @@ describe('the callback of a commit', () => {
 });
 
 describe('polled records', () => {
-  it("are not committed by close unless they were marked as done", async () => {
+  it('are not committed by close unless they were marked as done', async () => {
     const topic = await newTopic(10);
     const consumer = member(topic);
     consumer.subscribe([topic]);
@@ -311,7 +311,7 @@ describe('polled records', () => {
     expect(await committed(topic)).toBe(4);
   });
 
-  it("are committed as far as `done` was called, in any order", async () => {
+  it('are committed as far as `done` was called, in any order', async () => {
     const topic = await newTopic(10);
     const consumer = member(topic, { autoCommit: false });
     consumer.subscribe([topic]);
@@ -328,7 +328,7 @@ describe('polled records', () => {
     expect(await committed(topic)).toBe(5);
   });
 
-  it("can be committed by the revocation listener", async () => {
+  it('can be committed by the revocation listener', async () => {
     const topic = await newTopic(10);
     const consumer = member(topic, { autoCommit: false });
     consumer.subscribe([topic], { onRevoked: () => consumer.commit() });
@@ -354,7 +354,7 @@ it("delivers the producers' records when a client closes and its consumer fails"
   expect((await sent).offset).toBe(1);
 });
 
-it("does not commit the current record of another loop", async () => {
+it('does not commit the current record of another loop', async () => {
   const topic = await newTopic(10);
   const consumer = member(topic, { autoCommit: false });
   consumer.subscribe([topic]);

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { PollTimes } from '../../../src/client/consumer/poll-times.ts';
 import { ManualTime } from '../../support/manual-time.ts';
 
-it("counts a running poll up to the current time", () => {
+it('counts a running poll up to the current time', () => {
   const time = new ManualTime();
   const times = new PollTimes(time);
   time.advance(300);

@@ -47,7 +47,7 @@ async function write(topic: string): Promise<string[]> {
 describe('a consumer with readCommitted', () => {
   let committed: readonly string[];
 
-  it("gets every committed record once and in order, and advances past the last marker", async () => {
+  it('gets every committed record once and in order, and advances past the last marker', async () => {
     await client.createTopics([{ name: 'mixed', partitions: 1 }]);
     committed = await write('mixed');
     const consumer = client.consumer({ readCommitted: true });
@@ -67,7 +67,7 @@ describe('a consumer with readCommitted', () => {
     await consumer.close();
   });
 
-  it("gets the same records if the partition is paused after each one", async () => {
+  it('gets the same records if the partition is paused after each one', async () => {
     const consumer = client.consumer({ readCommitted: true });
     consumer.assign([{ topic: 'mixed', partition: 0, offset: 0 }]);
     const found: string[] = [];
@@ -80,7 +80,7 @@ describe('a consumer with readCommitted', () => {
     expect(found).toEqual(committed);
   });
 
-  it("waits for an open transaction, also for records committed after its start", async () => {
+  it('waits for an open transaction, also for records committed after its start', async () => {
     await client.createTopics([{ name: 'held', partitions: 1 }]);
     const slow = client.producer({ transactionalId: 'slow' });
     const reader = (readCommitted: boolean) => {

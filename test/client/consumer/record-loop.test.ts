@@ -35,7 +35,7 @@ function start(settings: Partial<ConsumerSettings> = {}, records = 10) {
 }
 
 describe('a loop of records', () => {
-  it("redelivers the current record after the loop exits", async () => {
+  it('redelivers the current record after the loop exits', async () => {
     const { cluster, loop } = start();
     expect(await cluster.until(loop((_, seen) => seen.length === 3))).toEqual([0, 1, 2]);
     expect(await cluster.until(loop((_, seen) => seen.length === 3))).toEqual([2, 3, 4]);
@@ -46,7 +46,7 @@ describe('a loop of records', () => {
     expect(await cluster.until(loop(() => true))).toEqual([6]);
   });
 
-  it("continues after a record that was marked as done", async () => {
+  it('continues after a record that was marked as done', async () => {
     const { cluster, consumer, loop } = start();
     const first = loop((record) => {
       consumer.done(record);
@@ -56,7 +56,7 @@ describe('a loop of records', () => {
     expect(await cluster.until(loop(() => true))).toEqual([4]);
   });
 
-  it("applies a seek with the next record", async () => {
+  it('applies a seek with the next record', async () => {
     const { cluster, consumer, loop } = start();
     const back = loop(({ offset }, seen) => {
       if (offset === 3 && seen.length === 4) consumer.seek('t', 0, 2);
@@ -70,7 +70,7 @@ describe('a loop of records', () => {
     expect(await cluster.until(ahead)).toEqual([5, 9]);
   });
 
-  it("keeps a position that was set by seek before the loop exited", async () => {
+  it('keeps a position that was set by seek before the loop exited', async () => {
     const { cluster, consumer, loop } = start();
     const first = loop(({ offset }) => {
       if (offset === 2) consumer.seek('t', 0, 7);
@@ -80,7 +80,7 @@ describe('a loop of records', () => {
     expect(await cluster.until(loop(() => true))).toEqual([7]);
   });
 
-  it("keeps a position that was set by assign before the loop exited", async () => {
+  it('keeps a position that was set by assign before the loop exited', async () => {
     const { cluster, consumer, loop } = start();
     const first = loop(() => {
       consumer.assign([{ ...PARTITION, offset: 7 }]);
@@ -90,7 +90,7 @@ describe('a loop of records', () => {
     expect(await cluster.until(loop(() => true))).toEqual([7]);
   });
 
-  it("yields no records of a paused partition, and all of them after resume", async () => {
+  it('yields no records of a paused partition, and all of them after resume', async () => {
     const { cluster, consumer, loop } = start();
     const seen: number[] = [];
     const all = loop(({ offset }) => {
@@ -125,7 +125,7 @@ describe('a loop of records', () => {
     expect(await cluster.until(all)).toHaveLength(10);
   });
 
-  it("throws a WakeupError at the next record, and can be restarted after the current one", async () => {
+  it('throws a WakeupError at the next record, and can be restarted after the current one', async () => {
     const { cluster, consumer, loop } = start();
     const first = loop(({ offset }) => {
       if (offset === 1) consumer.wakeup();
@@ -134,7 +134,7 @@ describe('a loop of records', () => {
     expect(await cluster.until(loop(() => true))).toEqual([2]);
   });
 
-  it("shares its position with polls in its body", async () => {
+  it('shares its position with polls in its body', async () => {
     const { cluster, consumer, loop } = start({ maxPollRecords: 3 });
     const polled: number[] = [];
     const all = loop(async ({ offset }) => {
@@ -145,7 +145,7 @@ describe('a loop of records', () => {
     expect(polled).toEqual([2, 3, 4]);
   });
 
-  it("is rejected while another loop waits for records", async () => {
+  it('is rejected while another loop waits for records', async () => {
     const { cluster, loop } = start({}, 0);
     const first = loop(() => true);
     await expect(loop(() => true)).rejects.toThrow('another poll of this consumer is still running');
@@ -153,7 +153,7 @@ describe('a loop of records', () => {
     expect(await cluster.until(first)).toEqual([0]);
   });
 
-  it("keeps its current record during a nested loop, and redelivers it after exiting", async () => {
+  it('keeps its current record during a nested loop, and redelivers it after exiting', async () => {
     const { cluster, loop } = start();
     const failing = loop(async ({ offset }) => {
       if (offset < 2) return;
@@ -164,14 +164,14 @@ describe('a loop of records', () => {
     expect(await cluster.until(loop(() => true))).toEqual([2]);
   });
 
-  it("passes records to interceptors, which may drop some", async () => {
+  it('passes records to interceptors, which may drop some', async () => {
     const { cluster, loop } = start({
       interceptors: [{ onConsume: (records) => records.filter(({ offset }) => offset % 3 === 0) }],
     });
     expect(await cluster.until(loop(({ offset }) => offset === 9))).toEqual([0, 3, 6, 9]);
   });
 
-  it("can be restarted after a record that cannot be deserialized", async () => {
+  it('can be restarted after a record that cannot be deserialized', async () => {
     const { cluster, log, consumer, loop } = start({ valueDeserializer: serdes.json.deserialize });
     log.write(['no json', '11']);
     const error = await cluster.until(loop(() => false).catch((one: unknown) => one));
@@ -180,14 +180,14 @@ describe('a loop of records', () => {
     expect(await cluster.until(loop(() => true))).toEqual([11]);
   });
 
-  it("resolves concurrent next() calls in order, like a generator", async () => {
+  it('resolves concurrent next() calls in order, like a generator', async () => {
     const { cluster, consumer } = start();
     const records = consumer[Symbol.asyncIterator]();
     const steps = await cluster.until(Promise.all([records.next(), records.next(), records.next()]));
     expect(steps.map(({ value }) => value?.offset)).toEqual([0, 1, 2]);
   });
 
-  it("ends a waiting next() when return() is called", async () => {
+  it('ends a waiting next() when return() is called', async () => {
     const { cluster, consumer } = start({}, 0);
     const records = consumer[Symbol.asyncIterator]();
     const step = records.next();

@@ -33,8 +33,8 @@ function start() {
   return { state, reader: new RecordReader(fetcher, DEFAULT_CONSUMER_SETTINGS) };
 }
 
-describe("reading past the last record", () => {
-  it("counts the transaction marker as consumed if the record is consumed", () => {
+describe('reading past the last record', () => {
+  it('counts the transaction marker as consumed if the record is consumed', () => {
     const { state, reader } = start();
     reader.next();
     reader.next();
@@ -43,7 +43,7 @@ describe("reading past the last record", () => {
     expect([state.position?.offset, state.consumed?.offset]).toEqual([3, 3]);
   });
 
-  it("leaves the consumed offset unchanged while a record is being processed", () => {
+  it('leaves the consumed offset unchanged while a record is being processed', () => {
     const { state, reader } = start();
     while (reader.next() !== undefined);
     expect([state.position?.offset, state.consumed?.offset]).toEqual([3, 0]);

@@ -36,7 +36,7 @@ describe('a batch', () => {
     timestamp: 1,
   }));
 
-  it.each([CODEC.none, CODEC.gzip])("is skipped only if none of its records matches (codec %i)", (compression) => {
+  it.each([CODEC.none, CODEC.gzip])('is skipped only if none of its records matches (codec %i)', (compression) => {
     const batch = buildBatch(records, { compression });
     const patterns = [
       /timeout/u,

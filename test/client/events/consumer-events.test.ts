@@ -48,7 +48,7 @@ function listen(name: EventName): unknown[] {
 }
 
 describe('a consumer', () => {
-  it("counts the records that it reads, and reports its lag", async () => {
+  it('counts the records that it reads, and reports its lag', async () => {
     const { cluster, view, consumer, fill } = start({ maxPollRecords: 2 });
     cluster.topic('t');
     await fill('a', 'b', 'c');
@@ -61,7 +61,7 @@ describe('a consumer', () => {
     expect(view.reporter.metrics.lag).toBe(0);
   });
 
-  it("logs that its topic does not exist, and when it appears", async () => {
+  it('logs that its topic does not exist, and when it appears', async () => {
     const { cluster, consumer, lines } = start();
     consumer.assign([{ topic: 't', partition: 0 }]);
     await cluster.until(consumer.poll(5_000));
@@ -71,14 +71,14 @@ describe('a consumer', () => {
     expect(lines.slice(1)).toEqual(['kts client kts: partition t-0: available again']);
   });
 
-  it("rejects a string in place of a list of topics", () => {
+  it('rejects a string in place of a list of topics', () => {
     const { consumer } = start({ groupId: 'g' });
     expect(() => consumer.subscribe('orders' as unknown as string[])).toThrow(
       'subscribe expects a list, not "orders" (a string)',
     );
   });
 
-  it("keeps reading if an interceptor returns nothing or a rejected promise", async () => {
+  it('keeps reading if an interceptor returns nothing or a rejected promise', async () => {
     const onConsume = [() => undefined, async () => JSON.parse('{')];
     const interceptors = onConsume.map((one) => ({ onConsume: one })) as unknown as ConsumerSettings['interceptors'];
     const { cluster, consumer, fill } = start({ interceptors });

@@ -42,7 +42,7 @@ function listen(name: EventName): unknown[] {
 }
 
 describe('a broker that cannot be reached', () => {
-  it("logs one warning with its address and the reason, and one line when it recovers", async () => {
+  it('logs one warning with its address and the reason, and one line when it recovers', async () => {
     const { cluster, view, lines } = start();
     cluster.kill(1);
     const call = view.refresh([]);
@@ -53,7 +53,7 @@ describe('a broker that cannot be reached', () => {
     expect(lines.slice(1)).toEqual(['info kts client app: broker b1:9092: reachable again']);
   });
 
-  it("publishes an event for each attempt", async () => {
+  it('publishes an event for each attempt', async () => {
     const { cluster, view } = start();
     const events = listen('kts:client:unreachable');
     cluster.kill(1);
@@ -66,7 +66,7 @@ describe('a broker that cannot be reached', () => {
     expect(view.reporter.metrics).toMatchObject({ connections: 0, connectionErrors: events.length });
   });
 
-  it("causes one process warning without a logger, while no broker responds", async () => {
+  it('causes one process warning without a logger, while no broker responds', async () => {
     const { cluster, view, warnings } = start({ isLogged: false });
     cluster.kill(1);
     view.refresh([]).catch(() => undefined);
@@ -76,7 +76,7 @@ describe('a broker that cannot be reached', () => {
     ]);
   });
 
-  it("causes no process warning while other brokers respond", async () => {
+  it('causes no process warning while other brokers respond', async () => {
     const { cluster, view, warnings } = start({ isLogged: false, brokers: 3 });
     await cluster.until(view.refresh([]));
     cluster.kill(1);
@@ -88,7 +88,7 @@ describe('a broker that cannot be reached', () => {
     expect(warnings).toHaveLength(1);
   });
 
-  it("is reported after three seconds if it accepts the connection but stays silent", async () => {
+  it('is reported after three seconds if it accepts the connection but stays silent', async () => {
     const { cluster, view, lines } = start();
     const silent = new ClusterClient({
       runtime: cluster.runtime,
@@ -111,7 +111,7 @@ describe('a broker that cannot be reached', () => {
 });
 
 describe('a producer', () => {
-  it("counts records and bytes, and publishes each batch", async () => {
+  it('counts records and bytes, and publishes each batch', async () => {
     const { cluster, view } = start();
     cluster.topic('t');
     const batches = listen('kts:producer:batch');
@@ -123,7 +123,7 @@ describe('a producer', () => {
     producer.abort(new Error('the test is over'));
   });
 
-  it("logs once why records are queued, and when sending resumes", async () => {
+  it('logs once why records are queued, and when sending resumes', async () => {
     const { cluster, view, lines } = start();
     cluster.topic('t');
     const producer = new Producer(view);
@@ -141,7 +141,7 @@ describe('a producer', () => {
     producer.abort(new Error('the test is over'));
   });
 
-  it("logs that its topic does not exist", async () => {
+  it('logs that its topic does not exist', async () => {
     const { cluster, view, lines } = start();
     const producer = new Producer(view, { maxBlockMs: 2_000 });
     await cluster.until(producer.send({ topic: 'none', value: 'x' }).catch(() => undefined));
@@ -180,7 +180,7 @@ describe('a transaction that is aborted', () => {
     return { ...started, write };
   }
 
-  it("by the program logs no warning, although records were discarded", async () => {
+  it('by the program logs no warning, although records were discarded', async () => {
     const { cluster, view, lines, write } = begin();
     // After this the topic is known, so the next records go straight into batches.
     await cluster.until(write(() => undefined));
@@ -193,7 +193,7 @@ describe('a transaction that is aborted', () => {
     expect(lines).toEqual([]);
   });
 
-  it("because of a broker error logs one warning", async () => {
+  it('because of a broker error logs one warning', async () => {
     const { cluster, view, lines, write } = begin();
     cluster.fate = ({ name }) => (name === 'Produce' ? { code: ErrorCode.INVALID_RECORD } : 'answer');
     await expect(cluster.until(write(() => undefined))).rejects.toThrow('The transaction was aborted');

@@ -42,13 +42,13 @@ const ofProducer = (options: unknown) => refusal(() => connect().producer(option
 const ofConsumer = (options: unknown) => refusal(() => connect().consumer(options as ConsumerOptions));
 const ofShareConsumer = (options: unknown) => refusal(() => connect().shareConsumer(options as ShareConsumerOptions));
 
-it("accepts what earlier versions accepted: an empty client id, and a level for a codec without levels", () => {
+it('accepts what earlier versions accepted: an empty client id, and a level for a codec without levels', () => {
   expect(connect({ clientId: '' }).producer({ compression: 'lz4', compressionLevel: 9 }).settings).toMatchObject({
     compressionLevel: 9,
   });
 });
 
-describe("an unknown option name", () => {
+describe('an unknown option name', () => {
   it.each([
     [{ brokers: ['a:1'] }, 'brokers is not an option of connect(); use bootstrapServers, which must be '],
     [{ 'bootstrap.servers': 'a:1' }, 'use bootstrapServers'],
@@ -97,7 +97,7 @@ describe("an unknown option name", () => {
   });
 });
 
-describe("an invalid option value", () => {
+describe('an invalid option value', () => {
   it.each([
     [{ requestTimeoutMs: Number.NaN }, 'requestTimeoutMs must be an integer from 1 to 2147483647, but is NaN'],
     [{ retryBackoffMs: '100' }, 'retryBackoffMs must be a number of at least 0, but is "100" (a string)'],
@@ -156,7 +156,7 @@ describe("with Java's configuration", () => {
   });
 
   it.each(['brokers', 'bootstrapServers', 'metadata.broker.list'])(
-    "%s is rejected instead of connecting to localhost",
+    '%s is rejected instead of connecting to localhost',
     (name) => {
       for (const make of makers) {
         expect(refusal(() => make({ [name]: 'a:1' }))).toBe(
@@ -172,13 +172,13 @@ describe("with Java's configuration", () => {
     [{ groupId: 'g' }, 'groupId is not an option of createAdmin(); groupId is an option of a consumer'],
     [{ colour: 'red' }, 'colour is not an option of createAdmin(); valid options are warn, logger'],
     ['loud', 'createAdmin() expects an options object, not "loud" (a string)'],
-  ])("createAdmin rejects %o", (options, line) => {
+  ])('createAdmin rejects %o', (options, line) => {
     expect(refusal(() => createAdmin({}, options as FromPropertiesOptions))).toContain(line);
   });
 });
 
-describe("an option value", () => {
-  it("may be undefined, which counts as omitted", () => {
+describe('an option value', () => {
+  it('may be undefined, which counts as omitted', () => {
     expect(checkOptions('a consumer', { groupId: undefined, rack: 'a' })).toEqual({ rack: 'a' });
   });
 
@@ -186,7 +186,7 @@ describe("an option value", () => {
     expect(connect({ bootstrapServers: ['a:1', 'b:2'] }).admin.cluster.settings.bootstrapServers).toBe('a:1,b:2');
   });
 
-  it("may be a short session timeout, which gets three heartbeats", () => {
+  it('may be a short session timeout, which gets three heartbeats', () => {
     const { settings } = connect().consumer({ groupId: 'g', sessionTimeoutMs: 1_500 });
     expect(settings).toMatchObject({ sessionTimeoutMs: 1_500, heartbeatIntervalMs: 500 });
   });
@@ -201,19 +201,19 @@ describe('the tables', () => {
     ['share consumer', SHARE_CONSUMER_OPTIONS, DEFAULT_SHARE_CONSUMER_SETTINGS],
   ];
 
-  it.each(TABLES)("of %s accept their defaults", (_, table, defaults) => {
+  it.each(TABLES)('of %s accept their defaults', (_, table, defaults) => {
     const refused = Object.entries(defaults).filter(
       ([name, value]) => value !== undefined && !table[name]?.accepts(value),
     );
     expect(refused).toEqual([]);
   });
 
-  it.each(TABLES)("of %s use no name for two options", (_, table) => {
+  it.each(TABLES)('of %s use no name for two options', (_, table) => {
     const words = Object.entries(table).flatMap(([name, { aliases }]) => [name, ...aliases]);
     expect(words.filter((word, i) => words.indexOf(word) !== i)).toEqual([]);
   });
 
-  it("list every effective Java key, except those that only properties support", () => {
+  it('list every effective Java key, except those that only properties support', () => {
     const known = new Set(
       TABLES.flatMap(([, table]) => Object.entries(table).flatMap(([name, { aliases }]) => [name, ...aliases])),
     );

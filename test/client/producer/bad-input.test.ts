@@ -33,7 +33,7 @@ async function refusal(record: unknown, settings: Partial<ProducerSettings> = {}
   return (wrong as Error).message;
 }
 
-describe("an invalid record", () => {
+describe('an invalid record', () => {
   it.each([
     [{ headers: [{ key: 'attempt', value: 1 }] }, 'header attempt is 1 (a number); it must be a string, bytes or null'],
     [{ headers: [{ key: 'when' }] }, 'header when is undefined; it must be a string, bytes or null'],
@@ -45,10 +45,7 @@ describe("an invalid record", () => {
       { value: 5 },
       'the value of a record is 5 (a number); it must be a string, bytes or null (set valueSerializer for',
     ],
-    [
-      { key: { id: 1 } },
-      'the key of a record is an object; it must be a string, bytes or null (set keySerializer for',
-    ],
+    [{ key: { id: 1 } }, 'the key of a record is an object; it must be a string, bytes or null (set keySerializer for'],
     [{ value: undefined }, 'a record has no value; it must be a string, bytes or null'],
     [{ value: undefined, messages: [] }, 'to send several records use sendAll(topic, records)'],
     [{ timestamp: Number.NaN }, 'NaN (a number) is not a valid timestamp'],
@@ -56,7 +53,7 @@ describe("an invalid record", () => {
     [{ partition: 1.5 }, 't has no partition 1.5'],
     [{ partition: '0' }, 't has no partition "0" (a string)'],
     [{ topic: undefined }, 'the topic of a record is undefined; it must be a topic name'],
-  ])("%o is rejected with a specific message, and its neighbours are delivered", async (parts, message) => {
+  ])('%o is rejected with a specific message, and its neighbours are delivered', async (parts, message) => {
     expect(await refusal({ topic: 't', value: 'x', ...parts })).toContain(message);
   });
 
@@ -70,14 +67,14 @@ describe("an invalid record", () => {
     await cluster.until(producer.close());
   });
 
-  it("accepts any typed array as a header value", async () => {
+  it('accepts any typed array as a header value', async () => {
     const { cluster, producer, log } = start();
     const value = new DataView(new Uint8Array([1, 2, 3]).buffer, 1, 2) as unknown as Uint8Array;
     await cluster.until(producer.send({ topic: 't', value: 'x', headers: [{ key: 'h', value }] }));
     expect(log.endOffset).toBe(1);
   });
 
-  it("is rejected if sendAll gets no list", async () => {
+  it('is rejected if sendAll gets no list', async () => {
     const { producer } = start();
     const records = 'abc' as unknown as [];
     await expect(producer.sendAll('t', records)).rejects.toThrow(
@@ -86,7 +83,7 @@ describe("an invalid record", () => {
   });
 });
 
-it("is described in the error if it is part of a list", async () => {
+it('is described in the error if it is part of a list', async () => {
   const { cluster, producer } = start();
   const records = ['one'] as unknown as [];
   await expect(cluster.until(producer.sendAll('t', records))).rejects.toThrow(
@@ -129,7 +126,7 @@ describe("the program's callbacks", () => {
     }
   });
 
-  it("interceptors that throw, reject or return nothing have no effect", async () => {
+  it('interceptors that throw, reject or return nothing have no effect', async () => {
     const rejected = async () => {
       throw new Error('late');
     };
@@ -148,7 +145,7 @@ describe("the program's callbacks", () => {
 describe('a batch that cannot be sealed', () => {
   const NO_SUCH_CODEC = 9;
 
-  it("rejects its records, whether the timer, the next batch, a flush or expiry sealed it", async () => {
+  it('rejects its records, whether the timer, the next batch, a flush or expiry sealed it', async () => {
     const { cluster, producer } = start({ compression: NO_SUCH_CODEC, batchBytes: 100 });
     const outcome = (value: string) => producer.send({ topic: 't', value }).catch((error: Error) => error.message);
     const message = `unknown compression type id ${NO_SUCH_CODEC}`;

@@ -46,7 +46,7 @@ describe('BatchWriter', () => {
     );
   });
 
-  it("encodes value-only records identically", () => {
+  it('encodes value-only records identically', () => {
     const writer = writerFor(1 << 20);
     const source = Buffer.from('x'.repeat(70_000));
     const lengths = [0, 1, 23, 24, 25, 63, 64, 127, 128, 8191, 8192, 70_000];
@@ -60,7 +60,7 @@ describe('BatchWriter', () => {
     expect(read.at(-1)?.timestamp).toBe(1005);
   });
 
-  it("returns false and changes nothing if the record does not fit", () => {
+  it('returns false and changes nothing if the record does not fit', () => {
     const writer = writerFor(100);
     const value = Buffer.from('12345678901234567890');
     expect(writer.appendValue(1, value, 0, 20)).toBe(true);

@@ -82,7 +82,7 @@ async function drill(seed: number) {
 }
 
 describe('an idempotent producer', () => {
-  it.each(SEEDS)("writes acknowledged records once and in order (seed %i)", async (seed) => {
+  it.each(SEEDS)('writes acknowledged records once and in order (seed %i)', async (seed) => {
     const { topic, acknowledged, ended } = await drill(seed);
     expect(ended).toBe(RECORDS);
     for (const [partition, { log }] of topic.partitions.entries()) {

@@ -15,7 +15,7 @@ const recordOf = (i: number) => ({
 });
 const plain = (batch: Buffer) => readRecords(batch).map(({ offset: _, ...record }) => record);
 
-it("keeps every record, its timestamp and its order", () => {
+it('keeps every record, its timestamp and its order', () => {
   const buffer = Buffer.alloc(300_000, 0xff);
   for (let round = 0; round < 3; round++) {
     const merged = new MergedBatch(buffer, 100, 250_000);
@@ -39,14 +39,14 @@ it("keeps every record, its timestamp and its order", () => {
   }
 });
 
-it("applies only to small uncompressed batches", () => {
+it('applies only to small uncompressed batches', () => {
   const small = [{ key: null, value: Buffer.alloc(100), timestamp: 1 }];
   expect(isWorthJoining(buildBatch(small), 0)).toBe(true);
   expect(isWorthJoining(buildBatch(small, { compression: CODEC.gzip }), 0)).toBe(false);
   expect(isWorthJoining(buildBatch([{ key: null, value: Buffer.alloc(100_000), timestamp: 1 }]), 0)).toBe(false);
 });
 
-it("fits a batch whenever its size bound says so", () => {
+it('fits a batch whenever its size bound says so', () => {
   const batch = buildBatch(Array.from({ length: 300 }, (_, i) => recordOf(i)));
   const limit = BATCH_HEADER_BYTES + mergedSizeBound(batch, 0);
   expect(new MergedBatch(Buffer.alloc(limit), 0, limit).add(batch, 0)).toBe(true);

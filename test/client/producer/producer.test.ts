@@ -40,7 +40,7 @@ function outcome<T>(promise: Promise<T>): Promise<T | Error> {
   return promise.catch((error: Error) => error);
 }
 
-it("discovers new partitions, however rarely it sends", async () => {
+it('discovers new partitions, however rarely it sends', async () => {
   const { cluster, producer, topic } = start({ metadataMaxIdleMs: 2_000 }, { client: { metadataMaxAgeMs: 1_000 } });
   const send = async (seconds: number) => {
     for (let i = 0; i < seconds; i++) {
@@ -58,7 +58,7 @@ it("discovers new partitions, however rarely it sends", async () => {
   expect(await producer.partitionsOf('t')).toBe(3);
 });
 
-it("refreshes the partition count of an idle topic before partitioning by key", async () => {
+it('refreshes the partition count of an idle topic before partitioning by key', async () => {
   const { cluster, producer, topic } = start({ metadataMaxIdleMs: 2_000 }, { client: { metadataMaxAgeMs: 1_000 } });
   const send = async () => cluster.until(producer.send({ topic: 't', key: 'b', value: 'x' }));
   await send();
@@ -71,7 +71,7 @@ it("refreshes the partition count of an idle topic before partitioning by key", 
 });
 
 describe('batches', () => {
-  it("collect the records that arrive within linger.ms", async () => {
+  it('collect the records that arrive within linger.ms', async () => {
     const { cluster, producer, log } = start({ lingerMs: 20 });
     await cluster.until(producer.partitionsOf('t'));
     const sends = ['a', 'b', 'c'].map((value) => producer.send({ topic: 't', value }));
@@ -82,7 +82,7 @@ describe('batches', () => {
     expect(log.batches).toHaveLength(1);
   });
 
-  it("of several partitions share one request", async () => {
+  it('of several partitions share one request', async () => {
     const { cluster, producer, topic } = start({}, { partitions: 4 });
     await cluster.until(producer.partitionsOf('t'));
     const sends = [0, 1, 2, 3].map((partition) => producer.send({ topic: 't', partition, value: 'x' }));
@@ -91,7 +91,7 @@ describe('batches', () => {
     expect(topic.partitions.map(({ log }) => log.endOffset)).toEqual([1, 1, 1, 1]);
   });
 
-  it("keep filling while the broker is busy", async () => {
+  it('keep filling while the broker is busy', async () => {
     const { cluster, producer, log } = start({ lingerMs: 0, maxInFlight: 1 });
     cluster.latencyMs = 50;
     await cluster.until(producer.send({ topic: 't', value: 'first' }));
@@ -119,7 +119,7 @@ describe('batches', () => {
     expect(record?.value?.toString()).toBe(value);
   });
 
-  it("that the broker rejects as too large are split until they fit", async () => {
+  it('that the broker rejects as too large are split until they fit', async () => {
     const { cluster, producer, log } = start({ lingerMs: 5 });
     cluster.fate = ({ name, body }) => {
       const size = name === 'Produce' ? body.topicData[0].partitionData[0].records.length : 0;
@@ -131,7 +131,7 @@ describe('batches', () => {
     expect(log.batches.length).toBeGreaterThan(3);
   });
 
-  it("reject a record that is larger than max.request.size", async () => {
+  it('reject a record that is larger than max.request.size', async () => {
     const { cluster, producer } = start({ maxRequestBytes: 1_000 });
     const error = await cluster.until(outcome(producer.send({ topic: 't', value: 'x'.repeat(2_000) })));
     expect(error).toMatchObject({ code: ErrorCode.MESSAGE_TOO_LARGE });
@@ -140,7 +140,7 @@ describe('batches', () => {
 });
 
 describe('order and idempotence', () => {
-  it("keeps five in-flight requests in order when the first is rejected", async () => {
+  it('keeps five in-flight requests in order when the first is rejected', async () => {
     const { cluster, producer, log } = start({ batchBytes: 100, lingerMs: 0 });
     await cluster.until(producer.send({ topic: 't', value: 'warm' }));
     produceFates(cluster, [{ code: ErrorCode.NOT_LEADER_OR_FOLLOWER }]);
@@ -149,7 +149,7 @@ describe('order and idempotence', () => {
     expect(log.values().slice(1)).toEqual(values);
   });
 
-  it("does not duplicate a batch whose response was lost", async () => {
+  it('does not duplicate a batch whose response was lost', async () => {
     const { cluster, producer, log } = start();
     produceFates(cluster, ['loseAnswer', 'loseAnswer']);
     const { offset } = await cluster.until(producer.send({ topic: 't', value: 'once' }));
@@ -171,7 +171,7 @@ describe('order and idempotence', () => {
     expect(cluster.count('InitProducerId')).toBe(1);
   });
 
-  it("requests a new producer id when the epoch is rejected", async () => {
+  it('requests a new producer id when the epoch is rejected', async () => {
     const { cluster, producer, log } = start();
     await cluster.until(producer.send({ topic: 't', value: '0' }));
     produceFates(cluster, [{ code: ErrorCode.INVALID_PRODUCER_EPOCH }]);
@@ -180,7 +180,7 @@ describe('order and idempotence', () => {
     expect(cluster.count('InitProducerId')).toBe(2);
   });
 
-  it("sends a single batch first to a leader that does not know the producer", async () => {
+  it('sends a single batch first to a leader that does not know the producer', async () => {
     const { cluster, producer } = start({ batchBytes: 80, lingerMs: 0 });
     produceFates(cluster, ['hang']);
     for (let i = 0; i < 10; i++) void outcome(producer.send({ topic: 't', value: `${i}`.padStart(40) }));
@@ -188,7 +188,7 @@ describe('order and idempotence', () => {
     expect(cluster.count('Produce')).toBe(1);
   });
 
-  it("does not retry under a new epoch a batch that may be in the log under the old one", async () => {
+  it('does not retry under a new epoch a batch that may be in the log under the old one', async () => {
     const { cluster, producer, topic } = start({ lingerMs: 0 }, { partitions: 2, client: { retryBackoffMs: 500 } });
     await cluster.until(
       Promise.all([0, 1].map((partition) => producer.send({ topic: 't', partition, value: 'warm' }))),
@@ -204,8 +204,8 @@ describe('order and idempotence', () => {
   });
 });
 
-describe("timeouts and retries", () => {
-  it("fails an undeliverable record at delivery.timeout.ms, naming the broker and the cause", async () => {
+describe('timeouts and retries', () => {
+  it('fails an undeliverable record at delivery.timeout.ms, naming the broker and the cause', async () => {
     const { cluster, producer } = start({ deliveryTimeoutMs: 5_000 });
     await cluster.until(producer.send({ topic: 't', value: 'warm' }));
     const begun = cluster.time.nowMs();
@@ -237,7 +237,7 @@ describe("timeouts and retries", () => {
     expect(log.values()).toEqual(['0', '1']);
   });
 
-  it("honours the retries limit", async () => {
+  it('honours the retries limit', async () => {
     const { cluster, producer } = start({ retries: 2, idempotent: false });
     cluster.fate = ({ name }) => (name === 'Produce' ? { code: ErrorCode.NOT_ENOUGH_REPLICAS } : 'answer');
     const error = await cluster.until(outcome(producer.send({ topic: 't', value: 'x' })));
@@ -245,7 +245,7 @@ describe("timeouts and retries", () => {
     expect(cluster.count('Produce')).toBe(3);
   });
 
-  it("waits max.block.ms for a topic, with one metadata request for all waiting records", async () => {
+  it('waits max.block.ms for a topic, with one metadata request for all waiting records', async () => {
     const { cluster, producer } = start({ maxBlockMs: 1_000 });
     const sends = Array.from({ length: 50 }, () => outcome(producer.send({ topic: 'none', value: 'x' })));
     const [error] = await cluster.until(Promise.all(sends));
@@ -255,7 +255,7 @@ describe("timeouts and retries", () => {
 });
 
 describe('memory', () => {
-  it("makes sends wait in order when it is full", async () => {
+  it('makes sends wait in order when it is full', async () => {
     const { cluster, producer, log } = start({ bufferBytes: 2_000, batchBytes: 500, lingerMs: 0 });
     cluster.latencyMs = 20;
     const values = Array.from({ length: 60 }, (_, i) => `${i}`.padStart(100, '.'));
@@ -267,7 +267,7 @@ describe('memory', () => {
     expect(producer.bufferedBytes).toBe(0);
   });
 
-  it("handles many waiting partitions without rescanning them", async () => {
+  it('handles many waiting partitions without rescanning them', async () => {
     const cluster = new FakeCluster({ brokers: 1 });
     const names = Array.from({ length: 400 }, (_, i) => `t${i}`);
     for (const name of names) cluster.topic(name, 1);
@@ -285,7 +285,7 @@ describe('memory', () => {
     expect(looks).toBeLessThan(10 * names.length);
   });
 
-  it("counts the memory of compressed batches", async () => {
+  it('counts the memory of compressed batches', async () => {
     const { cluster, producer } = start({
       bufferBytes: 60_000,
       compression: CODEC.gzip,
@@ -305,7 +305,7 @@ describe('memory', () => {
 });
 
 describe('flush and close', () => {
-  it("flush waits for earlier records, not for later ones", async () => {
+  it('flush waits for earlier records, not for later ones', async () => {
     const { cluster, producer } = start({ lingerMs: 60_000 });
     const first = producer.send({ topic: 't', value: 'a' });
     const flushed = producer.flush();
@@ -315,7 +315,7 @@ describe('flush and close', () => {
     expect(cluster.count('Produce')).toBe(1);
   });
 
-  it("close delivers pending records, even while their topic is being looked up", async () => {
+  it('close delivers pending records, even while their topic is being looked up', async () => {
     const { cluster, producer, log } = start({ lingerMs: 60_000 });
     const send = producer.send({ topic: 't', value: 'a' });
     await cluster.until(producer.close());
@@ -324,7 +324,7 @@ describe('flush and close', () => {
     await expect(producer.send({ topic: 't', value: 'b' })).rejects.toThrow('the producer is closed');
   });
 
-  it("close gives up at its timeout", async () => {
+  it('close gives up at its timeout', async () => {
     const { cluster, producer } = start();
     await cluster.until(producer.send({ topic: 't', value: 'warm' }));
     cluster.kill(1);
@@ -334,8 +334,8 @@ describe('flush and close', () => {
   });
 });
 
-describe("partitioning and hooks", () => {
-  it("sends a new leader no more batches than it can deduplicate while the old leader delays a response", async () => {
+describe('partitioning and hooks', () => {
+  it('sends a new leader no more batches than it can deduplicate while the old leader delays a response', async () => {
     const cluster = new FakeCluster({ brokers: 2 });
     const [partition] = cluster.topic('t', 1).partitions;
     const view = cluster.view({ bootstrapServers: 'b2:9092', requestTimeoutMs: 3_000 });
@@ -359,7 +359,7 @@ describe("partitioning and hooks", () => {
     expect(partition!.log.values()).toEqual(['first', 'held', ...values]);
   });
 
-  it("accepts a custom partitioner", async () => {
+  it('accepts a custom partitioner', async () => {
     const { cluster, producer, topic } = start({ partitioner: roundRobin() }, { partitions: 3 });
     const sends = Array.from({ length: 9 }, (_, i) => producer.send({ topic: 't', key: 'same', value: `${i}` }));
     await cluster.until(Promise.all(sends));
@@ -426,7 +426,7 @@ describe("partitioning and hooks", () => {
     expect(seen).toEqual(['0 null']);
   });
 
-  it("sendAll returns the offset ranges of its records", async () => {
+  it('sendAll returns the offset ranges of its records', async () => {
     const { cluster, producer } = start({}, { partitions: 2 });
     const records = [0, 0, 1, 1, 1].map((partition) => ({ partition, value: 'x' }));
     expect(await cluster.until(producer.sendAll('t', records))).toEqual([
@@ -443,7 +443,7 @@ describe("partitioning and hooks", () => {
 });
 
 describe('errors', () => {
-  it("that are not retriable fail every waiting record, including those of an open batch", async () => {
+  it('that are not retriable fail every waiting record, including those of an open batch', async () => {
     const { cluster, producer } = start({ batchBytes: 200, lingerMs: 5 });
     cluster.latencyMs = 50;
     const code = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
@@ -454,7 +454,7 @@ describe('errors', () => {
     expect(await cluster.until(Promise.all(sends), 1_000)).toMatchObject([{ code }, { code }]);
   });
 
-  it("name the topic, the partition and the broker", async () => {
+  it('name the topic, the partition and the broker', async () => {
     const { cluster, producer } = start({}, { partitions: 2 });
     produceFates(cluster, [{ code: ErrorCode.TOPIC_AUTHORIZATION_FAILED }]);
     const error = await cluster.until(outcome(producer.send({ topic: 't', partition: 1, value: 'x' })));
@@ -480,7 +480,7 @@ it("delivers a bulk writer's records after a long pause", async () => {
   expect(log.endOffset).toBe(2);
 });
 
-it("adapts to a topic that was recreated with fewer partitions", async () => {
+it('adapts to a topic that was recreated with fewer partitions', async () => {
   const { cluster, producer } = start({ deliveryTimeoutMs: 5_000 }, { partitions: 4 });
   const send = () =>
     Array.from({ length: 20 }, (_, i) => outcome(producer.send({ topic: 't', key: `${i}`, value: 'x' })));
@@ -494,7 +494,7 @@ it("adapts to a topic that was recreated with fewer partitions", async () => {
   expect(await producer.partitionsOf('t')).toBe(1);
 });
 
-it("does not send records that it reports as failed on abort", async () => {
+it('does not send records that it reports as failed on abort', async () => {
   const { cluster, producer, log } = start({ lingerMs: 1_000 });
   await cluster.until(producer.partitionsOf('t'));
   await cluster.until(producer.send({ topic: 't', value: 'first' }));
@@ -505,7 +505,7 @@ it("does not send records that it reports as failed on abort", async () => {
   expect(log.values()).toEqual(['first']);
 });
 
-it("fails a record that waits for its topic on abort", async () => {
+it('fails a record that waits for its topic on abort', async () => {
   const { cluster, producer, log } = start();
   const sent = outcome(producer.send({ topic: 't', value: 'x' }));
   await cluster.until(producer.close({ timeoutMs: 0 }));

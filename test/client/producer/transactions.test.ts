@@ -43,7 +43,7 @@ function write({ cluster, producer }: Started, value: string): Promise<unknown> 
 }
 
 describe.each([0, 1, 2])('with transaction.version %i', (level) => {
-  it("a transaction is visible after its commit, and never after an abort", async () => {
+  it('a transaction is visible after its commit, and never after an abort', async () => {
     const started = start(level);
     const { cluster, producer, transactions } = started;
     const committed = producer.transaction(async (tx) => {
@@ -63,7 +63,7 @@ describe.each([0, 1, 2])('with transaction.version %i', (level) => {
     expect(transactions.visible('t').toSorted()).toEqual(['a0', 'a1', 'b']);
   });
 
-  it("a batch that fails permanently aborts the transaction, and the next one starts cleanly", async () => {
+  it('a batch that fails permanently aborts the transaction, and the next one starts cleanly', async () => {
     const started = start(level);
     const { cluster, transactions } = started;
     await write(started, 'a');
@@ -77,7 +77,7 @@ describe.each([0, 1, 2])('with transaction.version %i', (level) => {
     expect(transactions.visible('t').toSorted()).toEqual(['a', 'b']);
   });
 
-  it("requests whose responses were lost are retried", async () => {
+  it('requests whose responses were lost are retried', async () => {
     const started = start(level);
     const { cluster, transactions } = started;
     const lost = new Set<string>();
@@ -135,7 +135,7 @@ describe('an error', () => {
     ['EndTxn', ErrorCode.TRANSACTION_ABORTABLE, 'aborted', /may be run again/],
     // The coordinator has aborted the transaction after a timeout, but still knows the producer.
     ['EndTxn', ErrorCode.PRODUCER_FENCED, 'aborted', /open for more than 60000 ms/],
-  ] as const)("from %s with code %i leads to %s", async (name, code, expected, text = /^/) => {
+  ] as const)('from %s with code %i leads to %s', async (name, code, expected, text = /^/) => {
     const started = start(1);
     const { cluster, producer, transactions } = started;
     transactions.refusals.set(name, [code]);
@@ -159,7 +159,7 @@ describe('an error', () => {
     [ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, 'aborted'],
     [ErrorCode.INVALID_PRODUCER_EPOCH, 'aborted'],
     [ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, 'over'],
-  ])("from Produce with code %i leads to %s", async (code, expected) => {
+  ])('from Produce with code %i leads to %s', async (code, expected) => {
     const started = start();
     const fates = [{ code }];
     started.cluster.fate = ({ name }) => (name === 'Produce' ? (fates.shift() ?? 'answer') : 'answer');
@@ -167,7 +167,7 @@ describe('an error', () => {
     expect(started.transactions.visible('t')).toEqual(expected === undefined ? ['a'] : []);
   });
 
-  it("with any code leads to a retry, an abort or a close", () => {
+  it('with any code leads to a retry, an abort or a close', () => {
     const byVerdict = Object.groupBy(Object.entries(ErrorCode), ([, code]) => classifyErrorCode(code));
     expect(byVerdict.close?.map(([name]) => name).toSorted()).toMatchInlineSnapshot(`
       [
@@ -186,7 +186,7 @@ describe('an error', () => {
     expect(byVerdict.abort?.map(([name]) => name)).toContain('TRANSACTION_ABORTABLE');
   });
 
-  it("from the coordinator immediately fails the records that wait for their partition, without further requests", async () => {
+  it('from the coordinator immediately fails the records that wait for their partition, without further requests', async () => {
     const { cluster, producer, transactions } = start(1);
     const fenced = Array.from({ length: 20 }, () => ErrorCode.PRODUCER_FENCED);
     transactions.refusals.set('AddPartitionsToTxn', fenced);
@@ -201,7 +201,7 @@ describe('an error', () => {
     expect(cluster.count('AddPartitionsToTxn')).toBe(1);
   });
 
-  it("is permanent when another producer has taken over the id", async () => {
+  it('is permanent when another producer has taken over the id', async () => {
     const started = start();
     await write(started, 'a');
     started.transactions.isFenced = true;
@@ -213,7 +213,7 @@ describe('an error', () => {
   });
 });
 
-describe("a commit without a response", () => {
+describe('a commit without a response', () => {
   /** Copies the records of a poll. The first commit gets no response, and `whenBack` decides its outcome. */
   async function copyWithLostCommit(whenBack: (started: Started) => void) {
     const started = start(2, { maxBlockMs: 5_000 });
@@ -248,7 +248,7 @@ describe("a commit without a response", () => {
     expect(seen).toEqual(['1!', '2!', '3!']);
   });
 
-  it("that turns out to have failed redelivers its records, and those of the next transaction", async () => {
+  it('that turns out to have failed redelivers its records, and those of the next transaction', async () => {
     const { seen, outcomes } = await copyWithLostCommit(({ transactions }) => {
       transactions.refusals.set('EndTxn', [ErrorCode.PRODUCER_FENCED]);
     });
@@ -286,7 +286,7 @@ it("reports an abort when the group has rebalanced, and rethrows the function's 
   expect(await cluster.until(outcome(producer.transaction(() => Promise.reject(own))))).toBe(own);
 });
 
-describe("a locally rejected call", () => {
+describe('a locally rejected call', () => {
   const large = Buffer.alloc(2_000_000);
 
   it.each([
@@ -298,7 +298,7 @@ describe("a locally rejected call", () => {
     ['a value of a wrong type', { topic: 't', value: {} as string }, expect.any(TypeError)],
     ['a record without a topic', { value: 'x' } as never, expect.any(TypeError)],
     ['a partition that does not come', { topic: 't', partition: 5, value: 'x' }, { outcome: 'aborted' }],
-  ])("aborts the transaction although it is not awaited: %s", async (_, record, expected) => {
+  ])('aborts the transaction although it is not awaited: %s', async (_, record, expected) => {
     const started = start(2, { maxBlockMs: 2_000 });
     await write(started, 'a');
     const { cluster, producer, transactions } = started;
@@ -322,7 +322,7 @@ describe("a locally rejected call", () => {
       (tx: Transaction<Data, Data>) => tx.sendAll('t', [{ value: 'x' }, undefined as never, { value: 'y' }]),
     ],
     ['no list', (tx: Transaction<Data, Data>) => tx.sendAll('t', 'x' as never)],
-  ])("aborts the transaction although it is not awaited: %s", async (_, send) => {
+  ])('aborts the transaction although it is not awaited: %s', async (_, send) => {
     const started = start();
     const { cluster, producer, transactions } = started;
     const transaction = producer.transaction((tx) => {
@@ -337,7 +337,7 @@ describe("a locally rejected call", () => {
   it.each([
     ['a record', (tx: Transaction<Data, Data>) => tx.send({ topic: 't', value: 'late' })],
     ['offsets', (tx: Transaction<Data, Data>, consumer: Consumer) => tx.sendOffsets(consumer)],
-  ])("aborts the transaction if it is made during the commit: %s", async (_, send) => {
+  ])('aborts the transaction if it is made during the commit: %s', async (_, send) => {
     const started = start(2, { lingerMs: 50 });
     const { cluster, producer, transactions, view } = started;
     const consumer = new Consumer(view, { groupId: 'g', autoCommit: false });
@@ -352,7 +352,7 @@ describe("a locally rejected call", () => {
     expect(transactions.visible('t')).toEqual(['b']);
   });
 
-  it("is also reported for offsets", async () => {
+  it('is also reported for offsets', async () => {
     const started = start(2, { maxBlockMs: 2_000 });
     const { cluster, producer, transactions, view } = started;
     const consumer = new Consumer(view, { groupId: 'g' });
@@ -370,7 +370,7 @@ describe("a locally rejected call", () => {
     expect(transactions.visible('t')).toEqual(['b']);
   });
 
-  it("does not affect the next transaction if the function aborted its own", async () => {
+  it('does not affect the next transaction if the function aborted its own', async () => {
     const started = start();
     const { cluster, producer } = started;
     const transaction = producer.transaction(async (tx) => {
@@ -381,7 +381,7 @@ describe("a locally rejected call", () => {
     expect(await write(started, 'b')).toBeUndefined();
   });
 
-  it("prevents a commit without the records that close discarded", async () => {
+  it('prevents a commit without the records that close discarded', async () => {
     const started = start();
     await write(started, 'a');
     const { cluster, producer, transactions } = started;
@@ -394,7 +394,7 @@ describe("a locally rejected call", () => {
     expect(transactions.offsets.size).toBe(0);
   });
 
-  it("causes no unhandled rejection during the abort", async () => {
+  it('causes no unhandled rejection during the abort', async () => {
     const started = start();
     const { cluster, producer } = started;
     const failure = new Error('no answer');
@@ -410,7 +410,7 @@ describe("a locally rejected call", () => {
     expect(await cluster.until(outcome(transaction))).toBe(failure);
   });
 
-  it("outside a transaction does not affect the next one", async () => {
+  it('outside a transaction does not affect the next one', async () => {
     const started = start();
     await write(started, 'a');
     await outcome(started.producer.send({ topic: 't', value: large }));
@@ -418,7 +418,7 @@ describe("a locally rejected call", () => {
   });
 });
 
-it("a closed producer reports that it is closed", async () => {
+it('a closed producer reports that it is closed', async () => {
   const started = start();
   const { cluster, producer } = started;
   const within = producer.transaction(async (tx) => {
@@ -429,8 +429,8 @@ it("a closed producer reports that it is closed", async () => {
   await expect(producer.transaction(() => {})).rejects.toThrow('the producer is closed');
 });
 
-describe("the Java-style methods", () => {
-  it("run a transaction step by step", async () => {
+describe('the Java-style methods', () => {
+  it('run a transaction step by step', async () => {
     const { cluster, producer, transactions } = start();
     await cluster.until(producer.initTransactions());
     producer.beginTransaction();
@@ -445,7 +445,7 @@ describe("the Java-style methods", () => {
     expect(transactions.offsets).toEqual(new Map([['t-1', 7]]));
   });
 
-  it("reject calls in the wrong state", async () => {
+  it('reject calls in the wrong state', async () => {
     const { cluster, producer } = start();
     expect(() => producer.beginTransaction()).toThrow('the producer is not ready for transactions');
     await cluster.until(producer.initTransactions());
@@ -473,7 +473,7 @@ describe("the Java-style methods", () => {
     expect(transactions.visible('t')).toEqual(['b']);
   });
 
-  it("do not abort a transaction that may be committed", async () => {
+  it('do not abort a transaction that may be committed', async () => {
     const { cluster, producer, transactions } = start(2, { maxBlockMs: 5_000 });
     await cluster.until(producer.initTransactions());
     producer.beginTransaction();
@@ -493,7 +493,7 @@ describe("the Java-style methods", () => {
   });
 });
 
-it("a transaction ends once, whatever is called while it ends", async () => {
+it('a transaction ends once, whatever is called while it ends', async () => {
   const { cluster, producer, transactions } = start();
   const others: Promise<unknown>[] = [];
   let ends = 0;
@@ -507,7 +507,7 @@ it("a transaction ends once, whatever is called while it ends", async () => {
   expect(transactions.visible('t')).toEqual(['a']);
 });
 
-it("a batch with an unknown outcome at the abort does not affect the next transaction", async () => {
+it('a batch with an unknown outcome at the abort does not affect the next transaction', async () => {
   const { cluster, producer, transactions } = start(1);
   await cluster.until(producer.transaction((tx) => void tx.send({ topic: 't', partition: 0, value: 'a' })));
   cluster.latencyMs = 50;
@@ -526,7 +526,7 @@ it("a batch with an unknown outcome at the abort does not affect the next transa
   expect(transactions.visible('t').toSorted()).toEqual(['a', 'b']);
 });
 
-it("rejected offsets need no new epoch, which brokers before Kafka 2.5 cannot provide", async () => {
+it('rejected offsets need no new epoch, which brokers before Kafka 2.5 cannot provide', async () => {
   const started = start(0);
   started.cluster.newest.set('InitProducerId', 2);
   started.transactions.refusals.set('TxnOffsetCommit', [ErrorCode.GROUP_AUTHORIZATION_FAILED]);
@@ -537,7 +537,7 @@ it("rejected offsets need no new epoch, which brokers before Kafka 2.5 cannot pr
   expect(await write(started, 'b')).toBeUndefined();
 });
 
-it("closing aborts an open transaction", async () => {
+it('closing aborts an open transaction', async () => {
   const { cluster, producer, transactions } = start();
   await cluster.until(producer.initTransactions());
   producer.beginTransaction();
@@ -547,7 +547,7 @@ it("closing aborts an open transaction", async () => {
   expect(transactions.visible('t')).toEqual([]);
 });
 
-it("a consumer with autoCommit is rejected", async () => {
+it('a consumer with autoCommit is rejected', async () => {
   const { cluster, producer, view } = start();
   const consumer = new Consumer(view, { groupId: 'g' });
   open.push(consumer);
@@ -555,7 +555,7 @@ it("a consumer with autoCommit is rejected", async () => {
   expect(await cluster.until(outcome(transaction))).toMatchObject({ hint: 'create it with autoCommit: false' });
 });
 
-it("releases a closed consumer and its records for garbage collection", async () => {
+it('releases a closed consumer and its records for garbage collection', async () => {
   const started = start();
   const { cluster, producer, view } = started;
   const copy = async () => {

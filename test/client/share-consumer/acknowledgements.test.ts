@@ -11,7 +11,7 @@ const recordsAt = (...offsets: number[]) => offsets.map((offset) => ({ offset })
 const batchesOf = (delivery: Delivery) => acknowledgementBatches(delivery.take() as Acknowledgements);
 
 describe('Delivery', () => {
-  it("encodes one type for uniform offsets, and one per offset for mixed ones", () => {
+  it('encodes one type for uniform offsets, and one per offset for mixed ones', () => {
     const delivery = new Delivery(WHERE, 1, recordsAt(5, 6, 7, 10, 11));
     delivery.acknowledge(10, 'release');
     delivery.acceptOpen();
@@ -22,7 +22,7 @@ describe('Delivery', () => {
     expect(delivery.take()).toBeUndefined();
   });
 
-  it("keeps unacknowledged offsets, and uses the last acknowledgement", () => {
+  it('keeps unacknowledged offsets, and uses the last acknowledgement', () => {
     const delivery = new Delivery(WHERE, 1, recordsAt(1, 2, 3));
     delivery.acknowledge(2, 'accept');
     delivery.acknowledge(2, 'reject');
@@ -33,7 +33,7 @@ describe('Delivery', () => {
     expect(delivery.acknowledge(3, 'accept')).toBe(true);
   });
 
-  it("acknowledges gaps as gaps, and returns the renewed records", () => {
+  it('acknowledges gaps as gaps, and returns the renewed records', () => {
     const delivery = new Delivery(WHERE, 1);
     delivery.add(1);
     delivery.add(2, 'gap');

@@ -18,7 +18,7 @@ function answer(records: Buffer, ...ranges: readonly (readonly [number, number])
 }
 
 describe('deliver', () => {
-  it("returns only the acquired records of a batch", () => {
+  it('returns only the acquired records of a batch', () => {
     const records = Buffer.concat([batch(0, 'a', 'b', 'c'), batch(3, 'd', 'e')]);
     const { delivery, error } = deliver(WHERE, 1, answer(records, [1, 1], [3, 3]), PLAIN);
     expect(delivery.records.map(({ offset, value }) => [offset, String(value)])).toEqual([
@@ -28,7 +28,7 @@ describe('deliver', () => {
     expect(error).toBeUndefined();
   });
 
-  it("rejects a corrupt batch, and releases the records after it", () => {
+  it('rejects a corrupt batch, and releases the records after it', () => {
     const corrupt = batch(1, 'b', 'c');
     corrupt[corrupt.length - 1] = 0xff;
     const records = Buffer.concat([batch(0, 'a'), corrupt, batch(3, 'd')]);

@@ -11,8 +11,8 @@ beforeAll(async () => {
 
 afterAll(() => broker?.stop());
 
-describe("a share consumer from the public API", () => {
-  it("receives records from a broker, and closes with its client", async () => {
+describe('a share consumer from the public API', () => {
+  it('receives records from a broker, and closes with its client', async () => {
     const client = connect({ bootstrapServers: broker.bootstrapServers });
     const admin = createAdmin({ 'bootstrap.servers': broker.bootstrapServers });
     const resource = { type: ResourceType.group, name: 'workers' };

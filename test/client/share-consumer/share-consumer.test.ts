@@ -40,7 +40,7 @@ describe('ShareConsumer', () => {
     expect(group.members.size).toBe(0);
   });
 
-  it("sends explicit acknowledgements, and requires them before the next poll", async () => {
+  it('sends explicit acknowledgements, and requires them before the next poll', async () => {
     const { fake, group, consumer, outcomes, poll } = start([3], { acknowledgement: 'explicit' });
     const [a, b, c] = (await poll()) as unknown as [ShareRecord, ShareRecord, ShareRecord];
     await expect(consumer.poll(0)).rejects.toThrow('not acknowledged');
@@ -84,7 +84,7 @@ describe('ShareConsumer', () => {
     },
   );
 
-  it("returns renewed records again", async () => {
+  it('returns renewed records again', async () => {
     const { group, consumer, poll } = start([2], { acknowledgement: 'explicit' });
     for (const record of await poll()) consumer.acknowledge(record, record.offset === 0 ? 'renew' : 'accept');
     const again = await poll();
@@ -103,7 +103,7 @@ describe('ShareConsumer', () => {
     expect(group.partitions[0]?.states).toEqual([1, 0, 1]);
   });
 
-  it("opens a new session when a broker has lost it, and reports the lost acknowledgements", async () => {
+  it('opens a new session when a broker has lost it, and reports the lost acknowledgements', async () => {
     const { group, outcomes, poll } = start([6]);
     await poll();
     group.sessions.clear();
@@ -113,7 +113,7 @@ describe('ShareConsumer', () => {
     ]);
   });
 
-  it("reads from all leaders, and rejoins when the coordinator has evicted it", async () => {
+  it('reads from all leaders, and rejoins when the coordinator has evicted it', async () => {
     const { fake, group, consumer, poll } = start([3, 3], {}, 2);
     const seen = new Set<string>();
     while (seen.size < 6) for (const { partition, offset } of await poll()) seen.add(`${partition}:${offset}`);
@@ -144,7 +144,7 @@ describe('ShareConsumer', () => {
     expect(group.members.size).toBe(1);
   });
 
-  it("releases unacknowledged records on unsubscribe, and can subscribe again", async () => {
+  it('releases unacknowledged records on unsubscribe, and can subscribe again', async () => {
     const { fake, group, consumer, poll } = start([3], { acknowledgement: 'explicit' });
     expect(consumer.acquisitionLockTimeoutMs).toBeUndefined();
     const [first] = await poll();
@@ -159,7 +159,7 @@ describe('ShareConsumer', () => {
     expect(offsets(await poll())).toEqual([1, 2]);
   });
 
-  it("leaves its group although a leader is unresponsive", async () => {
+  it('leaves its group although a leader is unresponsive', async () => {
     const { fake, group, consumer, poll } = start([1, 1], {}, 2);
     await poll();
     fake.fate = ({ broker }) => (broker === 2 ? 'hang' : 'answer');
@@ -169,7 +169,7 @@ describe('ShareConsumer', () => {
     expect(group.members.size).toBe(0);
   });
 
-  it("sends acknowledgements with a poll that returns records buffered from another broker", async () => {
+  it('sends acknowledgements with a poll that returns records buffered from another broker', async () => {
     const { fake, group, poll } = start([3, 3], {}, 2);
     const fetch = fake.answers.get('ShareFetch') as (request: FakeRequest) => object;
     fake.answers.set('ShareFetch', (request) => ({ ...fetch(request), waitMs: request.broker === 2 ? 50 : 0 }));
@@ -180,7 +180,7 @@ describe('ShareConsumer', () => {
     expect(group.partitions[0]?.states).toEqual([1, 1, 1]);
   });
 
-  it("backs off before fetching again from a recreated topic", async () => {
+  it('backs off before fetching again from a recreated topic', async () => {
     const { fake, group, poll } = start([1]);
     await poll();
     group.heartbeatIntervalMs = 60_000;
@@ -199,7 +199,7 @@ describe('ShareConsumer', () => {
     expect(fake.count('ShareFetch') - before).toBeLessThan(20);
   });
 
-  it("reads with a poll timeout of 0", async () => {
+  it('reads with a poll timeout of 0', async () => {
     const { fake, poll } = start([2]);
     const seen: number[] = [];
     for (let i = 0; i < 20 && seen.length < 2; i++) {
@@ -218,7 +218,7 @@ describe('ShareConsumer', () => {
     expect(offsets(await poll())).toEqual([0, 1]);
   });
 
-  it("retries with the next poll after an error", async () => {
+  it('retries with the next poll after an error', async () => {
     const { fake, poll } = start([2]);
     const heartbeat = fake.answers.get('ShareGroupHeartbeat') as (request: FakeRequest) => object;
     fake.answers.set('ShareGroupHeartbeat', () => refusedHeartbeat(ErrorCode.GROUP_AUTHORIZATION_FAILED));
@@ -227,7 +227,7 @@ describe('ShareConsumer', () => {
     expect(offsets(await poll())).toEqual([0, 1]);
   });
 
-  it("requests its assignment again after a failed heartbeat", async () => {
+  it('requests its assignment again after a failed heartbeat', async () => {
     const { fake, poll } = start([2]);
     await poll();
     const heartbeat = fake.answers.get('ShareGroupHeartbeat') as (request: FakeRequest) => object;
@@ -240,7 +240,7 @@ describe('ShareConsumer', () => {
     expect(told.slice(0, 2)).toEqual([null, ['jobs']]);
   });
 
-  it("fails immediately if the brokers do not support share groups", async () => {
+  it('fails immediately if the brokers do not support share groups', async () => {
     const { fake, poll } = start([1]);
     fake.answers.set('ShareGroupHeartbeat', () => refusedHeartbeat(ErrorCode.UNSUPPORTED_VERSION));
     await expect(poll()).rejects.toMatchObject({ code: ErrorCode.UNSUPPORTED_VERSION });

@@ -8,7 +8,7 @@ const [a, b, c] = [0, 1, 2].map((partition) => ({ topic: 't', topicId: 'AAAAAAAA
 ];
 
 describe('ShareSession', () => {
-  it("lists all partitions once, and then only the changes", () => {
+  it('lists all partitions once, and then only the changes', () => {
     const session = new ShareSession();
     expect(session.change([a, b])).toEqual({ epoch: 0, added: [a, b], forgotten: [] });
     session.answered();
@@ -17,7 +17,7 @@ describe('ShareSession', () => {
     expect(session.change([b, c])).toEqual({ epoch: 2, added: [c], forgotten: [a] });
   });
 
-  it("starts again when the broker has lost it", () => {
+  it('starts again when the broker has lost it', () => {
     const session = new ShareSession();
     session.change([a]);
     session.answered();

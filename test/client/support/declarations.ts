@@ -52,9 +52,14 @@ export function declarationOf(file: string, name: string): Declaration {
   if (kind !== 'class' && kind !== 'interface') return head;
   const body = rest.slice(0, rest.search(/^\}|\{\}$/m));
   const parent = kind === 'interface' ? /^[^{]*?\bextends (\w+)(?:<[\w, ]+>)? \{/.exec(body)?.[1] : undefined;
-  const inherited = parent === undefined || !isProjectInterface(file, parent) ? [] : declarationOf(file, parent).members;
+  const inherited =
+    parent === undefined || !isProjectInterface(file, parent) ? [] : declarationOf(file, parent).members;
   const members = [...body.matchAll(MEMBER)].map(({ 0: text, 1: doc, 2: member = '', index }) => {
-    return { name: member, doc: plainText(doc), ...signatureOf(body.slice(index + text.length), text.includes('get ')) };
+    return {
+      name: member,
+      doc: plainText(doc),
+      ...signatureOf(body.slice(index + text.length), text.includes('get ')),
+    };
   });
   // Of several overloads, the first carries the TSDoc and the last has all parameters.
   const overloads = Map.groupBy([...inherited, ...members], (member) => member.name);

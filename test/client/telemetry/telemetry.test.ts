@@ -74,7 +74,7 @@ describe('a client whose broker wants metrics', () => {
     expect(valuesOf(pushes()[1]).get('producer.record.send.rate')).toBeCloseTo(0.2, 1);
   });
 
-  it("sends deltas if the broker asks for them, and only the requested metrics", async () => {
+  it('sends deltas if the broker asks for them, and only the requested metrics', async () => {
     const { cluster, pushes } = await start({
       deltaTemporality: true,
       requestedMetrics: ['org.apache.kafka.producer.record.s'],
@@ -85,7 +85,7 @@ describe('a client whose broker wants metrics', () => {
     expect(told.map((values) => values.get('producer.record.send.total')).slice(0, 2)).toEqual([1, 0]);
   });
 
-  it("pushes once more on close, without waiting", async () => {
+  it('pushes once more on close, without waiting', async () => {
     const { cluster, view } = await start();
     await cluster.run(FIRST_MS + 100);
     view.close();
@@ -97,7 +97,7 @@ describe('a client whose broker wants metrics', () => {
     expect(valuesOf(last).get('producer.record.send.total')).toBe(1);
   });
 
-  it("reports the lag and the group of its consumers", async () => {
+  it('reports the lag and the group of its consumers', async () => {
     const { cluster, view, producer, pushes } = await start();
     const consumer = new Consumer(view, { groupId: 'g', autoCommit: false });
     consumer.assign([{ topic: 't', partition: 0, offset: 0 }]);
@@ -118,7 +118,7 @@ describe('a client whose broker wants metrics', () => {
   });
 });
 
-it("a client keeps only the final figures of closed consumers", async () => {
+it('a client keeps only the final figures of closed consumers', async () => {
   const { cluster, view, producer } = await start();
   const { participants } = view.reporter;
   await cluster.until(new Producer(view).close());
@@ -133,7 +133,7 @@ it("a client keeps only the final figures of closed consumers", async () => {
   expect([participants.takeIdleRatio('consumer'), participants.takeIdleRatio('consumer')]).toEqual([0.5, 0]);
 });
 
-it("an admin client reports its connections", async () => {
+it('an admin client reports its connections', async () => {
   const { cluster, view, pushes } = await start({ requestedMetrics: ['org.apache.kafka.admin.'] });
   view.telemetry.opened({ kind: 'admin.client', labels: {} });
   await cluster.run(FIRST_MS + SPREAD_MS, 100);
@@ -152,7 +152,7 @@ describe('the pushing of metrics', () => {
     ['UNKNOWN_SUBSCRIPTION_ID', 2],
     ['TELEMETRY_TOO_LARGE', 2],
     ['INVALID_RECORD', 1],
-  ] as const)("handles the response %s", async (name, questions) => {
+  ] as const)('handles the response %s', async (name, questions) => {
     const { cluster, pushes } = await start();
     cluster.answers.set('PushTelemetry', () => ({ errorCode: pushes().length === 1 ? ErrorCode[name] : 0 }));
     await cluster.run(FIRST_MS + SPREAD_MS + 3 * INTERVAL_MS, 100);
@@ -160,7 +160,7 @@ describe('the pushing of metrics', () => {
     expect(pushes().length > 1).toBe(questions > 1);
   });
 
-  it("continues on another connection when one is lost", async () => {
+  it('continues on another connection when one is lost', async () => {
     const { cluster, producer, pushes } = await start();
     await cluster.run(FIRST_MS + SPREAD_MS, 100);
     cluster.kill(1);
@@ -174,7 +174,7 @@ describe('the pushing of metrics', () => {
   it.each([
     ['the broker does not receive metrics', {}, true],
     ['the program does not want it', { metricsPush: false }, false],
-  ])("sends no request when %s", async (_why, settings, isRemoved) => {
+  ])('sends no request when %s', async (_why, settings, isRemoved) => {
     const { cluster, view } = await start({}, settings);
     if (isRemoved) for (const name of ['GetTelemetrySubscriptions', 'PushTelemetry']) cluster.answers.delete(name);
     await cluster.run(60_000, 1_000);
@@ -183,7 +183,7 @@ describe('the pushing of metrics', () => {
     expect(cluster.unanswered).toEqual([]);
   });
 
-  it("sends no request for a short-lived client", async () => {
+  it('sends no request for a short-lived client', async () => {
     const { cluster, view } = await start();
     view.close();
     await cluster.run(60_000, 1_000);
@@ -193,7 +193,7 @@ describe('the pushing of metrics', () => {
 });
 
 describe('the id of a client', () => {
-  it("is the one used for pushes, and is requested once", async () => {
+  it('is the one used for pushes, and is requested once', async () => {
     const { cluster, producer, pushes } = await start();
     expect(await cluster.until(clientInstanceId(producer))).toBe(ID);
     expect(await cluster.until(clientInstanceId({ admin: producer }))).toBe(ID);
@@ -202,7 +202,7 @@ describe('the id of a client', () => {
     expect(pushes()[0]).toMatchObject({ clientInstanceId: ID });
   });
 
-  it("is rejected if metrics push is disabled", async () => {
+  it('is rejected if metrics push is disabled', async () => {
     const silent = await start({}, { metricsPush: false });
     await expect(clientInstanceId(silent.producer)).rejects.toThrow('metrics push is disabled for this client');
     const { cluster, producer } = await start();

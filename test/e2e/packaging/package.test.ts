@@ -22,7 +22,7 @@ const lock = JSON.parse(read('package-lock.json')) as {
 };
 
 describe('the manifest', () => {
-  it("has exactly four exports", () => {
+  it('has exactly four exports', () => {
     expect(Object.keys(manifest.exports)).toEqual(['.', './client', './broker', './package.json']);
   });
 
@@ -34,7 +34,7 @@ describe('the manifest', () => {
     );
   });
 
-  it("pins exact versions", () => {
+  it('pins exact versions', () => {
     const all = { ...manifest.dependencies, ...manifest.optionalDependencies, ...manifest.devDependencies };
     expect(Object.entries(all).filter(([, version]) => !/^\d+\.\d+\.\d+$/.test(version))).toEqual([]);
   });
@@ -58,7 +58,7 @@ describe('the lock file', () => {
 });
 
 describe('the README', () => {
-  it("never suggests installing the npm name that belongs to another package", () => {
+  it('never suggests installing the npm name that belongs to another package', () => {
     expect(read('README.md')).not.toMatch(/npm (?:i|install|add)(?: -\S+)* kts\b|npx kts@/);
   });
 });

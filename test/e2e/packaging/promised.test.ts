@@ -31,7 +31,7 @@ describe.each(['d51729f', '7f3471f5'])('programs and scripts that worked with co
     expect(missing(promised.objects, today.objects)).toEqual([]);
   });
 
-  it("find every command with its options and their arity", () => {
+  it('find every command with its options and their arity', () => {
     expect(missing(promised.options, today.options)).toEqual([]);
   });
 
@@ -39,7 +39,7 @@ describe.each(['d51729f', '7f3471f5'])('programs and scripts that worked with co
     expect(missing(promised.exitCodes, today.exitCodes)).toEqual([]);
   });
 
-  it("would fail here if something were removed", () => {
+  it('would fail here if something were removed', () => {
     expect(missing({ a: ['x'], b: { '--c': 'none' } }, { a: [], b: { '--c': 'required' } })).toEqual([
       ' a x',
       ' b --c: none is now required',

@@ -36,16 +36,16 @@ describe('the package as a program uses it', () => {
     [{ properties: { 'log.dirs': ['data'] } }, 'property log.dirs must be a string, number or boolean'],
     // The node itself validates the number.
     [{ properties: { 'num.partitions': 0 } }, 'num.partitions'],
-  ])("rejects broker options %j", async (options, message) => {
+  ])('rejects broker options %j', async (options, message) => {
     await expect(startBroker(options as object)).rejects.toThrow(message);
   });
 
-  it("ignores an unrelated option when it starts a broker", async () => {
+  it('ignores an unrelated option when it starts a broker', async () => {
     await using broker = await startBroker({ retries: 3 } as object);
     expect(broker.bootstrapServers).toMatch(/:\d+$/);
   });
 
-  it("adds the topic or group to an error", async () => {
+  it('adds the topic or group to an error', async () => {
     const admin = client.admin;
     expect((await admin.deleteTopics(['none'])).get('none')).toMatchObject({
       errorName: 'UNKNOWN_TOPIC_OR_PARTITION',
@@ -73,7 +73,7 @@ describe('the package as a program uses it', () => {
     });
   }
 
-  it("stops the broker at the end of its block", async () => {
+  it('stops the broker at the end of its block', async () => {
     let address = '';
     {
       await using other = await startBroker();

@@ -161,7 +161,7 @@ async function lookAtFiles(): Promise<void> {
   expect((await run.kts(['profile', 'list', '--output', 'json'])).exitCode).toBe(0);
 }
 
-it("detects a planted secret", () => {
+it('detects a planted secret', () => {
   const [{ value } = { value: '' }] = run.secrets.slice(-1);
   for (const text of [value, Buffer.from(`\0admin\0${value}`).toString('base64'), encodeURIComponent(`${value} `)]) {
     expect(leaksIn(`… ${text} …`)).toEqual(['the password of a profile']);
@@ -169,7 +169,7 @@ it("detects a planted secret", () => {
   expect(run.secrets.length).toBeGreaterThan(14);
 });
 
-it("commands and programs print no secret", () => {
+it('commands and programs print no secret', () => {
   expect(run.said.length).toBeGreaterThan(20);
   expect(run.said.flatMap(([what, text]) => leaksIn(text).map((name) => `${what}: ${name}`))).toEqual([]);
 });
@@ -183,13 +183,13 @@ it("the node's log has no secret at any log level", () => {
   expect(leaksIn(text)).toEqual([]);
 });
 
-it("the process list has no secret", () => {
+it('the process list has no secret', () => {
   const node = ownProcesses().find(({ pid }) => pid === run.pid);
   expect(node?.words.join(' ')).toContain(run.path('server.properties'));
   expect(leaksIn(node?.words.join('\n') ?? '')).toEqual([]);
 });
 
-it("files that other users can read have no secret", () => {
+it('files that other users can read have no secret', () => {
   const files = [...run.readable()];
   expect(files.length).toBeGreaterThan(0);
   expect(files.flatMap((file) => leaksIn(fs.readFileSync(file, 'latin1')).map((name) => `${file}: ${name}`))).toEqual(

@@ -66,13 +66,13 @@ function read(fetched: FetchedPartition): string[] {
   return seen;
 }
 
-describe("reading fetched records", () => {
-  it("starts at the requested offset inside a batch", () => {
+describe('reading fetched records', () => {
+  it('starts at the requested offset inside a batch', () => {
     const fetched = chunk([batch({ from: 10, values: ['a', 'b', 'c'], compression: CODEC.gzip })], { offset: 11 });
     expect(read(fetched)).toEqual(['11=b', '12=c']);
   });
 
-  it("skips only aborted transactions and markers", () => {
+  it('skips only aborted transactions and markers', () => {
     const batches = [
       batch({ from: 0, values: ['kept'], producerId: 7, isTransactional: true }),
       batch({ from: 1, values: ['gone'], producerId: 8, isTransactional: true }),
@@ -90,7 +90,7 @@ describe("reading fetched records", () => {
     expect(read(chunk(batches))).toEqual(['0=kept', '1=gone', '2=plain', '4=again']);
   });
 
-  it("stops before an incomplete batch", () => {
+  it('stops before an incomplete batch', () => {
     const whole = batch({ from: 0, values: ['a'] });
     const cut = batch({ from: 1, values: ['b'] }).subarray(0, 40);
     const reader = new ChunkReader(chunk([whole, cut]), true);
@@ -99,7 +99,7 @@ describe("reading fetched records", () => {
     expect(reader.nextOffset).toBe(1);
   });
 
-  it("resumes where it stopped", () => {
+  it('resumes where it stopped', () => {
     const fetched = chunk([batch({ from: 0, values: ['a', 'b'] }), batch({ from: 2, values: ['c'], epoch: 4 })]);
     const next = visitRecords(fetched, true, () => false);
     expect(next).toBe(1);
@@ -111,13 +111,13 @@ describe("reading fetched records", () => {
     expect([reader.nextOffset, reader.leaderEpoch]).toEqual([3, 4]);
   });
 
-  it("advances past batches that yield no records", () => {
+  it('advances past batches that yield no records', () => {
     const reader = new ChunkReader(chunk([marker(0, 8, 'commit'), marker(1, 8, 'commit')]), true);
     expect(reader.next()).toBeUndefined();
     expect(reader.nextOffset).toBe(2);
   });
 
-  it("reports a corrupt batch unless checksums are disabled", () => {
+  it('reports a corrupt batch unless checksums are disabled', () => {
     const corrupt = batch({ from: 0, values: ['abc'] });
     corrupt[corrupt.length - 2] = 120;
     expect(() => read(chunk([corrupt]))).toThrow('corrupt batch of t-0 at offset 0');

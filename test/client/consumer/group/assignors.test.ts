@@ -15,7 +15,7 @@ function text(assignment: ReturnType<typeof range>): Record<string, string> {
 }
 
 describe('range', () => {
-  it("assigns contiguous ranges per topic, with the remainder to the first members", () => {
+  it('assigns contiguous ranges per topic, with the remainder to the first members', () => {
     const members = [member('b', 't', 'u'), member('a', 't', 'u')];
     expect(
       text(
@@ -30,11 +30,11 @@ describe('range', () => {
     ).toEqual({ a: 't0 t1 u0 u1', b: 't2 u2' });
   });
 
-  it("leaves some members without partitions if there are too few", () => {
+  it('leaves some members without partitions if there are too few', () => {
     expect(text(range([member('a', 't'), member('b', 't')], new Map([['t', 1]])))).toEqual({ a: 't0', b: '' });
   });
 
-  it("orders static members by instance id", () => {
+  it('orders static members by instance id', () => {
     const members = [
       { memberId: 'a', instanceId: 'z', topics: ['t'] },
       { memberId: 'b', instanceId: 'y', topics: ['t'] },
@@ -44,7 +44,7 @@ describe('range', () => {
 });
 
 describe('roundrobin', () => {
-  it("assigns the partitions of all topics in turn", () => {
+  it('assigns the partitions of all topics in turn', () => {
     const members = [member('a', 't', 'u'), member('b', 't', 'u')];
     expect(
       text(

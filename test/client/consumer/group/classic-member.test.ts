@@ -3,7 +3,7 @@ import { Consumer } from '../../../../src/client/consumer/consumer.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
 import { coordinate } from '../../support/fake-group.ts';
 
-it("retries soon if the coordinator dies silently during a join", async () => {
+it('retries soon if the coordinator dies silently during a join', async () => {
   const cluster = new FakeCluster();
   cluster.topic('t').partitions[0]!.log.write(['a']);
   coordinate(cluster);
@@ -16,7 +16,7 @@ it("retries soon if the coordinator dies silently during a join", async () => {
   consumer.abort();
 });
 
-it("keeps a new subscription after unsubscribe was called twice", async () => {
+it('keeps a new subscription after unsubscribe was called twice', async () => {
   const cluster = new FakeCluster();
   cluster.topic('t').partitions[0]!.log.write(['a']);
   coordinate(cluster);

@@ -46,7 +46,7 @@ function start() {
 const ownedIn = (body: FakeRequest['body']) => body.topicPartitions?.[0]?.partitions ?? null;
 
 describe('a consumer whose partitions the coordinator assigns', () => {
-  it("joins with its topics, and acknowledges its assignment", async () => {
+  it('joins with its topics, and acknowledges its assignment', async () => {
     const { group, consumer, events, poll } = start();
     await poll();
     expect(consumer.assignment.map(({ partition }) => partition)).toEqual([0, 1]);
@@ -57,7 +57,7 @@ describe('a consumer whose partitions the coordinator assigns', () => {
     expect(ownedIn(group.heard[1])).toEqual([0, 1]);
   });
 
-  it("revokes a partition before it reports the revocation", async () => {
+  it('revokes a partition before it reports the revocation', async () => {
     const { group, events, poll } = start();
     await poll();
     await poll();
@@ -81,7 +81,7 @@ describe('a consumer whose partitions the coordinator assigns', () => {
     expect(events).toEqual(['assigned 0,1', 'lost 0,1', 'assigned 0,1']);
   });
 
-  it("does not rejoin while it holds lost partitions, and keeps its old identity in transactions", async () => {
+  it('does not rejoin while it holds lost partitions, and keeps its old identity in transactions', async () => {
     const { fake, group, consumer, events, poll } = start();
     await poll();
     await poll();
@@ -108,7 +108,7 @@ describe('a consumer whose partitions the coordinator assigns', () => {
     expect(consumer.assignment).toHaveLength(2);
   });
 
-  it("receives its assignment even if the heartbeat that first carried it failed", async () => {
+  it('receives its assignment even if the heartbeat that first carried it failed', async () => {
     const { fake, group, consumer, poll } = start();
     await poll();
     await poll();
@@ -123,7 +123,7 @@ describe('a consumer whose partitions the coordinator assigns', () => {
     expect(consumer.assignment).toHaveLength(3);
   });
 
-  it("does not call listeners when the coordinator repeats the assignment", async () => {
+  it('does not call listeners when the coordinator repeats the assignment', async () => {
     const { fake, group, events, poll } = start();
     await poll();
     await poll();
@@ -138,7 +138,7 @@ describe('a consumer whose partitions the coordinator assigns', () => {
     expect(events).toEqual(['assigned 0,1']);
   });
 
-  it("retries with the next poll after an error", async () => {
+  it('retries with the next poll after an error', async () => {
     const { fake, consumer, poll } = start();
     const heartbeat = fake.answers.get('ConsumerGroupHeartbeat') as (request: FakeRequest) => object;
     fake.answers.set('ConsumerGroupHeartbeat', () => {
@@ -151,7 +151,7 @@ describe('a consumer whose partitions the coordinator assigns', () => {
     expect(consumer.assignment).toHaveLength(2);
   });
 
-  it("leaves the group on close", async () => {
+  it('leaves the group on close', async () => {
     const { fake, group, consumer, poll } = start();
     await poll();
     await fake.until(consumer.close());

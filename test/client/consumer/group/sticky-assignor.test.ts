@@ -43,7 +43,7 @@ describe('sticky', () => {
     ['u', 5],
   ]);
 
-  it("moves only the partitions that a new member needs", () => {
+  it('moves only the partitions that a new member needs', () => {
     const before = sticky([member('a', topics), member('b', topics)], counts);
     expect(sizes(before)).toEqual([6, 6]);
     const known = [...before].map(([id, list]) => member(id, topics, list));
@@ -65,7 +65,7 @@ describe('sticky', () => {
     expect(moved(before, after)).toBe(4);
   });
 
-  it("prefers the claim with the later generation, and ignores tied claims", () => {
+  it('prefers the claim with the later generation, and ignores tied claims', () => {
     const one = [{ topic: 't', partition: 0 }];
     const later = sticky([member('a', ['t'], one, 3), member('b', ['t'], one, 4)], new Map([['t', 1]]));
     expect(later.get('b')).toEqual(one);
@@ -73,7 +73,7 @@ describe('sticky', () => {
     expect(sizes(equal)).toEqual([0, 1]);
   });
 
-  it("is complete, balanced and stable for any members", () => {
+  it('is complete, balanced and stable for any members', () => {
     const subscription = fc.subarray(['t', 'u', 'v'], { minLength: 1 });
     fc.assert(
       fc.property(fc.array(subscription, { minLength: 1, maxLength: 7 }), fc.nat(9), (subscriptions, count) => {
@@ -101,7 +101,7 @@ describe('sticky', () => {
 });
 
 describe('cooperative-sticky', () => {
-  it("reassigns a partition only after its previous owner has revoked it", () => {
+  it('reassigns a partition only after its previous owner has revoked it', () => {
     const counts = new Map([['t', 4]]);
     const owned = [0, 1, 2, 3].map((partition) => ({ topic: 't', partition }));
     const first = cooperativeSticky([member('a', ['t'], owned), member('b', ['t'])], counts);
@@ -113,7 +113,7 @@ describe('cooperative-sticky', () => {
 });
 
 describe("user data in the format of Java's assignors", () => {
-  it("survives a round trip", () => {
+  it('survives a round trip', () => {
     const owned = [
       { topic: 'tä', partition: 3 },
       { topic: 'u', partition: 0 },
@@ -122,7 +122,7 @@ describe("user data in the format of Java's assignors", () => {
     expect(readGeneration(writeGeneration(9))).toEqual({ generation: 9 });
   });
 
-  it("is ignored if it cannot be parsed", () => {
+  it('is ignored if it cannot be parsed', () => {
     expect(readOwned(Buffer.from([0, 0, 0, 9, 0]))).toEqual({});
     expect(readGeneration(Buffer.alloc(2))).toEqual({});
   });
