@@ -1,7 +1,7 @@
-/** An invalid address of a broker. */
+/** The error for an invalid broker address. */
 import { EXIT, KtsError } from './kts-error.ts';
 
-/** `strictText` has the message in Kafka's words. */
+/** `strictText` is the message that Kafka's tools print. */
 export class AddressError extends KtsError {
   readonly strictText: string;
 

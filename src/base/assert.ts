@@ -1,6 +1,6 @@
 /**
- * Invariants of the engine. A failed assert is a bug: the node logs it and stops rather than corrupt a log.
- * Never used for bad input; that is answered with a KafkaError or a KtsError.
+ * Assertions of the engine's invariants. A failed assertion is a bug: the node logs it and stops rather than corrupt a
+ * log. Invalid input raises a KafkaError or a KtsError instead.
  */
 export class AssertionFailure extends Error {
   override readonly name = 'AssertionFailure';

@@ -1,16 +1,16 @@
 /**
- * Counts durations by size, for percentiles. Recording one costs an addition to an array element; all other arithmetic
- * is left to the reader. Eight buckets for each power of two keep a percentile within 7 % of the truth.
+ * A histogram of durations, for percentiles. Recording a value increments one array element; all other arithmetic
+ * happens on read. Eight buckets per power of two keep a percentile within 7% of the exact value.
  *
- * Percentiles cover the last five minutes, mostly as in Kafka. The buckets only ever grow; a reader subtracts an
- * earlier note of their content, so that several readers do not disturb each other.
+ * Percentiles cover the last five minutes, roughly as in Kafka. Counts are never reset: a reader subtracts an earlier
+ * sample of the buckets, so several readers do not interfere with each other.
  */
 
 const BUCKETS = 232;
 const WINDOW_MS = 5 * 60_000;
 const NOTE_EVERY_MS = 30_000;
 
-/** The content of the buckets at one time. */
+/** A copy of the bucket counts at one point in time. */
 interface Note {
   readonly atMs: number;
   readonly counts: Uint32Array;
@@ -22,19 +22,19 @@ export class Histogram {
   readonly #counts = new Uint32Array(BUCKETS);
   readonly #notes: Note[] = [];
 
-  /** Records whole microseconds, up to 17 minutes; longer durations count as that. */
+  /** Records a duration in whole microseconds. Durations above 17 minutes are clamped. */
   record(micros: number): void {
     const value = micros < 0 ? 0 : micros > MAX_MICROS ? MAX_MICROS : micros;
     this.count++;
     this.sumMicros += value;
     const index = bucketOf(value);
-    // A count may exceed 2^32 and wrap around; differences stay right.
+    // A count may wrap around at 2^32; differences remain correct.
     this.#counts[index] = (this.#counts[index] as number) + 1;
   }
 
   /**
-   * For each of the quantiles (ascending, between 0 and 1) the duration in milliseconds that so many of the last minutes'
-   * recordings did not exceed; empty where nothing was recorded in that time.
+   * Returns the duration in milliseconds at each quantile (ascending, between 0 and 1) of the recent window, or an
+   * empty array if nothing was recorded in the window.
    */
   quantiles(wanted: readonly number[], nowMs: number): number[] {
     const recent = this.#recent(nowMs);
@@ -52,7 +52,7 @@ export class Histogram {
     });
   }
 
-  /** The mean in milliseconds of the last minutes; null when nothing was recorded in that time. */
+  /** Returns the mean in milliseconds over the recent window, or null if nothing was recorded in it. */
   mean(nowMs: number): number | null {
     const recent = this.#recent(nowMs);
     const total = recent.reduce((sum, count) => sum + count, 0);
@@ -62,7 +62,7 @@ export class Histogram {
 
   #recent(nowMs: number): Uint32Array {
     const notes = this.#notes;
-    // Nothing was noted before the first reader, so that all recordings until then count as recent.
+    // There is no sample before the first read, so everything recorded until then counts as recent.
     if (notes.length === 0) notes.push({ atMs: nowMs, counts: new Uint32Array(BUCKETS) });
     while (notes.length > 1 && nowMs - (notes[1] as Note).atMs >= WINDOW_MS) notes.shift();
     const before = (notes[0] as Note).counts;
@@ -73,7 +73,7 @@ export class Histogram {
 
 const MAX_MICROS = 2 ** 30 - 1;
 
-/** Values up to 8 have a bucket each. */
+/** Values below 8 have one bucket each. */
 function bucketOf(micros: number): number {
   if (micros < 8) return micros;
   const exponent = 31 - Math.clz32(micros);

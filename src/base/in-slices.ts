@@ -1,6 +1,6 @@
 /**
- * Does asynchronous work for each item, a few at once: one after the other, hundreds of items take hundreds of round
- * trips. Resolves with the results in the order of the items.
+ * Runs an asynchronous function on each item with bounded concurrency; sequential calls would take hundreds of round
+ * trips for hundreds of items. Results are returned in the order of the items.
  */
 const SLICE = 16;
 

@@ -1,8 +1,10 @@
-/** IP addresses as bytes, 4 or 16, as an Envelope carries them. */
+/** Converts IP addresses between text and the 4 or 16 bytes that an Envelope request carries. */
 
 const MAPPED = [...new Array<number>(10).fill(0), 0xff, 0xff];
 
-/** Throws a RangeError when the text is no address. An IPv4 address within IPv6 (`::ffff:10.0.0.1`) has 4 bytes. */
+/**
+ * Throws a RangeError if the text is not an IP address. An IPv4-mapped IPv6 address (`::ffff:10.0.0.1`) yields 4 bytes.
+ */
 export function addressBytes(text: string): Uint8Array {
   if (!text.includes(':')) return ipv4Bytes(text);
   const [head = '', tail, beyond] = (text.split('%')[0] as string).split('::');
@@ -20,7 +22,7 @@ export function addressBytes(text: string): Uint8Array {
   return MAPPED.every((byte, index) => bytes[index] === byte) ? bytes.slice(12) : bytes;
 }
 
-/** The address as Java writes it and ACLs name it: without `::`. Text that is no address stays as it is. */
+/** Formats the address as Java does and as ACLs expect, without `::` compression. Other text is returned unchanged. */
 export function hostAddress(text: string): string {
   if (!text.includes(':')) return text;
   try {
@@ -30,7 +32,7 @@ export function hostAddress(text: string): string {
   }
 }
 
-/** For 4 or 16 bytes. */
+/** Formats an address of 4 or 16 bytes. */
 export function bytesToAddress(bytes: Uint8Array): string {
   if (bytes.length === 4) return bytes.join('.');
   const groups: string[] = [];
@@ -46,7 +48,7 @@ function ipv4Bytes(text: string): Uint8Array {
   return Uint8Array.from(parts, Number);
 }
 
-/** The last two groups may be written like an IPv4 address. */
+/** Parses IPv6 groups. The last two groups may be written as an IPv4 address. */
 function groupsOf(text: string): number[] {
   if (text === '') return [];
   return text.split(':').flatMap((group, index, all) => {

@@ -1,7 +1,7 @@
-/** ISO-8601 durations of days and less, as `by_duration:` of the offset resets has them. */
+/** Parses ISO 8601 durations in days or smaller units, as used by the `by_duration:` offset reset strategy. */
 const DURATION = /^([-+]?)P(?:([-+]?\d+)D)?(?:T(?:([-+]?\d+)H)?(?:([-+]?\d+)M)?(?:([-+]?\d+(?:\.\d*)?)S)?)?$/i;
 
-/** The form was checked before. */
+/** The caller must have validated the format. */
 export function isoDurationMs(text: string): number {
   const [, sign, days, hours, minutes, seconds] = DURATION.exec(text) ?? [];
   const inSeconds =

@@ -1,9 +1,9 @@
 /**
- * Errors for people: one line with the cause, one line with a hint, and an exit code. They are never sent over the wire
- * (that is KafkaError) and never mean a bug (that is a failed assert).
+ * User-facing errors: a one-line message, an optional hint and an exit code. They are never sent over the wire (see
+ * KafkaError) and never indicate a bug (see assert.ts).
  */
 export interface KtsErrorDetails {
-  /** One sentence on what to do; absent when the message already says it. */
+  /** One sentence on how to fix the problem. Omitted if the message already says so. */
   readonly hint?: string;
   /** The exit code of the process in default mode: see EXIT. */
   readonly exitCode?: number;

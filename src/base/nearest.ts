@@ -1,6 +1,6 @@
 /**
- * Finds the known word that a mistyped one probably stands for: the one with the fewest edits, where swapping two
- * neighbours counts as one.
+ * Finds the known word that a mistyped word most likely means: the one at the smallest edit distance, where a
+ * transposition of adjacent characters counts as one edit.
  */
 function distance(a: string, b: string, limit: number): number {
   if (Math.abs(a.length - b.length) > limit) return limit + 1;
@@ -29,7 +29,9 @@ function distance(a: string, b: string, limit: number): number {
   return above[b.length] as number;
 }
 
-/** Undefined when nothing is near: at most a third of the word may differ, and never more than four characters. */
+/**
+ * Returns undefined if no word is close enough. At most a third of the word, and at most four characters, may differ.
+ */
 export function nearestWord(word: string, known: Iterable<string>): string | undefined {
   const limit = Math.min(4, Math.floor(word.length / 3));
   let found: string | undefined;

@@ -1,19 +1,19 @@
 /**
- * Finds the next line break. A native search costs a call for each line, which for lines of a hundred bytes is more
- * than the search itself. Comparing sixteen bytes at a time in plain code takes two thirds of that time.
+ * Finds newlines in a buffer. A native search costs one call per line, which for 100-byte lines exceeds the cost of the
+ * search itself. Comparing 16 bytes at a time in JavaScript takes two thirds as long.
  */
 
 export class Newlines {
   readonly #buffer: Buffer;
   readonly #words: Int32Array;
 
-  /** The buffer begins at a multiple of four in its memory. */
+  /** The buffer's byte offset must be a multiple of four. */
   constructor(buffer: Buffer) {
     this.#buffer = buffer;
     this.#words = new Int32Array(buffer.buffer, buffer.byteOffset, buffer.length >> 2);
   }
 
-  /** The first newline at or behind `start`; there must be one. */
+  /** Returns the position of the first newline at or after `start`, which must exist. */
   next(start: number): number {
     const newline = 10;
     const newlines = 0x0a0a_0a0a;
@@ -26,12 +26,12 @@ export class Newlines {
     const last = words.length - 4;
     let word = at >> 2;
     for (; word <= last; word += 4) {
-      // A byte that was a newline is zero now.
+      // After the XOR, each newline byte is zero.
       const a = (words[word] as number) ^ newlines;
       const b = (words[word + 1] as number) ^ newlines;
       const c = (words[word + 2] as number) ^ newlines;
       const d = (words[word + 3] as number) ^ newlines;
-      // Borrowing from a zero sets its highest bit; a false alarm from the byte above one costs a look.
+      // Subtracting 1 from a zero byte sets its top bit. The borrow may also flag the next byte, which is harmless.
       const zeros =
         ((a - lowestBits) & ~a) | ((b - lowestBits) & ~b) | ((c - lowestBits) & ~c) | ((d - lowestBits) & ~d);
       if ((zeros & highestBits) !== 0) break;

@@ -1,13 +1,13 @@
 /**
- * Places replicas: they are striped over the racks and over the brokers of each rack, so that leaders and replicas
- * spread evenly and no rack holds two replicas of a partition while another has none. Fenced brokers come last within
- * their rack and never first in a partition. Only the starting points are random, and the order once every broker has
- * led.
+ * Replica placement. Replicas are striped across racks and across the brokers of each rack, so that leaders and
+ * replicas spread evenly and no rack holds two replicas of a partition while another holds none. Fenced brokers come
+ * last within their rack and are never a partition's first replica. Only the starting offsets are random, and the
+ * reshuffle after every broker has led once.
  *
- * The controller places new partitions with it, and `reassign-partitions` uses it to propose new assignments.
+ * The controller uses this to place new partitions, and `reassign-partitions` uses it to propose assignments.
  */
 
-/** Returns a whole number in [0, limit). */
+/** Returns an integer in [0, limit). */
 interface Dice {
   int(limit: number): number;
 }
@@ -24,8 +24,8 @@ export interface UsableBroker {
 }
 
 /**
- * The brokers of a rack in one state. Each partition takes them in turn, beginning one broker further than the
- * partition before.
+ * The fenced or the unfenced brokers of a rack. Each partition takes them in turn, starting one broker later than the
+ * previous partition.
  */
 class BrokerList {
   #ids: readonly number[];
@@ -42,7 +42,7 @@ class BrokerList {
     this.#ids = shuffled(this.#ids, random);
   }
 
-  /** Undefined when this partition (`round`) has all of the list's brokers. */
+  /** Returns undefined once the partition (`round`) has used every broker in the list. */
   next(round: number): number | undefined {
     if (this.#ids.length === 0) return undefined;
     if (this.#round !== round) {
@@ -89,9 +89,7 @@ class RackList {
     this.#offset = random.int(this.#racks.length);
   }
 
-  /**
-   * The replicas of one partition. At least one broker must be unfenced, and there must be as many brokers as replicas.
-   */
+  /** Returns the replicas of one partition. Requires an unfenced broker and at least `replicationFactor` brokers. */
   place(replicationFactor: number): number[] {
     if (this.#round > 0 && this.#round % this.#unfencedCount === 0 && this.#unfencedCount > 1) this.#shuffle();
     const count = this.#racks.length;
@@ -125,7 +123,7 @@ class RackList {
   }
 }
 
-/** Why these brokers cannot take the partitions, in Kafka's words. */
+/** Returns Kafka's error message if the replicas cannot be placed on these brokers. */
 export function placementRefusal(brokers: readonly UsableBroker[], replicationFactor: number): string | undefined {
   if (replicationFactor <= 0) {
     return `Invalid replication factor ${replicationFactor}: the replication factor must be positive.`;
@@ -142,7 +140,7 @@ export function placementRefusal(brokers: readonly UsableBroker[], replicationFa
   return undefined;
 }
 
-/** The replicas of each partition, the preferred leader first. The caller has checked `placementRefusal`. */
+/** Returns the replicas of each partition, preferred leader first. The caller must check `placementRefusal` first. */
 export function placeOnBrokers(brokers: readonly UsableBroker[], random: Dice, spec: PlacementSpec): number[][] {
   const racks = new RackList(brokers, random);
   return Array.from({ length: spec.partitions }, () => racks.place(spec.replicationFactor));

@@ -1,4 +1,6 @@
-/** What a total grows by per second, over about the last minute. It is looked at now and then: no timer keeps notes between. */
+/**
+ * The per-second rate of a growing total over about the last minute. It samples only when read, so it needs no timer.
+ */
 const WINDOW_MS = 60_000;
 const NOTE_EVERY_MS = 10_000;
 
@@ -10,12 +12,12 @@ interface Note {
 export class RecentRate {
   readonly #notes: Note[];
 
-  /** The total was 0 at that time. */
+  /** `startMs` is the time at which the total was 0. */
   constructor(startMs: number) {
     this.#notes = [{ atMs: startMs, total: 0 }];
   }
 
-  /** Null before any time has passed. */
+  /** Returns null if no time has passed. */
   perSecond(total: number, nowMs: number): number | null {
     const notes = this.#notes;
     while (notes.length > 1 && nowMs - (notes[1] as Note).atMs >= WINDOW_MS) notes.shift();

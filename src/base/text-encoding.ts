@@ -1,5 +1,5 @@
 /**
- * Detects the encoding of a text file: editors and shells of Windows write a byte-order mark, or UTF-16. The mark is
+ * Detects the encoding of a text file. Windows editors and shells may write a byte-order mark or UTF-16. The mark is
  * never part of the text.
  */
 
@@ -8,7 +8,7 @@ export interface TextMark {
   readonly size: number;
 }
 
-/** The byte-order mark at the beginning, if there is one. */
+/** Returns the leading byte-order mark, if any. */
 export function textMark(bytes: Uint8Array): TextMark | undefined {
   const [first, second, third] = bytes;
   if (first === 0xef && second === 0xbb && third === 0xbf) return { encoding: 'UTF-8', size: 3 };
@@ -18,8 +18,8 @@ export function textMark(bytes: Uint8Array): TextMark | undefined {
 }
 
 /**
- * UTF-16 without a mark is recognised when the text begins with two ASCII characters: no other text has a zero beside
- * each of them.
+ * Detects UTF-16 without a byte-order mark if the text starts with two ASCII characters; no other encoding pairs each
+ * with a zero byte.
  */
 export function looksLikeUtf16(bytes: Uint8Array): TextMark['encoding'] | undefined {
   const isPlain = (byte = 0) => byte === 9 || byte === 10 || byte === 13 || (byte >= 0x20 && byte < 0x7f);
@@ -29,7 +29,7 @@ export function looksLikeUtf16(bytes: Uint8Array): TextMark['encoding'] | undefi
   return undefined;
 }
 
-/** The text of a configuration, in the encoding that its beginning shows, else in `otherwise`. */
+/** Decodes a configuration file in the detected encoding, or in `otherwise` if none is detected. */
 export function decodeText(bytes: Uint8Array, otherwise: 'utf8' | 'latin1'): string {
   const mark = textMark(bytes);
   const encoding = mark?.encoding ?? looksLikeUtf16(bytes);

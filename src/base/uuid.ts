@@ -1,12 +1,12 @@
 /**
- * Kafka's Uuid: 16 bytes, printed as 22 characters of unpadded base64url. In this code a uuid is always that
- * printed string: it compares, serves as a map key, and needs no object.
+ * Kafka's Uuid: 16 bytes, printed as 22 characters of unpadded base64url. kts always represents a UUID as that string,
+ * which can be compared and used as a map key without allocating an object.
  */
 export type Uuid = string;
 
-/** No id: (0, 0). As a directory id it means MIGRATING. */
+/** (0, 0): no id. As a directory id, it means MIGRATING. */
 export const ZERO_UUID: Uuid = 'AAAAAAAAAAAAAAAAAAAAAA';
-/** (0, 1): the id of the topic `__cluster_metadata`; as a directory id UNASSIGNED. */
+/** (0, 1): the id of the `__cluster_metadata` topic. As a directory id, it means UNASSIGNED. */
 export const METADATA_TOPIC_ID: Uuid = 'AAAAAAAAAAAAAAAAAAAAAQ';
 export const UNASSIGNED_DIR: Uuid = METADATA_TOPIC_ID;
 export const MIGRATING_DIR: Uuid = ZERO_UUID;
@@ -50,7 +50,7 @@ export function uuidToBytes(uuid: Uuid, target: Uint8Array, position = 0): void 
   target[at] = ((VALUE_OF[uuid.charCodeAt(20)] as number) << 2) | ((VALUE_OF[uuid.charCodeAt(21)] as number) >>> 4);
 }
 
-/** True for the canonical text of 16 bytes. */
+/** Reports whether the text is the canonical encoding of 16 bytes. */
 export function isUuid(text: string): boolean {
   if (text.length !== 22) return false;
   for (let i = 0; i < 22; i++) {
@@ -60,7 +60,9 @@ export function isUuid(text: string): boolean {
   return ((VALUE_OF[text.charCodeAt(21)] as number) & 15) === 0;
 }
 
-/** A random id as Kafka makes them: version 4 bits, not one of the 100 reserved ids, not beginning with a dash. */
+/**
+ * Returns a random id as Kafka generates it: version 4, not one of the 100 reserved ids, and without a leading dash.
+ */
 export function randomUuid(randomBytes: (size: number) => Uint8Array): Uuid {
   for (;;) {
     const bytes = randomBytes(16);

@@ -1,17 +1,16 @@
 /**
- * Protocol-buffer varints as Kafka uses them: unsigned (compact lengths, tags), zig-zag of 32 bits (record framing) and
- * zig-zag of 64 bits (record timestamps, as a number).
+ * Protocol Buffers varints as Kafka uses them: unsigned (compact lengths, tags), 32-bit zigzag (record framing) and
+ * 64-bit zigzag (record timestamps, as a JavaScript number).
  *
- * A read reports where it ended in `varintEnd`, so that it allocates nothing. -1 means that the bytes are no valid
- * varint: they are cut off at `end`, longer than the width allows, or, for 64 bits, beyond the safe integers. The
- * returned value is then 0. Callers must check `varintEnd` before they use the value. As in Kafka, overlong encodings
- * of a small value are accepted.
+ * To avoid allocation, a read stores its end position in `varintEnd`. That is -1, and the returned value 0, if the
+ * varint is truncated at `end`, too long for its width, or (for 64 bits) outside the safe integer range. Callers must
+ * check `varintEnd` before using the value. As in Kafka, overlong encodings of small values are accepted.
  */
 
-/** Position after the varint read last, or -1. */
+/** The position after the most recently read varint, or -1 if it was invalid. */
 export let varintEnd = 0;
 
-/** 0 … 2^32-1, at most five bytes. */
+/** Reads a value in [0, 2^32-1] from at most five bytes. */
 export function readUnsignedVarint(bytes: Uint8Array, at: number, end: number): number {
   let value = 0;
   let shift = 0;
@@ -30,20 +29,20 @@ export function readUnsignedVarint(bytes: Uint8Array, at: number, end: number): 
   return 0;
 }
 
-/** Zig-zag, -2^31 … 2^31-1. */
+/** Reads a zigzag value in [-2^31, 2^31-1]. */
 export function readVarint(bytes: Uint8Array, at: number, end: number): number {
   const raw = readUnsignedVarint(bytes, at, end);
   return (raw >>> 1) ^ -(raw & 1);
 }
 
-/** Zig-zag of 64 bits, at most ten bytes, within the safe integers. */
+/** Reads a 64-bit zigzag value from at most ten bytes. The value must be a safe integer. */
 export function readVarlong(bytes: Uint8Array, at: number, end: number): number {
   let low = 0;
   let high = 0;
   let i = at;
   for (let n = 0; n < 10 && i < end; n++) {
     const byte = bytes[i++] as number;
-    // Four bytes fill the low 28 bits; the rest is summed as a multiple of 2^28, which stays exact up to 2^53 of it.
+    // The first four bytes hold the low 28 bits. The rest is summed in units of 2^28, which is exact up to 2^53 units.
     if (n < 4) low |= (byte & 0x7f) << (7 * n);
     else high += (byte & 0x7f) * 2 ** (7 * (n - 4));
     if (byte < 0x80) return n === 9 && byte > 1 ? notAVarint() : unzigzag(low, high, i);
@@ -66,7 +65,7 @@ function notAVarint(): number {
   return 0;
 }
 
-/** Writes 0 … 2^32-1; returns the position after it. The target must have room for five bytes. */
+/** Writes a value in [0, 2^32-1] and returns the position after it. The target must have room for five bytes. */
 export function writeUnsignedVarint(target: Uint8Array, at: number, value: number): number {
   let rest = value >>> 0;
   let i = at;
@@ -78,15 +77,17 @@ export function writeUnsignedVarint(target: Uint8Array, at: number, value: numbe
   return i;
 }
 
-/** Writes the zig-zag of -2^31 … 2^31-1; returns the position after it. */
+/** Writes a zigzag value in [-2^31, 2^31-1] and returns the position after it. */
 export function writeVarint(target: Uint8Array, at: number, value: number): number {
   return writeUnsignedVarint(target, at, (value << 1) ^ (value >> 31));
 }
 
-/** Writes the zig-zag of a safe integer; returns the position after it. The target must have room for ten bytes. */
+/**
+ * Writes a safe integer in zigzag encoding and returns the position after it. The target must have room for ten bytes.
+ */
 export function writeVarlong(target: Uint8Array, at: number, value: number): number {
   if (value >= -0x40000000 && value < 0x40000000) return writeVarint(target, at, value);
-  // The zig-zag, split at bit 28: 2v for v >= 0 and -2v-1 below, without leaving the exact integers.
+  // Compute the zigzag value (2v if v >= 0, else -2v-1) in two parts, split at bit 28, to stay within safe integers.
   const half = value < 0 ? -value - 1 : value;
   let low = (half % 2 ** 27) * 2 + (value < 0 ? 1 : 0);
   let high = Math.floor(half / 2 ** 27);
@@ -103,7 +104,7 @@ export function writeVarlong(target: Uint8Array, at: number, value: number): num
   return i;
 }
 
-/** Bytes that `writeUnsignedVarint` writes. */
+/** Returns the number of bytes that `writeUnsignedVarint` writes. */
 export function unsignedVarintSize(value: number): number {
   const raw = value >>> 0;
   if (raw < 0x80) return 1;
@@ -112,12 +113,12 @@ export function unsignedVarintSize(value: number): number {
   return raw < 0x1000_0000 ? 4 : 5;
 }
 
-/** Bytes that `writeVarint` writes. */
+/** Returns the number of bytes that `writeVarint` writes. */
 export function varintSize(value: number): number {
   return unsignedVarintSize((value << 1) ^ (value >> 31));
 }
 
-/** Bytes that `writeVarlong` writes. */
+/** Returns the number of bytes that `writeVarlong` writes. */
 export function varlongSize(value: number): number {
   if (value >= -0x40000000 && value < 0x40000000) return varintSize(value);
   const half = value < 0 ? -value - 1 : value;

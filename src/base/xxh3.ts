@@ -1,6 +1,6 @@
 /**
- * XXH3 with 64 bits, seed 0 and the standard secret (github.com/Cyan4973/xxHash, doc/xxhash_spec.md). Kafka's group
- * coordinator recognises changed topics by it.
+ * 64-bit XXH3 with seed 0 and the default secret (github.com/Cyan4973/xxHash, doc/xxhash_spec.md). Kafka's group
+ * coordinator uses it to detect topic changes.
  */
 const MASK = (1n << 64n) - 1n;
 const LOW = 0xffffffffn;
@@ -57,7 +57,7 @@ function avalanche(value: bigint): bigint {
   return mixed ^ (mixed >> 32n);
 }
 
-/** The finish of XXH64, which XXH3 uses for the shortest inputs. */
+/** The final mix of XXH64, which XXH3 uses for the shortest inputs. */
 function avalanche64(value: bigint): bigint {
   let mixed = ((value ^ (value >> 33n)) * PRIME64_2) & MASK;
   mixed = ((mixed ^ (mixed >> 29n)) * PRIME64_3) & MASK;
@@ -89,7 +89,7 @@ function mix16(input: Buffer, at: number, secretAt: number): bigint {
   return fold(read(input, at) ^ secret(secretAt), read(input, at + 8) ^ secret(secretAt + 8));
 }
 
-/** Pairs of 16 bytes from both ends towards the middle. */
+/** Mixes pairs of 16-byte blocks taken from both ends of the input. */
 function upTo128(input: Buffer): bigint {
   const { length } = input;
   let sum = BigInt(length) * PRIME64_1;

@@ -1,9 +1,9 @@
-/** The ACLs of an image, which holds Kafka's records as they came, and what a delta changes of them. */
+/** Reads the ACLs of an image, which stores Kafka's records verbatim, and the ACL changes of a delta. */
 import type { MetadataDelta } from './delta.ts';
 import type { MetadataImage } from './image.ts';
 import type { MetadataRecord } from './records.ts';
 
-/** An AccessControlEntryRecord. The numbers are those of `security/authorizer/acl`. */
+/** An AccessControlEntryRecord. Its numeric codes are defined in `security/authorizer/acl`. */
 export type StoredAcl = Extract<MetadataRecord, { type: 'accessControlEntry' }>['value'];
 
 function aclOf(record: MetadataRecord | undefined): StoredAcl | null {
@@ -17,7 +17,7 @@ export function* storedAcls({ acls }: MetadataImage): Generator<StoredAcl> {
   }
 }
 
-/** What each id stands for now; null where the ACL is gone. */
+/** Yields each changed ACL by id, with null for a removed ACL. */
 export function* changedAcls({ verbatim }: MetadataDelta): Generator<readonly [id: string, acl: StoredAcl | null]> {
   for (const [id, record] of verbatim.acls) yield [id, aclOf(record)];
 }

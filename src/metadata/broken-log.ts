@@ -1,4 +1,7 @@
-/** The error for a record that contradicts those before it: the metadata log or a snapshot is broken. */
+/**
+ * Returns the error for a record that contradicts earlier records, which means that the metadata log or a snapshot is
+ * corrupt.
+ */
 import { KtsError } from '../base/kts-error.ts';
 
 export function brokenLog(what: string): KtsError {

@@ -1,4 +1,6 @@
-/** Replay of the records that register, fence and remove brokers, and that register and remove controllers. */
+/**
+ * Replays the records that register, fence and unregister brokers, and those that register and unregister controllers.
+ */
 import type { RegisterBrokerRecord, RegisterControllerRecord } from '../protocol/records/metadata.ts';
 import { brokenLog } from './broken-log.ts';
 import type { MetadataDelta } from './delta.ts';

@@ -1,13 +1,13 @@
 /**
- * The quotas of clients in an image (KIP-546): limits by name for an entity, which is a user, a client id, both together,
- * or an address. The image holds Kafka's records as they came; this reads them.
+ * Reads client quotas (KIP-546) from an image, which stores Kafka's records verbatim. A quota is a named limit for an
+ * entity: a user, a client id, a user and client id pair, or an IP address.
  */
 import type { MetadataDelta } from './delta.ts';
 import type { VerbatimRecords } from './image.ts';
 import type { MetadataRecord } from './records.ts';
 import { quotaKey } from './verbatim-replay.ts';
 
-/** One part of an entity. A null name stands for all that have no quota of their own. */
+/** One component of an entity. A null name means the default for that entity type. */
 export interface QuotaEntityPart {
   readonly entityType: string;
   readonly entityName: string | null;
@@ -18,7 +18,7 @@ export interface EntityQuotas {
   readonly values: ReadonlyMap<string, number>;
 }
 
-/** Null removes the quota. */
+/** A null value removes the quota. */
 export interface QuotaChange {
   readonly entity: readonly QuotaEntityPart[];
   readonly key: string;
@@ -29,7 +29,7 @@ function quotaOf(record: MetadataRecord | undefined) {
   return record?.type === 'clientQuota' ? record.value : undefined;
 }
 
-/** Undefined when the entity has no quota of this name. */
+/** Returns undefined if the entity has no quota with this key. */
 export function clientQuotaOf(
   quotas: VerbatimRecords,
   entity: readonly QuotaEntityPart[],
@@ -55,7 +55,7 @@ export function clientQuotasByEntity(quotas: VerbatimRecords): EntityQuotas[] {
   return [...byEntity.values()];
 }
 
-/** What a delta changes, in the order of its records. */
+/** Returns the quota changes of a delta in record order. */
 export function clientQuotaChanges({ base, verbatim }: MetadataDelta): QuotaChange[] {
   const changes: QuotaChange[] = [];
   for (const [id, record] of verbatim.clientQuotas) {

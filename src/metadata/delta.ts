@@ -1,9 +1,9 @@
 /**
- * The changes of a run of metadata records: replay collects them over a base image, and `apply` gives the next image.
- * The base is not modified. Brokers read from the delta what they have to react to.
+ * The changes made by a sequence of metadata records. Replay accumulates them on top of a base image without modifying
+ * it, and `apply` produces the next image. Brokers read the delta to find out what they must react to.
  *
- * A record that contradicts the image, such as a change of an unknown partition, means a broken log: replay throws,
- * because the node must not continue with a state that is known to be wrong.
+ * A record that contradicts the image, such as a change to an unknown partition, means that the log is corrupt. Replay
+ * then throws, because the node must not continue with state that is known to be wrong.
  */
 
 import type { Uuid } from '../base/uuid.ts';
@@ -27,7 +27,7 @@ import type { MetadataRecord } from './records.ts';
 import { replayTopicRecord } from './topic-replay.ts';
 import { replayVerbatimRecord } from './verbatim-replay.ts';
 
-/** The changes of one topic, old or new. */
+/** The changes to one existing or new topic. */
 export interface TopicDelta {
   /** Null when the topic is new. */
   readonly before: TopicImage | null;
@@ -60,7 +60,7 @@ export class MetadataDelta {
   readonly topics = new Map<Uuid, MutableTopicDelta>();
   /** Deleted topics of the base image, by id. */
   readonly deletedTopics = new Map<Uuid, TopicImage>();
-  /** Changed configs by configKey, then by the config's name; null deletes. */
+  /** Changed configs by `configKey`, then by config name. A null value deletes the config. */
   readonly configs = new Map<string, Map<string, string | null>>();
   readonly verbatim: Record<VerbatimKind, Map<string, MetadataRecord | undefined>> = {
     clientQuotas: new Map(),
@@ -107,8 +107,7 @@ export class MetadataDelta {
         return;
       case 'noOp':
       case 'zkMigrationState':
-      // The loader and the controller group the records of a transaction before they are replayed, so that nothing
-      // remains to be done.
+      // The loader and the controller group a transaction's records before replay, so there is nothing to do here.
       case 'beginTransaction':
       case 'endTransaction':
       case 'abortTransaction':
@@ -127,14 +126,14 @@ export class MetadataDelta {
     changes.set(record.name, record.value);
   }
 
-  // Queries of replay about the state so far.
+  // Lookups that replay uses to read the state so far.
 
   broker(id: number): BrokerRegistration | undefined {
     const changed = this.brokers.get(id);
     return changed === undefined ? this.base.brokers.get(id) : (changed ?? undefined);
   }
 
-  /** The delta of an existing topic, created on demand; undefined when there is no such topic. */
+  /** Returns the delta of an existing topic, creating it on demand, or undefined if the topic does not exist. */
   topicDelta(id: Uuid): MutableTopicDelta | undefined {
     const present = this.topics.get(id);
     if (present !== undefined) return present;
@@ -177,7 +176,7 @@ export class MetadataDelta {
     this.#deleteConfigs(configKey(ConfigResourceType.TOPIC, name));
   }
 
-  /** The configs of a removed topic are deleted with it, without records of their own. */
+  /** Removing a topic implicitly deletes its configs; there are no separate records for that. */
   #deleteConfigs(key: string): void {
     const changes = new Map<string, string | null>();
     for (const name of this.base.configs.get(key)?.keys() ?? []) changes.set(name, null);
@@ -185,7 +184,7 @@ export class MetadataDelta {
     else this.configs.delete(key);
   }
 
-  // Queries about the finished delta.
+  // Queries on the completed delta.
 
   get isEmpty(): boolean {
     return (
@@ -208,7 +207,7 @@ export class MetadataDelta {
     return this.features.has(METADATA_VERSION);
   }
 
-  // The next image.
+  // Returns the next image.
 
   apply(at: ApplyOptions): MetadataImage {
     const base = this.base;

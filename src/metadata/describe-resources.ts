@@ -1,6 +1,6 @@
 /**
- * What DescribeConfigs tells of resources, on a broker's listener as on a controller's (Kafka's ConfigHelper). A node describes its own
- * configs and log levels, and what all nodes know of topics, groups and client metrics subscriptions.
+ * Builds DescribeConfigs results for both broker and controller listeners (Kafka's ConfigHelper). A node describes its
+ * own configs and log levels, and the cluster-wide configs of topics, groups and client metrics subscriptions.
  */
 import type { Logger } from '../base/logger.ts';
 import { describeLoggers } from '../config/broker-loggers.ts';
@@ -64,7 +64,7 @@ function configsOfResource(node: DescribingNode, resource: Resource): readonly D
   switch (type) {
     case TOPIC:
       checkTopicName(name);
-      // Kafka says no more than the code, in an empty text.
+      // Kafka returns only the error code, with an empty message.
       if (!image.topics.byName(name)) throw new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, '');
       return describeTopicConfigs(configsOf(image, TOPIC, name), keys, node);
     case BROKER:

@@ -1,11 +1,11 @@
-/** The configs of nodes in the metadata. Controllers have them under the resource type of brokers, too. */
+/** Dynamic node configs in the metadata. Controllers also use the BROKER resource type. */
 import { type DynamicBrokerConfigs, isMisplaced, usableConfigs } from '../config/config-layers.ts';
 import type { MetadataDelta } from './delta.ts';
 import { ConfigResourceType, configResourceOf, configsOf, type MetadataImage } from './image.ts';
 
 const { BROKER } = ConfigResourceType;
 
-/** The usable dynamic configs of one node, and those of all nodes. */
+/** Returns the applicable per-node and cluster-wide dynamic configs of one node. */
 export function dynamicBrokerConfigs(image: MetadataImage, nodeId: number): DynamicBrokerConfigs {
   return {
     node: usableConfigs(configsOf(image, BROKER, String(nodeId)), 'node'),
@@ -13,7 +13,7 @@ export function dynamicBrokerConfigs(image: MetadataImage, nodeId: number): Dyna
   };
 }
 
-/** The names of those that a node ignores where they stand. */
+/** Returns the names of the dynamic configs that the node ignores because they are not allowed in their scope. */
 export function misplacedConfigs(image: MetadataImage, nodeId: number): string[] {
   return [
     ...[...configsOf(image, BROKER, String(nodeId)).keys()].filter((name) => isMisplaced(name, 'node')),

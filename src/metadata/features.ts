@@ -1,6 +1,7 @@
 /**
- * The features of a cluster: their names, the levels this software supports, and the levels that a release finalises.
- * The numbers are those of the Kafka that `base/versions` names. The level of `kraft.version` lives in raft's control records, not in the image.
+ * Cluster features: their names, the levels that kts supports, and the default levels of each release. The numbers
+ * match the Kafka version in `base/versions`. The level of `kraft.version` is stored in Raft control records, not in
+ * the image.
  */
 export const METADATA_VERSION = 'metadata.version';
 export const KRAFT_VERSION = 'kraft.version';
@@ -51,7 +52,7 @@ export const MV = {
   unset: 7,
 } as const;
 
-/** Level and name of each metadata.version, oldest first. Level 34 is known but not stable. */
+/** The level and name of each metadata.version, oldest first. Level 34 is known but not stable. */
 export const METADATA_VERSIONS: readonly { readonly level: number; readonly release: string; readonly name: string }[] =
   [
     { level: 7, release: '3.3', name: '3.3-IV3' },
@@ -84,7 +85,7 @@ export const METADATA_VERSIONS: readonly { readonly level: number; readonly rele
     { level: 34, release: '4.5', name: '4.5-IV0' },
   ];
 
-/** The name of a level, such as `4.3-IV0` for 30; the number itself where it has no name. */
+/** Returns the name of a level, such as `4.3-IV0` for 30, or the number itself if the level is unknown. */
 export function metadataVersionName(level: number): string {
   return METADATA_VERSIONS.find((version) => version.level === level)?.name ?? String(level);
 }

@@ -1,6 +1,6 @@
 /**
- * Builds images from the snapshots and committed batches that raft delivers. The records between BeginTransaction and
- * EndTransaction take effect together: until a transaction ends, the image is the one before it.
+ * Builds images from the snapshots and committed batches that Raft delivers. The records between BeginTransaction and
+ * EndTransaction take effect atomically: the image does not change until the transaction ends.
  */
 import { assert } from '../base/assert.ts';
 import type { CommittedBatch, SnapshotReader } from '../raft/raft-client.ts';
@@ -8,7 +8,7 @@ import { MetadataDelta } from './delta.ts';
 import { EMPTY_IMAGE, type MetadataImage } from './image.ts';
 import { decodeRecord, type MetadataRecord } from './records.ts';
 
-/** One step from an image to the next. */
+/** A transition from one image to the next. */
 export interface ImageStep {
   readonly delta: MetadataDelta;
   readonly image: MetadataImage;
@@ -27,7 +27,7 @@ export class ImageBuilder {
     return this.#transaction !== null;
   }
 
-  /** Continues from an image that was built elsewhere, by the active controller's own replay. */
+  /** Continues from an image that the active controller built through its own replay. */
   adopt(image: MetadataImage, inTransaction: boolean): void {
     this.#image = image;
     this.#transaction = inTransaction ? new MetadataDelta(image) : null;
@@ -46,7 +46,7 @@ export class ImageBuilder {
     return { delta, image: this.#image };
   }
 
-  /** The steps that the batch completes: one, unless a transaction begins or ends within it. */
+  /** Returns the steps that the batch completes: exactly one, unless a transaction begins or ends within the batch. */
   applyBatch(batch: CommittedBatch): ImageStep[] {
     assert(batch.baseOffset > this.#image.offset, 'committed batches arrive in order, each once');
     const steps: ImageStep[] = [];
@@ -78,7 +78,7 @@ export class ImageBuilder {
   }
 }
 
-/** The step that the records of one operation make, which this node itself writes at `baseOffset`. */
+/** Returns the step produced by the records of one operation, which this node writes at `baseOffset`. */
 export function stepAfter(
   before: MetadataImage,
   records: readonly MetadataRecord[],

@@ -1,6 +1,6 @@
 /**
- * The cluster's metadata at one offset of the metadata log, as plain immutable values. An image never changes: replay
- * (delta.ts) makes its successor and shares what stayed. Brokers see images of committed records only.
+ * The cluster's metadata at one offset of the metadata log, as plain immutable values. Replay (delta.ts) creates a new
+ * image that shares the unchanged parts. Brokers see only images of committed records.
  */
 import type { Uuid } from '../base/uuid.ts';
 import { ELIGIBLE_LEADER_REPLICAS_VERSION, METADATA_VERSION, MV } from './features.ts';
@@ -29,7 +29,7 @@ export const ConfigResourceType = {
 export interface PartitionImage {
   readonly partitionId: number;
   readonly replicas: readonly number[];
-  /** The directory id of each replica. Records without directory ids give ZERO_UUID (MIGRATING). */
+  /** The directory id of each replica. ZERO_UUID (MIGRATING) if the record has no directory ids. */
   readonly directories: readonly Uuid[];
   readonly isr: readonly number[];
   readonly elr: readonly number[];
@@ -46,7 +46,7 @@ export interface PartitionImage {
 export interface TopicImage {
   readonly name: string;
   readonly id: Uuid;
-  /** Partitions by their id, which is the index. */
+  /** The partitions, indexed by partition id. */
   readonly partitions: readonly PartitionImage[];
 }
 
@@ -54,7 +54,7 @@ export interface Endpoint {
   readonly name: string;
   readonly host: string;
   readonly port: number;
-  /** The protocol's number: 0 PLAINTEXT, 1 SSL, 2 SASL_PLAINTEXT, 3 SASL_SSL. */
+  /** The security protocol id: 0 PLAINTEXT, 1 SSL, 2 SASL_PLAINTEXT, 3 SASL_SSL. */
   readonly securityProtocol: number;
 }
 
@@ -82,7 +82,7 @@ export interface BrokerRegistration {
   readonly registrationOffset: number;
 }
 
-/** False where the broker has directories, and has cordoned them all. */
+/** Returns false if the broker has log directories and all of them are cordoned. */
 export function takesReplicas({ logDirs, cordonedLogDirs }: BrokerRegistration): boolean {
   return logDirs.length === 0 || logDirs.some((directory) => !cordonedLogDirs?.includes(directory));
 }
@@ -136,7 +136,7 @@ export class TopicsImage {
     return this.#byName.keys();
   }
 
-  /** `removed` is applied first, so that a new topic with the name of a deleted one stays. */
+  /** `removed` is applied first, so that a new topic can reuse the name of a deleted one. */
   with(removed: readonly TopicImage[], changed: readonly TopicImage[]): TopicsImage {
     if (removed.length === 0 && changed.length === 0) return this;
     const byName = new Map<string, TopicImage | undefined>();
@@ -172,23 +172,23 @@ export function configResourceOf(key: string): ConfigResource {
 export type ConfigMap = ReadonlyMap<string, string>;
 const NO_CONFIGS: ConfigMap = new Map();
 
-/** Records as they came. A node repeats them in its next snapshot byte for byte. */
+/** Records stored verbatim, so that the next snapshot reproduces them byte for byte. */
 export type VerbatimRecords = PersistentMap<string, MetadataRecord>;
 
 export interface MetadataImage {
-  /** The last offset that is part of this image; -1 before any. */
+  /** The last offset included in this image, or -1 if the image is empty. */
   readonly offset: number;
   readonly epoch: number;
-  /** The append time of the last batch, -1 before any. */
+  /** The append time of the last batch, or -1 if the image is empty. */
   readonly timestampMs: number;
-  /** Finalised levels; a feature at level 0 is absent. `kraft.version` is not here, because raft manages it. */
+  /** Finalized feature levels. Features at level 0 are omitted, as is `kraft.version`, which Raft manages. */
   readonly features: ReadonlyMap<string, number>;
   readonly brokers: ReadonlyMap<number, BrokerRegistration>;
   readonly controllers: ReadonlyMap<number, ControllerRegistration>;
   readonly topics: TopicsImage;
   /** The configs of each resource, by configKey. */
   readonly configs: PersistentMap<string, ConfigMap>;
-  /** The first producer id that no block contains; -1 before the first block. */
+  /** The first producer id that has not been allocated to a block, or -1 before the first allocation. */
   readonly nextProducerId: number;
   readonly clientQuotas: VerbatimRecords;
   readonly acls: VerbatimRecords;
@@ -235,7 +235,7 @@ export function isActive(image: MetadataImage, brokerId: number): boolean {
   return broker !== undefined && !broker.fenced && !broker.inControlledShutdown;
 }
 
-/** The directory in which a broker's replica lives, undefined when it has none. */
+/** Returns the directory id of a broker's replica, or undefined if the broker has no replica of the partition. */
 export function replicaDirectory(partition: PartitionImage, brokerId: number): Uuid | undefined {
   const index = partition.replicas.indexOf(brokerId);
   return index < 0 ? undefined : partition.directories[index];

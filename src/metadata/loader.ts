@@ -1,7 +1,7 @@
 /**
- * Follows the metadata log and passes each new image to its publishers. It reads committed records only, so that a
- * published image is never taken back. Publishers are called in the order of their registration; a new one starts with
- * the current image.
+ * Follows the metadata log and passes each new image to the publishers. It reads only committed records, so a published
+ * image is never rolled back. Publishers are called in registration order, and a new publisher first receives the
+ * current image.
  */
 import type { CommittedBatch, LeaderAndEpoch, RaftListener, SnapshotReader } from '../raft/raft-client.ts';
 import { MetadataDelta } from './delta.ts';
@@ -15,14 +15,14 @@ export interface MetadataPublisher {
   onMetadataUpdate(delta: MetadataDelta, image: MetadataImage, manifest: UpdateManifest): void;
   onControllerChange?(leader: LeaderAndEpoch): void;
   /**
-   * Called before any publisher gets the update. Work that would hold up clients for long is done here in pieces, and updates wait
-   * until the promise resolves. It must not reject.
+   * Called before any publisher receives the update. Work that would block clients for long is done here incrementally,
+   * and updates wait until the promise resolves. The promise must not reject.
    */
   prepare?(delta: MetadataDelta, image: MetadataImage): Promise<void> | undefined;
 }
 
 export interface UpdateManifest {
-  /** The bytes of log that the image was built from since the previous one; 0 for a snapshot. */
+  /** The number of log bytes replayed since the previous image, or 0 for a snapshot. */
   readonly logBytes: number;
   readonly fromSnapshot: boolean;
   /** False for the image before a transaction that begins within the batch. */
@@ -32,19 +32,19 @@ export interface UpdateManifest {
 export class MetadataLoader implements RaftListener {
   readonly #builder = new ImageBuilder();
   readonly #publishers: MetadataPublisher[] = [];
-  /** What was committed and is not published yet, in order. */
+  /** Committed updates that have not been published yet, in order. */
   readonly #waiting: { readonly step: ImageStep; readonly manifest: UpdateManifest }[] = [];
   #image: MetadataImage = EMPTY_IMAGE;
   #leader: LeaderAndEpoch = { leaderId: -1, epoch: -1 };
   #caughtUpListeners: { readonly offset: number; readonly run: () => void }[] = [];
   readonly #onFatal: (cause: unknown) => void;
 
-  /** `onFatal` hears of a publisher that throws behind its preparation, where raft does not hear of it. */
+  /** `onFatal` is called if a publisher throws after an asynchronous `prepare`, where Raft cannot catch the error. */
   constructor(onFatal: (cause: unknown) => void) {
     this.#onFatal = onFatal;
   }
 
-  /** The latest one that was published. */
+  /** The most recently published image. */
   get image(): MetadataImage {
     return this.#image;
   }
@@ -74,7 +74,7 @@ export class MetadataLoader implements RaftListener {
     return promise;
   }
 
-  /** Resolves once everything is published that was committed so far. */
+  /** Resolves once everything committed so far has been published. */
   whenPublished(): Promise<void> {
     return this.whenApplied(this.#builder.image.offset);
   }
@@ -82,8 +82,7 @@ export class MetadataLoader implements RaftListener {
   onSnapshot(snapshot: SnapshotReader): void {
     const before = this.#builder.image;
     const step = this.#builder.applySnapshot(snapshot);
-    // Publishers must also learn what was deleted. A snapshot replaces an existing image only on a node that has fallen
-    // behind.
+    // Publishers must also see deletions. A snapshot replaces an existing image only on a node that has fallen behind.
     const delta = before.offset < 0 ? step.delta : deltaBetween(before, step.image);
     this.#publish({ delta, image: step.image }, { logBytes: 0, fromSnapshot: true, endOfBatch: true });
   }
@@ -140,7 +139,7 @@ function deltaFromNothing(image: MetadataImage): MetadataDelta {
   return delta;
 }
 
-/** The delta between two images, for an image that was not built by replay. */
+/** Computes the delta between two images, for an image that was not built by replay. */
 export function deltaBetween(before: MetadataImage, after: MetadataImage): MetadataDelta {
   const delta = new MetadataDelta(before);
   for (const topic of before.topics.values()) {
@@ -164,7 +163,7 @@ export function deltaBetween(before: MetadataImage, after: MetadataImage): Metad
 
 const KEPT_KINDS = ['clientQuotas', 'acls', 'scram', 'delegationTokens'] as const;
 
-/** Every change of a partition raises its epoch, so that equal epochs mean equal partitions. */
+/** Every change to a partition increments its epoch, so equal epochs imply equal partitions. */
 function isKnown(before: MetadataImage, record: MetadataRecord): boolean {
   if (record.type === 'topic') return before.topics.byId(record.value.topicId) !== undefined;
   if (record.type !== 'partition') return false;

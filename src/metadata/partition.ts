@@ -1,7 +1,7 @@
 /**
- * The replay of one partition: it is created by a Partition record and changed by PartitionChange records, which
- * contain no epochs. Replay counts both epochs: every change raises the partition epoch, and a change that names a
- * leader raises the leader epoch, even when the leader stays the same.
+ * Replays the records of one partition. A Partition record creates it, and PartitionChange records, which carry no
+ * epochs, modify it. Replay derives both epochs: every change increments the partition epoch, and a change that names a
+ * leader increments the leader epoch, even if the leader stays the same.
  */
 import { assert } from '../base/assert.ts';
 import { MIGRATING_DIR, type Uuid } from '../base/uuid.ts';
@@ -9,10 +9,10 @@ import type { PartitionChangeRecord, PartitionRecord } from '../protocol/records
 import type { PartitionImage } from './image.ts';
 import { type MetadataRecord, metadataRecord, partitionVersion } from './records.ts';
 
-/** In a PartitionChange this value keeps the leader. */
+/** In a PartitionChange record, this value leaves the leader unchanged. */
 export const NO_LEADER_CHANGE = -2;
 
-/** Records from before directory ids have none. Only MIGRATING fits any number of replicas then. */
+/** Records that predate directory ids have none, so every replica gets MIGRATING. */
 function directoriesFor(replicas: readonly number[], directories: readonly Uuid[]): readonly Uuid[] {
   if (directories.every((id) => id === MIGRATING_DIR)) return replicas.map(() => MIGRATING_DIR);
   assert(directories.length === replicas.length, 'a partition has one directory for each replica, or none at all');
@@ -36,11 +36,11 @@ export function partitionFromRecord(record: PartitionRecord): PartitionImage {
   };
 }
 
-/** The partition after one change. */
+/** Returns the partition after one change. */
 export function applyPartitionChange(before: PartitionImage, change: PartitionChangeRecord): PartitionImage {
   const namesLeader = change.leader !== NO_LEADER_CHANGE;
   const replicas = change.replicas ?? before.replicas;
-  // The number of replicas is the same and the record names no directories, so that they stay.
+  // If the record names no directories and the replica count is unchanged, keep the existing directories.
   const unchanged = before.directories.length === replicas.length ? before.directories : [];
   const directories = change.directories ?? unchanged;
   return {
@@ -59,7 +59,7 @@ export function applyPartitionChange(before: PartitionImage, change: PartitionCh
   };
 }
 
-/** The Partition record that creates exactly this partition, for new partitions and for snapshots. */
+/** Returns the Partition record that recreates this partition, for new partitions and for snapshots. */
 export function partitionToRecord(topicId: Uuid, partition: PartitionImage, metadataVersion: number): MetadataRecord {
   const version = partitionVersion(metadataVersion);
   return metadataRecord('partition', version, {

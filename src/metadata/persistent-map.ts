@@ -1,6 +1,6 @@
 /**
- * An immutable map that is cheap to change: `with` copies the buckets it touches and shares the rest. A metadata image
- * of thousands of topics gets a successor for each committed batch, while readers keep the image they hold.
+ * An immutable map with cheap updates: `with` copies the buckets that it changes and shares the rest. This lets each
+ * committed batch produce a new metadata image with thousands of topics while readers keep the old one.
  */
 import { javaHashCode } from '../base/java/order.ts';
 
@@ -51,7 +51,7 @@ export class PersistentMap<K extends string | number, V> {
     return this.entries();
   }
 
-  /** The map after `changes`; undefined removes a key. */
+  /** Returns a map with `changes` applied. An undefined value removes the key. */
   with(changes: ReadonlyMap<K, V | undefined>): PersistentMap<K, V> {
     if (changes.size === 0) return this;
     const buckets = this.#buckets.slice();

@@ -1,9 +1,9 @@
 /**
- * Records of the metadata log: the frame around them (frame version 1, record type, record version, all as unsigned
- * varints), their versions by metadata.version, and one union type over all of them.
+ * Metadata log records: their framing (frame version 1, record type and record version, all unsigned varints), their
+ * versions for each metadata.version, and a union type of all records.
  *
- * A reader refuses records that it cannot parse completely (an unknown type or version, trailing bytes): a node that
- * skipped a record would disagree with its cluster from then on.
+ * The decoder rejects any record that it cannot parse completely (unknown type or version, trailing bytes), because a
+ * node that skipped a record would diverge from its cluster.
  */
 import { readUnsignedVarint, unsignedVarintSize, varintEnd, writeUnsignedVarint } from '../base/varint.ts';
 import { decodeExactly, encodeMessage } from '../protocol/codec.ts';
@@ -51,7 +51,8 @@ type RecordOf<T extends MetadataRecordType> = {
   readonly version: number;
   readonly value: Decoded<(typeof TYPES)[T]>;
   /**
-   * The bytes that the record was read from. Only records that snapshots repeat verbatim, with unknown tags, keep them.
+   * The bytes that the record was decoded from. Kept only for records that snapshots reproduce verbatim, including
+   * unknown tags.
    */
   readonly frame?: Uint8Array;
 };
@@ -62,7 +63,7 @@ const TYPE_OF_KEY = new Map<number, MetadataRecordType>(
   (Object.keys(TYPES) as MetadataRecordType[]).map((type) => [TYPES[type].apiKey, type]),
 );
 
-/** The image holds these records as they came, so that the next snapshot repeats them byte for byte. */
+/** The image stores these records verbatim, so that the next snapshot reproduces them byte for byte. */
 const VERBATIM: ReadonlySet<MetadataRecordType> = new Set([
   'clientQuota',
   'accessControlEntry',
@@ -97,7 +98,7 @@ function fieldDefaults(type: MetadataRecordType): readonly FieldDefault[] {
   return known;
 }
 
-/** A record of that type with every field. Fields that are left out get the schema's default. */
+/** Creates a record of the given type. Omitted fields get the schema's default. */
 export function metadataRecord<T extends MetadataRecordType>(
   type: T,
   version: number,
@@ -111,11 +112,11 @@ export function metadataRecord<T extends MetadataRecordType>(
   return { type, version, value: full } as unknown as MetadataRecord;
 }
 
-/** The bytes of a record in the metadata log or a snapshot. */
+/** Encodes a record for the metadata log or a snapshot. */
 export function encodeRecord(record: MetadataRecord): Uint8Array {
   if (record.frame !== undefined) return record.frame;
   const schema = TYPES[record.type];
-  // One call for the whole union: each member's value belongs to its own schema by construction.
+  // The cast is safe: by construction, each union member's value matches its own schema.
   const body = encodeMessage(schema as typeof schemas.noOpRecord, record.version, record.value as never);
   const size = 1 + unsignedVarintSize(schema.apiKey) + unsignedVarintSize(record.version);
   const frame = new Uint8Array(size + body.length);
@@ -133,7 +134,7 @@ function takeVarint(bytes: Uint8Array, cursor: { at: number }, what: string): nu
   return value;
 }
 
-/** Reads the value of one record. `bytes` are copied where the record outlives them. */
+/** Decodes one record value. `bytes` is copied if the record needs to retain it. */
 export function decodeRecord(bytes: Uint8Array): MetadataRecord {
   const cursor = { at: 0 };
   const frameVersion = takeVarint(bytes, cursor, 'frame version');
@@ -156,7 +157,7 @@ export function decodeRecord(bytes: Uint8Array): MetadataRecord {
   return { type, version, value, frame } as unknown as MetadataRecord;
 }
 
-/** The version of the record that a metadata.version prescribes. */
+/** Returns the RegisterBroker record version that a metadata.version requires. */
 export function registerBrokerVersion(metadataVersion: number): number {
   if (metadataVersion >= MV.cordonedDirs) return 4;
   if (metadataVersion >= MV.directoryAssignment) return 3;

@@ -1,9 +1,9 @@
-/** The SCRAM credentials of users in an image, which holds Kafka's records as they came. */
+/** Reads users' SCRAM credentials from an image, which stores Kafka's records verbatim. */
 import type { UserScramCredentialRecord } from '../protocol/records/metadata.ts';
 import type { VerbatimRecords } from './image.ts';
 import { scramKey } from './verbatim-replay.ts';
 
-/** `mechanism` is the number of requests and records. */
+/** `mechanism` is the numeric code used in requests and records. */
 export function scramCredential(
   records: VerbatimRecords,
   mechanism: number,

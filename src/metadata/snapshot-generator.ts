@@ -1,7 +1,7 @@
 /**
- * Writes snapshots of the image after enough bytes of new log, or after enough time
- * (metadata.log.max.record.bytes.between.snapshots, metadata.log.max.snapshot.interval.ms). One snapshot is written at
- * a time. Images are immutable, so that replay continues meanwhile.
+ * Writes a snapshot of the image after enough new log bytes or enough time
+ * (metadata.log.max.record.bytes.between.snapshots, metadata.log.max.snapshot.interval.ms). Only one snapshot is
+ * written at a time. Images are immutable, so replay continues meanwhile.
  */
 import type { Logger } from '../base/logger.ts';
 import type { RaftClient } from '../raft/raft-client.ts';
@@ -17,7 +17,7 @@ export interface SnapshotGeneratorOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly maxBytesBetweenSnapshots: number;
-  /** 0 turns snapshots by time off. */
+  /** 0 disables time-based snapshots. */
   readonly maxIntervalMs: number;
 }
 
@@ -42,8 +42,8 @@ export class SnapshotGenerator implements MetadataPublisher {
       return;
     }
     this.#bytes += manifest.logBytes;
-    // A snapshot must end where a batch ends. While the log is still being read at the start of the node, a snapshot
-    // would be outdated at once.
+    // A snapshot must end on a batch boundary. While the node is still catching up at start-up, a snapshot would be
+    // outdated immediately.
     const isCurrent = manifest.endOfBatch && image.offset + 1 === this.#options.raft.highWatermark();
     if (this.#running || !isCurrent || !this.#isDue()) return;
     this.#running = true;
@@ -64,8 +64,8 @@ export class SnapshotGenerator implements MetadataPublisher {
   }
 
   /**
-   * A failure is logged, and the next attempt follows after as much new log. Without the snapshot the log itself is
-   * still complete.
+   * Writes a snapshot. A failure is logged, and the next attempt follows after the usual amount of new log. No data is
+   * lost, because the log itself is complete.
    */
   async make(image: MetadataImage): Promise<boolean> {
     this.#reset();

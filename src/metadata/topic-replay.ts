@@ -1,4 +1,4 @@
-/** Replay of the records that create, change and remove topics and their partitions. */
+/** Replays the records that create, change and remove topics and their partitions. */
 import { brokenLog } from './broken-log.ts';
 import type { MetadataDelta } from './delta.ts';
 import type { TopicImage } from './image.ts';
@@ -40,7 +40,10 @@ export function replayTopicRecord(delta: MetadataDelta, record: TopicRecordUnion
   }
 }
 
-/** An empty name means all topics. For a partition that had eligible replicas this is a change like any other. */
+/**
+ * An empty name means all topics. Clearing a partition's eligible leader replicas increments its epoch like any other
+ * change.
+ */
 function replayClearElr(delta: MetadataDelta, name: string): void {
   if (name !== '') {
     const id = delta.topicIdByName(name);

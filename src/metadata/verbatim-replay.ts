@@ -1,6 +1,6 @@
 /**
- * Replay of quotas, ACLs, SCRAM credentials and delegation tokens. The image holds their records verbatim, and whatever
- * uses them reads them there.
+ * Replays quotas, ACLs, SCRAM credentials and delegation tokens. The image stores their records verbatim, and consumers
+ * of the image read the records directly.
  */
 import { unreachable } from '../base/assert.ts';
 import type { MetadataDelta } from './delta.ts';
@@ -22,7 +22,7 @@ export type VerbatimRecord = Extract<
 
 type QuotaEntity = readonly { readonly entityType: string; readonly entityName: string | null }[];
 
-/** A key for a quota's entity, which does not depend on the order of its parts. */
+/** Returns a map key for a quota that does not depend on the order of the entity's components. */
 export function quotaKey(entity: QuotaEntity, key: string): string {
   const parts = entity.map((part) => [part.entityType, part.entityName]).sort();
   return JSON.stringify([parts, key]);

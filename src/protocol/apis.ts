@@ -1,7 +1,7 @@
 /**
- * One row for each API of the protocol, under its name in Kafka. From it derive the schemas' keys and versions, the
- * headers of requests, the answer to ApiVersions, the rows of the handler tables and docs/reference/protocol-apis.md. No schema is loaded here,
- * so that naming an API costs a command nothing.
+ * One row per protocol API, under its Kafka name. Schema keys and versions, request headers, the ApiVersions response,
+ * the handler tables and docs/reference/protocol-apis.md all derive from this table. It imports no schemas, so
+ * referring to an API adds nothing to a command's start-up time.
  */
 import { parseVersions, type VersionRange, type VersionText } from './schema.ts';
 
@@ -23,24 +23,24 @@ type Resource = 'Topic' | 'Group' | 'Cluster' | 'TransactionalId' | 'DelegationT
 
 interface ApiDefinition {
   readonly key: number;
-  /** The versions of the request and the response, and the flexible ones, as in Kafka's message definitions. */
+  /** The valid and the flexible versions of the request and response, as in Kafka's message definitions. */
   readonly versions: VersionText;
   readonly flexible: VersionText;
-  /** The kinds of listeners on which Kafka answers this API. */
+  /** The listener types on which Kafka serves this API. */
   readonly listeners: readonly ('broker' | 'controller')[];
-  /** The versions that ApiVersions names, where they are not those of the schemas. */
+  /** The versions advertised in ApiVersions, if they differ from the schema's. */
   readonly advertised?: VersionText;
   /**
-   * A `pipelined` request may start before earlier pipelined requests of its connection are answered. All others, which
-   * are `serial`, wait for every request before them. Answers always leave in order of arrival.
+   * A `pipelined` request may start before earlier pipelined requests on its connection have completed. All other
+   * requests are serial: they wait for every earlier request. Responses are always sent in request order.
    */
   readonly ordering?: 'pipelined';
-  /** A broker passes the request on to the active controller (Kafka's word). */
+  /** Brokers forward the request to the active controller. */
   readonly forwardable?: true;
   /**
-   * The operations on resources that Kafka 4.4.0 checks. Which of them a request needs depends on what it asks for, and
-   * some stand in for others. Where a controller needs a single one on the cluster, it is checked by this
-   * (controller/handlers/cluster-rights).
+   * The operations and resource types that Kafka 4.4.0 checks. Which of them apply depends on the request, and some are
+   * alternatives. If a controller API needs a single cluster permission, the controller's handlers enforce it from this
+   * field.
    */
   readonly authorization: readonly `${Operation} ${Resource}`[];
 }
@@ -524,8 +524,8 @@ const DEFINITIONS = {
 } as const satisfies Readonly<Record<string, ApiDefinition>>;
 
 /**
- * What Kafka does not have. The keys are far from Kafka's, and only nodes that are configured for it advertise them:
- * Kafka's clients pass over keys that they do not know.
+ * APIs that only kts has. Their keys are far above Kafka's, and a node advertises them only if configured to. Kafka
+ * clients ignore unknown keys.
  */
 const OWN_DEFINITIONS = {
   DescribeClientMetrics: {
@@ -547,16 +547,16 @@ export interface Api extends ApiDefinition {
 const apisOf = (definitions: Readonly<Record<string, ApiDefinition>>): Api[] =>
   Object.entries(definitions).map(([name, row]) => ({ name: name as ApiName, ...row }));
 
-/** Kafka's, in the order of their keys. */
+/** Kafka's APIs, in key order. */
 export const APIS: readonly Api[] = apisOf(DEFINITIONS);
 const OWN_APIS: readonly Api[] = apisOf(OWN_DEFINITIONS);
 
-/** The keys by name. */
+/** API keys by name. */
 export const ApiKey = Object.fromEntries([...APIS, ...OWN_APIS].map(({ name, key }) => [name, key])) as {
   readonly [Name in ApiName]: Definitions[Name]['key'];
 };
 
-/** Kafka's by key, with holes where an API was removed. */
+/** Kafka's APIs indexed by key, with holes for removed APIs. */
 const BY_KEY: Api[] = [];
 const FIRST_FLEXIBLE_VERSIONS: number[] = [];
 for (const api of APIS) {
@@ -564,14 +564,14 @@ for (const api of APIS) {
   FIRST_FLEXIBLE_VERSIONS[api.key] = parseVersions(api.flexible)?.min ?? Number.POSITIVE_INFINITY;
 }
 
-/** Undefined where there is no such API. */
+/** Returns undefined for an unknown key. */
 export function apiOf(key: number): Api | undefined {
   return BY_KEY[key] ?? OWN_APIS.find((api) => api.key === key);
 }
 
 /**
- * The first version whose request and response are flexible, which decides the version of their headers. Infinity where
- * there is none, undefined where there is no such API.
+ * Returns the first flexible version of an API, which determines its header versions. Returns Infinity if no version is
+ * flexible, and undefined for an unknown key.
  */
 export function firstFlexibleVersion(key: number): number | undefined {
   return FIRST_FLEXIBLE_VERSIONS[key] ?? (OWN_APIS.some((api) => api.key === key) ? 0 : undefined);

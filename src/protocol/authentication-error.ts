@@ -1,14 +1,14 @@
 /**
- * A broker does not accept this client, or the client does not accept the broker: a wrong password, an unknown
- * mechanism, a certificate that is not trusted. The client does not try again, since the outcome would be the same.
+ * Authentication failed in either direction, for example because of a wrong password, an unsupported mechanism or an
+ * untrusted certificate. The client does not retry, because the result would be the same.
  */
 import { ErrorCode } from './error-codes.ts';
 import { KafkaError } from './kafka-error.ts';
 
 export interface AuthenticationErrorDetails {
-  /** What to do about it. */
+  /** How to fix the problem. */
   readonly hint: string | undefined;
-  /** The exception of Java's client, and its message. */
+  /** The exception class and message that Kafka's Java client would report. */
   readonly exception: 'SaslAuthenticationException' | 'SslAuthenticationException';
   readonly kafkaMessage: string;
   readonly cause?: unknown;

@@ -1,10 +1,9 @@
 /**
- * Encoding and decoding of every message, at every version, by its schema. A codec is made on first use of a message,
- * version and direction, and kept.
+ * Encodes and decodes any message at any version from its schema. A codec is compiled on first use of a message,
+ * version and direction, and then cached.
  *
- * Decoding answers a ProtocolError, and nothing else, to bytes that are not the message. What follows a message is
- * ignored, as Kafka ignores it: clients in wide use leave bytes there. Decoded `bytes` and `records` are views into the
- * frame that was decoded.
+ * Invalid input always throws a ProtocolError. As in Kafka, bytes after a message are ignored, because widely used
+ * clients send them. Decoded `bytes` and `records` fields are views of the input frame.
  */
 import { compileDecoder, compileEncoder, type DecodeFunction, type EncodeFunction } from './compiler/compile.ts';
 import { decoderSource } from './compiler/decode-source.ts';
@@ -35,7 +34,10 @@ export function decodeMessage<Out, In>(
   return decoderOf(message, version)(checkedRange(bytes, start, end), start, end, CURSOR) as Out;
 }
 
-/** Like `decodeMessage`, but anything left over before `end` is an error: for metadata records, and for our own encoders. */
+/**
+ * Like `decodeMessage`, but trailing bytes before `end` are an error. Used for metadata records and for our own
+ * encoders' output.
+ */
 export function decodeExactly<Out, In>(
   message: Message<Out, In>,
   version: number,
@@ -51,7 +53,7 @@ export function decodeExactly<Out, In>(
   return value;
 }
 
-/** Like `decodeMessage`, but tells where the message ends. */
+/** Like `decodeMessage`, but also returns the position where the message ends. */
 export function decodePrefix<Out, In>(
   message: Message<Out, In>,
   version: number,
@@ -64,12 +66,12 @@ export function decodePrefix<Out, In>(
   return { value, end: CURSOR.position };
 }
 
-/** The message alone, without header or size. */
+/** Encodes the message without a header or size prefix. */
 export function encodeMessage<Out, In>(message: Message<Out, In>, version: number, value: NoInfer<In>): Buffer {
   return encodeFrame((writer) => encodeInto(writer, message, version, value), Buffer.allocUnsafe);
 }
 
-/** Builds a frame of several parts in one go; `write` must not encode anything but through its writer. */
+/** Builds a frame from several parts in one pass. `write` must encode only through the writer that it is given. */
 export function encodeFrame(write: (writer: Writer) => void, allocate: Allocate): Buffer {
   WRITER.start();
   write(WRITER);
@@ -85,7 +87,7 @@ export function encodeInto<Out, In>(
   encoderOf(message, version)(writer, value);
 }
 
-/** The generated source of a message at a version: for eyes, not for running. */
+/** Returns the generated source of a codec, for debugging. */
 export function printSource(message: Message, version: number, direction: 'decode' | 'encode'): string {
   checkVersion(message, version);
   const plan = planMessage(message, version);

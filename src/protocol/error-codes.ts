@@ -1,11 +1,9 @@
-/**
- * Every error code of Kafka's protocol. Inside loops over partitions the number is passed, not an object.
- */
+/** All error codes of the Kafka protocol. Per-partition loops pass the number rather than an error object. */
 export interface ErrorRow {
   readonly code: number;
   readonly name: string;
   readonly retriable: boolean;
-  /** The exception that Kafka's Java client makes of it; tools print its name. */
+  /** The exception class that Kafka's Java client throws for this code. Tools print its name. */
   readonly exception: string | null;
 }
 
@@ -374,7 +372,7 @@ export const ErrorCode = {
 
 const BY_CODE = new Map(ERROR_ROWS.map((row) => [row.code, row]));
 
-/** The row of a code; unknown codes are UNKNOWN_SERVER_ERROR, as Kafka's clients take them. */
+/** Returns the row for a code. As in Kafka's clients, unknown codes map to UNKNOWN_SERVER_ERROR. */
 export function errorRow(code: number): ErrorRow {
   return BY_CODE.get(code) ?? (BY_CODE.get(-1) as ErrorRow);
 }

@@ -10,7 +10,7 @@ export function javaDoubleText(value: number): string {
 
 const MOST_FLOAT_DIGITS = 9;
 
-/** Java's Float.toString: as few digits as tell the value from other floats, which are fewer than a double needs. */
+/** Java's Float.toString: prints the fewest digits that distinguish the value from other floats. */
 export function javaFloatText(value: number): string {
   if (value === 0) return javaDoubleText(value);
   for (let digits = 2; digits < MOST_FLOAT_DIGITS; digits++) {

@@ -1,6 +1,6 @@
 /**
- * A map that is walked through in the order of Java's HashMap, also after keys were removed: where Kafka's result depends
- * on that order, kts must find the same. `base/java/order` has the order of maps that were only filled.
+ * A map that iterates in the order of Java's HashMap, even after removals. Where Kafka's result depends on that order,
+ * kts must produce the same result. See order.ts for maps that are only ever added to.
  */
 const SMALLEST_TABLE = 16;
 const LOAD_FACTOR = 0.75;
@@ -10,7 +10,9 @@ export class JavaHashMap<K extends string | number, V> {
   readonly #values = new Map<K, V>();
   #bins: K[][];
 
-  /** `expected`: the number of entries for which the map was created; without it the map begins with the smallest table. */
+  /**
+   * `expected` is the number of entries that the map is sized for. Without it, the map starts with the smallest table.
+   */
   constructor(hashOf: (key: K) => number, expected?: number) {
     this.#hashOf = hashOf;
     const least = expected === undefined ? SMALLEST_TABLE : Math.trunc((expected + 1) / LOAD_FACTOR) + 1;
@@ -35,7 +37,7 @@ export class JavaHashMap<K extends string | number, V> {
     if (this.#isTooFull) this.#grow();
   }
 
-  /** Java puts such a key before the others of its bin, and looks before it whether the table is too full. */
+  /** Unlike `put`, Java checks the load factor first and inserts the new key at the head of its bin. */
   computeIfAbsent(key: K, make: () => V): V {
     if (this.#isTooFull) this.#grow();
     const existing = this.#values.get(key);

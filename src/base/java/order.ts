@@ -1,20 +1,20 @@
 /**
- * The order in which Java walks through a HashMap or a HashSet. Kafka's tools print what they keep in one, and Kafka's
- * controller writes records in that order, so that kts must find the same.
+ * The iteration order of Java's HashMap and HashSet. Kafka's tools print, and Kafka's controller writes records, in
+ * that order, so kts must reproduce it.
  *
- * Keys that share a bucket stay in the order in which they came, unless computeIfAbsent added them.
+ * Keys that share a bucket keep their insertion order, unless computeIfAbsent added them.
  */
 const LOAD_FACTOR = 0.75;
 const SMALLEST_TABLE = 16;
 
-/** Java's String.hashCode: over UTF-16 units, in 32 bits. */
+/** Java's String.hashCode: a 32-bit hash of the UTF-16 code units. */
 export function javaHashCode(text: string): number {
   let hash = 0;
   for (let i = 0; i < text.length; i++) hash = (Math.imul(31, hash) + text.charCodeAt(i)) | 0;
   return hash;
 }
 
-/** `table`: the size that the map began with; it has doubled whenever it was fuller than three quarters. */
+/** `table` is the map's initial capacity, which doubles whenever the map is more than three quarters full. */
 function inBuckets<T>(entries: readonly T[], hashOf: (entry: T) => number, table = SMALLEST_TABLE): T[] {
   let size = table;
   while (entries.length > size * LOAD_FACTOR) size *= 2;
@@ -38,25 +38,25 @@ function powerOfTwo(least: number): number {
   return size;
 }
 
-/** The order of a map that was created for this number of entries and holds them all. */
+/** Returns the order of a map whose initial capacity is the number of entries. */
 export function inJavaOrder<T>(entries: readonly T[], nameOf: (entry: T) => string): T[] {
   return inBuckets(entries, (entry) => javaHashCode(nameOf(entry)), powerOfTwo(entries.length));
 }
 
-/** The order of a HashSet of names, or a HashMap by names, that grew as entries were added. */
+/** Returns the order of a default-sized HashSet or HashMap keyed by name. */
 export function inSetOrder<T>(entries: readonly T[], nameOf: (entry: T) => string): T[] {
   return inBuckets(entries, (entry) => javaHashCode(nameOf(entry)));
 }
 
 /**
- * A HashMap by text that Java fills with computeIfAbsent: among keys that share a bucket the newest comes first, and a
- * table that is too full grows with the next call, also when that call finds its key.
+ * A HashMap with string keys that Java fills with computeIfAbsent. Within a bucket the newest key comes first, and an
+ * overfull table grows on the next call, even if that call finds its key.
  */
 export class ComputedMap<V> {
   readonly #entries = new Map<string, V>();
   #table: number;
 
-  /** `capacity`: the one with which the map was created. */
+  /** `capacity` is the map's initial capacity. */
   constructor(capacity: number = SMALLEST_TABLE) {
     this.#table = powerOfTwo(capacity);
   }
@@ -77,31 +77,31 @@ export class ComputedMap<V> {
   }
 }
 
-/** The order of a HashMap by text that grew as entries were added. */
+/** Returns the order of a default-sized HashMap with string keys. */
 export function inMapOrder<V>(entries: ReadonlyMap<string, V>): Map<string, V> {
   return new Map(inSetOrder([...entries], ([key]) => key));
 }
 
-/** The order of a HashSet of numbers that grew as they were added. */
+/** Returns the order of a default-sized HashSet of integers. */
 export function numbersInSetOrder(numbers: readonly number[]): number[] {
   return inBuckets(numbers, (number) => number);
 }
 
-/** The order of a HashSet that was created as a copy of `numbers`, and to which `added` were added. */
+/** Returns the order of a HashSet that was copied from `numbers` and then extended with `added`. */
 export function inCopiedSetOrder(numbers: readonly number[], added: readonly number[]): number[] {
   const copied = new Set(numbers);
   const table = Math.max(SMALLEST_TABLE, powerOfTwo(Math.trunc(copied.size / LOAD_FACTOR) + 1));
   return inBuckets([...copied.union(new Set(added))], (number) => number, table);
 }
 
-/** The order of a HashSet of Kafka's TopicPartition that grew as entries were added. */
+/** Returns the order of a default-sized HashSet of Kafka's TopicPartition. */
 export function partitionsInSetOrder<T extends { readonly topic: string; readonly partition: number }>(
   entries: readonly T[],
 ): T[] {
   return inBuckets(entries, ({ topic, partition }) => (Math.imul(31, 31 + partition) + javaHashCode(topic)) | 0);
 }
 
-/** The order of a HashSet that grew as entries were added, by what their hashCode returns. */
+/** Returns the order of a default-sized HashSet whose elements have the given hashCode. */
 export function inHashOrder<T>(entries: readonly T[], hashOf: (entry: T) => number): T[] {
   return inBuckets(entries, hashOf);
 }

@@ -1,30 +1,31 @@
 /**
- * Java's regular expressions as JavaScript's. Most of both is the same. What JavaScript would take for plain letters is translated;
- * what has no counterpart is refused, since a rule that never applies gives clients other names than in Kafka.
+ * Translates Java regular expressions to JavaScript. Most syntax is shared. Constructs that JavaScript would treat as
+ * literal characters are translated. Constructs with no equivalent are rejected, because a rule that silently never
+ * matches would give clients different principal names than in Kafka.
  */
 
 export interface JavaPattern {
   readonly source: string;
   /**
-   * `u` where the expression asks for properties of letters, `v` where a class is in another, or is an intersection, and `i` where
-   * it begins with `(?i)`.
+   * Contains `u` if the pattern uses Unicode properties, `v` if it has nested or intersected character classes, and `i`
+   * if it starts with `(?i)`.
    */
   readonly flags: string;
 }
 
-/** A quotation, a class by its name, any other escaped letter, or a letter that stands for itself. */
+/** A `\Q…\E` quotation, a named class, any other escape, or a literal character. */
 const TOKEN = /\\Q([\s\S]*?)(?:\\E|$)|\\([pP])(?:\{(\w+)\}|(\w))|\\([\s\S])|[\s\S]/y;
 
 interface Token {
   readonly text: string;
   readonly quoted: string | undefined;
-  /** `p`, or `P` for all other letters. */
+  /** `p`, or `P` for a negated property. */
   readonly property: string | undefined;
   readonly name: string;
   readonly escaped: string | undefined;
 }
 
-/** Java's names for letters of ASCII. */
+/** Java's POSIX character classes, which cover ASCII only. */
 const ASCII_CLASSES: ReadonlyMap<string, string> = new Map([
   ['Lower', 'a-z'],
   ['Upper', 'A-Z'],
@@ -43,10 +44,13 @@ const ANCHORS: ReadonlyMap<string, string> = new Map([
   ['Z', '$'],
   ['z', '$'],
 ]);
-/** Escaped letters and digits that mean the same in both languages. */
+/** Escapes that mean the same in both languages. */
 const SHARED = /[dDwWsSbBnrtfxuck0-9]/;
 
-/** Throws a SyntaxError for what only Java has. It names the expression, as JavaScript's own errors do. */
+/**
+ * Throws a SyntaxError for syntax that only Java supports. The message quotes the pattern, as JavaScript's own errors
+ * do.
+ */
 export function javaPattern(text: string): JavaPattern {
   try {
     return new Translation(text).result();
@@ -55,7 +59,7 @@ export function javaPattern(text: string): JavaPattern {
   }
 }
 
-/** Further in, this would hold for a part of the expression alone. */
+/** Only a leading `(?i)` can become a flag; elsewhere it would apply to part of the pattern. */
 const ANY_CASE = /^(\^?)\(\?i\)/;
 
 class Translation {
@@ -100,7 +104,7 @@ class Translation {
     return `\\${property}{${name.replace(/^Is/, '')}}`;
   }
 
-  /** What is behind an opening bracket, up to its end. `^` concerns all of it. */
+  /** Translates a character class after its opening bracket. A leading `^` negates the whole class. */
   #class(): string {
     const start = this.#text.startsWith('^', this.#at) ? '[^' : '[';
     this.#at += start.length - 1;
@@ -109,7 +113,9 @@ class Translation {
     return `${start}${members}]`;
   }
 
-  /** Up to the bracket that closes the class. What follows `&&` is read as Java reads it, not as its documentation has it. */
+  /**
+   * Translates up to the closing bracket. `&&` follows Java's actual behaviour, which differs from its documentation.
+   */
   #members(): string {
     let members = '';
     for (;;) {
@@ -167,19 +173,19 @@ function shared({ text, escaped = '' }: Token): string {
   return text;
 }
 
-/** One letter of a class. */
+/** Translates one character of a class. */
 function single(token: Token): string {
   const { text, escaped } = token;
   if (escaped === undefined) return classLiteral(text);
   return /[A-Za-z0-9]/.test(escaped) ? shared(token) : classLiteral(escaped);
 }
 
-/** Written so that it means the same with every flag. */
+/** Escapes a character so that it means the same under every flag. */
 function classLiteral(letter: string): string {
   return /[\x21-\x2f:-@[-`{-~]/.test(letter) ? `\\x${letter.charCodeAt(0).toString(16)}` : letter;
 }
 
-/** With the flag `u` only letters that have a meaning may be escaped, and a hyphen only within brackets. */
+/** Under the `u` flag, only syntax characters may be escaped, and a hyphen only inside brackets. */
 function literal(letter: string): string {
   if (letter === '-') return '\\x2d';
   return /[\\^$.*+?()[\]{}|/]/.test(letter) ? `\\${letter}` : letter;

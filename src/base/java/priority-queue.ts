@@ -1,6 +1,6 @@
 /**
- * Java's PriorityQueue. Which of several equal elements comes first follows from its heap, and Kafka's assignments depend on
- * it.
+ * Java's PriorityQueue. The heap layout determines the order of equal elements, and Kafka's assignments depend on that
+ * order.
  */
 export class JavaPriorityQueue<T> {
   readonly #compare: (a: T, b: T) => number;

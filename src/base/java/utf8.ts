@@ -1,6 +1,6 @@
 /**
- * Decodes UTF-8 like Java's String. Both put U+FFFD where bytes are no text, but Java puts a single one for a surrogate
- * that was encoded on its own, where Node puts one for each of its bytes.
+ * Decodes UTF-8 as Java's String does. Both replace invalid bytes with U+FFFD, but Java emits one for an encoded lone
+ * surrogate, whereas Node emits one per byte.
  */
 const ENCODED_SURROGATE = /\xed[\xa0-\xbf][\x80-\xbf]?/;
 const REPLACEMENT = '\ufffd';

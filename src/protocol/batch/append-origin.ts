@@ -1,22 +1,25 @@
 /**
- * Who appends as the leader of a partition, and what is known of its transaction (Kafka's AppendOrigin). It decides which
- * checks the log makes beside those of the batch itself.
+ * The source of a leader append and what is known about its transaction (Kafka's AppendOrigin). It determines which
+ * checks the log performs in addition to validating the batch.
  */
 
 /**
  * Proof that a partition was added to a producer's transaction before its first batch is appended (KIP-890). Guards are
- * told apart by identity: one that was made before a marker ended the transaction is not valid for the next one.
+ * compared by identity: a guard created before a marker ended the transaction is not valid for the next transaction.
  */
 export interface VerificationGuard {
   readonly producerId: number;
 }
 
 export interface AppendOrigin {
-  /** Sequences and duplicates are checked. Coordinators write without sequences. */
+  /** If true, sequence numbers are checked and duplicates detected. Coordinators write without sequence numbers. */
   readonly isClient: boolean;
-  /** Null where the transaction is open in the partition already, or where there is none. */
+  /** Null if the transaction is already open in the partition, or if the batch is not transactional. */
   readonly guard: VerificationGuard | null;
-  /** `transaction.version` of the producer whose marker is appended. From 2 on each transaction has an epoch of its own. */
+  /**
+   * The `transaction.version` of the producer whose marker is appended. From version 2, each transaction has its own
+   * epoch.
+   */
   readonly transactionVersion: number;
 }
 

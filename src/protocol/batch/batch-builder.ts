@@ -1,9 +1,9 @@
 /**
- * Builds v2 batches: records are written straight into one growing buffer behind the header's place, and behind a
- * reserved prefix when the batch is to become part of a request frame. `seal` fills in the header and the checksum.
+ * Builds v2 record batches. Records are written directly into one growing buffer, after space for the header and for an
+ * optional prefix (used when the batch becomes part of a request frame). `seal` fills in the header and the checksum.
  *
- * Without compression the sealed batch is a view into the builder's buffer: it is good until `reset`. Offset deltas
- * count up from 0 unless `appendAt` says otherwise (compaction, the log's own writes).
+ * An uncompressed sealed batch is a view of the builder's buffer and is valid until `reset`. Offset deltas count up
+ * from 0 unless a record specifies its own (compaction, the log's internal writes).
  */
 import { varintSize, varlongSize, writeVarint, writeVarlong } from '../../base/varint.ts';
 import { CODEC, compress } from '../compression/compression.ts';
@@ -36,13 +36,13 @@ import {
 } from './batch.ts';
 
 export interface BatchOptions {
-  /** A CODEC number. Default none. */
+  /** A CODEC value. Defaults to none. */
   readonly compression?: number;
-  /** The codec's own default when left out. */
+  /** Defaults to the codec's default level. */
   readonly compressionLevel?: number;
-  /** Default 0, as a producer sends it. */
+  /** Defaults to 0, as a producer sends it. */
   readonly baseOffset?: number;
-  /** Default -1. */
+  /** Defaults to -1. */
   readonly partitionLeaderEpoch?: number;
   readonly producerId?: number;
   readonly producerEpoch?: number;
@@ -51,9 +51,9 @@ export interface BatchOptions {
   readonly isControl?: boolean;
   /** Marks the batch as LogAppendTime with this timestamp. */
   readonly logAppendTimeMs?: number;
-  /** Bytes to leave free before the batch in the same buffer. */
+  /** The number of bytes to reserve before the batch in the same buffer. */
   readonly prefixBytes?: number;
-  /** First size of the buffer. */
+  /** The initial size of the buffer. */
   readonly initialBytes?: number;
 }
 
@@ -65,17 +65,20 @@ export interface HeaderInput {
 export interface RecordInput {
   readonly key?: Uint8Array | null;
   readonly value: Uint8Array | null;
-  /** -1 when left out. */
+  /** Defaults to -1. */
   readonly timestamp?: number;
   readonly headers?: readonly HeaderInput[];
-  /** For batches with gaps. Default: one more than the record before. */
+  /** For batches with offset gaps. Defaults to the previous record's delta plus one. */
   readonly offsetDelta?: number;
 }
 
-/** A length of five bytes, attributes, a timestamp of ten, and the offset, key, value and header counts of five. */
+/**
+ * The worst case: 5 bytes of length, 1 of attributes, 10 of timestamp, and 5 each for offset, key, value and header
+ * count.
+ */
 const MAX_FRAMING_BYTES = 5 + 1 + 10 + 5 + 5 + 5 + 5;
 const DEFAULT_INITIAL_BYTES = 4096;
-/** Below this many bytes a loop copies quicker than a call. */
+/** Below this size, a loop copies faster than a native call. */
 const SHORT_COPY_BYTES = 24;
 
 export class BatchBuilder {
@@ -100,7 +103,7 @@ export class BatchBuilder {
     return this.#count;
   }
 
-  /** Bytes of the batch so far, not yet compressed. */
+  /** The current uncompressed size of the batch. */
   get sizeInBytes(): number {
     return this.#at - this.#prefix;
   }
@@ -109,7 +112,7 @@ export class BatchBuilder {
     return this.#maxTimestamp;
   }
 
-  /** Bytes that the batch would have with this record as its next one (uncompressed). */
+  /** Returns the uncompressed size that the batch would have after appending this record. */
   sizeWith(record: RecordInput): number {
     const timestamp = record.timestamp ?? NO_TIMESTAMP;
     const base = this.#count === 0 ? timestamp : this.#baseTimestamp;
@@ -136,7 +139,9 @@ export class BatchBuilder {
     return offsetDelta;
   }
 
-  /** The bulk path: a record without key and headers whose value is source[start, end). No object per record. */
+  /**
+   * The bulk path: appends a record with value source[start, end) and no key or headers, without allocating an object.
+   */
   appendValue(source: Uint8Array, start: number, end: number, timestamp: number): void {
     const offsetDelta = ++this.#lastOffsetDelta;
     const timestampDelta = this.#noteTimestamp(timestamp);
@@ -156,12 +161,12 @@ export class BatchBuilder {
     this.#count++;
   }
 
-  /** Finishes the batch: a view of it without the prefix. */
+  /** Finishes the batch and returns a view of it without the prefix. */
   seal(): Buffer {
     return this.sealFrame().subarray(this.#prefix);
   }
 
-  /** As `seal`, with the reserved prefix before it; the prefix's bytes are whatever they were. */
+  /** Like `seal`, but includes the reserved prefix, whose bytes are uninitialized. */
   sealFrame(): Buffer {
     const codec = this.#options.compression ?? CODEC.none;
     let frame = this.#buffer.subarray(0, this.#at);
@@ -223,7 +228,7 @@ export class BatchBuilder {
   }
 }
 
-/** One batch of the given records. */
+/** Builds one batch from the given records. */
 export function buildBatch(records: readonly RecordInput[], options: BatchOptions = {}): Buffer {
   const builder = new BatchBuilder(options);
   for (const record of records) builder.append(record);
@@ -235,7 +240,9 @@ export interface ControlRecordInput {
   readonly value: Uint8Array;
 }
 
-/** One control batch (leader change, snapshot header, transaction marker …); all records carry `timestamp`. */
+/**
+ * Builds a control batch, such as a leader change, snapshot header or transaction marker. All records get `timestamp`.
+ */
 export function buildControlBatch(
   records: readonly ControlRecordInput[],
   timestamp: number,
@@ -297,7 +304,7 @@ function writeHeaders(buffer: Buffer, start: number, headers: readonly HeaderInp
 function copyInto(buffer: Buffer, at: number, source: Uint8Array, start: number, end: number): number {
   const length = end - start;
   if (length > SHORT_COPY_BYTES) {
-    // `set` of a whole array is the quickest copy; of a part it would need a view, which costs more than `copy`.
+    // `set` is the fastest way to copy a whole array. For a range it needs a view, which costs more than `copy`.
     if (length === source.length) buffer.set(source, at);
     else if (source instanceof Buffer) source.copy(buffer, at, start, end);
     else buffer.set(source.subarray(start, end), at);

@@ -1,10 +1,11 @@
 /**
- * What a broker checks of a produced partition's bytes before they enter the log, in Kafka's order and with Kafka's
- * codes (ProduceRequest.validateRecords, UnifiedLog.analyzeAndValidateRecords, LogValidator): exactly one v2 batch of
- * a permitted size with the right checksum, whose header and records agree. Nothing is changed here.
+ * Validates a partition's produced bytes before they are appended, in Kafka's order and with Kafka's error codes
+ * (ProduceRequest.validateRecords, UnifiedLog.analyzeAndValidateRecords, LogValidator). The bytes must be exactly one
+ * v2 batch of a permitted size, with a correct checksum and a header that matches its records. Validation never
+ * modifies the batch.
  *
- * Compressed records are inflated for the check, at most up to a bound; beyond it the answer is MESSAGE_TOO_LARGE, at
- * which the Java producer splits its batch.
+ * Compressed records are decompressed up to a limit. Beyond the limit the result is MESSAGE_TOO_LARGE, which makes the
+ * Java producer split the batch.
  */
 
 import { readVarint, varintEnd } from '../../base/varint.ts';
@@ -49,19 +50,19 @@ export interface ProducedBatchRules {
   readonly partition: string;
   /** max.message.bytes */
   readonly maxMessageBytes: number;
-  /** max.decompressed.message.bytes, of one record behind a codec. Default: no bound. */
+  /** max.decompressed.message.bytes: the size limit of one record in a compressed batch. Unlimited by default. */
   readonly maxDecompressedMessageBytes?: number;
-  /** With message.timestamp.type=LogAppendTime the producer's timestamps do not matter. */
+  /** With message.timestamp.type=LogAppendTime, the producer's timestamps are not validated. */
   readonly logAppendTime: boolean;
   /** message.timestamp.before.max.ms and message.timestamp.after.max.ms */
   readonly timestampBeforeMaxMs: number;
   readonly timestampAfterMaxMs: number;
   readonly nowMs: number;
-  /** With a cleanup.policy that contains compact every record needs a key. */
+  /** If cleanup.policy includes compact, every record must have a key. */
   readonly compacted: boolean;
-  /** Produce requests before version 7 may not carry zstd. Default true. */
+  /** Produce requests before version 7 must not use zstd. Defaults to true. */
   readonly allowZstd?: boolean;
-  /** Bound of the inflated records. Default: `maxInflatedBytes(maxMessageBytes)`. */
+  /** The limit on the decompressed size. Defaults to `maxDecompressedBytes(maxMessageBytes)`. */
   readonly maxInflatedBytes?: number;
 }
 
@@ -70,9 +71,9 @@ export interface RecordError {
   readonly message: string;
 }
 
-/** Filled by `validateProducedBatch`; made once and used again. */
+/** The result of `validateProducedBatch`. Callers reuse one instance to avoid allocation. */
 export class ProducedBatch {
-  /** Bytes of the batch. A cut-off second batch behind it is ignored, as Kafka ignores it. */
+  /** The size of the batch. As in Kafka, a truncated second batch after it is ignored. */
   size = 0;
   recordCount = 0;
   /**
@@ -81,31 +82,31 @@ export class ProducedBatch {
    */
   maxTimestamp = NO_TIMESTAMP;
   offsetDeltaOfMaxTimestamp = 0;
-  /** The reason for the node's own log; set with every code but NONE. */
+  /** The reason for the node's log. Set for every error code except NONE. */
   reason: string | null = null;
-  /** The error message of the answer. Null where Kafka sends none, so that clients print their own text. */
+  /** The error message for the response. Null where Kafka sends none, so that clients print their default message. */
   errorMessage: string | null = null;
   recordErrors: readonly RecordError[] = NO_RECORD_ERRORS;
 }
 
 const NO_RECORD_ERRORS: readonly RecordError[] = [];
-/** Kafka names every bad record; a million of them would make an answer larger than the request. */
+/** Kafka reports every invalid record, but a million errors would make the response larger than the request. */
 const MAX_RECORD_ERRORS = 100;
 
-/** 32 times the permitted size, at least 32 MiB, at most 1 GiB. */
+/** Returns 32 times the maximum message size, clamped to between 32 MiB and 1 GiB. */
 export function maxInflatedBytes(maxMessageBytes: number): number {
   return Math.min(Math.max(32 * maxMessageBytes, 1 << 25), DEFAULT_MAX_INFLATED_BYTES);
 }
 
-/** The buffer into which records are inflated for the check. It grows as needed; a larger one is not kept. */
+/** The scratch buffer for decompression grows as needed, but is not retained beyond this size. */
 const KEPT_SCRATCH_BYTES = 1 << 22;
 let scratch: Buffer | undefined;
 
 function inflateForCheck(codec: number, bytes: Uint8Array, maxBytes: number): Uint8Array {
   scratch ??= Buffer.allocUnsafeSlow(1 << 16);
   const records = decompress(codec, bytes, maxBytes, scratch);
-  // Only lz4 grows what it was given into memory of its own. Others answer with a part of Node's pool at times, which
-  // holds every small buffer of the process.
+  // Only lz4 returns a buffer of its own when it outgrows the scratch buffer. Other codecs may return a slice of Node's
+  // shared pool of small buffers, which must never become the scratch buffer.
   if (codec !== CODEC.lz4) return records;
   const { buffer } = records;
   if (buffer.byteLength > scratch.length && buffer.byteLength <= KEPT_SCRATCH_BYTES && buffer instanceof ArrayBuffer) {
@@ -114,7 +115,9 @@ function inflateForCheck(codec: number, bytes: Uint8Array, maxBytes: number): Ui
   return records;
 }
 
-/** Checks the records field of one partition, bytes[start, end). Returns an error code; `found` holds the rest. */
+/**
+ * Validates one partition's records field, bytes[start, end). Returns an error code and stores the details in `found`.
+ */
 export function validateProducedBatch(
   bytes: Uint8Array,
   start: number,
@@ -242,7 +245,7 @@ function checkRecords(bytes: Uint8Array, at: number, rules: ProducedBatchRules, 
   }
   const outcome = walkRecords(records, from, to, found.recordCount);
   if (outcome !== WALK_OK) {
-    // 64 bits that are no safe integer are beyond every permitted range.
+    // A timestamp outside the safe integer range is outside every permitted range.
     const code = outcome === WALK_BAD_TIMESTAMP ? ErrorCode.INVALID_TIMESTAMP : ErrorCode.INVALID_RECORD;
     return fail(found, code, `${walkComplaint(outcome)} in topic partition ${rules.partition}.`);
   }
@@ -251,7 +254,7 @@ function checkRecords(bytes: Uint8Array, at: number, rules: ProducedBatchRules, 
     return fail(found, ErrorCode.INVALID_RECORD, `${what} in topic partition ${rules.partition}.`);
   }
   const largest = rules.maxDecompressedMessageBytes ?? Number.POSITIVE_INFINITY;
-  // Records are looked at one by one only where one of them can be too large.
+  // Check individual records only if the batch is large enough to contain an oversized one.
   if (codec !== CODEC.none && records.length > largest && hasLargerRecord(records, largest)) {
     return fail(
       found,
@@ -262,7 +265,7 @@ function checkRecords(bytes: Uint8Array, at: number, rules: ProducedBatchRules, 
   return checkContents(bytes, at, records, from, rules, found);
 }
 
-/** The records have been walked, so that their lengths are valid. */
+/** The records have already been scanned, so their lengths are valid. */
 function hasLargerRecord(records: Uint8Array, largest: number): boolean {
   for (let at = 0; at < records.length; ) {
     const length = readVarint(records, at, records.length);
@@ -292,10 +295,7 @@ function walkComplaint(outcome: number): string {
   }
 }
 
-/**
- * Checks keys and timestamps with what the walk has gathered. Only when something is wrong are the records checked one
- * by one.
- */
+/** Checks keys and timestamps using the scan's summary. Individual records are inspected only if a check fails. */
 function checkContents(
   bytes: Uint8Array,
   at: number,
@@ -305,7 +305,7 @@ function checkContents(
   found: ProducedBatch,
 ): number {
   const base = baseTimestampAt(bytes, at);
-  // A batch that already says LogAppendTime carries its one timestamp in the header.
+  // A batch that is already marked LogAppendTime has a single timestamp, in its header.
   const fromHeader = isLogAppendTimeAt(bytes, at);
   const newest = fromHeader ? maxTimestampAt(bytes, at) : base + walked.maxTimestampDelta;
   const oldest = fromHeader ? newest : base + walked.minTimestampDelta;
@@ -366,7 +366,7 @@ function timestampComplaint(timestamp: number, index: number, rules: ProducedBat
   return `Timestamp ${timestamp} of message with offset ${index} is out of range. The timestamp should be within [${oldest}, ${newest}]`;
 }
 
-/** Java's Long.MAX_VALUE, the default of message.timestamp.before.max.ms, is no exact number here. */
+/** Java's Long.MAX_VALUE, the default of message.timestamp.before.max.ms, is not exactly representable as a number. */
 function asInt64(value: number): bigint {
   return value >= 2 ** 63 ? 2n ** 63n - 1n : BigInt(Math.trunc(value));
 }

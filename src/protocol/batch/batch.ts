@@ -1,12 +1,13 @@
 /**
- * The record batch of format v2: its layout, reads by byte position, and the changes in place that a broker makes.
+ * The v2 record batch: its layout, field accessors, and the in-place changes that a broker makes.
  *
- * Batches are never parsed into objects on the way through the broker: every read takes (bytes, at), where `at` is the
- * position of the batch's first byte, and allocates nothing. Reads trust that the header's 61 bytes are there; who holds
- * bytes from outside asks `wholeBatchSize` or `batchIntegrity` first. An int64 is a number: offsets and timestamps
- * beyond 2^53 come out rounded here and are refused where batches enter (batch-validation.ts).
+ * The broker never parses batches into objects. Every accessor takes (bytes, at), where `at` is the position of the
+ * batch's first byte, and allocates nothing. Accessors assume that the 61 header bytes are present, so check untrusted
+ * bytes with `wholeBatchSize` or `batchIntegrity` first. An int64 is read as a number: offsets and timestamps beyond
+ * 2^53 are rounded here and rejected on produce (batch-validation.ts).
  *
- * baseOffset, batchLength and partitionLeaderEpoch lie before the checksummed part, so a leader stamps them freely.
+ * baseOffset, batchLength and partitionLeaderEpoch precede the checksummed region, so a leader can overwrite them
+ * without recomputing the CRC.
  */
 import { zlibModule } from '../../runtime/builtin-modules.ts';
 import { crc32c } from './crc32c.ts';
@@ -25,11 +26,14 @@ export const PRODUCER_ID_AT = 43;
 export const PRODUCER_EPOCH_AT = 51;
 export const BASE_SEQUENCE_AT = 53;
 export const RECORD_COUNT_AT = 57;
-/** Size of the header; the first record, or the compressed records, begin here. */
+/** The size of the header. The records, compressed or not, start here. */
 export const BATCH_HEADER_BYTES = 61;
-/** baseOffset and batchLength: what the batch's length field does not count, and what it takes to know the size. */
+/**
+ * The size of baseOffset and batchLength. batchLength excludes these bytes, and they suffice to determine the batch
+ * size.
+ */
 export const LOG_OVERHEAD_BYTES = 12;
-/** The shortest batch of any magic (a v0 message); a smaller length is damage, as in Kafka. */
+/** The minimum length for any magic value (a v0 message). As in Kafka, a smaller length means corruption. */
 const MIN_BATCH_LENGTH = 14;
 
 export const MAGIC_V2 = 2;
@@ -37,7 +41,7 @@ export const CODEC_MASK = 0x07;
 export const TIMESTAMP_TYPE_BIT = 0x08;
 export const TRANSACTIONAL_BIT = 0x10;
 export const CONTROL_BIT = 0x20;
-/** The base timestamp is the delete horizon instead (KIP-534). */
+/** If set, the base timestamp field holds the delete horizon (KIP-534). */
 export const DELETE_HORIZON_BIT = 0x40;
 
 export const NO_TIMESTAMP = -1;
@@ -58,7 +62,7 @@ export function int32At(bytes: Uint8Array, at: number): number {
   );
 }
 
-/** Exact within the safe integers, rounded beyond. */
+/** Exact within the safe integer range, rounded outside it. */
 export function int64At(bytes: Uint8Array, at: number): number {
   return int32At(bytes, at) * 0x1_0000_0000 + (int32At(bytes, at + 4) >>> 0);
 }
@@ -77,7 +81,7 @@ export function setInt32At(bytes: Uint8Array, at: number, value: number): void {
 
 export function setInt64At(bytes: Uint8Array, at: number, value: number): void {
   setInt32At(bytes, at, Math.floor(value / 0x1_0000_0000) | 0);
-  // ToInt32 of the whole number is its low 32 bits, also below zero.
+  // ToInt32 yields the low 32 bits, for negative numbers too.
   setInt32At(bytes, at + 4, value | 0);
 }
 
@@ -85,7 +89,7 @@ export function baseOffsetAt(bytes: Uint8Array, at: number): number {
   return int64At(bytes, at);
 }
 
-/** Bytes of the whole batch, as its header claims. */
+/** Returns the total size of the batch according to its header. */
 export function batchSizeAt(bytes: Uint8Array, at: number): number {
   return LOG_OVERHEAD_BYTES + int32At(bytes, at + BATCH_LENGTH_AT);
 }
@@ -102,7 +106,7 @@ export function crcAt(bytes: Uint8Array, at: number): number {
   return int32At(bytes, at + CRC_AT) >>> 0;
 }
 
-/** Of a message from before Kafka 0.11, which has its checksum where batches have the leader epoch. */
+/** Returns the checksum of a message from before Kafka 0.11, which is stored where v2 batches have the leader epoch. */
 export function oldCrcAt(bytes: Uint8Array, at: number): number {
   return partitionLeaderEpochAt(bytes, at) >>> 0;
 }
@@ -144,12 +148,12 @@ export function lastOffsetAt(bytes: Uint8Array, at: number): number {
   return baseOffsetAt(bytes, at) + lastOffsetDeltaAt(bytes, at);
 }
 
-/** Also right for the emptied and thinned batches that compaction leaves. */
+/** Also correct for batches from which compaction has removed some or all records. */
 export function nextOffsetAt(bytes: Uint8Array, at: number): number {
   return lastOffsetAt(bytes, at) + 1;
 }
 
-/** The delete horizon instead, when `hasDeleteHorizonAt` says so. */
+/** Returns the delete horizon instead if `hasDeleteHorizonAt` is true. */
 export function baseTimestampAt(bytes: Uint8Array, at: number): number {
   return int64At(bytes, at + BASE_TIMESTAMP_AT);
 }
@@ -180,19 +184,19 @@ export function addSequence(sequence: number, increment: number): number {
   return sum > 0x7fff_ffff ? sum - 0x8000_0000 : sum;
 }
 
-/** The sequence of the batch's last record; NO_SEQUENCE when it has none. */
+/** Returns the sequence number of the batch's last record, or NO_SEQUENCE. */
 export function lastSequenceAt(bytes: Uint8Array, at: number): number {
   const base = baseSequenceAt(bytes, at);
   return base === NO_SEQUENCE ? NO_SEQUENCE : addSequence(base, lastOffsetDeltaAt(bytes, at));
 }
 
-/** What `wholeBatchSize` and `batchIntegrity` answer instead of a size. */
+/** Values that `wholeBatchSize` and `batchIntegrity` return instead of a size. */
 export const BATCH_INCOMPLETE = 0;
 export const BATCH_CORRUPT = -1;
 
 /**
- * The size of the batch at `at` when it lies whole before `end`; BATCH_INCOMPLETE when bytes are missing, BATCH_CORRUPT
- * when its length or magic cannot be. Looks at length and magic only.
+ * Returns the size of the batch at `at` if it is complete before `end`, BATCH_INCOMPLETE if bytes are missing, or
+ * BATCH_CORRUPT if its length or magic is invalid. Checks only the length and the magic.
  */
 export function wholeBatchSize(bytes: Uint8Array, at: number, end: number): number {
   const left = end - at;
@@ -207,7 +211,7 @@ export function wholeBatchSize(bytes: Uint8Array, at: number, end: number): numb
   return size > left ? BATCH_INCOMPLETE : size;
 }
 
-/** As `wholeBatchSize`, and BATCH_CORRUPT also when the checksum of a v2 batch is wrong, or the magic is not 2. */
+/** Like `wholeBatchSize`, but also returns BATCH_CORRUPT if the magic is not 2 or the checksum is wrong. */
 export function batchIntegrity(bytes: Uint8Array, at: number, end: number): number {
   const size = wholeBatchSize(bytes, at, end);
   if (size <= 0) return size;
@@ -220,8 +224,9 @@ export function crcMatches(bytes: Uint8Array, at: number): boolean {
 }
 
 /**
- * Calls `visit(bytes, at, size)` for every whole batch in bytes[start, end) and returns the position after the last one:
- * `end` unless the rest is a torn or damaged batch. Visiting stops when `visit` returns false. No checksum is computed.
+ * Calls `visit(bytes, at, size)` for every complete batch in bytes[start, end) until `visit` returns false. Returns the
+ * position after the last visited batch, which is before `end` if the remainder is truncated or corrupt. Does not
+ * verify checksums.
  */
 export function forEachBatch(
   bytes: Uint8Array,
@@ -240,27 +245,29 @@ export function forEachBatch(
   return at;
 }
 
-/** Outside the checksum. */
+/** The checksum does not cover this field. */
 export function patchBaseOffset(bytes: Uint8Array, at: number, baseOffset: number): void {
   setInt64At(bytes, at, baseOffset);
 }
 
-/** Outside the checksum. */
+/** The checksum does not cover this field. */
 export function patchPartitionLeaderEpoch(bytes: Uint8Array, at: number, epoch: number): void {
   setInt32At(bytes, at + PARTITION_LEADER_EPOCH_AT, epoch);
 }
 
-/** Recomputes and stores the checksum after a change behind it. */
+/** Recomputes and stores the checksum after a change to the checksummed region. */
 export function sealCrc(bytes: Uint8Array, at: number): void {
   setInt32At(bytes, at + CRC_AT, crc32c(bytes, at + ATTRIBUTES_AT, at + batchSizeAt(bytes, at)) | 0);
 }
 
-/** Stamps the batch with the broker's time: all of its records then carry it. */
+/** Marks the batch as LogAppendTime with the broker's time, which then applies to all of its records. */
 export function setLogAppendTime(bytes: Uint8Array, at: number, nowMs: number): void {
   setTimestamps(bytes, at, TIMESTAMP_TYPE_BIT, nowMs);
 }
 
-/** Corrects the maximum of a CreateTime batch to what its records say. Nothing is written when it is right already. */
+/**
+ * Sets the max timestamp of a CreateTime batch to that of its records. Writes nothing if the header is already correct.
+ */
 export function setMaxCreateTime(bytes: Uint8Array, at: number, maxTimestamp: number): void {
   setTimestamps(bytes, at, 0, maxTimestamp);
 }
@@ -273,19 +280,19 @@ function setTimestamps(bytes: Uint8Array, at: number, typeBit: number, maxTimest
   sealCrc(bytes, at);
 }
 
-/** A batch as an object, where speed matters less than clarity. It is a view: the bytes belong to who made it. */
+/** An object view of a batch, for code where clarity matters more than speed. It does not own the bytes. */
 export class RecordBatch {
   readonly bytes: Uint8Array;
   /** Position of the first byte. */
   readonly start: number;
 
-  /** The batch must lie whole in `bytes`. */
+  /** `bytes` must contain the complete batch. */
   constructor(bytes: Uint8Array, start = 0) {
     this.bytes = bytes;
     this.start = start;
   }
 
-  /** Views of all whole batches in bytes[start, end). */
+  /** Returns views of all complete batches in bytes[start, end). */
   static all(bytes: Uint8Array, start = 0, end = bytes.length): RecordBatch[] {
     const found: RecordBatch[] = [];
     forEachBatch(bytes, (b, at) => found.push(new RecordBatch(b, at)), start, end);

@@ -1,4 +1,4 @@
-/** The control batch that ends a transaction in one partition: one record that says commit or abort. */
+/** The control batch that ends a transaction in one partition: a single commit or abort record. */
 import {
   int16At,
   int32At,
@@ -37,14 +37,14 @@ export function encodeEndTxnMarker(marker: TransactionMarker): Buffer {
   return buildControlBatch([{ key, value }], marker.timestampMs, options);
 }
 
-/** The header is that of a batch that ends a transaction. */
+/** Reports whether the header belongs to a batch that ends a transaction. */
 export function isEndTxnAt(bytes: Uint8Array, at: number): boolean {
   return isControlAt(bytes, at) && isTransactionalAt(bytes, at);
 }
 
 /**
- * The marker in the whole batch at `at`. Null for control batches of another kind, and for those that the log cleaner has
- * emptied because nothing of the transaction is left.
+ * Reads the marker from the complete batch at `at`. Returns null for other control batches, and for markers that the
+ * log cleaner has emptied because none of the transaction's records remain.
  */
 export function readEndTxnMarker(bytes: Uint8Array, at: number): TransactionMarker | null {
   if (!isEndTxnAt(bytes, at)) return null;

@@ -1,17 +1,17 @@
 /**
- * CRC-32C (Castagnoli), the checksum of record batches. Short runs go through tables, sixteen bytes a step; from a few
- * hundred bytes on the native package is quicker in spite of its cost per call, where it loads (bench/crc32c.ts). Loading
- * it takes as long as the tables need for a megabyte, so that a command, and the start of a node, mostly do without it.
+ * CRC-32C (Castagnoli), the checksum of record batches. Short inputs use lookup tables, 16 bytes per step. From a few
+ * hundred bytes up, the optional native package is faster despite its call overhead (bench/crc32c.ts). Loading it takes
+ * as long as checksumming a megabyte with the tables, so commands and node start-up usually avoid it.
  */
 import { nativeCrc } from '../compression/native.ts';
 
 const POLYNOMIAL = 0x82f63b78;
 const LANES = 16;
 const NATIVE_FROM_BYTES = 384;
-/** How much more the tables are given before the native package is loaded. */
+/** The number of bytes left to checksum with the tables before the native package is loaded. */
 let bytesForTables = 512 * 1024;
 
-/** Table `k` holds the CRC of a byte followed by k zero bytes; 16 tables behind each other. */
+/** 16 concatenated tables. Table `k` holds the CRC of a byte followed by k zero bytes. */
 const TABLE = buildTables();
 
 function buildTables(): Int32Array {
@@ -28,7 +28,7 @@ function buildTables(): Int32Array {
   return table;
 }
 
-/** The checksum of bytes[start, end) as an unsigned number. */
+/** Returns the checksum of bytes[start, end) as an unsigned number. */
 export function crc32c(bytes: Uint8Array, start = 0, end = bytes.length): number {
   if (end - start < NATIVE_FROM_BYTES) return crc32cOfTables(bytes, start, end);
   if (bytesForTables > 0) {
@@ -39,13 +39,13 @@ export function crc32c(bytes: Uint8Array, start = 0, end = bytes.length): number
   return native === null ? crc32cOfTables(bytes, start, end) : native.crc32c(bytes.subarray(start, end));
 }
 
-/** For a process that will go on: the package is loaded now, and used from now on. */
+/** Loads the native package and uses it from now on. Intended for long-running processes. */
 export function useNativeCrc(): void {
   nativeCrc();
   bytesForTables = 0;
 }
 
-/** The TypeScript form, for any size. */
+/** The pure TypeScript implementation, for any size. */
 export function crc32cOfTables(bytes: Uint8Array, start: number, end: number): number {
   const t = TABLE;
   let crc = -1;

@@ -1,6 +1,6 @@
 /**
- * Brokers send messages from before Kafka 0.11 as they have them. Whoever fetches gets them as batches of today; the code for that is
- * loaded when the first ones come.
+ * Brokers return messages from before Kafka 0.11 unchanged. This converts them to v2 batches for the fetching side. The
+ * conversion code is loaded when the first such message arrives.
  */
 import { MAGIC_V2, magicAt, wholeBatchSize } from './batch.ts';
 
@@ -12,7 +12,7 @@ interface FetchAnswer {
   readonly responses: readonly { readonly partitions: readonly FetchedRecords[] }[];
 }
 
-/** The batches that are made of old messages have the given leader epoch. */
+/** Converts legacy messages in a Fetch response. The resulting batches get the given leader epoch. */
 export async function inTodaysFormat<T extends FetchAnswer>(answer: T, leaderEpoch: number): Promise<T> {
   for (const { partitions } of answer.responses) {
     for (const data of partitions) if (hasOldMessages(data)) await upgrade(data, leaderEpoch);

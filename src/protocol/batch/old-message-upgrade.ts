@@ -1,9 +1,9 @@
 /**
- * Writes messages of the formats 0 and 1 anew as batches of format 2, with the offsets, times, keys and values that they had.
- * Batches of format 2 that lie between them stay as they are.
+ * Rewrites v0 and v1 messages as v2 batches with the same offsets, timestamps, keys and values. Any v2 batches among
+ * them are left unchanged.
  *
- * Nothing is judged here: a damaged message becomes a damaged batch of the same offset, which holds its bytes, so that whoever reads
- * the batches treats both alike.
+ * Nothing is rejected here. A corrupt message becomes a corrupt batch at the same offset that contains the original
+ * bytes, so readers handle both kinds of corruption the same way.
  */
 
 import { CODEC } from '../compression/compression.ts';
@@ -23,30 +23,33 @@ import {
 import { BatchBuilder } from './batch-builder.ts';
 import { type OldMessage, oldMessageAt, oldRecords } from './old-messages.ts';
 
-/** What a producer puts into a batch by default. */
+/** The producer's default batch size. */
 const GROUP_BYTES = 16 * 1024;
 const MAX_DELTA = 0x7fff_ffff;
 
 export class OldMessageUpgrade {
-  /** How many records were written anew. */
+  /** The number of records rewritten. */
   records = 0;
-  /** How many messages were damaged. */
+  /** The number of corrupt messages. */
   damaged = 0;
-  /** The epoch of the batches: Kafka's followers take none without one, and epochs never go back within a log. */
+  /**
+   * The leader epoch of the output batches. Kafka followers reject batches without one, and epochs never decrease
+   * within a log.
+   */
   leaderEpoch: number;
   readonly #emit: (batch: Buffer) => void;
   readonly #builder = new BatchBuilder({ initialBytes: 2 * GROUP_BYTES });
-  /** The first and the last message of the batch that is being filled. */
+  /** The first and last messages of the batch being built. */
   #first: OldMessage | undefined;
   #last: OldMessage | undefined;
 
-  /** `emit` uses the batch at once and does not keep it. */
+  /** `emit` must consume the batch immediately and not retain it. */
   constructor(leaderEpoch: number, emit: (batch: Buffer) => void) {
     this.leaderEpoch = leaderEpoch;
     this.#emit = emit;
   }
 
-  /** Takes the whole message or batch at `at`. */
+  /** Adds the complete message or batch at `at`. */
   add(bytes: Buffer, at: number, size: number): void {
     if (magicAt(bytes, at) === MAGIC_V2) {
       this.end();
@@ -66,7 +69,7 @@ export class OldMessageUpgrade {
     if (codec !== CODEC.none) this.end();
   }
 
-  /** Hands out what was collected. */
+  /** Emits the batch being built, if any. */
   end(): void {
     if (this.#first === undefined) return;
     this.#first = undefined;
@@ -90,13 +93,13 @@ export class OldMessageUpgrade {
     this.records++;
   }
 
-  /** A batch has one kind of timestamps, and only one where the broker has set it. */
+  /** A batch has one timestamp type, and a LogAppendTime batch has a single timestamp. */
   #fits(record: OldMessage, codec: number): boolean {
     const first = this.#first;
     const last = this.#last;
     if (first === undefined || last === undefined) return true;
     if (record.offset <= last.offset || record.offset - first.offset > MAX_DELTA) return false;
-    // Where producers did not agree whether to count milliseconds or nanoseconds, the difference would not be written exactly.
+    // If producers mixed milliseconds and nanoseconds, the timestamp delta could not be written exactly.
     if (!Number.isSafeInteger(record.timestamp - first.timestamp)) return false;
     if (record.isLogAppendTime !== first.isLogAppendTime) return false;
     if (record.isLogAppendTime && record.timestamp !== first.timestamp) return false;
@@ -117,7 +120,7 @@ export class OldMessageUpgrade {
   }
 }
 
-/** Null where the checksum is right and what it covers cannot be read all the same. */
+/** Returns null if the message cannot be parsed even though its checksum is correct. */
 function readable(bytes: Buffer, at: number, size: number): readonly OldMessage[] | null {
   try {
     return oldRecords(oldMessageAt(bytes, at, size));
@@ -128,8 +131,8 @@ function readable(bytes: Buffer, at: number, size: number): readonly OldMessage[
 }
 
 /**
- * The whole messages and batches of `bytes`, all in format 2, in memory of their own. What is cut off at the end, or cannot be a
- * message, follows as it is.
+ * Converts the complete messages and batches in `bytes` to v2 and returns them in a new buffer. A truncated or invalid
+ * remainder is appended unchanged.
  */
 export function upgradeOldMessages(bytes: Buffer, leaderEpoch: number): Buffer {
   const batches: Buffer[] = [];

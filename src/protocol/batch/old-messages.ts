@@ -1,6 +1,6 @@
 /**
- * The messages of Kafka before 0.11 (formats 0 and 1), which logs may still have from then: an offset, a size, a checksum, and one
- * record, or several of them compressed as the value of one message. Format 0 has no timestamps.
+ * Messages from before Kafka 0.11 (formats v0 and v1), which old logs may still contain. A message has an offset, a
+ * size, a checksum, and either one record or several records compressed into its value. Format v0 has no timestamps.
  */
 
 import { CODEC, decompress, InflatedTooLargeError } from '../compression/compression.ts';
@@ -11,13 +11,13 @@ import { DEFAULT_MAX_INFLATED_BYTES } from './record.ts';
 
 const ATTRIBUTES_AT = 17;
 const TIMESTAMP_AT = 18;
-/** The shortest message: offset, size, checksum, magic, attributes, and the lengths of key and value. */
+/** The minimum message size: offset, size, checksum, magic, attributes, key length and value length. */
 export const MIN_MESSAGE_BYTES = 26;
 
 export interface OldHeader {
   readonly offset: number;
   readonly magic: number;
-  /** A CODEC number; other than none for a message that holds others. */
+  /** A CODEC value. Anything but none marks a wrapper message that contains other messages. */
   readonly codec: number;
   readonly timestamp: number;
   readonly isLogAppendTime: boolean;
@@ -26,7 +26,7 @@ export interface OldHeader {
 export interface OldMessage extends OldHeader {
   readonly key: Buffer | null;
   readonly value: Buffer | null;
-  /** All of the message as it is stored. */
+  /** The complete message as stored. */
   readonly bytes: Buffer;
 }
 
@@ -42,7 +42,7 @@ export function oldHeaderAt(bytes: Uint8Array, at: number): OldHeader {
   };
 }
 
-/** The message of `size` bytes at `at`. Its key and value are views. */
+/** Parses the message of `size` bytes at `at`. Its key and value are views of `source`. */
 export function oldMessageAt(source: Buffer, at: number, size: number): OldMessage {
   const header = oldHeaderAt(source, at);
   const bytes = source.subarray(at, at + size);
@@ -58,15 +58,15 @@ function sized(message: Buffer, at: number): Buffer | null {
 }
 
 /**
- * The records of a message: itself, or those that are compressed in it. In format 1 these count their offsets from the first of them,
- * and the message has that of the last one.
+ * Returns the message itself, or the inner messages of a compressed wrapper. In v1, inner offsets are relative to the
+ * first inner message, and the wrapper has the offset of the last one.
  */
 export function oldRecords(outer: OldMessage): readonly OldMessage[] {
   if (outer.codec === CODEC.none) return [outer];
   if (outer.value === null) throw new ProtocolError('a compressed old message without a value');
   const bytes = inflate(outer, outer.value);
   const inner: OldMessage[] = [];
-  // A producer may have left a message that is not whole at the end.
+  // A producer may have left an incomplete message at the end.
   for (let at = 0, size = 0; bytes.length - at >= MIN_MESSAGE_BYTES; at += size) {
     size = batchSizeAt(bytes, at);
     if (size < MIN_MESSAGE_BYTES) throw new ProtocolError('an old message of an impossible size');
@@ -88,7 +88,7 @@ export function oldRecords(outer: OldMessage): readonly OldMessage[] {
 function inflate({ magic, codec }: OldMessage, value: Buffer): Buffer {
   const maxBytes = DEFAULT_MAX_INFLATED_BYTES;
   const tooLarge = () => new InflatedTooLargeError(`old messages that inflate to more than ${maxBytes} bytes`);
-  // Kafka's first clients with LZ4 counted the checksum of its header from a wrong place.
+  // The first Kafka clients with LZ4 computed the header checksum over the wrong range.
   const bytes =
     magic === 0 && codec === CODEC.lz4
       ? inflateLz4(value, { maxBytes, tooLarge, ignoresHeaderChecksum: true })

@@ -1,14 +1,14 @@
 /**
- * The walk over a batch's records that a broker makes of every produced batch: each record's framing is checked, and
- * what the log must know of them (the range of timestamps, whether a key is missing) is gathered. It allocates nothing:
- * the answer lies in one object per process, which is good until the next walk.
+ * The scan that a broker runs over the records of every produced batch. It validates each record's framing and collects
+ * what the log needs: the timestamp range and whether any key is missing. To avoid allocation, the result is stored in
+ * one shared object, which is valid until the next scan.
  *
- * Lengths are checked against the record's end before anything behind them is read. Whether offset deltas that do not
- * count up from 0 matter is the caller's to say: Kafka minds them only behind a codec.
+ * Each length is checked against the record's end before the bytes after it are read. The caller decides whether
+ * non-sequential offset deltas are an error; Kafka rejects them only in compressed batches.
  */
 import { readVarint, readVarlong, varintEnd } from '../../base/varint.ts';
 
-/** The reason why a walk has stopped. */
+/** The outcomes of a scan. */
 export const WALK_OK = 0;
 export const WALK_BAD_FRAMING = 1;
 export const WALK_BYTES_LEFT = 2;
@@ -21,13 +21,13 @@ interface RecordWalk {
   /** Offset delta of the first record with the largest timestamp. */
   deltaOfMaxTimestamp: number;
   recordsWithoutKey: number;
-  /** The first record whose offset delta is not its place in the batch; -1 when there is none. */
+  /** The first record whose offset delta differs from its index in the batch, or -1. */
   oddOffsetAt: number;
-  /** The record that a walk stopped at. */
+  /** The index of the record at which the scan stopped. */
   stoppedAt: number;
 }
 
-/** What the last walk found. */
+/** The result of the most recent scan. */
 export const walked: RecordWalk = {
   maxTimestampDelta: 0,
   minTimestampDelta: 0,
@@ -41,8 +41,8 @@ export const walked: RecordWalk = {
 const SHORTEST_BODY = 6;
 
 /**
- * Walks exactly `count` records, which must fill bytes[start, end). Answers one of the WALK codes. Varints of one and
- * two bytes are read in place: calls, and state outside of local variables, cost a third more here.
+ * Scans exactly `count` records, which must fill bytes[start, end), and returns a WALK code. One- and two-byte varints
+ * are decoded inline, because function calls and non-local state make this loop a third slower.
  */
 export function walkRecords(bytes: Uint8Array, start: number, end: number, count: number): number {
   let at = start;
@@ -66,7 +66,7 @@ export function walkRecords(bytes: Uint8Array, start: number, end: number, count
     const recordEnd = at + length;
     if (length < SHORTEST_BODY || recordEnd > end) return stopped(WALK_BAD_FRAMING, i);
 
-    // The attributes of a record are unused, and any value is taken.
+    // A record's attributes byte is unused, so any value is accepted.
     let delta = bytes[at + 1]!;
     at += 2;
     if (delta < 0x80) delta = (delta >>> 1) ^ -(delta & 1);
@@ -95,7 +95,7 @@ export function walkRecords(bytes: Uint8Array, start: number, end: number, count
     }
     if (offsetDelta !== 2 * i && oddOffsetAt < 0) oddOffsetAt = i;
 
-    // At the key, the zig-zag of a null is odd.
+    // A null key has a negative length, whose zigzag encoding is odd.
     if (recordEnd - at < 3) return stopped(WALK_BAD_FRAMING, i);
     withoutKey += bytes[at]! & 1;
     at = skipValue(bytes, skipBytes(bytes, at, recordEnd), recordEnd);
@@ -115,7 +115,10 @@ function stopped(code: number, index: number): number {
   return code;
 }
 
-/** The position behind a length and as many bytes (none when it is negative, that is null); beyond `end` when damaged. */
+/**
+ * Skips a length-prefixed field (negative length means null). Returns a position beyond `end` if the field is
+ * malformed.
+ */
 function skipBytes(bytes: Uint8Array, start: number, end: number): number {
   let at = start;
   let length = bytes[at++]!;
@@ -131,7 +134,7 @@ function skipBytes(bytes: Uint8Array, start: number, end: number): number {
   return length < 0 ? at : at + length;
 }
 
-/** The position behind value and headers; something else than `end` when they are damaged. */
+/** Skips the value and headers. Returns something other than `end` if they are malformed. */
 function skipValue(bytes: Uint8Array, start: number, end: number): number {
   if (end - start < 2) return -1;
   const at = skipBytes(bytes, start, end);
@@ -139,13 +142,13 @@ function skipValue(bytes: Uint8Array, start: number, end: number): number {
   return bytes[at] === 0 ? at + 1 : skipHeaders(bytes, at, end);
 }
 
-/** Ten bytes at most, the last one without its top bit: 64 bits, though perhaps no safe integer. */
+/** Reports whether a varint ends within ten bytes. Its value may still be outside the safe integer range. */
 function isVarlong(bytes: Uint8Array, at: number, end: number): boolean {
   for (let i = at; i < end && i < at + 10; i++) if (bytes[i]! < 0x80) return true;
   return false;
 }
 
-/** The position after the headers that begin, with their count, at `at`; -1 when they are malformed. */
+/** Skips the header count at `at` and the headers. Returns the position after them, or -1 if they are malformed. */
 export function skipHeaders(bytes: Uint8Array, at: number, end: number): number {
   const count = readVarint(bytes, at, end);
   let i = varintEnd;

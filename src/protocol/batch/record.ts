@@ -1,6 +1,6 @@
 /**
- * Reading the records of a batch. A cursor moves over them and exposes positions; keys, values and headers are cut out
- * only when asked for, as views into the batch or into its inflated records. Any malformed record is a ProtocolError.
+ * Reads the records of a batch. A cursor iterates over them and exposes positions. Keys, values and headers are created
+ * on demand, as views of the batch or of its decompressed records. A malformed record throws a ProtocolError.
  */
 import { readVarint, readVarlong, varintEnd } from '../../base/varint.ts';
 import { CODEC, decompress } from '../compression/compression.ts';
@@ -18,7 +18,10 @@ import {
   recordCountAt,
 } from './batch.ts';
 
-/** What a single batch may inflate to at most. Brokers take no larger ones, and readers have to get over all that brokers take. */
+/**
+ * The maximum decompressed size of one batch. Brokers accept nothing larger, and readers must handle everything that
+ * brokers accept.
+ */
 export const DEFAULT_MAX_INFLATED_BYTES = 1 << 30;
 
 export interface RecordHeader {
@@ -37,7 +40,7 @@ export interface RecordData {
 const NO_HEADERS: readonly RecordHeader[] = [];
 
 export class RecordCursor {
-  /** The bytes that all positions refer to: the batch itself, or its inflated records. */
+  /** The bytes that all positions refer to: the batch itself, or its decompressed records. */
   readonly bytes: Uint8Array;
   offset = -1;
   timestamp = -1;
@@ -54,7 +57,7 @@ export class RecordCursor {
   readonly #limit: number;
   readonly #baseOffset: number;
   readonly #baseTimestamp: number;
-  /** LogAppendTime: the one timestamp of all records; otherwise NaN. */
+  /** The timestamp of all records in a LogAppendTime batch; otherwise NaN. */
   readonly #appendTime: number;
 
   private constructor(batch: Uint8Array, at: number, bytes: Uint8Array, start: number, limit: number) {
@@ -68,7 +71,7 @@ export class RecordCursor {
     if (this.#remaining < 0) throw new ProtocolError(`record batch with a count of ${this.#remaining}`);
   }
 
-  /** Opens the whole v2 batch at `at`; inflates it when it is compressed. */
+  /** Opens the complete v2 batch at `at`, decompressing it if necessary. */
   static open(batch: Uint8Array, at = 0, maxInflatedBytes = DEFAULT_MAX_INFLATED_BYTES): RecordCursor {
     const magic = magicAt(batch, at);
     if (magic !== MAGIC_V2) throw new ProtocolError(`record batch of unsupported magic ${magic}`);
@@ -82,15 +85,15 @@ export class RecordCursor {
   }
 
   /**
-   * Makes a cursor over records that the caller has already inflated, or over the batch itself with the position of its
-   * records.
+   * Creates a cursor over records that the caller has already decompressed, or over the batch itself from position
+   * `start`.
    */
   static over(batch: Uint8Array, at: number, records: Uint8Array, start: number): RecordCursor {
     const end = records === batch ? at + batchSizeAt(batch, at) : records.length;
     return new RecordCursor(batch, at, records, start, end);
   }
 
-  /** Moves to the next record; false after the last. */
+  /** Advances to the next record. Returns false after the last one. */
   next(): boolean {
     if (this.#remaining === 0) {
       if (this.#at !== this.#limit) throw new ProtocolError('bytes left behind the last record of a batch');
@@ -125,12 +128,12 @@ export class RecordCursor {
     return true;
   }
 
-  /** A view, or null. */
+  /** A view of the key, or null. */
   get key(): Buffer | null {
     return this.keyLength < 0 ? null : view(this.bytes, this.keyStart, this.keyLength);
   }
 
-  /** A view, or null. */
+  /** A view of the value, or null. */
   get value(): Buffer | null {
     return this.valueLength < 0 ? null : view(this.bytes, this.valueStart, this.valueLength);
   }
@@ -144,7 +147,7 @@ export class RecordCursor {
     return this.bytes[this.#headersStart] !== 0;
   }
 
-  /** Parsed when asked for. */
+  /** The headers, parsed on each access. */
   get headers(): readonly RecordHeader[] {
     if (!this.hasHeaders) {
       if (this.#headersStart + 1 !== this.#end) throw malformed();
@@ -194,7 +197,7 @@ export function forEachRecord(
   while (cursor.next()) if (visit(cursor) === false) return;
 }
 
-/** All records of the batch as objects; their keys, values and headers are views. */
+/** Returns all records of the batch as objects. Their keys, values and headers are views. */
 export function readRecords(batch: Uint8Array, at = 0, maxInflatedBytes?: number): RecordData[] {
   const records: RecordData[] = [];
   forEachRecord(

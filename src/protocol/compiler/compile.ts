@@ -1,8 +1,8 @@
 /**
- * Makes the codec of one message at one version, in one of two forms with one signature and one behaviour, which tests
- * hold against each other: closures, which are made quickly, and generated source, which runs quickly. A codec begins as
- * closures; generated source takes over once it has been used some dozen times or has met a large message, where the process
- * allows code generation. So a command, which uses each message once or twice, never pays for generating.
+ * Compiles the codec of one message at one version. There are two implementations with identical behaviour, which tests
+ * compare: closures, which are cheap to create, and generated source, which runs faster. A codec starts as closures and
+ * switches to generated source after a few dozen uses or one large message, if the process allows code generation. A
+ * command that uses each message once or twice therefore never pays for code generation.
  */
 import { uuidFromBytes } from '../../base/uuid.ts';
 import { writeUnsignedVarint } from '../../base/varint.ts';
@@ -17,7 +17,7 @@ import { type Cursor, Reader } from './reader.ts';
 import type { Writer } from './writer.ts';
 import * as writerHelpers from './writer.ts';
 
-/** Leaves in `cursor` where the message has ended. The caller has checked that the range lies within the bytes. */
+/** Stores the message's end position in `cursor`. The caller must have checked that the range is within `bytes`. */
 export type DecodeFunction = (bytes: Buffer, start: number, end: number, cursor: Cursor) => unknown;
 export type EncodeFunction = (writer: Writer, value: unknown) => void;
 
@@ -33,11 +33,11 @@ const HELPERS: Readonly<Record<string, unknown>> = {
 const DECODE_VALUES = DECODE_HELPERS.map(helper);
 const ENCODE_VALUES = ENCODE_HELPERS.map(helper);
 
-/** Generating costs about as much as closures lose over a few hundred small messages, or over one of this size. */
+/** Generating code costs about as much as it saves on a few hundred small messages, or on one message of this size. */
 const USES_AS_CLOSURES = 64;
 const LARGE_BYTES = 8 * 1024;
 
-/** `replace` is given the generated form once it has taken over. */
+/** `replace` receives the generated decoder when it takes over. */
 export function compileDecoder(
   plan: StructPlan,
   version: number,
@@ -56,7 +56,7 @@ export function compileDecoder(
   };
 }
 
-/** `replace` is given the generated form once it has taken over. */
+/** `replace` receives the generated encoder when it takes over. */
 export function compileEncoder(
   plan: StructPlan,
   version: number,
@@ -69,7 +69,7 @@ export function compileEncoder(
       usesLeft--;
       const start = writer.position;
       closures(writer, value);
-      // How large a message is shows only afterwards: the next one is generated.
+      // The size is known only after encoding, so the next message is the first to use generated code.
       if (writer.position - start >= LARGE_BYTES) usesLeft = 0;
       return;
     }
@@ -79,13 +79,13 @@ export function compileEncoder(
   };
 }
 
-/** Null where code generation is forbidden. */
+/** Returns null if code generation is disallowed. */
 export function generatedDecoder(plan: StructPlan, version: number): DecodeFunction | null {
   const make = functionFromSource(DECODE_HELPERS, decoderSource(plan, version));
   return make === null ? null : (make(...(DECODE_VALUES as never[])) as DecodeFunction);
 }
 
-/** Null where code generation is forbidden. */
+/** Returns null if code generation is disallowed. */
 export function generatedEncoder(plan: StructPlan, version: number): EncodeFunction | null {
   const { body, plans } = encoderSource(plan, version);
   const make = functionFromSource([...ENCODE_HELPERS, 'k'], body);
@@ -114,7 +114,7 @@ function helper(name: string): unknown {
 
 const TAG_ENCODERS = new WeakMap<StructPlan, ReturnType<typeof tagsEncoder>>();
 
-/** The rare struct that carries unknown tags is left to the closures. */
+/** Structs with unknown tags are rare, so generated code delegates them to the closure encoder. */
 function writeTags(writer: Writer, plan: StructPlan, version: number, members: Record<string, unknown>): void {
   let encode = TAG_ENCODERS.get(plan);
   if (encode === undefined) {

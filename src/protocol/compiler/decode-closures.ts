@@ -1,6 +1,6 @@
 /**
- * A decoder as a tree of closures, one per field. Slower than generated source, but it needs no code generation, and it
- * is plain enough to be the oracle of the generated form.
+ * A decoder built as a tree of closures, one per field. It is slower than generated source, but needs no code
+ * generation and is simple enough to serve as the test oracle for the generated decoder.
  */
 import type { Primitive, UnknownTag } from '../schema.ts';
 import { absentValueOf, type FieldPlan, type StructPlan } from './plan.ts';
@@ -40,7 +40,7 @@ function tagsDecoder(plan: StructPlan): (reader: Reader, value: Members) => void
       if (entry === undefined) {
         unknownTags.push(readUnknownTagContent(tag, reader.bytes, reader.end, reader));
       } else {
-        // Like Kafka's reader, this takes the end of the field from its content, and ignores the size in front of it.
+        // Like Kafka's reader, ignore the size prefix and let the field's content determine its end.
         reader.varint();
         value[entry.field.name] = entry.read(reader);
       }

@@ -1,9 +1,9 @@
 /**
- * The source of a decoder for one message at one version: one function without calls per field, position and end in
- * local variables, one bounds check for each run of fixed fields (with the length or tag count behind it), objects
- * built by one literal of stable shape.
+ * Generates the source of a decoder for one message at one version. The result is a single function with no per-field
+ * calls. It keeps the position and end in local variables, makes one bounds check per run of fixed-size fields
+ * (including the following length or tag count), and builds each object with one literal of stable shape.
  *
- * The names in generated code: `b` bytes, `p` position, `e` end, `c` cursor of the helpers.
+ * Names in generated code: `b` bytes, `p` position, `e` end, `c` the cursor shared with helpers.
  */
 import { STRUCT_DEFAULT } from '../schema.ts';
 import { FIXED_SIZE, type FieldPlan, type StructPlan } from './plan.ts';
@@ -11,8 +11,8 @@ import { MAX_ELEMENTS, MAX_STRING_BYTES } from './reader.ts';
 import { at, functionName, quoted, Source } from './source.ts';
 
 /**
- * Arrays are made at their size, since a growing one begins with room for 17 elements; larger ones grow as their
- * elements really come.
+ * Arrays up to this length are preallocated, because a growing array starts with capacity 17. Longer arrays grow as
+ * their elements are read.
  */
 const PREALLOCATED = 1000;
 
@@ -31,13 +31,13 @@ export const DECODE_HELPERS = [
   'emptyBuffer',
 ] as const;
 
-/** A piece of the wire: a field, or the tagged fields that end a struct. */
+/** One unit of decoding: a field, or the tagged fields that end a struct. */
 type Step =
   | { readonly kind: 'fixed'; readonly field: FieldPlan; readonly target: string }
   | { readonly kind: 'variable'; readonly field: FieldPlan; readonly target: string }
   | { readonly kind: 'tags'; readonly struct: StructPlan; readonly targets: ReadonlyMap<FieldPlan, string> };
 
-/** The body of a function of the helpers, which returns `(b, p, e, c) => value`. */
+/** Returns the body of a function that takes the helpers and returns `(b, p, e, c) => value`. */
 export function decoderSource(plan: StructPlan, version: number): string {
   const generator = new DecoderGenerator();
   return generator.generate(plan, version);
@@ -58,7 +58,7 @@ class DecoderGenerator {
     return source.text();
   }
 
-  /** Emits the reading of a struct; returns the expression of its value. */
+  /** Emits code that reads a struct, and returns the expression for its value. */
   #struct(plan: StructPlan): string {
     const steps: Step[] = [];
     const value = this.#flatten(plan, steps);
@@ -66,7 +66,10 @@ class DecoderGenerator {
     return value();
   }
 
-  /** Adds the steps of a struct and of those inside it that cannot be null; the returned function gives its literal. */
+  /**
+   * Adds the steps of a struct and of its non-nullable nested structs. The returned function produces the object
+   * literal.
+   */
   #flatten(plan: StructPlan, steps: Step[]): () => string {
     const targets = new Map<FieldPlan, string>();
     const members: (() => string)[] = [];
@@ -137,7 +140,7 @@ class DecoderGenerator {
     else this.#bytes(field, target, offset);
   }
 
-  /** Emits the reading of a length, where -1 is null, into a new variable. */
+  /** Emits code that reads a length (-1 for null) into a new variable. */
   #length(field: FieldPlan, offset: number): string {
     const source = this.#source;
     const length = source.name('n');
@@ -199,7 +202,7 @@ class DecoderGenerator {
       const element = source.name('v');
       const plain: FieldPlan = { ...field, array: false, nullable: false };
       if (isFixed(plain)) {
-        // The array's own check has covered the bytes of all its elements.
+        // The array's bounds check already covers all of its elements.
         this.#fixed(plain, element, 0);
         source.line(`p += ${sizeOf(plain)};`);
       } else {
@@ -212,7 +215,7 @@ class DecoderGenerator {
   #nullableStruct(field: FieldPlan, target: string, offset: number): void {
     const source = this.#source;
     const marker = source.name('n');
-    // Kafka marks a null with -1, and with 0 where the field is tagged.
+    // Kafka encodes a null struct as -1, or as 0 if the field is tagged.
     const isValue = field.mode === 'tagged' ? `b[${at(offset)}] === 1` : `b[${at(offset)}] < 128`;
     source.line(`const ${marker} = ${isValue};`);
     source.line(`p += ${offset + 1};`);
@@ -276,7 +279,7 @@ class DecoderGenerator {
 
   #taggedField(field: FieldPlan, target: string): void {
     const source = this.#source;
-    // Like Kafka's reader, this takes the end of a known field from its content, and ignores the size in front of it.
+    // Like Kafka's reader, ignore the size prefix of a known field and let its content determine its end.
     source.line('readVarint(b, c.position, e, c);');
     source.line('p = c.position;');
     source.line(`${target} = ${this.#taggedValue(field)};`);
@@ -299,14 +302,14 @@ function countsElements({ fields }: StructPlan): boolean {
   return fields.some(({ isCounted, struct }) => isCounted || (struct !== null && countsElements(struct)));
 }
 
-/** Stands for the unknown tags of a struct among its targets. */
+/** The key for a struct's unknown tags in the map of target variables. */
 const UNKNOWN = { name: 'unknownTags' } as FieldPlan;
 
 function isFixed(field: FieldPlan): boolean {
   return !field.array && field.primitive !== null && FIXED_SIZE[field.primitive] > 0;
 }
 
-/** A struct that cannot be null is read as a part of the one that holds it. */
+/** A non-nullable struct is read inline as part of its parent. */
 function isInline(field: FieldPlan): boolean {
   return !field.array && field.primitive === null && !field.nullable;
 }
@@ -360,7 +363,7 @@ function fixedExpression(field: FieldPlan, offset: number): string {
   }
 }
 
-/** Source text of an absent field's value. */
+/** Returns the source expression for an absent field's value. */
 export function absentExpression(field: FieldPlan): string {
   const value = field.absentValue;
   if (value === STRUCT_DEFAULT) {

@@ -1,4 +1,4 @@
-/** An encoder as a tree of closures, one per field: the counterpart of decode-closures.ts. */
+/** An encoder built as a tree of closures, one per field. The counterpart of decode-closures.ts. */
 import type { Primitive, RecordsSource, UnknownTag } from '../schema.ts';
 import { type FieldPlan, isAbsentValue, type StructPlan } from './plan.ts';
 import { invalidNull } from './reader.ts';
@@ -22,7 +22,7 @@ export function structEncoder(plan: StructPlan, version: number): Write {
   };
 }
 
-/** A field without a default that was left out stays undefined, which its encoder refuses. */
+/** An omitted field without a default stays undefined, which its encoder rejects. */
 function givenOrDefault(field: FieldPlan, value: unknown): unknown {
   if (value !== undefined || !field.optional) return value;
   return typeof field.absentValue === 'symbol' ? {} : field.absentValue;
@@ -49,7 +49,7 @@ export function tagsEncoder(plan: StructPlan, version: number): (writer: Writer,
   };
 }
 
-/** In ascending order, as Kafka writes them. */
+/** Returns the unknown tags in ascending order, as Kafka writes them. */
 function unknownTagsOf(members: Members): readonly UnknownTag[] {
   const tags = members['unknownTags'] as readonly UnknownTag[] | undefined;
   return tags === undefined ? [] : [...tags].sort((a, b) => a.tag - b.tag);

@@ -1,9 +1,10 @@
 /**
- * The source of an encoder for one message at one version: the counterpart of decode-source.ts. One capacity check for
- * each run of fixed fields, bytes stored directly, buffer and position in local variables.
+ * Generates the source of an encoder for one message at one version; the counterpart of decode-source.ts. The result
+ * makes one capacity check per run of fixed-size fields, stores bytes directly, and keeps the buffer and position in
+ * local variables.
  *
- * The names in generated code: `w` writer, `b` its buffer, `q` the buffer's length, `p` position, `k` plans for the
- * rare cases that are left to the closures.
+ * Names in generated code: `w` writer, `b` its buffer, `q` the buffer's length, `p` position, `k` plans for the rare
+ * cases that are delegated to closures.
  */
 import { STRUCT_DEFAULT } from '../schema.ts';
 import { FIXED_SIZE, type FieldPlan, type StructPlan } from './plan.ts';
@@ -24,7 +25,7 @@ export const ENCODE_HELPERS = [
   'emptyBuffer',
 ] as const;
 
-/** The most bytes of a compact length. */
+/** The maximum size of a compact length. */
 const VARINT_ROOM = 5;
 
 type Step =
@@ -33,11 +34,11 @@ type Step =
 
 export interface EncoderSource {
   readonly body: string;
-  /** What the generated code calls `k`. */
+  /** The value of `k` in the generated code. */
   readonly plans: readonly (FieldPlan | StructPlan)[];
 }
 
-/** The body of a function of the helpers and `k`, which returns `(w, value) => void`. */
+/** Returns the body of a function that takes the helpers and `k` and returns `(w, value) => void`. */
 export function encoderSource(plan: StructPlan, version: number): EncoderSource {
   const generator = new EncoderGenerator(version);
   return { body: generator.generate(plan), plans: generator.plans };
@@ -63,14 +64,14 @@ class EncoderGenerator {
     return source.text();
   }
 
-  /** Emits the writing of a struct that is the value of `members`. */
+  /** Emits code that writes the struct held in the variable `members`. */
   #struct(plan: StructPlan, members: string): void {
     const steps: Step[] = [];
     this.#flatten(plan, members, steps);
     this.#steps(steps);
   }
 
-  /** Adds the steps of a struct and of those inside it that cannot be null. */
+  /** Adds the steps of a struct and of its non-nullable nested structs. */
   #flatten(plan: StructPlan, members: string, steps: Step[]): void {
     this.#source.line(
       `if (typeof ${members} !== 'object' || ${members} === null) throw notOfType(${quoted(plan.path)}, 'a struct', ${members});`,
@@ -85,7 +86,7 @@ class EncoderGenerator {
     if (plan.flexible) steps.push({ kind: 'tags', struct: plan, members });
   }
 
-  /** Emits the check that a field which this version lacks has its default. */
+  /** Emits a check that a field missing from this version has its default value. */
   #refuse(field: FieldPlan, value: string): void {
     const given = this.#source.name('v');
     this.#source.line(`const ${given} = ${value};`);
@@ -94,7 +95,7 @@ class EncoderGenerator {
     );
   }
 
-  /** The expression that a value, which is not undefined, is what the field is worth when it is absent. */
+  /** Returns an expression that tests whether a defined value equals the field's absent value. */
   #isAbsent(field: FieldPlan, value: string): string {
     const absent = field.absentValue;
     if (Array.isArray(absent)) return `Array.isArray(${value}) && ${value}.length === 0`;
@@ -210,7 +211,7 @@ class EncoderGenerator {
     const low = source.name('l');
     source.line(`const ${low} = ${value} | 0;`);
     source.line(`let ${high};`);
-    // Small values keep to integer arithmetic.
+    // Small values use integer arithmetic only.
     source.line(`if (${low} === ${value}) ${high} = ${low} >> 31;`);
     source.line(`else if (Number.isSafeInteger(${value})) ${high} = Math.floor(${value} / 4294967296);`);
     source.line(`else throw notOfType(${path}, 'a safe int64', ${value});`);
@@ -254,7 +255,7 @@ class EncoderGenerator {
     this.#source.line(`p = ${field.flexible ? 'writeCompactString' : 'writeString'}(b, p, ${value}, ${path});`);
   }
 
-  /** The caller has made sure that there is room. */
+  /** The caller must have reserved room for the length. */
   #length(field: FieldPlan, length: string): void {
     const source = this.#source;
     if (field.flexible) {
@@ -308,7 +309,7 @@ class EncoderGenerator {
     });
   }
 
-  /** The caller has made sure that there is room for the count. */
+  /** The caller must have reserved room for the count. */
   #tags(plan: StructPlan, members: string): void {
     const source = this.#source;
     const given = plan.tagged.map((field) => this.#given(field, members));
@@ -336,7 +337,7 @@ class EncoderGenerator {
     });
   }
 
-  /** Emits the value of a tagged field and whether it is to be written. */
+  /** Emits variables for a tagged field's value and for whether it must be written. */
   #given(field: FieldPlan, members: string): { field: FieldPlan; value: string; condition: string } {
     const value = this.#source.name('v');
     const condition = this.#source.name('g');
@@ -363,7 +364,7 @@ function isFixed(field: FieldPlan): boolean {
   return !field.array && field.primitive !== null && FIXED_SIZE[field.primitive] > 0;
 }
 
-/** A struct that cannot be null is written as a part of the one that holds it. */
+/** A non-nullable struct is written inline as part of its parent. */
 function isInline(field: FieldPlan): boolean {
   return !field.array && field.primitive === null && !field.nullable;
 }
@@ -372,7 +373,7 @@ function sizeOf(field: FieldPlan): number {
   return field.primitive === null ? 0 : FIXED_SIZE[field.primitive];
 }
 
-/** Source text of a default to encode. */
+/** Returns the source expression for a default value. */
 function literal(value: unknown): string {
   if (value === STRUCT_DEFAULT) return '{}';
   if (Array.isArray(value)) return '[]';

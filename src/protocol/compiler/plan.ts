@@ -1,7 +1,7 @@
 /**
- * A schema at one version, resolved: which fields are on the wire, which of them are tagged, what may be null, what the
- * absent ones are worth. Both forms of the codec (generated source and closures) are made from a plan, so the rules of
- * Kafka's versions are decided here and nowhere else.
+ * A schema resolved for one version: which fields are on the wire, which are tagged, which are nullable, and what
+ * absent fields decode to. Both codec implementations (generated source and closures) are built from a plan, so Kafka's
+ * versioning rules are implemented only here.
  */
 import { ZERO_UUID } from '../../base/uuid.ts';
 import {
@@ -20,24 +20,24 @@ export interface FieldPlan {
   readonly path: string;
   /** `absent`: this version has no such field. */
   readonly mode: 'regular' | 'tagged' | 'absent';
-  /** Exactly one of `primitive` and `struct` is set; they tell the element where `array` is true. */
+  /** Exactly one of `primitive` and `struct` is set. For an array, they describe the element. */
   readonly primitive: Primitive | null;
   readonly struct: StructPlan | null;
   readonly array: boolean;
   readonly nullable: boolean;
-  /** Lengths are compact (unsigned varints, one more than the length). */
+  /** Whether lengths are compact: unsigned varints that hold the length plus one. */
   readonly flexible: boolean;
   readonly tag: number;
-  /** What an absent field decodes to: the declared default, else the zero of its type. May be STRUCT_DEFAULT. */
+  /** What an absent field decodes to: the declared default, or else the type's zero value. May be STRUCT_DEFAULT. */
   readonly absentValue: unknown;
-  /** Whether encoding may leave the field out. */
+  /** Whether the value to encode may omit the field. */
   readonly optional: boolean;
   readonly ignorable: boolean;
-  /** The fewest bytes that the field takes on the wire; of a tagged or absent field 0. */
+  /** The field's minimum size on the wire, or 0 for a tagged or absent field. */
   readonly minSize: number;
-  /** The fewest bytes of one element, where `array` is true. */
+  /** The minimum size of one array element. */
   readonly minElementSize: number;
-  /** The elements count towards the most that a message may have: see `MAX_ELEMENTS`. */
+  /** Whether the elements count towards `MAX_ELEMENTS`. */
   readonly isCounted: boolean;
 }
 
@@ -47,16 +47,16 @@ export interface StructPlan {
   /** All fields in declared order: the shape of the decoded object. */
   readonly fields: readonly FieldPlan[];
   readonly regular: readonly FieldPlan[];
-  /** In ascending order of their tags, as they are written. */
+  /** The tagged fields in ascending tag order, as they are written. */
   readonly tagged: readonly FieldPlan[];
-  /** A section of tagged fields ends the struct. */
+  /** Whether the struct ends with a section of tagged fields. */
   readonly flexible: boolean;
-  /** Unknown tags are kept under `unknownTags` instead of skipped. */
+  /** Whether unknown tags are kept in `unknownTags` instead of skipped. */
   readonly keepUnknownTags: boolean;
   readonly minSize: number;
 }
 
-/** The bytes of a primitive of fixed size; 0 for those that carry a length. */
+/** The size of each fixed-size primitive, or 0 for length-prefixed types. */
 export const FIXED_SIZE: Readonly<Record<Primitive, number>> = {
   bool: 1,
   int8: 1,
@@ -80,12 +80,12 @@ interface Context {
   readonly isRequest: boolean;
 }
 
-/** The caller has checked that the message has this version. */
+/** The caller must have checked that the message has this version. */
 export function planMessage(message: Message, version: number): StructPlan {
   return planStruct(message, message.name, {
     version,
     flexible: inVersions(message.flexible, version),
-    // Requests and responses are answered, not stored; whatever is stored must survive being rewritten.
+    // Stored messages must survive a rewrite with their unknown tags. Requests and responses are never stored.
     keepUnknownTags: message.kind !== 'request' && message.kind !== 'response' && message.kind !== 'header',
     isRequest: message.kind === 'request',
   });
@@ -162,7 +162,7 @@ function zeroOf(spec: FieldSpec): unknown {
     case 'bytes':
       return EMPTY_BYTES;
     case 'records':
-      // Kafka's records are null until they are set, unlike its other types.
+      // Unlike other types, Kafka's records fields default to null.
       return spec.nullable === 'none' ? EMPTY_BYTES : null;
     default:
       return 0;
@@ -172,7 +172,7 @@ function zeroOf(spec: FieldSpec): unknown {
 /** What absent `bytes` decode to. */
 export const EMPTY_BUFFER: Buffer = Buffer.alloc(0);
 
-/** A fresh value for an absent field. */
+/** Returns a new default value for an absent field. */
 export function absentValueOf(field: FieldPlan): unknown {
   const value = field.absentValue;
   if (value === STRUCT_DEFAULT) return absentStruct(field.struct as StructPlan);
@@ -186,7 +186,7 @@ function absentStruct(struct: StructPlan): Record<string, unknown> {
   return value;
 }
 
-/** Whether a value to encode is what the field is worth when it is absent. */
+/** Reports whether a value to encode equals the field's absent value. */
 export function isAbsentValue(field: FieldPlan, value: unknown): boolean {
   if (value === undefined) return true;
   const absent = field.absentValue;

@@ -1,30 +1,30 @@
 /**
- * Reading Kafka's primitives. A length that was read is never trusted beyond the bytes that are left, and whatever is
- * wrong is a ProtocolError. The functions serve generated decoders, which keep their own position; `Reader` with its
- * position serves closures and headers.
+ * Reads Kafka's primitive types. Every length is checked against the remaining bytes, and invalid input throws a
+ * ProtocolError. Generated decoders, which track their own position, use the functions; closures and header parsing use
+ * `Reader`.
  */
 import { type Uuid, uuidFromBytes } from '../../base/uuid.ts';
 import { readUnsignedVarint, varintEnd } from '../../base/varint.ts';
 import { ProtocolError } from '../kafka-error.ts';
 import type { UnknownTag } from '../schema.ts';
 
-/** Kafka refuses longer strings in both directions, also where the length would fit. */
+/** Kafka rejects longer strings on both read and write, even if the length prefix could represent them. */
 export const MAX_STRING_BYTES = 32767;
-/** Below this, a loop over the characters is quicker than the call into the engine's decoder. */
+/** Below this length, a loop is faster than a call to the native decoder. */
 const SHORT_STRING = 16;
 
 const LONGEST_VARINT = 5;
 
 /**
- * The most elements of a request, in all of its arrays but those of numbers. An element of two bytes becomes an object of fifty,
- * and one request of the permitted size could take more memory than a broker has.
+ * The maximum number of elements in all non-numeric arrays of a request. A 2-byte element becomes a 50-byte object, so
+ * one request of the permitted size could otherwise exhaust a broker's memory.
  */
 export const MAX_ELEMENTS = 1_000_000;
 
-/** Where a generated decoder, or a helper that reads a varying number of bytes, has stopped. */
+/** The position reached by a generated decoder, or by a helper that reads a variable number of bytes. */
 export interface Cursor {
   position: number;
-  /** How many elements the message has so far, where they are counted. */
+  /** The number of counted elements decoded so far. */
   elements: number;
 }
 
@@ -48,7 +48,7 @@ export function stringTooLong(path: string, length: number): ProtocolError {
   return new ProtocolError(`${path}: a string of ${length} bytes is longer than ${MAX_STRING_BYTES}`);
 }
 
-/** UTF-8; invalid sequences become U+FFFD, as in Kafka. The caller has checked that the bytes are there. */
+/** Decodes UTF-8. As in Kafka, invalid sequences become U+FFFD. The caller must have checked the bounds. */
 export function readText(bytes: Buffer, position: number, length: number): string {
   if (length >= SHORT_STRING) return bytes.toString('utf8', position, position + length);
   let text = '';
@@ -61,7 +61,7 @@ export function readText(bytes: Buffer, position: number, length: number): strin
   return text;
 }
 
-/** An unsigned varint of at most 32 bits; leaves the position behind it in `cursor`. */
+/** Reads an unsigned varint of at most 32 bits and stores the position after it in `cursor`. */
 export function readVarint(bytes: Buffer, position: number, end: number, cursor: Cursor): number {
   const value = readUnsignedVarint(bytes, position, end);
   if (varintEnd < 0) {
@@ -72,12 +72,12 @@ export function readVarint(bytes: Buffer, position: number, end: number, cursor:
   return value;
 }
 
-/** Steps over `count` tagged fields from `cursor` on. */
+/** Skips `count` tagged fields at `cursor`. */
 export function skipTags(bytes: Buffer, count: number, end: number, cursor: Cursor): void {
   for (let i = 0; i < count; i++) readUnknownTag(bytes, end, cursor);
 }
 
-/** Reads tag, size and content of one tagged field from `cursor` on. */
+/** Reads the tag, size and content of one tagged field at `cursor`. */
 export function readUnknownTag(bytes: Buffer, end: number, cursor: Cursor): UnknownTag {
   const tag = readVarint(bytes, cursor.position, end, cursor);
   return readUnknownTagContent(tag, bytes, end, cursor);
@@ -91,7 +91,7 @@ export function readUnknownTagContent(tag: number, bytes: Buffer, end: number, c
   return { tag, data: bytes.subarray(start, start + size) };
 }
 
-/** A position in bytes, moved by every read. */
+/** Reads from a buffer and advances its position. */
 export class Reader implements Cursor {
   readonly bytes: Buffer;
   position: number;
@@ -108,7 +108,7 @@ export class Reader implements Cursor {
     return this.end - this.position;
   }
 
-  /** Steps over `size` bytes and returns where they begin. */
+  /** Advances by `size` bytes and returns the previous position. */
   take(size: number, path: string): number {
     const start = this.position;
     if (size > this.end - start) throw tooShort(path);
@@ -120,7 +120,7 @@ export class Reader implements Cursor {
     return readVarint(this.bytes, this.position, this.end, this);
   }
 
-  /** The length in front of an array, a string or bytes; any negative one is null, as in Kafka. */
+  /** Reads the length prefix of an array, string or bytes field. As in Kafka, any negative length means null. */
   length(flexible: boolean, prefixSize: 2 | 4, path: string): number {
     if (flexible) return this.varint() - 1;
     const start = this.take(prefixSize, path);
@@ -133,14 +133,14 @@ export class Reader implements Cursor {
     return readText(this.bytes, this.take(length, path), length);
   }
 
-  /** A view, not a copy. */
+  /** Returns a view, not a copy. */
   view(length: number, path: string): Buffer {
     if (length > this.remaining) throw lengthTooLarge(path, length);
     const start = this.take(length, path);
     return this.bytes.subarray(start, start + length);
   }
 
-  /** What is no safe integer becomes the nearest one. */
+  /** Values outside the safe integer range are clamped. */
   int64(path: string): number {
     const start = this.take(8, path);
     const value = this.bytes.readInt32BE(start) * 4294967296 + this.bytes.readUInt32BE(start + 4);

@@ -1,4 +1,7 @@
-/** Lines of generated source, with fresh names. Names of the form letter + number are never used by the helpers. */
+/**
+ * Accumulates generated source and allocates variable names. Helpers never use names that consist of a letter and a
+ * number.
+ */
 export class Source {
   readonly #lines: string[] = [];
   #indent = '';
@@ -8,7 +11,7 @@ export class Source {
     this.#lines.push(this.#indent + text);
   }
 
-  /** `head` opens a brace; what `body` adds is inside. */
+  /** Emits `head {`, the lines added by `body`, and the closing brace. */
   block(head: string, body: () => void): void {
     this.line(`${head} {`);
     const outer = this.#indent;
@@ -27,7 +30,7 @@ export class Source {
   }
 }
 
-/** `p + 4`, or `p` alone. */
+/** Returns an expression such as `p + 4`, or `p` for offset 0. */
 export function at(offset: number): string {
   return offset === 0 ? 'p' : `p + ${offset}`;
 }

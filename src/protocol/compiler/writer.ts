@@ -1,10 +1,10 @@
 /**
- * The scratch buffer in which messages are built before their exact frame is made. It grows and is used again; a frame
- * never shares memory with it. Record batches do not pass through it: they are remembered as holes and copied, or
- * written by their source, straight into the frame.
+ * A reusable, growing scratch buffer in which a message is built before its exact-size frame is allocated. A frame
+ * never shares memory with it. Record batches bypass the scratch buffer: they are recorded as holes, and are later
+ * copied, or written by their source, directly into the frame.
  *
- * One message is built at a time: what is called while it is built (`sizeInBytes`, `allocate`) must not encode. Sources
- * of records may, since `finish` has let go of the scratch before it calls them.
+ * Only one message can be built at a time, so callbacks that run meanwhile (`sizeInBytes`, `allocate`) must not encode.
+ * Record sources may, because `finish` releases the scratch buffer before it calls them.
  */
 import { isUuid, type Uuid, uuidToBytes } from '../../base/uuid.ts';
 import { unsignedVarintSize, writeUnsignedVarint } from '../../base/varint.ts';
@@ -15,16 +15,16 @@ import { MAX_STRING_BYTES, stringTooLong } from './reader.ts';
 export type Allocate = (size: number) => Buffer;
 
 const INITIAL_BYTES = 16 * 1024;
-/** A larger scratch is given back after use. */
+/** A larger scratch buffer is released after use. */
 const KEPT_BYTES = 1024 * 1024;
-/** Up to this many characters, a loop over them is quicker than the call into the engine's encoder. */
+/** Up to this length, a loop is faster than a call to the native encoder. */
 const SHORT_STRING = 32;
 
-/** Copying less than this twice is quicker than keeping a hole for it. */
+/** Up to this size, copying twice is faster than tracking a hole. */
 const SMALL_RECORDS = 512;
 
 interface Hole {
-  /** Where in the scratch the bytes belong. */
+  /** The position in the scratch buffer at which the bytes belong. */
   readonly position: number;
   readonly size: number;
   readonly source: Uint8Array | RecordsSource;
@@ -41,12 +41,12 @@ export class Writer {
     if (this.#holes.length > 0) this.#dropHoles();
   }
 
-  /** Bytes of the message so far, holes included. */
+  /** The size of the message so far, including holes. */
   get size(): number {
     return this.position + this.#holeBytes;
   }
 
-  /** Makes room for `size` bytes behind `position`, of which everything before is kept. */
+  /** Grows the buffer to fit `size` bytes at `position`, preserving the bytes before it. */
   grow(position: number, size: number): Buffer {
     const grown = Buffer.allocUnsafeSlow(Math.max(this.buffer.length * 2, position + size));
     this.buffer.copy(grown, 0, 0, position);
@@ -54,7 +54,7 @@ export class Writer {
     return grown;
   }
 
-  /** Room for `size` bytes; returns where they begin. `buffer` may be another one afterwards. */
+  /** Reserves `size` bytes and returns their position. May replace `buffer`. */
   take(size: number): number {
     const start = this.position;
     if (start + size > this.buffer.length) this.grow(start, size);
@@ -67,7 +67,7 @@ export class Writer {
     this.position = writeUnsignedVarint(this.buffer, start, value);
   }
 
-  /** The length in front of an array, a string or bytes; -1 is null. */
+  /** Writes the length prefix of an array, string or bytes field; -1 means null. */
   length(length: number, flexible: boolean, prefixSize: 2 | 4): void {
     if (flexible) {
       this.varint(length + 1);
@@ -92,8 +92,8 @@ export class Writer {
   }
 
   /**
-   * Records whose length prefix ends at `position`: small ones are copied, others left as a hole. Returns the position
-   * behind them.
+   * Writes records after their length prefix, which ends at `position`. Small records are copied, and larger ones
+   * become a hole. Returns the next position.
    */
   records(position: number, size: number, source: Uint8Array | RecordsSource): number {
     if (size === 0) return position;
@@ -108,8 +108,8 @@ export class Writer {
   }
 
   /**
-   * Puts the size in front of what was written since `start`, and returns the new end. One byte was left free there;
-   * larger content moves up. Tagged fields hold no records, so no hole lies behind `start`.
+   * Writes the size of a tagged field into the byte reserved at `start`, shifting the content if the size needs more
+   * bytes. Returns the new end. Tagged fields contain no records, so there is no hole after `start`.
    */
   closeTag(start: number, end: number): number {
     const size = end - start - 1;
@@ -131,7 +131,7 @@ export class Writer {
     this.bytes(tag.data);
   }
 
-  /** The exact frame of everything since `start`. */
+  /** Returns an exact-size frame with everything written since `start`. */
   finish(allocate: Allocate): Buffer {
     const size = this.size;
     const end = this.position;
@@ -183,7 +183,7 @@ export function recordsSize(source: Uint8Array | RecordsSource, path: string): n
   return size;
 }
 
-/** Writes the text behind an int16 length. There must be room for three bytes a character and five more. */
+/** Writes a string with an int16 length prefix. Requires room for three bytes per character plus five. */
 export function writeString(target: Buffer, position: number, text: string, path: string): number {
   const length = writeText(target, position + 2, text, path);
   target[position] = length >>> 8;
@@ -191,7 +191,7 @@ export function writeString(target: Buffer, position: number, text: string, path
   return position + 2 + length;
 }
 
-/** Writes the text behind a compact length. There must be room for three bytes a character and five more. */
+/** Writes a string with a compact length prefix. Requires room for three bytes per character plus five. */
 export function writeCompactString(target: Buffer, position: number, text: string, path: string): number {
   // A short string's length always fits into one byte; a longer one is measured first.
   const prefix = text.length <= SHORT_STRING ? 1 : unsignedVarintSize(Buffer.byteLength(text, 'utf8') + 1);

@@ -1,8 +1,9 @@
 /**
- * The codecs of record batches. gzip and zstd are Node's; snappy and lz4 are native where their optional packages load
- * (on first use), our own TypeScript otherwise. Everything is synchronous.
+ * Compression codecs for record batches, all synchronous. gzip and zstd use Node's zlib. snappy and lz4 use optional
+ * native packages, loaded on first use, and fall back to TypeScript implementations.
  *
- * Inflating never gives more than the caller's bound: beyond it InflatedTooLargeError, on damage ProtocolError.
+ * Decompression never exceeds the caller's limit: it throws DecompressedTooLargeError beyond the limit, and
+ * ProtocolError for corrupt data.
  */
 import { zlibModule } from '../../runtime/builtin-modules.ts';
 import { ProtocolError } from '../kafka-error.ts';
@@ -11,31 +12,31 @@ import { deflateLz4, inflateLz4 } from './lz4.ts';
 import { deflateSnappy, inflateSnappy } from './snappy.ts';
 import { compressZstd, decompressZstd } from './zstd.ts';
 
-/** The numbers in a batch's attributes. */
+/** The codec ids used in a batch's attributes. */
 export const CODEC = { none: 0, gzip: 1, snappy: 2, lz4: 3, zstd: 4 } as const;
 export type CodecName = keyof typeof CODEC;
 
 const CODEC_NAMES: readonly CodecName[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 
-/** As Kafka's tools print it; `unknown` for numbers that no codec has. */
+/** Returns the name that Kafka's tools print, or `unknown` for an invalid id. */
 export function codecName(codec: number): CodecName | 'unknown' {
   return CODEC_NAMES[codec] ?? 'unknown';
 }
 
-/** Null for a word that names no codec. */
+/** Returns null for an unknown codec name. */
 export function codecOf(name: string): number | null {
   const index = CODEC_NAMES.indexOf(name as CodecName);
   return index < 0 ? null : index;
 }
 
-/** The inflated bytes would be more than the reader's bound. */
+/** The decompressed size would exceed the caller's limit. */
 export class InflatedTooLargeError extends ProtocolError {}
 
-/** Kafka's default levels. lz4 has one speed here; its level is accepted and makes no difference. */
+/** Kafka's default levels. The lz4 implementation has a single speed, so its level is accepted and ignored. */
 const DEFAULT_GZIP_LEVEL = -1;
 const DEFAULT_ZSTD_LEVEL = 3;
 
-/** Compresses with a CODEC number other than none; `level` undefined is the codec's default. */
+/** Compresses with any codec except none. An undefined `level` selects the codec's default. */
 export function compress(codec: number, level: number | undefined, bytes: Uint8Array): Buffer {
   switch (codec) {
     case CODEC.gzip:
@@ -52,8 +53,8 @@ export function compress(codec: number, level: number | undefined, bytes: Uint8A
 }
 
 /**
- * Inflates to at most `maxBytes` (1 or more). `into` may be given as space to use where the codec can; the answer may then be a view
- * of it, good until the caller uses it again.
+ * Decompresses to at most `maxBytes` (at least 1). A codec may use `into` as its output buffer; the result is then a
+ * view that is valid until the caller reuses `into`.
  */
 export function decompress(codec: number, bytes: Uint8Array, maxBytes: number, into?: Buffer): Uint8Array {
   const tooLarge = () =>

@@ -1,6 +1,7 @@
 /**
- * LZ4 in its frame format with independent blocks, as Kafka writes and requires it. Blocks are compressed here (the
- * native package is no quicker) and inflated natively where that loads and pays.
+ * The LZ4 frame format with independent blocks, as Kafka writes and requires it. Blocks are compressed in TypeScript,
+ * because the native package is no faster, and decompressed natively when it is available and the block is large
+ * enough.
  */
 
 import { ProtocolError } from '../kafka-error.ts';
@@ -20,8 +21,8 @@ const BLOCK_BYTES = 64 * 1024;
 const BLOCK_CODE = 4;
 
 /**
- * Inflates the block bytes[from, end) into out[start, limit); returns the position after it, or -1 when it is damaged or
- * does not fit.
+ * Decompresses the block bytes[from, end) into out[start, limit). Returns the end of the output, or -1 if the block is
+ * corrupt or does not fit.
  */
 export type Lz4Inflate = (
   bytes: Uint8Array,
@@ -91,7 +92,7 @@ export function xxhash32(bytes: Uint8Array, start = 0, end = bytes.length): numb
 /** Below this a native call costs more than it saves. */
 const NATIVE_FROM_BYTES = 1024;
 const SIZE_BYTES = 4;
-/** A buffer that joins a size and a block of the usual size; allocated when first needed. */
+/** Joins the size prefix and a block of the usual size for the native call. Allocated on first use. */
 let scratch: Buffer | null = null;
 
 const inflateBlock: Lz4Inflate = (bytes, from, end, out, start, limit) => {
@@ -110,7 +111,7 @@ const inflateBlock: Lz4Inflate = (bytes, from, end, out, start, limit) => {
   }
 };
 
-/** The TypeScript form. */
+/** The pure TypeScript implementation. */
 export const inflateLz4Block: Lz4Inflate = (bytes, from, end, out, start, limit) => {
   let at = from;
   let to = start;
@@ -156,11 +157,11 @@ export const inflateLz4Block: Lz4Inflate = (bytes, from, end, out, start, limit)
 
 const HASH_BITS = 14;
 const table = new Int32Array(1 << HASH_BITS);
-/** The format wants the last five bytes as literals, and no match to begin in the last twelve. */
+/** The format requires the last five bytes to be literals, and no match may start in the last twelve. */
 const LAST_LITERALS = 5;
 const MATCH_SAFETY = 12;
 
-/** Compresses one block of up to 64 KiB; null when it does not shrink. */
+/** Compresses one block of up to 64 KiB. Returns null if the result would not be smaller. */
 function deflateLz4Block(bytes: Uint8Array): Uint8Array | null {
   const length = bytes.length;
   const out = Buffer.allocUnsafeSlow(length + Math.ceil(length / 255) + 16);
@@ -230,7 +231,7 @@ function frameHeader(): Buffer {
   return header;
 }
 
-/** One frame of independent blocks of 64 KiB without checksums, as Kafka's producer writes it. */
+/** Writes one frame of independent 64 KiB blocks without checksums, as Kafka's producer does. */
 export function deflateLz4(bytes: Uint8Array): Buffer {
   const parts: Uint8Array[] = [HEADER];
   for (let at = 0; at < bytes.length; at += BLOCK_BYTES) {
@@ -275,19 +276,19 @@ function readDescriptor(bytes: Uint8Array, start: number, ignoresChecksum: boole
 
 export interface InflateLz4Options {
   readonly maxBytes: number;
-  /** Makes the error for more than `maxBytes`. */
+  /** Creates the error to throw if the output exceeds `maxBytes`. */
   readonly tooLarge: () => Error;
-  /** Space to use first. */
+  /** The initial output buffer. */
   readonly into?: Buffer | undefined;
   readonly inflate?: Lz4Inflate;
   readonly ignoresHeaderChecksum?: boolean;
 }
 
-/** Inflates one frame. Its content checksum is stepped over, and what follows it ignored, as Kafka does. */
+/** Decompresses one frame. As in Kafka, the content checksum is skipped and trailing bytes are ignored. */
 export function inflateLz4(bytes: Uint8Array, options: InflateLz4Options): Uint8Array {
   const { maxBytes, tooLarge, into, inflate = inflateBlock, ignoresHeaderChecksum = false } = options;
   const frame = readDescriptor(bytes, 0, ignoresHeaderChecksum);
-  // A block can give 255 times its size at most, and no more than the frame's block size.
+  // A block expands to at most 255 times its size, and to no more than the frame's block size.
   let out =
     into?.subarray(0, maxBytes) ??
     Buffer.allocUnsafeSlow(Math.min(maxBytes, Math.max(frame.blockBytes, bytes.length * 4)));

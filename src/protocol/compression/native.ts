@@ -1,8 +1,8 @@
 /**
- * The optional native packages for checksums and codecs: loaded on first use, and skipped silently where they are not
- * installed or do not run. Callers have a TypeScript form for that case, which gives the same bytes.
+ * Optional native packages for checksums and codecs. They are loaded on first use and silently skipped if they are
+ * missing or fail to load; callers then use an equivalent TypeScript implementation.
  *
- * They are required at run time by name, so that a bundle leaves them out and finds them beside the installed package.
+ * They are required by name at run time, so the bundle excludes them and resolves them from the installed package.
  */
 import { createRequire } from 'node:module';
 
@@ -16,7 +16,9 @@ export interface NativeSnappy {
 }
 
 export interface NativeLz4 {
-  /** Takes the inflated size (little-endian, four bytes; an upper bound serves as well) before the block. */
+  /**
+   * The input is the decompressed size (four bytes, little-endian; an upper bound also works) followed by the block.
+   */
   uncompressSync(input: Uint8Array): Buffer;
 }
 
@@ -30,7 +32,7 @@ function load<T>(name: string): T | null {
   }
 }
 
-/** Loads the package once and remembers the result. */
+/** Loads the package once and caches the result. */
 function once<T>(name: string): () => T | null {
   let found: T | null | undefined;
   return () => {

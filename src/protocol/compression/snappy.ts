@@ -1,14 +1,14 @@
 /**
- * Snappy as Kafka uses it: blocks in the framing of xerial's Java library, or one bare block (librdkafka, others).
- * The JavaScript form of the block codec; compression.ts takes a native one instead where it loads.
+ * Snappy as Kafka uses it: blocks in the framing of the xerial Java library, or a single raw block (librdkafka and
+ * others). Includes a TypeScript block codec for when the native package is unavailable.
  */
 import { readUnsignedVarint, varintEnd, writeUnsignedVarint } from '../../base/varint.ts';
 import { ProtocolError } from '../kafka-error.ts';
 import { nativeSnappy } from './native.ts';
 
 /**
- * Compresses or inflates one bare snappy block. Before inflating, the caller has checked the length that the block
- * claims.
+ * Compresses or decompresses one raw Snappy block. Before decompressing, the caller must check the block's declared
+ * length.
  */
 export interface SnappyBlocks {
   deflate(bytes: Uint8Array): Uint8Array;
@@ -18,7 +18,7 @@ export interface SnappyBlocks {
 /** Below this a native call costs more than it saves. */
 const NATIVE_FROM_BYTES = 512;
 
-/** The native form where it loads and pays. */
+/** Uses the native package if it is available and the input is large enough. */
 export const SNAPPY_BLOCKS: SnappyBlocks = {
   deflate(bytes) {
     const native = bytes.length < NATIVE_FROM_BYTES ? null : nativeSnappy();
@@ -35,14 +35,14 @@ export const SNAPPY_BLOCKS: SnappyBlocks = {
   },
 };
 
-/** The TypeScript form. */
+/** The pure TypeScript implementation. */
 export const SNAPPY_BLOCKS_OF_TABLES: SnappyBlocks = { deflate: deflateSnappyBlock, inflate: inflateSnappyBlock };
 
 const MAX_OFFSET_BITS = 14;
 
 /**
- * The inflated length that the block claims, and where its elements begin. No element of three bytes yields more than
- * 64, so a claim beyond that is a lie, and nothing is ever allocated for it.
+ * Returns the block's declared decompressed length and the position of its first element. A three-byte element yields
+ * at most 64 bytes, so an implausibly large length is rejected before anything is allocated.
  */
 function blockLength(bytes: Uint8Array): { length: number; at: number } {
   const length = readUnsignedVarint(bytes, 0, bytes.length);
@@ -96,7 +96,7 @@ function inflateSnappyBlock(bytes: Uint8Array): Uint8Array {
       at += 4;
     }
     if (offset === 0 || offset > to || size > length - to) throw corrupt();
-    // The source may overlap what is being written: it repeats.
+    // The source may overlap the output, in which case the pattern repeats.
     for (let i = 0; i < size; i++) out[to + i] = out[to - offset + i]!;
     to += size;
   }
@@ -110,7 +110,7 @@ function read32(bytes: Uint8Array, at: number): number {
   return bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
 }
 
-/** Blocks of up to 64 KiB only, which is all that the framing makes. */
+/** Supports blocks of up to 64 KiB, which covers everything that the framing produces. */
 function deflateSnappyBlock(bytes: Uint8Array): Uint8Array {
   const length = bytes.length;
   const out = Buffer.allocUnsafeSlow(32 + length + Math.ceil(length / 6));
@@ -164,7 +164,7 @@ function writeCopy(out: Uint8Array, start: number, offset: number, size: number)
   let to = start;
   let left = size;
   while (left > 0) {
-    // A copy of 64 may leave a rest below four, which the two-byte form takes as well.
+    // A copy of 64 bytes may leave a remainder below four, which the two-byte-offset form can encode.
     const part = left > 64 ? 64 : left;
     if (part >= 4 && part < 12 && offset < 2048) {
       out[to++] = 1 | ((part - 4) << 2) | ((offset >>> 8) << 5);
@@ -199,7 +199,7 @@ export function deflateSnappy(bytes: Uint8Array, blocks: SnappyBlocks = SNAPPY_B
 
 export interface InflateSnappyOptions {
   readonly maxBytes: number;
-  /** Makes the error for more than `maxBytes`. */
+  /** Creates the error to throw if the output exceeds `maxBytes`. */
   readonly tooLarge: () => Error;
   readonly blocks?: SnappyBlocks;
 }
@@ -214,12 +214,12 @@ export function inflateSnappy(bytes: Uint8Array, options: InflateSnappyOptions):
   let total = 0;
   let at = XERIAL_HEADER.length;
   while (at < bytes.length) {
-    // Streams may be joined: another header may stand where a block's length would.
+    // Streams may be concatenated, so another header may appear in place of a block length.
     if (isXerial(bytes.subarray(at))) {
       at += XERIAL_HEADER.length;
       continue;
     }
-    // Fewer bytes than a length has are ignored, as xerial's library does.
+    // Like the xerial library, ignore trailing bytes that are too short for a length.
     if (bytes.length - at < 4) break;
     const size = ((bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!) >>> 0;
     at += 4;
