@@ -1,7 +1,8 @@
 /**
- * Frames: size, header, body. Encoded frames begin with their four size bytes; frames to decode come without them, as
- * the connection has cut them. `clientId` is never compact, also in the flexible header, and an answer to ApiVersions
- * always has header version 0, so that a client can read it before it knows what the broker speaks.
+ * Request and response frames: size, header, body. Encoded frames start with the four-byte size; frames to decode do
+ * not, because the connection has already stripped it. `clientId` is never compact, even in the flexible header. An
+ * ApiVersions response always uses header version 0, so that a client can parse it before it knows the broker's
+ * versions.
  */
 import { ApiKey, firstFlexibleVersion } from './apis.ts';
 import { type Allocate, decodeMessage, decodePrefix, encodeFrame, encodeInto } from './codec.ts';
@@ -15,7 +16,7 @@ export interface DecodedRequestHeader {
   readonly apiVersion: number;
   readonly correlationId: number;
   readonly clientId: string | null;
-  /** Where the body begins. */
+  /** The position at which the body starts. */
   readonly bodyStart: number;
 }
 
@@ -28,8 +29,8 @@ export function responseHeaderVersion(message: Message, version: number): 0 | 1 
 }
 
 /**
- * The version may be one that the API does not have (an ApiVersions of the future is answered); the API must exist,
- * since its key decides how the header is read.
+ * Accepts an unsupported API version, because an ApiVersions request from a newer client must get a response. The API
+ * key must be known, because it determines the header format.
  */
 export function decodeRequestHeader(frame: Uint8Array): DecodedRequestHeader {
   if (frame.length < 8) throw new ProtocolError(`a request of ${frame.length} bytes has no header`);
@@ -61,7 +62,7 @@ export function encodeRequestFrame<Out, In>(
   return frame;
 }
 
-/** `allocate` gives the exact frame that record sources write themselves into; it must not encode anything. */
+/** `allocate` returns the exact-size frame that record sources write into. It must not encode anything. */
 export function encodeResponseFrame<Out, In>(
   message: Message<Out, In>,
   version: number,

@@ -1,26 +1,26 @@
 /**
- * The two errors of the wire. KafkaError is expected and has a code that Kafka's protocol defines; there is one class
- * for all codes. ProtocolError says that bytes are not what the protocol allows: the connection is closed.
+ * Protocol errors. A KafkaError is an expected failure with an error code from Kafka's protocol; one class covers all
+ * codes. A ProtocolError means that bytes violate the protocol, and the connection is closed.
  */
 import { errorRow } from './error-codes.ts';
 
-/** The subject of an error, as far as it is known. */
+/** The topic, partition, group or broker that an error refers to, where known. */
 export interface Concerns {
   readonly topic?: string | undefined;
   readonly partition?: number | undefined;
   readonly group?: string | undefined;
-  /** The id of the broker that has answered with the error. */
+  /** The id of the broker that returned the error. */
   readonly broker?: number | undefined;
 }
 
 /** An error with a Kafka error code. `retriable` says whether the same call may succeed later. */
 export class KafkaError extends Error {
   override readonly name = 'KafkaError';
-  /** A code of error-codes.ts. */
+  /** The numeric Kafka error code. */
   readonly code: number;
-  /** Kafka's name of the code, like `UNKNOWN_TOPIC_OR_PARTITION`. */
+  /** Kafka's name for the code, such as `UNKNOWN_TOPIC_OR_PARTITION`. */
   readonly errorName: string;
-  /** The same request may succeed later. */
+  /** Whether the same request may succeed if it is retried. */
   readonly retriable: boolean;
   declare readonly topic?: string;
   declare readonly partition?: number;
@@ -43,7 +43,10 @@ function note(error: KafkaError, concerns: Concerns): void {
   for (const name of CONCERNS) if (concerns[name] !== undefined) Object.assign(error, { [name]: concerns[name] });
 }
 
-/** The error with its subject. An error that already has another subject stays as it is, and a copy is returned. */
+/**
+ * Attaches a topic, partition, group or broker to an error. If the error already refers to a different one, returns a
+ * copy and leaves the original unchanged.
+ */
 export function about<E>(error: E, concerns: Concerns): E | KafkaError {
   if (!(error instanceof KafkaError)) return error;
   const isOther = CONCERNS.some((name) => {
@@ -59,7 +62,7 @@ export class ProtocolError extends Error {
   override readonly name = 'ProtocolError';
 }
 
-/** A value was to be sent for which this version of the message has no field. */
+/** A value was set for a field that does not exist in this version of the message. */
 export class MissingFieldError extends ProtocolError {
   /** The path of the field, such as `ListGroupsRequest.statesFilter`. */
   readonly path: string;

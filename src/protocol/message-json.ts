@@ -1,6 +1,6 @@
 /**
- * A decoded message as JSON text, in the form that Kafka's tools print: the fields of that version in the order of the
- * schema, tagged fields only where they differ from their default, bytes as base64.
+ * Formats a decoded message as JSON the way Kafka's tools print it: that version's fields in schema order, tagged
+ * fields only if they differ from their default, and bytes as base64.
  */
 import { javaDoubleText } from '../base/java/double.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
@@ -23,7 +23,7 @@ function structJson(struct: StructSpec, version: number, value: Values): string 
 }
 
 function isDefault(spec: FieldSpec, value: unknown): boolean {
-  // A struct is printed also where it is null, which is what its schema has for a default.
+  // A struct is printed even if it is null, which is its default in the schema.
   if (typeof spec.type !== 'string' && !spec.array) return false;
   if (Array.isArray(value)) return value.length === 0 && spec.default !== null;
   if (value instanceof Uint8Array) return value.length === 0 && spec.default !== null;
@@ -44,7 +44,7 @@ function elementJson(type: FieldSpec['type'], version: number, value: unknown): 
   return type === 'string' || type === 'uuid' ? jsonText(value as string) : String(value);
 }
 
-/** Escapes are written with capitals, as Java's writer does. */
+/** Unicode escapes use upper-case hex digits, as in Java's JSON writer. */
 function jsonText(text: string): string {
   return JSON.stringify(text).replace(/\\u00[01][0-9a-f]/g, (code) => `\\u${code.slice(2).toUpperCase()}`);
 }

@@ -1,17 +1,20 @@
 /**
- * The schema language of everything that Kafka serialises: requests, responses, headers, metadata records, coordinator
- * records, and files on disk. A schema is a TypeScript value; the type of the message is inferred from it.
+ * The schema language for everything that Kafka serializes: requests, responses, headers, metadata records, coordinator
+ * records and on-disk files. A schema is a TypeScript value from which the message type is inferred.
  *
- * One object shape serves all versions of a message: a field that a version lacks is decoded as its default. Encoding a
- * value other than the default into a version that lacks the field is a ProtocolError, unless the field is ignorable.
- * A field may be left out on encoding exactly when it declares a default.
+ * One object shape covers all versions of a message: a field that a version lacks decodes to its default. Encoding a
+ * non-default value for such a field throws a ProtocolError unless the field is ignorable. A value to encode may omit a
+ * field if and only if the field declares a default.
  */
 import type { Uuid } from '../base/uuid.ts';
 
 /** `0+`, `3-12`, `5` or `none`, as in Kafka's message definitions. */
 export type VersionText = string;
 
-/** Wire kinds. `int64` is a number within the safe integers; `bigint64` is the same 8 bytes where the full range is used. */
+/**
+ * Wire types. `int64` is a number in the safe integer range; `bigint64` has the same encoding, for fields that use the
+ * full range.
+ */
 export type Primitive =
   | 'bool'
   | 'int8'
@@ -28,8 +31,8 @@ export type Primitive =
   | 'uuid';
 
 /**
- * Record batches that are not in memory: the encoder asks them to write themselves into the frame.
- * `copyTo` must write exactly `sizeInBytes` bytes.
+ * Record batches that are not in memory and copy themselves into the frame during encoding. `copyTo` must write exactly
+ * `sizeInBytes` bytes.
  */
 export interface RecordsSource {
   readonly sizeInBytes: number;
@@ -76,13 +79,13 @@ export interface FieldSpec {
   readonly versions: VersionText;
   /** Versions in which null may be written. */
   readonly nullable: VersionText;
-  /** Versions in which the field is a tagged one, with `tag`. */
+  /** Versions in which the field is tagged, with the number `tag`. */
   readonly tagged: VersionText;
   readonly tag: number;
-  /** When present, the field may be left out on encoding. */
+  /** If a default is declared, a value to encode may omit the field. */
   readonly default: unknown;
   readonly hasDefault: boolean;
-  /** Versions that lack the field drop its value silently. */
+  /** If true, versions that lack the field silently drop its value. */
   readonly ignorable: boolean;
   /** Overrides the message's flexible versions (RequestHeader.clientId only). */
   readonly flexible: VersionText | undefined;
@@ -90,7 +93,10 @@ export interface FieldSpec {
   readonly entityType: string | undefined;
 }
 
-/** `Out` is what decoding gives, `In` what encoding takes, `Optional` whether encoding may leave it out. */
+/**
+ * `Out` is the decoded type, `In` is the type to encode, and `Optional` is whether the field may be omitted when
+ * encoding.
+ */
 export interface Field<Out = unknown, In = unknown, Optional extends boolean = boolean> {
   readonly spec: FieldSpec;
   readonly out?: Out;
@@ -113,15 +119,15 @@ type Fields = Readonly<Record<string, Field>>;
 type OutOf<F> = F extends Field<infer Out, unknown, boolean> ? Out : never;
 type InOf<F> = F extends Field<unknown, infer In, boolean> ? In : never;
 
-/** A tagged field that no schema of ours knows: some later version of Kafka has written it. */
+/** A tagged field that the schema does not define, written by a newer version of Kafka. */
 export interface UnknownTag {
   readonly tag: number;
   readonly data: Uint8Array;
 }
 
 /**
- * Structs of whatever is stored (records of all kinds, files) keep tagged fields that are unknown here, so that they
- * survive being rewritten. Present only when there were any; never in requests and responses, which skip them.
+ * Structs in stored data (records and files) keep unknown tagged fields so that they survive a rewrite. The property is
+ * present only if there are any. Requests and responses skip unknown tags.
  */
 export interface WithUnknownTags {
   readonly unknownTags?: readonly UnknownTag[];
@@ -134,7 +140,7 @@ export type StructIn<F extends Fields> = {
   readonly [K in keyof F as F[K] extends Field<unknown, unknown, true> ? K : never]?: InOf<F[K]>;
 } & WithUnknownTags;
 
-/** A struct with its fields' types; made by `struct`. */
+/** A struct and the types of its fields, created by `struct`. */
 export interface Struct<F extends Fields = Fields> extends StructSpec {
   readonly fields: F;
 }
@@ -231,13 +237,13 @@ export type MessageKind =
 export interface MessageOptions {
   readonly name: string;
   readonly kind: MessageKind;
-  /** The API key of a request or response, the record type of a record. */
+  /** The API key of a request or response, or the type id of a record. */
   readonly apiKey?: number;
   readonly versions: VersionText;
   readonly flexible: VersionText;
 }
 
-/** A schema with its inferred types; what encoders and decoders are made from. */
+/** A schema with its inferred types, from which encoders and decoders are compiled. */
 export interface Message<Out = unknown, In = unknown> extends StructSpec {
   readonly kind: MessageKind;
   readonly apiKey: number;
@@ -247,9 +253,9 @@ export interface Message<Out = unknown, In = unknown> extends StructSpec {
   readonly in?: In;
 }
 
-/** What decoding a message gives. */
+/** The type that a message decodes to. */
 export type Decoded<M> = M extends Message<infer Out, unknown> ? Out : never;
-/** What encoding a message takes. */
+/** The type that a message is encoded from. */
 export type Encodable<M> = M extends Message<unknown, infer In> ? In : never;
 
 export function message<F extends Fields>(options: MessageOptions, fields: F): Message<StructOut<F>, StructIn<F>> {
@@ -265,13 +271,13 @@ export function message<F extends Fields>(options: MessageOptions, fields: F): M
 
 export interface VersionRange {
   readonly min: number;
-  /** 32767 when open. */
+  /** 32767 for an open-ended range. */
   readonly max: number;
 }
 
 export const OPEN_VERSION = 32767;
 
-/** Null for `none`. */
+/** Returns null for `none`. */
 export function parseVersions(text: VersionText): VersionRange | null {
   if (text === 'none') return null;
   const dash = text.indexOf('-');

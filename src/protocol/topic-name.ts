@@ -1,13 +1,13 @@
-/** Kafka's rule for the names of topics, with its messages. */
+/** Kafka's validation of topic names, with Kafka's error messages. */
 import { ErrorCode } from './error-codes.ts';
 import { KafkaError } from './kafka-error.ts';
 
 export const MAX_TOPIC_NAME_LENGTH = 249;
 
-/** The rule in short, for people. */
+/** A short summary of the rule, for error hints. */
 export const TOPIC_NAME_HINT = `names have up to ${MAX_TOPIC_NAME_LENGTH} letters, digits, '.', '_' and '-'`;
 
-/** The reason why Kafka refuses the name; null for a valid one. */
+/** Returns the reason why Kafka rejects the name, or null if the name is valid. */
 export function topicNameProblem(name: string): string | null {
   if (name === '') return 'the empty string is not allowed';
   if (name === '.') return "'.' is not allowed";
@@ -28,7 +28,7 @@ export function checkTopicName(name: string): void {
   }
 }
 
-/** Metric names turn periods into underscores, so two topics must not differ in that alone. */
+/** Metric names replace periods with underscores, so two topic names must differ in more than these characters. */
 export function hasCollisionChars(name: string): boolean {
   return name.includes('.') || name.includes('_');
 }

@@ -1,6 +1,6 @@
 /**
- * The addresses of the other nodes of the quorum: those of the voter set, those that answers have named, and the
- * configured bootstrap servers.
+ * The addresses of the other quorum nodes, taken from the voter set, from responses, and from the configured bootstrap
+ * servers.
  */
 import type { Random } from '../runtime/runtime.ts';
 import type { NodeAddress } from './messages.ts';
@@ -33,11 +33,11 @@ export class AddressBook {
     this.#voters = voters;
   }
 
-  /** Takes over the addresses that an answer names. `from` is the node that answered. */
+  /** Records the addresses contained in a response. `from` is the node that sent the response. */
   learn(nodes: readonly NodeAddress[], from?: NodeAddress): void {
     for (const node of nodes) {
       if (node.host === '' || node.port <= 0) continue;
-      // A node that calls itself localhost means its own host, which this node knows by another name.
+      // A node that advertises localhost means its own host, which this node knows by another name.
       const isItself = from !== undefined && node.port === from.port && isLoopback(node.host) && !isLoopback(from.host);
       this.#learned.set(node.id, isItself ? { ...node, host: from.host } : node);
     }
@@ -48,7 +48,7 @@ export class AddressBook {
     if (endpoint !== undefined) this.learn([{ id, host: endpoint.host, port: endpoint.port }]);
   }
 
-  /** The node does not answer at a learned address, which is forgotten in favour of the voter set's. */
+  /** Forgets a learned address that did not respond, so that the voter set's address is used instead. */
   doubt(address: NodeAddress): void {
     if (this.#learned.get(address.id) === address) this.#learned.delete(address.id);
   }
@@ -82,7 +82,7 @@ export class AddressBook {
     return endpoint === undefined ? this.#ofVoter(localId) : { id: localId, host: endpoint.host, port: endpoint.port };
   }
 
-  /** A random node that may know the leader. Like in Kafka, configured addresses have ids below -1. */
+  /** Returns a random node that may know the leader. As in Kafka, bootstrap servers get ids below -1. */
   anyNode(): NodeAddress | null {
     const { localId, localEndpoints, bootstrapServers, random } = this.#options;
     const choices: NodeAddress[] = [];

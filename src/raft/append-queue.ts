@@ -1,6 +1,6 @@
 /**
- * Gathers the records that the leader's controller writes within one turn of the event loop into one batch, as Kafka
- * does within controller.quorum.append.linger.ms. Offsets are assigned at once, so that the controller can continue.
+ * Collects the records that the active controller writes in one event-loop turn into one record batch, as Kafka does
+ * within controller.quorum.append.linger.ms. Offsets are assigned immediately, so the controller does not have to wait.
  */
 import { assert } from '../base/assert.ts';
 import { BatchBuilder } from '../protocol/batch/batch-builder.ts';
@@ -8,9 +8,9 @@ import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import type { Clock, Timers } from '../runtime/runtime.ts';
 
-/** The size of Kafka's largest batch of the metadata log. */
+/** Kafka's maximum batch size for the metadata log. */
 export const MAX_BATCH_BYTES = 8 * 1024 * 1024;
-/** The most bytes that the framing of one record takes. */
+/** The maximum framing overhead of one record. */
 const RECORD_OVERHEAD_BYTES = 32;
 
 export class AppendQueue {
@@ -18,7 +18,7 @@ export class AppendQueue {
   readonly #clock: Clock;
   readonly #append: (batch: Uint8Array) => void;
   #epoch = -1;
-  /** The base offset of the batch that is being gathered. */
+  /** The base offset of the batch being built. */
   #baseOffset = 0;
   #builder: BatchBuilder | null = null;
 
@@ -28,7 +28,10 @@ export class AppendQueue {
     this.#append = append;
   }
 
-  /** The time of every record of a batch: Kafka's raft stops over a batch whose records differ in it. */
+  /**
+   * The timestamp of every record in the batch. Kafka's Raft implementation fails on a batch whose records have
+   * different timestamps.
+   */
   #appendMs = -1;
 
   startAt(offset: number): void {
@@ -36,14 +39,14 @@ export class AppendQueue {
     this.#baseOffset = offset;
   }
 
-  /** The node no longer leads: the gathered records are in no log yet, and must not get into one. */
+  /** Discards the queued records after a loss of leadership. They are not in any log yet and must never be written. */
   drop(nextOffset: number): void {
     this.#builder = null;
     this.#epoch = -1;
     this.#baseOffset = nextOffset;
   }
 
-  /** Continues after a batch that was appended without the queue. */
+  /** Continues after a batch that bypassed the queue. */
   beginEpoch(epoch: number, nextOffset: number): void {
     this.startAt(nextOffset);
     this.#epoch = epoch;
@@ -53,7 +56,7 @@ export class AppendQueue {
     return this.#baseOffset + (this.#builder?.recordCount ?? 0);
   }
 
-  /** Adds the values of one operation, which stay in one batch, and returns the offset of the last. */
+  /** Adds the values of one operation, keeping them in one batch, and returns the offset of the last value. */
   push(values: readonly Uint8Array[]): number {
     let bytes = 0;
     for (const value of values) bytes += value.length + RECORD_OVERHEAD_BYTES;
@@ -70,7 +73,7 @@ export class AppendQueue {
     return this.nextOffset - 1;
   }
 
-  /** Appends the gathered records. */
+  /** Appends the queued records to the log. */
   drain(): void {
     const builder = this.#builder;
     if (builder === null) return;

@@ -1,7 +1,7 @@
 /**
- * Delivers committed batches to the listeners: each listener gets every batch once, in order, after the snapshot that
- * precedes them. It learns that its own node leads only after it got all batches of earlier epochs. A damaged batch, or
- * one that does not follow the last one, stops the node.
+ * Delivers committed batches to listeners. Each listener receives every batch exactly once and in order, after the
+ * snapshot that precedes it. A listener is told that its own node is the leader only after it has received all batches
+ * of earlier epochs. A corrupt or out-of-sequence batch stops the node.
  */
 import { KtsError } from '../base/kts-error.ts';
 import {
@@ -20,9 +20,9 @@ const READ_BYTES = 1 << 20;
 
 interface Reader {
   readonly listener: RaftListener;
-  /** The offset of the next batch that the listener gets. */
+  /** The offset of the next batch to deliver to the listener. */
   nextOffset: number;
-  /** The last leader that the listener was told of. */
+  /** The leader most recently reported to the listener. */
   leader: LeaderAndEpoch;
 }
 
@@ -60,7 +60,7 @@ export class CommittedDelivery {
     if (end >= 0) this.#loadSnapshot(reader);
     while (reader.nextOffset < end) {
       const bytes = this.#state.log.read(reader.nextOffset, READ_BYTES);
-      // A log may hold what it cannot read yet. It is delivered once it is durable.
+      // The log may contain batches that are not readable yet. They are delivered once they are durable.
       if (bytes.length === 0) break;
       for (let at = 0; at < bytes.length && reader.nextOffset < end; at += batchSizeAt(bytes, at)) {
         checkBatch(bytes, at, reader.nextOffset);
@@ -71,8 +71,8 @@ export class CommittedDelivery {
   }
 
   /**
-   * A listener that needs records from before the start of the log begins with the latest snapshot. Everything in a
-   * snapshot is committed, even where a new leader still reports a lower high watermark.
+   * A listener that needs records from before the log start offset begins with the latest snapshot. Everything in a
+   * snapshot is committed, even if a new leader still reports a lower high watermark.
    */
   #loadSnapshot(reader: Reader): void {
     const latest = this.#state.snapshots.latest();

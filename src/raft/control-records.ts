@@ -1,6 +1,6 @@
 /**
- * The control records of the metadata log and of snapshots: they name the leader and the voters, and mark where a
- * snapshot begins and ends.
+ * The control records of the metadata log and of snapshots. They identify the leader and the voters, and mark the start
+ * and end of a snapshot.
  */
 
 import { int16At } from '../protocol/batch/batch.ts';
@@ -29,7 +29,7 @@ function controlKey(type: number): Uint8Array {
   return Uint8Array.of(0, 0, 0, type);
 }
 
-/** Names the voters by id alone, also under kraft.version 1, because Kafka writes version 0 of this record. */
+/** Identifies voters by id only, even under kraft.version 1, because Kafka writes version 0 of this record. */
 export function leaderChangeRecord(
   leaderId: number,
   voterIds: readonly number[],
@@ -78,7 +78,7 @@ export function controlBatch(records: readonly ControlRecordInput[], place: Batc
   });
 }
 
-/** The content of a control batch that concerns the quorum; fields that the batch does not set are undefined. */
+/** The quorum state contained in a control batch. Fields that the batch does not set are undefined. */
 export interface ControlContent {
   kraftVersion?: number;
   voters?: readonly Voter[];

@@ -1,6 +1,6 @@
 /**
- * One timer for the next deadline. It may fire too early: the callback then finds nothing to do and arms the timer
- * again.
+ * A single timer for the next deadline. It may fire early, in which case the callback finds nothing to do and re-arms
+ * it.
  */
 import type { Clock, TimerHandle, Timers } from '../runtime/runtime.ts';
 
@@ -17,12 +17,12 @@ export class DeadlineTimer {
     this.#run = run;
   }
 
-  /** Deadlines move on with every message, so a timer that is set for an earlier time is left alone. */
+  /** Deadlines move forward with every message, so a timer that is already set to an earlier time is left running. */
   arm(atMs: number): void {
     if (atMs === Number.POSITIVE_INFINITY || (this.#timer !== null && this.#atMs <= atMs)) return;
     this.cancel();
     this.#atMs = atMs;
-    // The timer waits at least a millisecond, so that deadlines that are due at once cannot starve other events.
+    // Wait at least a millisecond, so that overdue deadlines cannot starve other events.
     const delayMs = Math.max(1, atMs - this.#clock.monotonicMs());
     this.#timer = this.#timers.after(delayMs, () => this.#fire(), { unref: true });
   }

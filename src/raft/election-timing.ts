@@ -1,19 +1,19 @@
 /**
- * How long a voter waits before it requests votes: a random time as in Kafka, or a turn that depends on its place among
- * the voters.
+ * How long a voter waits before it requests votes: either a random time, as in Kafka, or a fixed slot determined by its
+ * rank among the voters.
  */
 import { backoffMs } from '../base/backoff.ts';
 import type { QuorumOptions } from './quorum-options.ts';
 import type { Voter } from './voters.ts';
 
-/** The time between the turns of two voters. A vote with its fsyncs normally fits into it. */
+/** The interval between two voters' slots. An election, including its fsyncs, normally fits into it. */
 const TURN_MS = 75;
-/** The pause before a refused pre-vote is requested again. */
+/** The delay before a rejected pre-vote is retried. */
 export const REASK_MS = 2 * TURN_MS;
 
 /**
- * How many election timeouts a node that was removed from the voters waits before it requests votes all the same. It
- * does so only for the case that no other node can lead.
+ * How many election timeouts a node that was removed from the voter set waits before it requests votes anyway. This
+ * matters only if no other node can become leader.
  */
 const VOTED_OUT_FACTOR = 4;
 
@@ -29,24 +29,24 @@ export class ElectionTiming {
     return timeouts.electionMs + (timeouts.electionMs > 0 ? random.int(timeouts.electionMs) : 0);
   }
 
-  /** The additional time that a node waits which was removed from the voters. */
+  /** The additional delay for a node that was removed from the voter set. */
   votedOutMs(): number {
     return this.#options.timeouts.electionMs * VOTED_OUT_FACTOR;
   }
 
-  /** The turn of this voter by its place among the voters, leaving out the voter `without`. */
+  /** Returns this voter's slot by its rank among the voters, ignoring the voter `without`. */
   turnMs(voters: readonly Voter[], without = -1): number {
     let turn = 0;
     for (const { id } of voters) if (id < this.#options.localId && id !== without) turn++;
     return turn * TURN_MS;
   }
 
-  /** The wait before the first election after the node's start. */
+  /** The delay before the first election after start-up. */
   firstMs(voters: readonly Voter[]): number {
     return this.#options.prompt ? this.turnMs(voters) : this.electionTimeoutMs();
   }
 
-  /** The wait after an election that no candidate won. */
+  /** The delay after a split vote. */
   splitBackoffMs(voters: readonly Voter[]): number {
     const { timeouts, random, prompt } = this.#options;
     if (prompt) return this.turnMs(voters) + random.int(TURN_MS);
@@ -54,8 +54,8 @@ export class ElectionTiming {
   }
 
   /**
-   * The wait after the leader has resigned: its first successor takes over at once, and each next one waits twice as
-   * long as the one before it.
+   * The delay after the leader resigns. Its preferred successor starts an election immediately, and each later
+   * successor waits twice as long as the previous one.
    */
   successorBackoffMs(place: number, voters: readonly Voter[]): number {
     if (place < 0) return this.#options.prompt ? this.turnMs(voters) : 0;

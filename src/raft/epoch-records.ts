@@ -1,7 +1,4 @@
-/**
- * The control records that a new leader writes: the first records of its epoch, and the voters of a quorum that becomes
- * dynamic.
- */
+/** The control records that a leader writes at the start of its epoch, and when a static quorum becomes dynamic. */
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import { type ControlContent, kraftVersionRecord, kraftVotersRecord, leaderChangeRecord } from './control-records.ts';
@@ -15,13 +12,12 @@ export interface EpochStart {
   readonly voters: readonly Voter[];
   readonly kraftVersion: number;
   readonly localEndpoints: readonly VoterEndpoint[];
-  /** The log is empty, so that only the snapshot that `format` wrote names the voters. */
+  /** Whether the log is empty, in which case only the snapshot written by `format` lists the voters. */
   readonly isFirst: boolean;
 }
 
 /**
- * The first batch of an epoch names its leader. In a log that is empty but for what `format` wrote, it also names the
- * voters.
+ * Returns the first batch of an epoch, which identifies the leader. In a newly formatted log, it also lists the voters.
  */
 export function epochRecords(start: EpochStart) {
   const { leaderId, granting, voters, kraftVersion, isFirst } = start;
@@ -48,7 +44,7 @@ function withLocalEndpoints({ leaderId, voters, localEndpoints: endpoints }: Epo
   return voters.map((voter) => (voter === mine ? { ...voter, endpoints } : voter));
 }
 
-/** A voter of a static quorum with the endpoints and versions that it has reported to the current leader. */
+/** Combines a static quorum's voter with the endpoints and versions that it reported to the current leader. */
 export function dynamicVoter(voter: Voter, told: ToldVoter | null): Voter {
   if (told === null) {
     const message = `Cannot set kraft.version to 1 before voter ${voter.id} has told its directory id; try again in a few seconds`;

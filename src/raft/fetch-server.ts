@@ -1,7 +1,8 @@
 /**
- * The leader's side of replication. It answers a fetch of the metadata log at once when there is something to report,
- * and otherwise holds it until there is, or until its time is over. The offset that a replica fetches from proves that
- * everything before it is durable there. A replica that is too far behind for the log gets a snapshot, part by part.
+ * The leader's side of replication. A fetch of the metadata log gets an immediate response if there is anything to
+ * report; otherwise it is parked until there is, or until it times out. A replica's fetch offset proves that everything
+ * before it is durable on that replica. A replica that has fallen behind the log start offset receives a snapshot in
+ * chunks.
  */
 import { ErrorCode } from '../protocol/error-codes.ts';
 import type { Fetched, FetchRequest, FetchSnapshotRequest, RaftResponse } from './messages.ts';
@@ -38,7 +39,7 @@ export class FetchServer {
     if (refused !== null) return refused;
     const place = this.#locate(request);
     if (place.diverging !== null || place.snapshotId !== null) return this.#with(place, NOTHING);
-    // This may raise the high watermark, which the same answer then reports.
+    // This may advance the high watermark, which the same response then reports.
     this.#count(request);
     return this.#decide(request) ?? this.#park(request);
   }
@@ -53,7 +54,7 @@ export class FetchServer {
     return slice === null ? response : { ...response, slice };
   }
 
-  /** Called when records were appended or committed, or when this node no longer leads. */
+  /** Called when records are appended or committed, or when this node loses leadership. */
   wake(): void {
     if (this.#parked.length === 0) return;
     const parked = this.#parked;
@@ -65,7 +66,10 @@ export class FetchServer {
     }
   }
 
-  /** A fetch without a replica id comes from a tool that reads the log, and does not count for the high watermark. */
+  /**
+   * Records a replica's progress. A fetch without a replica id comes from a tool that reads the log, and does not
+   * affect the high watermark.
+   */
   #count(request: FetchRequest): void {
     this.#state.whileOpen(() => {
       if (request.replica.id < 0) return;
@@ -87,7 +91,7 @@ export class FetchServer {
     return this.#notNow(request.epoch);
   }
 
-  /** The refusal of a request of this epoch; null when it can be served. */
+  /** Returns the error response for a request in this epoch, or null if the request can be served. */
   #notNow(epoch: number): RaftResponse | null {
     const { quorum, isClosed } = this.#state;
     if (epoch < quorum.epoch) return this.#state.respond(ErrorCode.FENCED_LEADER_EPOCH);
@@ -95,16 +99,16 @@ export class FetchServer {
     return quorum.isLeader && !isClosed ? null : this.#state.respond(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }
 
-  /** The answer that can be given now; null while the fetch has to wait. */
+  /** Returns the response if one is ready, or null if the fetch must keep waiting. */
   #decide(request: FetchRequest): RaftResponse | null {
     const { log, quorum } = this.#state;
     const refused = this.#notNow(request.epoch);
     if (refused !== null) return refused;
-    // A snapshot may have truncated the log during the wait.
+    // A snapshot may have truncated the log while the fetch was parked.
     const place = this.#locate(request);
     if (place.diverging !== null || place.snapshotId !== null) return this.#with(place, NOTHING);
     const records = request.offset < log.endOffset() ? log.read(request.offset, request.maxBytes) : NOTHING;
-    // KIP-1166: a follower whose high watermark is lower than the leader's is answered at once.
+    // KIP-1166: respond immediately if the follower's high watermark is lower than the leader's.
     const isNews = request.highWatermark !== null && request.highWatermark < quorum.highWatermark;
     if (records.length === 0 && !isNews && request.maxWaitMs > 0) return null;
     return this.#with(place, records);
@@ -139,7 +143,7 @@ export class FetchServer {
           try {
             resolve(this.#decide({ ...request, maxWaitMs: 0 }) ?? this.#state.respond(ErrorCode.NONE));
           } catch (error) {
-            // When the log cannot be read only this fetch fails, as it does without a wait.
+            // If the log cannot be read, only this fetch fails, as it would if it had not been parked.
             reject(error);
           }
         },
@@ -149,9 +153,7 @@ export class FetchServer {
     });
   }
 
-  /**
-   * Determines whether the fetcher's log matches this one at its end, and otherwise where the fetcher has to continue.
-   */
+  /** Checks whether the end of the fetcher's log matches this log, and if not, where the fetcher must continue. */
   #locate(request: FetchRequest): Place {
     const { log, snapshots } = this.#state;
     const latest = snapshots.latest();
@@ -173,7 +175,7 @@ export class FetchServer {
       : VALID;
   }
 
-  /** A log that begins at a snapshot knows the end of the snapshot's epoch only from the snapshot. */
+  /** If the log starts at a snapshot, only the snapshot records where its epoch ends. */
   #endOffsetForEpoch(epoch: number): OffsetAndEpoch {
     const { log, snapshots } = this.#state;
     const end = log.endOffsetForEpoch(epoch);

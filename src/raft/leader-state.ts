@@ -1,9 +1,8 @@
 /**
- * The leader's view of its epoch: up to which offset every replica's log is durable, and the high watermark that
- * follows from that.
+ * The leader's state for one epoch: how much of each replica's log is durable, and the resulting high watermark.
  *
- * Invariants: the high watermark never falls, and does not rise before a batch of this very epoch lies on a majority; a
- * fetch from an offset proves that everything before it is durable at that replica.
+ * Invariants: the high watermark never decreases, and does not advance until a majority has a batch from this epoch; a
+ * fetch offset proves that everything before it is durable on that replica.
  */
 import { assert } from '../base/assert.ts';
 import type { ReplicaKey } from './messages.ts';
@@ -11,16 +10,16 @@ import { isSameVoter, type Voter } from './voters.ts';
 
 /** An observer that has not fetched for this long is forgotten. */
 const OBSERVER_EXPIRY_MS = 5 * 60 * 1000;
-/** How many fetch timeouts a leader may be without fetches from a majority before it resigns. */
+/** The leader resigns after this many fetch timeouts without fetches from a majority. */
 const CHECK_QUORUM_FACTOR = 1.5;
 
 export interface Progress {
   readonly key: ReplicaKey;
   endOffset: number;
-  /** On the monotonic clock; -1 for never. */
+  /** A monotonic time, or -1 if the replica has never fetched. */
   lastFetchMs: number;
   lastCaughtUpMs: number;
-  /** The end of the leader's log at the last fetch. */
+  /** The leader's log end offset at the last fetch. */
   lastLeaderEnd: number;
 }
 
@@ -43,9 +42,9 @@ export class LeaderState {
   readonly #local: ReplicaKey;
   readonly #fetchTimeoutMs: number;
   #voters: readonly Voter[];
-  /** The progress of each replica, by the `id:directory` that it names itself. */
+  /** The progress of each replica, keyed by the `id:directory` that it reports. */
   readonly #progress = new Map<string, Progress>();
-  /** Voters that do not fetch, by id. BeginQuorumEpoch is repeated to them. */
+  /** When to resend BeginQuorumEpoch to each voter that is not fetching, by voter id. */
   readonly #telling = new Map<number, Telling>();
   #fetchedVoters = new Set<number>();
   #checkQuorumAtMs: number;
@@ -74,7 +73,7 @@ export class LeaderState {
     return this.#highWatermark;
   }
 
-  /** The high watermark has passed a batch of this epoch. */
+  /** Whether the high watermark has passed a batch of this epoch. */
   get isSettled(): boolean {
     return this.#epochStartOffset >= 0 && this.#highWatermark > this.#epochStartOffset;
   }
@@ -92,7 +91,7 @@ export class LeaderState {
     return this.#raise();
   }
 
-  // The progress of the replicas.
+  // Replica progress.
 
   localLogIsDurable(endOffset: number): boolean {
     assert(endOffset >= this.#localEnd, 'the log of a leader only grows');
@@ -100,7 +99,7 @@ export class LeaderState {
     return this.#raise();
   }
 
-  /** A replica fetches from `offset`, and this log ends at `leaderEnd`. Returns true when the high watermark rose. */
+  /** Records a fetch from `offset` while this log ends at `leaderEnd`. Returns true if the high watermark advanced. */
   fetched(key: ReplicaKey, offset: number, leaderEnd: number, nowMs: number): boolean {
     assert(offset <= leaderEnd, 'a replica that counts has nothing that its leader lacks');
     const progress = this.#of(key);
@@ -153,7 +152,7 @@ export class LeaderState {
     }
   }
 
-  /** The progress of a voter. Where only its id is known, that of the directory that fetched last. */
+  /** Returns a voter's progress. If only its id is known, uses the directory that fetched most recently. */
   progressOf(voter: Voter): Progress | null {
     let best: Progress | null = null;
     for (const progress of this.#progress.values()) {
@@ -181,21 +180,20 @@ export class LeaderState {
   }
 
   /**
-   * Raises the high watermark to the largest offset that lies on a majority. A leader that was removed from the voters
+   * Advances the high watermark to the largest offset that a majority has. A leader that was removed from the voter set
    * does not count itself.
    */
   #raise(): boolean {
     if (this.#epochStartOffset < 0 || this.#voters.length === 0) return false;
     const ends = this.#voters.map((voter) => this.#endOf(voter)).sort((a, b) => b - a);
-    // The high watermark stays within what is durable in this node's log, so that committed records can be read from
-    // it.
+    // Cap the high watermark at this node's durable offset, so that committed records can be read locally.
     const end = Math.min(ends[this.#voters.length >> 1] as number, this.#localEnd);
     if (end <= this.#epochStartOffset || end <= this.#highWatermark) return false;
     this.#highWatermark = end;
     return true;
   }
 
-  /** The voters besides this node, those with the longest logs first. */
+  /** Returns the other voters, longest log first. */
   successors(): ReplicaKey[] {
     return this.#others()
       .map((voter) => ({ id: voter.id, directoryId: voter.directoryId, end: this.#endOf(voter) }))
@@ -203,24 +201,24 @@ export class LeaderState {
       .map(({ id, directoryId }) => ({ id, directoryId }));
   }
 
-  // BeginQuorumEpoch, and the check that a majority still follows.
+  // BeginQuorumEpoch, and the check that a majority is still following.
 
   #others(): Voter[] {
     return this.#voters.filter((voter) => !this.isLocal(voter));
   }
 
-  /** How many other voters make a majority, together with this node if it votes. */
+  /** Returns how many other voters are needed for a majority, counting this node if it is a voter. */
   #needed(others: number): number {
     const size = this.#voters.length;
     return (size >> 1) + 1 - (size - others);
   }
 
-  /** The time at which this node has to resign because too few voters follow. */
+  /** The time at which this node must resign unless a majority has fetched. */
   get checkQuorumAtMs(): number {
     return this.#needed(this.#others().length) <= 0 ? Number.POSITIVE_INFINITY : this.#checkQuorumAtMs;
   }
 
-  /** Voters that have to be sent BeginQuorumEpoch now. */
+  /** Returns the voters that are due for a BeginQuorumEpoch request, and marks the requests as in flight. */
   takeUntold(nowMs: number): Voter[] {
     const voters: Voter[] = [];
     for (const voter of this.#others()) {

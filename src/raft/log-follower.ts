@@ -1,12 +1,12 @@
 /**
- * The follower's side of replication: it fetches from the leader, truncates what the leader does not have, and appends
- * what is new.
+ * The follower's side of replication: fetches from the leader, truncates records that the leader does not have, and
+ * appends new ones.
  *
- * Invariants: nothing below the high watermark is ever truncated; batches are appended as they come, after their
- * checksums and epochs were checked. A controller sends its next fetch only when everything before it is durable,
- * because the fetch offset proves that to the leader. This also holds for an observer, which may become a voter between
- * two fetches. On a full disk it fetches as a mere reader, whose offset proves nothing: the deletions that make space are in
- * what it fetches.
+ * Invariants: nothing below the high watermark is ever truncated; batches are appended unchanged after their checksums
+ * and epochs are verified. A controller sends its next fetch only when its whole log is durable, because the leader
+ * treats the fetch offset as proof of that. This includes observers, which may become voters between two fetches. On a
+ * full disk, a controller fetches without a replica id so that its offset proves nothing; it must keep fetching because
+ * the deletions that free space arrive through the log.
  */
 import { assert } from '../base/assert.ts';
 import { causeText } from '../base/logger.ts';
@@ -28,13 +28,13 @@ import type { OffsetAndEpoch } from './raft-log.ts';
 import type { RaftActions, RaftState } from './raft-state.ts';
 import { downloadSnapshot } from './snapshot-download.ts';
 
-/** How long a leader may hold a fetch when there are no new records; the same as in Kafka. */
+/** How long the leader may park a fetch when there are no new records. Kafka uses the same value. */
 const MAX_WAIT_MS = 500;
 const DEFAULT_MAX_BYTES = 1 << 20;
-/** As long as a node waits at most before it connects again to one that is gone. */
+/** The delay after a rejected fetch. It equals the maximum backoff for reconnecting to an unreachable node. */
 const REFUSED_PAUSE_MS = 200;
 
-/** Leaders count no fetch without a replica id. */
+/** Leaders ignore the offset of a fetch without a replica id. */
 const READER: ReplicaKey = { id: -1, directoryId: ZERO_UUID };
 
 /** The parts of the node that a follower uses. */
@@ -75,7 +75,7 @@ export class LogFollower {
     if (quorum.canVote && !this.#parts.sync.isDurable && !state.log.waitsForSpace()) {
       await this.#parts.sync.whenDurable();
       if (state.isClosed || !quorum.isCurrentFetch(flight.generation)) return;
-      // The time that this node's own disk took does not count as silence of the leader.
+      // Time spent waiting for the local disk must not count towards the fetch timeout.
       if (quorum.hasFetched) quorum.leaderAnswered(state.nowMs());
     }
     const address =
@@ -123,8 +123,8 @@ export class LogFollower {
   }
 
   /**
-   * Says once why a node does not want this one, which would otherwise only seem to find no leader. Returns false for
-   * errors that the next fetch may not meet.
+   * Logs once why a controller rejects this node, which would otherwise just appear to find no leader. Returns false
+   * for transient errors.
    */
   #isRefusal(errorCode: number, { host, port }: NodeAddress): boolean {
     const { logger, clusterId } = this.#state.options;
@@ -172,12 +172,12 @@ export class LogFollower {
     this.#end(flight, ok);
   }
 
-  /** Returns false when the next fetch should wait. */
+  /** Returns false if the next fetch should back off. */
   #write(fetched: Fetched): boolean {
     const state = this.#state;
     if (fetched.diverging !== null) {
       this.#truncate(fetched.diverging);
-      // What is left may still differ from what the leader has committed. The next answer tells.
+      // The remaining log may still diverge from the leader's. The next response will show whether it does.
       return true;
     }
     const ok = fetched.records.length === 0 || this.#append(fetched.records);
@@ -186,8 +186,8 @@ export class LogFollower {
   }
 
   /**
-   * Truncates the log to where the two logs agree, as far as this node knows. The next fetch may find that they diverge
-   * even earlier.
+   * Truncates the log to the last point where it may agree with the leader's. The next fetch may reveal an earlier
+   * divergence.
    */
   #truncate(diverging: OffsetAndEpoch): void {
     const { log, quorum, options } = this.#state;
@@ -204,8 +204,8 @@ export class LogFollower {
   }
 
   /**
-   * Appends the whole batches of an answer. A batch that is in the answer only in part is fetched again. Returns false
-   * when no batch could be appended.
+   * Appends the complete batches of a response; a partial batch is fetched again. Returns false if nothing was appended
+   * or a batch was invalid.
    */
   #append(records: Uint8Array): boolean {
     const { end, controls, isDamaged } = this.#accepted(records);
@@ -214,8 +214,8 @@ export class LogFollower {
   }
 
   /**
-   * The whole batches before the first one that is damaged, or of a later epoch than that of the leader that was asked.
-   * A leader that has lost its epoch may truncate and overwrite the part of the file that it is still sending.
+   * Finds the complete batches before the first one that is corrupt or has a later epoch than the leader that was
+   * asked. A deposed leader may truncate and overwrite the part of the file that it is still sending.
    */
   #accepted(records: Uint8Array): { end: number; controls: number[]; isDamaged: boolean } {
     const { log, quorum, options } = this.#state;

@@ -1,6 +1,6 @@
 /**
- * Runs one fsync of the log at a time. Records that are appended meanwhile share the next one. A failed fsync is never
- * tried again.
+ * Group commit for the metadata log: one fsync runs at a time, and records appended meanwhile share the next one. A
+ * failed fsync is never retried.
  */
 import type { RaftState } from './raft-state.ts';
 
@@ -9,7 +9,7 @@ export class LogSync {
   /** Called when everything before `offset` is durable. */
   readonly #durable: (offset: number) => void;
   #durableOffset = 0;
-  /** Counts truncations: an fsync that began before a truncation does not cover the records appended after it. */
+  /** Counts truncations. An fsync that started before a truncation does not cover records appended after it. */
   #truncations = 0;
   #sinceMs = 0;
   #syncing: Promise<void> | null = null;
@@ -47,7 +47,7 @@ export class LogSync {
     return !this.#state.isClosed && !this.isDurable;
   }
 
-  /** The loop ends in the same step in which it finds nothing more to sync, so that no append is missed. */
+  /** The loop exits in the same tick in which it finds nothing to sync, so no append can be missed. */
   async #loop(): Promise<void> {
     const { log } = this.#state;
     try {

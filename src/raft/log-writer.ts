@@ -1,7 +1,7 @@
 /**
- * Makes every change of the metadata log, so that the append queue, the fsync and the voters that the log names stay
- * consistent with it. The caller makes sure that only a leader appends its own records, and only a follower those that
- * it has fetched.
+ * Performs every change to the metadata log, which keeps the append queue, the fsync state and the voter history
+ * consistent with it. The caller ensures that only a leader appends its own records and only a follower appends fetched
+ * ones.
  */
 import { assert } from '../base/assert.ts';
 import { baseOffsetAt, partitionLeaderEpochAt } from '../protocol/batch/batch.ts';
@@ -33,7 +33,8 @@ export class LogWriter {
   }
 
   /**
-   * Appends a control batch as the leader and returns the offset of its last record. Its content takes effect at once.
+   * Appends a control batch as the leader and returns the offset of its last record. Its content takes effect
+   * immediately.
    */
   appendControl(records: Parameters<typeof controlBatch>[0], control: ControlContent): number {
     const { log, history, quorum, options } = this.#state;
@@ -47,8 +48,8 @@ export class LogWriter {
   }
 
   /**
-   * Appends whole batches of the leader; `controls` are the positions of the control batches among them. A node that
-   * cannot vote need not wait until they are durable.
+   * Appends complete batches from the leader; `controls` holds the positions of the control batches. A node that cannot
+   * vote need not wait until they are durable.
    */
   appendFetched(bytes: Uint8Array, controls: readonly number[]): void {
     const { log, history, metrics } = this.#state;
@@ -70,7 +71,7 @@ export class LogWriter {
     if (history.truncateTo(offset)) this.#actions.votersChanged();
   }
 
-  /** The leader's snapshot is in place, and the log continues at its end. */
+  /** Restarts the log at the end of a snapshot downloaded from the leader. */
   restartAt(id: SnapshotId): void {
     const { log, snapshots, history, options, quorum } = this.#state;
     assert(id.endOffset >= quorum.highWatermark, 'the snapshot of a leader has all that is committed');

@@ -1,7 +1,7 @@
 /**
- * The leader's side of changes of the voters. Changes are made one at a time, each only after the one before is
- * committed, so that any majority of the old voters and any majority of the new ones have a node in common. A voter can
- * be added only after it has caught up.
+ * The leader's side of voter set changes. Changes are made one at a time, each after the previous one is committed, so
+ * that any majority of the old voters overlaps any majority of the new ones. A voter can be added only after it has
+ * caught up.
  */
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
@@ -19,7 +19,7 @@ import type {
 import type { RaftState } from './raft-state.ts';
 import { isSameVoter, sameEndpoints, type Voter, type VoterEndpoint } from './voters.ts';
 
-/** A replica that has caught up within this time may vote. */
+/** A replica can become a voter if it was caught up within this period. */
 const CAUGHT_UP_WITHIN_MS = 60 * 60 * 1000;
 
 interface Pending {
@@ -48,13 +48,13 @@ export class Membership {
     this.#writer = writer;
   }
 
-  /** The high watermark rose. */
+  /** Called when the high watermark advances. */
   committed(highWatermark: number): void {
     if (this.#pending !== null && highWatermark > this.#pending.offset)
       this.#finish(this.#state.respond(ErrorCode.NONE));
   }
 
-  /** This node no longer leads: the next leader may or may not commit the appended change. */
+  /** Called on loss of leadership. The next leader may or may not commit the appended change. */
   lostLeadership(): void {
     this.#finish(this.#state.respond(ErrorCode.NOT_LEADER_OR_FOLLOWER));
     this.#told.clear();
@@ -114,8 +114,8 @@ export class Membership {
   }
 
   /**
-   * Checks that the new voter can be reached at its endpoints. A voter that cannot would only count against the
-   * majority.
+   * Checks that the new voter is reachable at its endpoints. An unreachable voter would only make a majority harder to
+   * reach.
    */
   async #probe(request: AddVoterRequest): Promise<Voter['kraftVersion'] | null> {
     const endpoint = this.#endpointOf(request.endpoints);
@@ -128,7 +128,7 @@ export class Membership {
     }
   }
 
-  /** The range of kraft.version that a node supports; null when it does not report one. */
+  /** Returns the kraft.version range that a node supports, or null if it reports none. */
   async #kraftVersionsOf(address: NodeAddress): Promise<Voter['kraftVersion'] | null> {
     const { transport } = this.#state.options;
     return (await transport?.kraftVersionsOf(address, this.#state.timeouts.requestMs)) ?? null;
@@ -155,7 +155,7 @@ export class Membership {
     return this.#whenCommitted(this.#appendVoters(left), this.#state.timeouts.requestMs);
   }
 
-  /** The answer does not wait for the commit: the voter repeats its update until it reads it in the log. */
+  /** The response does not wait for the commit; the voter repeats its update until it sees the change in the log. */
   update(request: UpdateVoterRequest): RaftResponse {
     if (request.epoch < this.#state.quorum.epoch) return this.#state.respond(ErrorCode.FENCED_LEADER_EPOCH);
     if (request.epoch > this.#state.quorum.epoch) return this.#state.respond(ErrorCode.UNKNOWN_LEADER_EPOCH);
@@ -250,7 +250,7 @@ function sameRange(a: Voter['kraftVersion'], b: Voter['kraftVersion']): boolean 
   return a.min === b.min && a.max === b.max;
 }
 
-/** In a dynamic quorum a key without a directory matches no voter. */
+/** In a dynamic quorum, a key without a directory id matches no voter. */
 function isVoterKey(voter: Voter, key: ReplicaKey): boolean {
   return voter.id === key.id && voter.directoryId === key.directoryId;
 }

@@ -1,14 +1,14 @@
 /**
- * The messages between nodes of a quorum, independent of their wire format, which src/server/quorum/raft-wire.ts reads and
- * writes. Every answer names the leader and epoch that its sender knows, so that a node that is behind catches up at
- * once.
+ * The messages between quorum nodes, independent of the wire format, which src/server/quorum/raft-wire.ts implements.
+ * Every response includes the leader and epoch known to its sender, so that a node with stale state catches up
+ * immediately.
  */
 import type { Uuid } from '../base/uuid.ts';
 import type { SnapshotId } from './raft-client.ts';
 import type { OffsetAndEpoch } from './raft-log.ts';
 import type { Voter, VoterEndpoint } from './voters.ts';
 
-/** A member of the quorum. In a dynamic quorum the same node with another directory is another replica. */
+/** A member of the quorum. In a dynamic quorum, the same node with a different directory is a different replica. */
 export interface ReplicaKey {
   readonly id: number;
   /** ZERO_UUID when the directory is unknown or does not matter. */
@@ -20,7 +20,7 @@ export interface VoteRequest {
   readonly clusterId: string | null;
   /** The voter whose vote is requested. */
   readonly voter: ReplicaKey;
-  /** The epoch of the election; in a pre-vote the epoch in which the candidate is. */
+  /** The epoch of the election. In a pre-vote, the candidate's current epoch. */
   readonly epoch: number;
   readonly candidate: ReplicaKey;
   readonly lastEpoch: number;
@@ -42,7 +42,7 @@ export interface EndQuorumEpochRequest {
   readonly clusterId: string | null;
   readonly leaderId: number;
   readonly epoch: number;
-  /** The possible successors, the best one first. */
+  /** The possible successors, in order of preference. */
   readonly candidates: readonly ReplicaKey[];
 }
 
@@ -53,7 +53,7 @@ export interface FetchRequest {
   readonly epoch: number;
   readonly offset: number;
   readonly lastEpoch: number;
-  /** Null in the fetches of older versions, which do not report it. */
+  /** Null in older request versions, which do not report it. */
   readonly highWatermark: number | null;
   readonly maxBytes: number;
   readonly maxWaitMs: number;
@@ -75,7 +75,7 @@ export interface AddVoterRequest {
   readonly voter: ReplicaKey;
   readonly endpoints: readonly VoterEndpoint[];
   readonly timeoutMs: number;
-  /** False lets the answer come as soon as the change is in the leader's log. */
+  /** If false, the response is sent as soon as the change is in the leader's log. */
   readonly ackWhenCommitted: boolean;
 }
 
@@ -94,7 +94,7 @@ export interface UpdateVoterRequest {
   readonly kraftVersion: Voter['kraftVersion'];
 }
 
-/** The requests that the pure quorum itself sends. */
+/** The requests that the Quorum state machine sends. */
 export type ElectionRequest = VoteRequest | BeginQuorumEpochRequest | EndQuorumEpochRequest;
 export type RaftRequest =
   | ElectionRequest
@@ -115,9 +115,9 @@ export interface RaftResponse {
   readonly errorMessage: string | null;
   /** -1 while the leader is unknown. */
   readonly leaderId: number;
-  /** -1 where the answer has no epoch. */
+  /** -1 if the response has no epoch. */
   readonly epoch: number;
-  /** The leader's endpoints, as the answer names them. */
+  /** The leader's endpoints, as given in the response. */
   readonly nodes: readonly NodeAddress[];
   readonly granted?: boolean;
   readonly fetched?: Fetched;
@@ -125,7 +125,7 @@ export interface RaftResponse {
 }
 
 export interface Fetched {
-  /** The leader's high watermark; -1 while it does not know it. */
+  /** The leader's high watermark, or -1 if the leader does not know it yet. */
   readonly highWatermark: number;
   readonly logStartOffset: number;
   /** The offset and epoch at which the fetcher's log diverges from the leader's; null when they agree. */

@@ -1,14 +1,11 @@
-/**
- * Tracks the one fetch that a follower has under way: when the next one may be sent, and whether an answer is still
- * valid.
- */
+/** Tracks a follower's single in-flight fetch: when the next one may be sent, and whether a response is still valid. */
 
 export class OwnFetch {
   #isOnItsWay = false;
   #notBeforeMs = Number.NEGATIVE_INFINITY;
   #generation = 0;
 
-  /** The role, epoch or leader has changed: the answer to the current fetch is ignored. */
+  /** Called when the role, epoch or leader changes. The response to the current fetch is then ignored. */
   reset(): void {
     this.#isOnItsWay = false;
     this.#notBeforeMs = Number.NEGATIVE_INFINITY;
@@ -20,7 +17,7 @@ export class OwnFetch {
     return this.#isOnItsWay ? Number.POSITIVE_INFINITY : this.#notBeforeMs;
   }
 
-  /** Begins a fetch and returns its number; null when none may be sent now. */
+  /** Starts a fetch and returns its generation, or null if no fetch may be sent now. */
   take(nowMs: number): number | null {
     if (this.#isOnItsWay || nowMs < this.#notBeforeMs) return null;
     this.#isOnItsWay = true;

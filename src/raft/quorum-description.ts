@@ -1,4 +1,4 @@
-/** DescribeQuorum: the progress of all replicas, as the leader knows it, with times of the wall clock. */
+/** DescribeQuorum: the progress of all replicas as known to the leader, with wall-clock timestamps. */
 import type { Clock } from '../runtime/runtime.ts';
 import type { Progress } from './leader-state.ts';
 import type { Quorum } from './quorum.ts';
@@ -11,7 +11,7 @@ export interface DescribedBy {
   readonly clock: Clock;
 }
 
-/** Null unless this node leads. */
+/** Returns null unless this node is the leader. */
 export function describe(quorum: Quorum, { nodeId, logEndOffset, clock }: DescribedBy): QuorumDescription | null {
   const { leader, voters, epoch: leaderEpoch, highWatermark } = quorum;
   if (leader === null) return null;

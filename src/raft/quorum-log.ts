@@ -1,4 +1,4 @@
-/** Reads the state of the quorum from the log and the snapshots, and checks that the two fit together. */
+/** Loads the quorum state from the log and the snapshots, and checks that they are consistent. */
 import { assert } from '../base/assert.ts';
 import { KtsError } from '../base/kts-error.ts';
 import { baseOffsetAt, forEachBatch, isControlAt, nextOffsetAt } from '../protocol/batch/batch.ts';
@@ -11,7 +11,7 @@ import { SUPPORTED_KRAFT_VERSION, type Voter } from './voters.ts';
 const READ_BYTES = 1 << 20;
 
 /**
- * A log that ends before the latest snapshot is emptied and continues at the snapshot. A log that begins later than 0
+ * A log that ends before the latest snapshot is emptied and restarted at the snapshot. A log that starts after offset 0
  * needs a snapshot that covers its start.
  */
 function fitLogToSnapshots(log: RaftLog, snapshots: SnapshotFiles): void {
@@ -23,7 +23,7 @@ function fitLogToSnapshots(log: RaftLog, snapshots: SnapshotFiles): void {
     if (isPast && latest.endOffset > 0) log.truncateFully(latest);
   }
   const start = log.startOffset();
-  // The log begins with a whole segment, which may hold batches from before the snapshot at which it was truncated.
+  // The log starts at a segment boundary, so it may contain batches from before the snapshot at which it was truncated.
   if (start > 0 && (latest === null || latest.endOffset < start)) {
     throw new KtsError(
       `The metadata log in ${snapshots.directory} begins at offset ${start}, and there is no snapshot up to it.`,
@@ -31,7 +31,7 @@ function fitLogToSnapshots(log: RaftLog, snapshots: SnapshotFiles): void {
     );
   }
   for (const id of snapshots.ids) if (id.endOffset < start) snapshots.delete(id);
-  // Only the snapshot knows the epoch before the start of the log. That epoch matters once the log is truncated to its
+  // Only the snapshot records the epoch before the log start offset. That epoch matters if the log is truncated to its
   // start.
   const [earliest] = snapshots.ids;
   if (start > 0 && earliest?.endOffset === start) log.deleteBefore(earliest);

@@ -32,25 +32,25 @@ export interface QuorumOptions {
   readonly clusterId: string;
   readonly voters: readonly Voter[];
   /**
-   * Whether this node voted before the latest changes of the voters, while those are not known to be committed. May be
-   * called at any time.
+   * Whether this node was a voter before voter set changes that are not yet known to be committed. May be called at any
+   * time.
    */
   readonly wasVoter: (highWatermark: number) => boolean;
-  /** False for a node that is only a broker: it follows, whatever the voter set is. */
+  /** False for a broker-only node, which always follows, regardless of the voter set. */
   readonly canVote: boolean;
-  /** The content of the file quorum-state. */
+  /** The content of the quorum-state file. */
   readonly election: ElectionState;
   /** This node's log, which may be read at any time. */
   readonly log: { endOffset(): number; lastEpoch(): number };
   readonly timeouts: QuorumTimeouts;
   readonly random: Random;
   /**
-   * Voters take turns by their place among the voters instead of waiting a random time. So no election timeout has to
-   * pass at the start of the quorum, nor when the leader's process is known to be gone. Pre-votes keep this from
-   * disturbing a leader that is alive.
+   * If true, voters start elections in fixed slots by rank instead of after a random delay. No election timeout then
+   * has to elapse when the quorum starts or when the leader's process is known to have exited. Pre-votes keep this from
+   * disrupting a live leader.
    */
   readonly prompt: boolean;
-  /** This leader's own endpoints, which BeginQuorumEpoch names. */
+  /** This node's endpoints, which it sends in BeginQuorumEpoch. */
   readonly endpoints: Voter['endpoints'];
   /** The monotonic time at which the quorum starts. */
   readonly nowMs: number;
@@ -64,17 +64,17 @@ export interface QuorumSend {
 export interface QuorumStep {
   /** The election state that must be durable before anything else happens; null when it has not changed. */
   readonly election: ElectionState | null;
-  /** Messages to be sent after the election state is durable, never before. */
+  /** Messages to send, strictly after the election state is durable. */
   readonly sends: readonly QuorumSend[];
-  /** The node now leads in `election.epoch` and must append the first batch of the epoch. */
+  /** The node became leader in `election.epoch` and must append the first batch of the epoch. */
   readonly becameLeader: boolean;
-  /** The node led until this step. */
+  /** The node was the leader until this step. */
   readonly lostLeadership: boolean;
   /** The role, the epoch or the leader has changed. */
   readonly changed: boolean;
 }
 
-/** The answer is sent only after everything that the step names, like the step's own messages. */
+/** Like the step's own messages, the response may be sent only after the step's election state is durable. */
 export interface AnsweredStep {
   readonly step: QuorumStep;
   readonly answer: RaftResponse;
@@ -83,10 +83,13 @@ export interface AnsweredStep {
 export type QuorumRole =
   /** The node knows no leader. */
   | 'unattached'
-  /** The node asks with pre-votes whether it would be elected, before it disturbs the others with a new epoch. */
+  /** The node uses pre-votes to check that it would be elected, before it disrupts the others with a new epoch. */
   | 'prospective'
   | 'candidate'
   | 'leader'
   | 'follower'
-  /** The node led this epoch and has resigned: it tells the voters, and votes for no other node in this epoch. */
+  /**
+   * The node was the leader of this epoch and has resigned. It notifies the voters, and votes for no other node in this
+   * epoch.
+   */
   | 'resigned';

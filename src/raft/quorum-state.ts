@@ -1,6 +1,6 @@
 /**
- * The file `quorum-state`: this voter's epoch, vote and leader, as one line of JSON. It must be durable before the node
- * answers a vote or acts in a new epoch; forgetting it could make two leaders of one epoch.
+ * The `quorum-state` file: this voter's epoch, vote and leader, as one line of JSON. It must be durable before the node
+ * responds to a vote request or acts in a new epoch, because losing it could produce two leaders in one epoch.
  */
 import { KtsError } from '../base/kts-error.ts';
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
@@ -92,12 +92,13 @@ export class QuorumStateFile {
   }
 
   /**
-   * Overwrites the file in place. A full disk has no room for a second file, and a voter that cannot record its vote
-   * would have to stop. The text fits into the file's one sector, which takes no new space and is written whole or not
-   * at all; blanks cover the rest of the old text.
+   * Overwrites the file in place. A full disk has no room for a temporary file, and a voter that cannot record its vote
+   * would have to stop. The text fits into the file's single sector, which needs no new space and is written
+   * atomically. Spaces pad it to the old length.
    *
-   * A longer text waits until the file has its new size, since size and sector reach the disk separately: until then
-   * the old text stands, followed by blanks or zeros. Returns false when neither is possible.
+   * For a longer text, the file is extended and synced first, because the size and the sector reach the disk
+   * separately. Until then the file holds the old text followed by spaces or zeros. Returns false if the file is empty
+   * or the text exceeds a sector.
    */
   #overwrite(text: string): boolean {
     const bytes = Buffer.from(text);

@@ -1,9 +1,9 @@
 /**
- * The quorum as one node sees it: a pure state machine. Its inputs are time, messages, and the offset up to which this
- * node's log is durable. Its outputs are the state to be written, the messages to be sent, and the node's new role.
+ * One node's view of the quorum, as a pure state machine. Its inputs are time, messages, and the offset up to which the
+ * local log is durable. Its outputs are state to persist, messages to send, and the node's new role.
  *
- * Invariants: the epoch never falls; in one epoch the node votes for one candidate and follows one leader; nothing that
- * a step decides may be acted upon, and none of its messages may leave, before the election state it names is durable.
+ * Invariants: the epoch never decreases; within an epoch the node votes for one candidate and follows one leader; the
+ * caller must not act on a step or send its messages until its election state is durable.
  */
 import { assert } from '../base/assert.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
@@ -37,15 +37,15 @@ export class Quorum {
   #election: ElectionState;
   #state: RoleState;
   #highWatermark = -1;
-  /** After a lost pre-vote, the time before which a closed connection does not lead to another election. */
+  /** After a lost pre-vote, a closed connection does not trigger another election before this time. */
   #notBeforeMs = Number.NEGATIVE_INFINITY;
-  // What the running step has gathered so far.
+  // The output that the current step has accumulated.
   #persist = false;
   #sends: QuorumSend[] = [];
   #before: { readonly role: QuorumRole; readonly epoch: number; readonly leaderId: number };
-  // The fetch of this node as a follower.
+  // This node's fetch as a follower.
   readonly #fetch = new OwnFetch();
-  /** The leader does not answer: the next fetch asks another node for the leader. */
+  /** Set if the leader is not responding, so that the next fetch asks another node who the leader is. */
   #elsewhere = false;
 
   constructor(options: QuorumOptions) {
@@ -65,7 +65,7 @@ export class Quorum {
     this.#before = this.#view();
   }
 
-  // Views.
+  // Accessors.
 
   get role(): QuorumRole {
     return this.#state.role;
@@ -75,13 +75,13 @@ export class Quorum {
     return this.#election.epoch;
   }
 
-  /** -1 while no leader is known. After a leader has resigned, it no longer counts as one, even on its own node. */
+  /** -1 if no leader is known. A leader that has resigned no longer counts as the leader, even on its own node. */
   get leaderId(): number {
     const { leaderId } = this.#election;
     return leaderId === this.#options.localId && !this.isLeader ? -1 : leaderId;
   }
 
-  /** The candidate for which this voter has voted in this epoch, which may be itself; -1 for none. */
+  /** The candidate that this voter voted for in this epoch, possibly itself, or -1. */
   get votedId(): number {
     return this.isLeader ? this.#options.localId : this.#election.votedId;
   }
@@ -90,17 +90,17 @@ export class Quorum {
     return this.#state.role === 'leader';
   }
 
-  /** Null unless this node leads. */
+  /** Null unless this node is the leader. */
   get leader(): LeaderState | null {
     return this.#state.role === 'leader' ? this.#state.leader : null;
   }
 
-  /** The committed end of the log, exclusive; -1 until it is known. It never falls. */
+  /** The exclusive end of the committed log, or -1 until it is known. It never decreases. */
   get highWatermark(): number {
     return this.#highWatermark;
   }
 
-  /** The offset at which this leader's epoch begins in the log; -1 when this node does not lead. */
+  /** The offset at which this leader's epoch starts, or -1 if this node is not the leader. */
   get epochStartOffset(): number {
     return this.leader?.epochStartOffset ?? -1;
   }
@@ -113,7 +113,7 @@ export class Quorum {
     return { id: this.#options.localId, directoryId: this.#options.localDirectoryId };
   }
 
-  /** The node is a controller: it votes, or may become a voter at any time. */
+  /** Whether the node is a controller, and so is a voter or may become one at any time. */
   get canVote(): boolean {
     return this.#options.canVote;
   }
@@ -122,7 +122,10 @@ export class Quorum {
     return this.canVote && this.#voters.some((voter) => isSameVoter(voter, this.local));
   }
 
-  /** The time of the next election: later for a node that was removed from the voters, never for other non-voters. */
+  /**
+   * Returns the time of the next election: delayed for a node that was removed from the voter set, and never for other
+   * non-voters.
+   */
   #electionAt(atMs: number): number {
     if (this.isVoter) return atMs;
     const isNeeded = this.canVote && this.#options.wasVoter(this.#highWatermark);
@@ -135,12 +138,12 @@ export class Quorum {
 
   // Time.
 
-  /** Time has passed. */
+  /** Advances the clock. */
   tick(nowMs: number): QuorumStep {
     return this.#step(nowMs);
   }
 
-  /** The time at which `tick` has to be called next if no message comes before. */
+  /** The time at which `tick` must next be called if no message arrives first. */
   deadlineMs(): number {
     const state = this.#state;
     const fetch = this.#wantsFetch() ? this.#fetch.nextMs() : Number.POSITIVE_INFINITY;
@@ -163,7 +166,7 @@ export class Quorum {
     }
   }
 
-  /** Makes all transitions that are due, and returns what the step has gathered. */
+  /** Performs all transitions that are due and returns the accumulated output. */
   #step(nowMs: number): QuorumStep {
     const wasLeader = this.#before.role === 'leader';
     const epochBefore = this.#before.epoch;
@@ -184,7 +187,7 @@ export class Quorum {
     return step;
   }
 
-  /** Makes one transition; returns true when another one may follow. */
+  /** Performs one transition. Returns true if another may follow. */
   #advance(nowMs: number): boolean {
     const state = this.#state;
     switch (state.role) {
@@ -193,7 +196,7 @@ export class Quorum {
       case 'resigned':
         if (nowMs < state.electAtMs) return false;
         if (this.isVoter) return this.#elect(nowMs);
-        // A node that does not vote finds the next leader by asking. It may not vote in the epoch that it led.
+        // A non-voter discovers the next leader by fetching. It must not vote in the epoch that it led.
         this.#unattached(this.epoch + 1, nowMs);
         return true;
       case 'follower':
@@ -309,7 +312,7 @@ export class Quorum {
     return false;
   }
 
-  /** The node was not elected: it returns to the leader that it followed before, if there was one. */
+  /** After a lost pre-vote, returns to following the previous leader, if there was one. */
   #retreat(nowMs: number): boolean {
     this.#notBeforeMs = nowMs + REASK_MS;
     const { leaderId } = this.#election;
@@ -334,15 +337,15 @@ export class Quorum {
     const { votedId, votedDirectoryId } = this.#election;
     const vote = isSameEpoch ? { votedId, votedDirectoryId } : { votedId: -1, votedDirectoryId: ZERO_UUID };
     const election = { epoch, leaderId, ...vote };
-    // This node has led the epoch and forgotten it, so that it must not vote in it. If it does not vote anyway, the
-    // leader was another directory of the same id, which may still lead.
+    // This node led the epoch and has forgotten that, so it must not vote in it. If it is not a voter, the leader was
+    // another directory with the same node id, which may still be leading.
     if (leaderId === this.#options.localId) {
       const told = this.isVoter ? this.#voters : [];
       this.#enter(this.#resignedState([], nowMs + this.#timing.electionTimeoutMs(), told), election);
     } else this.#enter(this.#followerState(nowMs), election);
   }
 
-  /** Processes the leader and epoch that any message names. */
+  /** Processes the leader and epoch contained in any message. */
   #discover(leaderId: number, epoch: number, nowMs: number): void {
     if (epoch > this.epoch) {
       if (leaderId >= 0) this.#follow(leaderId, epoch, nowMs);
@@ -359,7 +362,7 @@ export class Quorum {
     this.#enter(this.#resignedState(leader.successors(), electAtMs), null);
   }
 
-  /** Resigns as the leader, because the controller's state cannot be trusted or the node stops. */
+  /** Resigns as leader, because the controller's state cannot be trusted or the node is stopping. */
   resign(nowMs: number): QuorumStep {
     this.#resign(nowMs);
     return this.#step(nowMs);
@@ -384,7 +387,7 @@ export class Quorum {
   }
 
   #answered(errorCode: number, nowMs: number, granted?: boolean): AnsweredStep {
-    // The step comes first, because the answer depends on the role that it leads to.
+    // Take the step first, because the response depends on the resulting role.
     const step = this.#step(nowMs);
     return { step, answer: this.#answer(errorCode, granted) };
   }
@@ -430,7 +433,7 @@ export class Quorum {
     if (request.leaderId < 0) return this.#answered(ErrorCode.INVALID_REQUEST, nowMs);
     if (request.epoch < this.epoch) return this.#answered(ErrorCode.FENCED_LEADER_EPOCH, nowMs);
     this.#discover(request.leaderId, request.epoch, nowMs);
-    // The leader itself has sent a message, so the search for another one ends.
+    // The leader itself has made contact, so stop looking for another one.
     const isBack = this.role === 'prospective' && this.#election.leaderId === request.leaderId;
     if (isBack) this.#enter(this.#followerState(nowMs), null);
     return this.#answered(this.#isForThisVoter(request.voter) ? ErrorCode.NONE : ErrorCode.INVALID_VOTER_KEY, nowMs);
@@ -450,16 +453,16 @@ export class Quorum {
     return this.#answered(ErrorCode.NONE, nowMs);
   }
 
-  /** A replica fetches from this leader. Returns true when the high watermark rose. */
+  /** Records a replica's fetch from this leader. Returns true if the high watermark advanced. */
   fetched(request: FetchRequest, nowMs: number): boolean {
     const { leader } = this;
     assert(leader !== null, 'only a leader counts fetches');
     return leader.fetched(request.replica, request.offset, this.#options.log.endOffset(), nowMs) && this.#raise(leader);
   }
 
-  // Answers.
+  // Responses.
 
-  /** Processes the answer to a message of an earlier step. */
+  /** Processes the response to a request from an earlier step. */
   answered(request: ElectionRequest, answer: RaftResponse, to: number, nowMs: number): QuorumStep {
     const state = this.#state;
     const isCurrent = request.epoch === this.epoch;
@@ -467,7 +470,7 @@ export class Quorum {
     if (request.kind === 'vote') {
       const isMine = isCurrent && state.role === (request.preVote ? 'prospective' : 'candidate');
       if (isMine && (state.role === 'prospective' || state.role === 'candidate')) {
-        // A voter that does not know pre-votes would grant the real vote.
+        // A voter that does not support pre-votes is assumed to grant the real vote.
         const isTooOld = request.preVote && this.isVoter && answer.errorCode === ErrorCode.UNSUPPORTED_VERSION;
         const isNoAnswer = !isTooOld && answer.errorCode !== ErrorCode.NONE && answer.epoch < this.epoch;
         if (isNoAnswer) state.tally.failed(to, retryAtMs);
@@ -475,14 +478,14 @@ export class Quorum {
           state.tally.answered(to, isTooOld || (answer.granted === true && answer.errorCode === ErrorCode.NONE), nowMs);
       }
     } else if (request.kind === 'begin') {
-      // A voter that refuses, for example because of its directory, would refuse again at once.
+      // A voter that rejects the request, for example because of its directory id, would reject an immediate retry too.
       if (isCurrent && state.role === 'leader') state.leader.told(to, nowMs + this.#options.timeouts.fetchMs / 2);
     } else if (isCurrent && state.role === 'resigned') state.farewells.delete(to);
     this.#discover(answer.leaderId, answer.epoch, nowMs);
     return this.#step(nowMs);
   }
 
-  /** A message of an earlier step got no answer. */
+  /** Called when a request from an earlier step got no response. */
   failed(request: ElectionRequest, to: number, nowMs: number): QuorumStep {
     const state = this.#state;
     const retryAtMs = nowMs + this.#options.timeouts.retryBackoffMs;
@@ -498,14 +501,15 @@ export class Quorum {
     return this.#step(nowMs);
   }
 
-  /** The answer to another request, such as a fetch, has named a leader. */
+  /** Called when the response to another request, such as a fetch, identifies a leader. */
   discovered(leaderId: number, epoch: number, nowMs: number): QuorumStep {
     this.#discover(leaderId, epoch, nowMs);
     return this.#step(nowMs);
   }
 
   /**
-   * The node's connection was closed and the next one refused: its process is gone, and nothing waits for it any more.
+   * Called when a node's connection closed and the reconnect was refused. Its process has exited, so stop waiting for
+   * it.
    */
   gone(nodeId: number, nowMs: number): QuorumStep {
     const state = this.#state;
@@ -514,37 +518,42 @@ export class Quorum {
       state.fetchUntilMs = Math.min(state.fetchUntilMs, electAtMs);
       state.hasFetched = false;
     }
-    // A candidate that cannot win without the node's vote soon tries the next epoch.
+    // A candidate that cannot win without that node's vote moves on to the next epoch sooner.
     if (state.role === 'candidate') state.tally.answered(nodeId, false, nowMs);
-    // A resigned leader does not wait for its acknowledgement.
+    // A resigned leader stops waiting for that node's acknowledgement.
     if (state.role === 'resigned') state.farewells.delete(nodeId);
     return this.#step(nowMs);
   }
 
-  // The fetches of this node.
+  // This node's fetches.
 
   #wantsFetch(): boolean {
     return this.role === 'follower' || this.role === 'unattached';
   }
 
-  /** Begins a fetch if one is due, else null. `from` is the leader, or -1 for any node that may know it. */
+  /**
+   * Starts a fetch if one is due; otherwise returns null. `from` is the leader, or -1 for any node that may know the
+   * leader.
+   */
   takeFetch(nowMs: number): { readonly from: number; readonly generation: number } | null {
     const generation = this.#wantsFetch() ? this.#fetch.take(nowMs) : null;
     if (generation === null) return null;
     return { from: this.role === 'follower' && !this.#elsewhere ? this.#election.leaderId : -1, generation };
   }
 
-  /** True while the answer to this fetch is still valid. */
+  /** Reports whether the response to this fetch is still valid. */
   isCurrentFetch(generation: number): boolean {
     return this.#fetch.isCurrent(generation);
   }
 
-  /** This follower has had an answer from the leader of this epoch. */
+  /** Whether this follower has received a response from the leader of this epoch. */
   get hasFetched(): boolean {
     return this.#state.role === 'follower' && this.#state.hasFetched;
   }
 
-  /** The leader is alive: its answer has come, or the records of its answer have been written. */
+  /**
+   * Resets the fetch timeout. Called when the leader responds, and again when the fetched records have been written.
+   */
   leaderAnswered(nowMs: number): void {
     const state = this.#state;
     if (state.role !== 'follower') return;
@@ -552,37 +561,37 @@ export class Quorum {
     state.hasFetched = true;
   }
 
-  /** A fetch has ended. Its records are written and, for a voter, durable. */
+  /** Called when a fetch completes. Its records have been written and, on a voter, are durable. */
   fetchEnded(generation: number, ok: boolean, nowMs: number): void {
     if (!this.isCurrentFetch(generation)) return;
     this.#fetch.ended(ok ? Number.NEGATIVE_INFINITY : nowMs + this.#options.timeouts.retryBackoffMs);
-    // While the leader does not answer, a node that cannot start an election also asks other nodes.
+    // While the leader is not responding, a node that cannot start an election also asks other nodes.
     this.#elsewhere = !ok && !this.isVoter && !this.#elsewhere;
   }
 
   // The log.
 
-  /** New voters count as soon as they are in the log. Returns true when the high watermark rose. */
+  /** New voters count as soon as they are in the log. Returns true if the high watermark advanced. */
   updateVoters(voters: readonly Voter[], nowMs: number): boolean {
     this.#voters = voters;
     const { leader } = this;
     return leader?.updateVoters(voters, nowMs) === true && this.#raise(leader);
   }
 
-  /** The first batch of the epoch was appended at this offset. */
+  /** Records the offset at which the first batch of the epoch was appended. */
   epochBegins(offset: number): void {
     assert(this.leader !== null, 'only a leader begins an epoch');
     this.leader.epochBegins(offset);
   }
 
-  /** This node's log is durable up to `endOffset`. Returns true when the high watermark rose. */
+  /** Records that the local log is durable up to `endOffset`. Returns true if the high watermark advanced. */
   localLogIsDurable(endOffset: number): boolean {
     const { leader } = this;
     if (leader === null || !leader.localLogIsDurable(endOffset)) return false;
     return this.#raise(leader);
   }
 
-  /** Takes over the leader's high watermark, up to the end of this log. Returns true when it rose. */
+  /** Adopts the leader's high watermark, capped at the local log end offset. Returns true if it advanced. */
   leaderCommitted(highWatermark: number): boolean {
     const end = Math.min(highWatermark, this.#options.log.endOffset());
     if (end <= this.#highWatermark) return false;

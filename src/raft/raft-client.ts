@@ -1,10 +1,10 @@
 /**
- * The quorum as the controller, the metadata loader and the snapshot maker use it: an ordered log of opaque record
- * values, which they may extend while this node leads, and notifications of what is committed. `RaftNode` implements
- * it.
+ * The quorum interface used by the controller, the metadata loader and the snapshot generator: an ordered log of opaque
+ * record values, which they may append to while this node is the leader, and notifications of commits. `RaftNode`
+ * implements it.
  */
 
-/** Identifies a snapshot: everything before `endOffset`, whose last record is of `epoch`. */
+/** Identifies a snapshot of everything before `endOffset`. `epoch` is the epoch of its last record. */
 export interface SnapshotId {
   readonly endOffset: number;
   readonly epoch: number;
@@ -16,30 +16,30 @@ export interface LeaderAndEpoch {
   readonly epoch: number;
 }
 
-/** A whole committed batch. Control batches arrive without values: their offsets count. */
+/** A committed batch. Control batches are delivered without values, so that their offsets are still accounted for. */
 export interface CommittedBatch {
   readonly baseOffset: number;
   readonly lastOffset: number;
   readonly epoch: number;
   readonly appendTimestampMs: number;
   readonly sizeInBytes: number;
-  /** Views of a buffer: what outlives the call must be copied. */
+  /** Views of a shared buffer. Copy anything that must outlive the call. */
   readonly values: readonly Uint8Array[];
 }
 
 export interface SnapshotReader {
   readonly id: SnapshotId;
   readonly lastContainedLogTimestampMs: number;
-  /** The data records, batch by batch. They are views that are valid until the next batch. */
+  /** The data records, batch by batch, as views that are valid until the next batch is read. */
   batches(): IterableIterator<readonly Uint8Array[]>;
 }
 
-/** All calls come in the order of the log, one at a time, and must not throw: an exception stops the node. */
+/** Calls arrive one at a time in log order. They must not throw, because an exception stops the node. */
 export interface RaftListener {
-  /** Replaces all state by the snapshot's. Comes before the first batch after the snapshot. */
+  /** Replaces all state with the snapshot's. Called before the first batch after the snapshot. */
   onSnapshot(snapshot: SnapshotReader): void;
   onCommit(batch: CommittedBatch): void;
-  /** A new leader's own listeners are told only after `onCommit` got every batch of earlier epochs. */
+  /** On the new leader itself, this is called only after `onCommit` has received every batch of earlier epochs. */
   onLeaderChange(leader: LeaderAndEpoch): void;
 }
 
@@ -66,7 +66,7 @@ export interface QuorumDescription {
   readonly nodes: readonly VoterNode[];
 }
 
-/** Thrown by scheduleAppend: this node does not lead in that epoch. */
+/** Thrown by `scheduleAppend` if this node is not the leader in the given epoch. */
 export class NotLeaderError extends Error {
   override readonly name = 'NotLeaderError';
 }
@@ -75,34 +75,36 @@ export interface RaftClient {
   readonly nodeId: number;
   readonly clusterId: string;
   leaderAndEpoch(): LeaderAndEpoch;
-  /** The committed end of the log, exclusive; -1 while unknown. */
+  /** The exclusive end of the committed log, or -1 if unknown. */
   highWatermark(): number;
-  /** The offset that the next scheduled record gets. */
+  /** The offset that the next scheduled record will get. */
   nextOffset(): number;
   /** The finalised level of kraft.version. */
   kraftVersion(): number;
   /**
-   * Appends the values as one batch, or as several when they exceed the largest batch, and returns the last offset.
-   * They are committed when `onCommit` hands them back. Throws NotLeaderError when `epoch` is not this leader's.
+   * Schedules the values for appending as one batch and returns the last offset. They are committed once `onCommit`
+   * delivers them. Throws a NotLeaderError if this node is not the leader in `epoch`, and a KafkaError if the values
+   * exceed the maximum batch size.
    */
   scheduleAppend(epoch: number, values: readonly Uint8Array[]): number;
-  /** Gives up leadership, because the state of the caller cannot be trusted after a failed operation on the log. */
+  /** Gives up leadership, because the caller's state cannot be trusted after a failed log operation. */
   resign(epoch: number): void;
   /**
-   * Registers the listener and brings it up to the high watermark at once: snapshot, batches, leader. Returns a
-   * function that removes it.
+   * Registers the listener and immediately brings it up to the high watermark: snapshot, batches, then leader. Returns
+   * a function that unregisters it.
    */
   register(listener: RaftListener): () => void;
   /**
-   * Writes a snapshot of committed state. Returns false when there is one already, or when `id` is not yet committed.
+   * Writes a snapshot of committed state. Returns false if an equal or newer snapshot exists, or if `id` is not yet
+   * committed.
    */
   createSnapshot(id: SnapshotId, lastContainedLogTimestampMs: number, values: Iterable<Uint8Array>): Promise<boolean>;
   latestSnapshotId(): SnapshotId | null;
-  /** Null unless this node leads. */
+  /** Returns null unless this node is the leader. */
   describeQuorum(): QuorumDescription | null;
   /**
-   * Moves a static quorum to kraft.version 1 by writing the version and the voters. Throws NotLeaderError like
-   * scheduleAppend, and a KafkaError while the voters are not ready. With `validateOnly` nothing is written.
+   * Upgrades a static quorum to kraft.version 1 by writing the version and the voters. Throws a NotLeaderError like
+   * `scheduleAppend`, and a KafkaError if the voters are not ready. With `validateOnly`, nothing is written.
    */
   upgradeKraftVersion(epoch: number, level: number, validateOnly?: boolean): number;
 }

@@ -1,6 +1,6 @@
 /**
- * The disk and the network as raft uses them. `server` implements RaftLog with the storage of a partition and
- * RaftTransport with connections; snapshots and quorum-state are plain files (snapshot-files.ts, quorum-state.ts).
+ * The disk and network interfaces that Raft needs. `server` implements RaftLog on partition storage and RaftTransport
+ * on connections. Snapshots and quorum-state are plain files (snapshot-files.ts, quorum-state.ts).
  */
 import type { NodeAddress, RaftRequest, RaftResponse } from './messages.ts';
 import type { SnapshotId } from './raft-client.ts';
@@ -12,47 +12,54 @@ export interface OffsetAndEpoch {
 }
 
 /**
- * The segments of `__cluster_metadata-0`. Everything but `sync` is synchronous. An exception stops the node, since a
- * voter whose log has failed must not go on voting.
+ * The segments of `__cluster_metadata-0`. All methods except `sync` are synchronous. An exception stops the node,
+ * because a voter whose log has failed must not keep voting.
  */
 export interface RaftLog {
   /** The first offset that can be read. */
   startOffset(): number;
-  /** The offset of the next record that is appended. */
+  /** The offset that the next appended record will get. */
   endOffset(): number;
-  /** The epoch of the last batch; the snapshot's after `truncateFully`; 0 for an empty log. */
+  /** The epoch of the last batch, the snapshot's epoch after `truncateFully`, or 0 for an empty log. */
   lastEpoch(): number;
   /**
-   * The largest epoch that is not larger than `epoch`, and its end offset: the answer to a replica whose log diverges.
+   * Returns the largest epoch not greater than `epoch`, and its end offset. This is sent to a replica whose log
+   * diverges.
    */
   endOffsetForEpoch(epoch: number): OffsetAndEpoch;
-  /** Appends whole batches whose base offset and leader epoch are in place, the first at `endOffset()`. */
+  /**
+   * Appends complete batches that already have their base offset and leader epoch. The first must start at
+   * `endOffset()`.
+   */
   append(batches: Uint8Array): void;
   /** Makes everything appended so far durable. Never called again after it has failed. */
   sync(): Promise<void>;
-  /** Whether the disk is full, so that appended batches wait in memory, and more may join them. */
+  /** Whether the disk is full, in which case appended batches wait in memory and further appends are still accepted. */
   waitsForSpace(): boolean;
-  /** Whole batches from the one that holds `offset`; at least one, unless the log ends there. */
+  /**
+   * Reads complete batches, starting with the one that contains `offset`. Returns at least one unless the log ends
+   * there.
+   */
   read(offset: number, maxBytes: number): Uint8Array;
-  /** Removes the record at `offset` and everything behind it. */
+  /** Removes the record at `offset` and everything after it. */
   truncateTo(offset: number): void;
-  /** Empties the log, which continues at the snapshot's end. */
+  /** Empties the log and restarts it at the snapshot's end offset. */
   truncateFully(to: SnapshotId): void;
   /**
-   * Called after a crash that lost records between two segments. When a snapshot up to `covered` has the lost records,
-   * the segments before the gap are removed, else those behind it.
+   * Repairs a gap between two segments left by a crash. If a snapshot up to `covered` contains the lost records,
+   * removes the segments before the gap; otherwise removes those after it.
    */
   settleGaps(covered: number): void;
-  /** Removes whole segments before a snapshot. The snapshot's end becomes the start of the log. */
+  /** Removes the segments that a snapshot fully covers. The snapshot's end offset becomes the log start offset. */
   deleteBefore(snapshot: SnapshotId): void;
   sizeInBytes(): number;
 }
 
-/** Carries messages to other nodes over one connection to each. A message may be lost, but never arrives twice. */
+/** Sends messages to other nodes over one connection each. A message may be lost, but is never delivered twice. */
 export interface RaftTransport {
   /** Called once, before the first message. */
   start(events: RaftTransportEvents): void;
-  /** Rejects when no answer came. The message may have arrived all the same. */
+  /** Rejects if no response arrives. The request may still have been delivered. */
   send(to: NodeAddress, request: RaftRequest, timeoutMs: number): Promise<RaftResponse>;
   /** The range of kraft.version that a node reports in ApiVersions. */
   kraftVersionsOf(address: NodeAddress, timeoutMs: number): Promise<Voter['kraftVersion'] | null>;
@@ -60,6 +67,6 @@ export interface RaftTransport {
 }
 
 export interface RaftTransportEvents {
-  /** The node has stopped listening: a connection was closed, and the next one refused. */
+  /** Called when a node has stopped listening: its connection closed and the reconnect was refused. */
   refused(address: NodeAddress): void;
 }

@@ -1,13 +1,13 @@
-/** What this node has done for the metadata quorum, counted for its metrics. */
+/** Counters of this node's activity in the metadata quorum. */
 import { Histogram } from '../base/histogram.ts';
 import type { QuorumRole } from './quorum-options.ts';
 
 export class RaftMetrics {
-  /** As the leader. */
+  /** Records appended as the leader. */
   recordsAppended = 0;
-  /** As a follower or an observer. */
+  /** Records fetched as a follower or observer. */
   recordsFetched = 0;
-  /** From the moment at which this node began an election to that at which it knew a leader. */
+  /** The time from this node starting an election until it knows a leader. */
   readonly electionTimes = new Histogram();
   #electionSinceMs: number | null = null;
 

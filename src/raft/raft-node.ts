@@ -1,10 +1,9 @@
 /**
- * Runs the quorum over a log and a transport: it makes election state durable before acting on it, appends the records
- * of a leader, shares one fsync among all appends that wait for it, follows another leader, and delivers committed
- * batches to listeners in order.
+ * Runs the Quorum state machine over a log and a transport. It persists election state before acting on it, appends the
+ * leader's records with group commit, follows other leaders, and delivers committed batches to listeners in order.
  *
- * Invariants: no message and no answer leaves before the election state it rests on is durable; a batch counts for this
- * voter only after its fsync; a failed write or fsync stops the node and is never retried.
+ * Invariants: no request or response is sent before the election state that it depends on is durable; a batch counts
+ * towards this voter's progress only after its fsync; a failed write or fsync stops the node and is never retried.
  */
 import { assert } from '../base/assert.ts';
 import { causeText } from '../base/logger.ts';
@@ -42,12 +41,9 @@ import { VoterUpdates } from './voter-updates.ts';
 import type { Voter } from './voters.ts';
 
 const CLEAN_INTERVAL_MS = 60_000;
-/** How long a leader that stops waits for the voters to acknowledge its resignation. */
+/** How long a stopping leader waits for the voters to acknowledge its resignation. */
 const FAREWELL_MS = 500;
-/**
- * A leader resigns when its disk has not finished an fsync for this many fetch timeouts, because all writes wait for
- * it.
- */
+/** A leader resigns if an fsync takes longer than this many fetch timeouts, because it blocks all writes. */
 const STALL_FACTOR = 1.5;
 
 export class RaftNode implements RaftClient {
@@ -102,7 +98,7 @@ export class RaftNode implements RaftClient {
 
   // Start and stop.
 
-  /** Loads snapshots and log, and leads at once when this node is the only voter. */
+  /** Loads the snapshots and the log. If this node is the only voter, it becomes leader immediately. */
   start(): void {
     assert(!this.#started, 'raft starts once');
     this.#started = true;
@@ -135,7 +131,10 @@ export class RaftNode implements RaftClient {
     });
   }
 
-  /** Writes and syncs the scheduled records; a leader resigns. The caller that made the log closes it. */
+  /**
+   * Writes and syncs the scheduled records, and resigns if this node is the leader. The log's creator is responsible
+   * for closing it.
+   */
   async close(): Promise<void> {
     if (this.#state.isClosed) return;
     if (this.#started) {
@@ -159,16 +158,16 @@ export class RaftNode implements RaftClient {
     timer.cancel();
   }
 
-  /** Everything before `offset` is durable on this node. */
+  /** Called when everything before `offset` is durable on this node. */
   #durable(offset: number): void {
     if (this.#quorum.localLogIsDurable(offset)) this.#committed();
-    // Records that the other voters have committed may have waited until this log could be read to its end.
+    // Records that other voters have already committed may have been waiting for this log to become readable.
     else if (!this.#state.isClosed) this.#delivery.deliver();
   }
 
   // The quorum.
 
-  /** Makes the election state durable, and then does everything else that the step asks for. */
+  /** Persists the election state, then performs the step's other actions. */
   #take(step: QuorumStep): void {
     if (step.election !== null) {
       const voterIds = this.#quorum.voters.map((voter) => voter.id);
@@ -222,7 +221,7 @@ export class RaftNode implements RaftClient {
     this.#state.whileOpen(() => this.#take(this.#quorum.gone(address.id, this.#state.nowMs())));
   }
 
-  /** Answers a request of another node. */
+  /** Handles a request from another node. */
   handle(request: RaftRequest): RaftResponse | Promise<RaftResponse> {
     if (this.#state.isClosed || !this.#started) return this.#state.respond(ErrorCode.BROKER_NOT_AVAILABLE);
     switch (request.kind) {
@@ -258,7 +257,7 @@ export class RaftNode implements RaftClient {
   #begun(request: BeginQuorumEpochRequest): AnsweredStep {
     const result = this.#quorum.begin(request, this.#state.nowMs());
     const { leaderId, epoch } = result.answer;
-    // Only an answer of the current leader's epoch may update the leader's address.
+    // Only a request from the current leader in the current epoch may update the leader's address.
     if (leaderId === request.leaderId && epoch === request.epoch)
       this.#state.addresses.learnEndpoints(leaderId, request.endpoints);
     return result;
@@ -286,7 +285,7 @@ export class RaftNode implements RaftClient {
     refuseUnknownVersion(this.#state.history);
     this.#state.addresses.updateVoters(voters);
     if (this.#quorum.updateVoters(voters, this.#state.nowMs())) this.#committed();
-    // A leader may have to notify new voters, and may need other followers for its majority than before.
+    // The leader may have to notify new voters, and its majority may now need different followers.
     if (this.#quorum.isLeader) this.#timer.arm(this.#quorum.deadlineMs());
   }
 
@@ -294,7 +293,7 @@ export class RaftNode implements RaftClient {
     return { leaderId: this.#quorum.leaderId, epoch: this.#quorum.epoch };
   }
 
-  /** The address at which the leader listens for controllers and brokers; null while it is unknown. */
+  /** Returns the address of the leader's controller listener, or null if it is unknown. */
   leaderAddress(): NodeAddress | null {
     const { leaderId } = this.#quorum;
     return leaderId < 0 ? null : this.#state.addresses.leader(leaderId);
@@ -349,14 +348,14 @@ export class RaftNode implements RaftClient {
     return this.#writer.appendControl(records, { kraftVersion: level, voters });
   }
 
-  /** The high watermark rose. */
+  /** Called when the high watermark advances. */
   #committed(): void {
     this.#delivery.deliver();
     this.#fetchServer.wake();
     this.#membership.committed(this.#quorum.highWatermark);
     const isOut = this.#quorum.isLeader && !this.#quorum.isVoter;
-    // A leader that was removed from the voters resigns once that is committed, but not within the step that has
-    // committed it.
+    // A leader that was removed from the voter set resigns once the removal is committed, but not within the committing
+    // step.
     if (isOut && this.#quorum.highWatermark > this.#state.history.latestOffset) {
       const { epoch } = this.#quorum;
       this.#options.timers.soon(() => this.resign(epoch));
@@ -397,9 +396,9 @@ export class RaftNode implements RaftClient {
     return true;
   }
 
-  // Views.
+  // Accessors.
 
-  /** How this node itself stands, in Kafka's words; for the metrics. */
+  /** Returns this node's state in Kafka's terms, for metrics. */
   standing() {
     const { isVoter, role, votedId } = this.#quorum;
     const { log } = this.#state;

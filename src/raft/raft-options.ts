@@ -12,25 +12,25 @@ export interface RaftNodeOptions {
   readonly directoryId: Uuid;
   readonly clusterId: string;
   readonly log: RaftLog;
-  /** The directory `__cluster_metadata-0`, which holds snapshots and quorum-state. It must exist. */
+  /** The `__cluster_metadata-0` directory, which holds the snapshots and quorum-state. It must exist. */
   readonly directory: string;
   /** controller.quorum.voters; null in a dynamic quorum, whose voters are in the log. */
   readonly staticVoters: readonly Voter[] | null;
   /** The endpoints of this controller, in the order of controller.listener.names. */
   readonly localEndpoints: readonly VoterEndpoint[];
-  /** metadata.max.retention.bytes and .ms; -1 keeps all. */
+  /** metadata.max.retention.bytes and metadata.max.retention.ms; -1 means unlimited. */
   readonly retentionBytes: number;
   readonly retentionMs: number;
-  /** Null or absent for a node without connections to others. */
+  /** Null or absent for a node that has no connections to other nodes. */
   readonly transport?: RaftTransport | null;
   /** controller.quorum.bootstrap.servers. */
   readonly bootstrapServers?: readonly { readonly host: string; readonly port: number }[];
   /** controller.listener.names: the listeners at which the voters are reached. */
   readonly listenerNames?: readonly string[];
-  /** False for a node that is only a broker: it follows, and never votes. */
+  /** False for a broker-only node, which follows and never votes. */
   readonly canVote?: boolean;
   readonly timeouts?: QuorumTimeouts;
-  /** See QuorumOptions.prompt; false is Kafka's behaviour. */
+  /** See QuorumOptions.prompt. False gives Kafka's behaviour. */
   readonly prompt?: boolean;
   /** controller.quorum.auto.join.enable. */
   readonly autoJoin?: boolean;
@@ -42,8 +42,8 @@ export interface RaftNodeOptions {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
-  /** Hears how far the leader has committed, also while this node's log does not reach that far. */
+  /** Receives the leader's high watermark, even if this node's log has not reached it yet. */
   readonly onLeaderCommitted?: (highWatermark: number) => void;
-  /** The log or the disk has failed: the node must stop. */
+  /** Called when the log or the disk has failed and the node must stop. */
   readonly onFatal: (cause: unknown) => void;
 }

@@ -1,6 +1,6 @@
 /**
- * What the parts of one raft node share: its log and snapshots, the current quorum and voters, the transport to the
- * other nodes, and the handling of failures. Every part reads all of it; only RaftNode replaces the quorum.
+ * State shared by the components of one Raft node: the log and snapshots, the current quorum and voters, the transport,
+ * and failure handling. Any component may read it; only RaftNode replaces the quorum.
  */
 import { assert } from '../base/assert.ts';
 import { AddressBook } from './address-book.ts';
@@ -17,13 +17,13 @@ import { VoterHistory } from './voter-history.ts';
 const NO_RANDOM = { bytes: (size: number) => new Uint8Array(size), int: () => 0 };
 const EMPTY_LOG = { endOffset: () => 0, lastEpoch: () => 0 };
 
-/** Operations that the parts request from the node. */
+/** Callbacks from the components to the RaftNode. */
 export interface RaftActions {
-  /** Makes the decisions of a quorum step durable, and acts on them. */
+  /** Persists the decisions of a quorum step and acts on them. */
   take(step: QuorumStep): void;
-  /** The high watermark rose. */
+  /** Called when the high watermark advances. */
   committed(): void;
-  /** The voters or the kraft.version that the log names have changed. */
+  /** Called when the voter set or kraft.version in the log changes. */
   votersChanged(): void;
 }
 
@@ -50,11 +50,11 @@ export class RaftState {
       bootstrapServers: options.bootstrapServers ?? [],
       random: options.random ?? NO_RANDOM,
     });
-    // Until the log has been read the node knows no voters and takes part in nothing.
+    // Until the log has been read, the node knows no voters and stays passive.
     this.quorum = this.#newQuorum(NO_ELECTION, EMPTY_LOG);
   }
 
-  /** The log has been read and names the voters. */
+  /** Called once the log has been read and the voters are known. */
   begin(history: VoterHistory, election: ElectionState): void {
     assert(!this.isClosed, 'a closed node does not begin');
     this.history = history;
@@ -62,7 +62,7 @@ export class RaftState {
     this.quorum = this.#newQuorum(election, this.log);
   }
 
-  /** The time of the monotonic clock. */
+  /** Returns the monotonic time. */
   nowMs(): number {
     return this.options.clock.monotonicMs();
   }
@@ -72,7 +72,7 @@ export class RaftState {
     return transport?.send(to, request, this.timeouts.requestMs) ?? Promise.reject(new Error('there is no network'));
   }
 
-  /** A response that names the leader and its address, as far as this node knows them. */
+  /** Builds a response that includes the leader and its address, if this node knows them. */
   respond(errorCode: number, errorMessage: string | null = null): RaftResponse {
     const { leaderId, epoch } = this.quorum;
     return this.withLeader({ errorCode, errorMessage, leaderId, epoch, nodes: [] });
@@ -83,7 +83,7 @@ export class RaftState {
     return leader === null ? response : { ...response, nodes: [leader] };
   }
 
-  /** Runs a change of the log. An exception leaves the log in doubt, so the node stops. */
+  /** Runs a change to the log. An exception leaves the log in an unknown state, so it stops the node. */
   guard(run: () => void): void {
     try {
       run();

@@ -1,4 +1,4 @@
-/** Repeats an action, each time after a pause, until the action reports that it is done. */
+/** Runs an action repeatedly, after a delay each time, until the action returns false. */
 import type { Timers } from '../runtime/runtime.ts';
 
 export function repeat(timers: Timers, intervalMs: number, run: () => boolean): void {

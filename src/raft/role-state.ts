@@ -3,7 +3,7 @@ import type { LeaderState } from './leader-state.ts';
 import type { ReplicaKey } from './messages.ts';
 import type { VoteTally } from './vote-tally.ts';
 
-/** The message of a leader that has resigned to one voter. */
+/** The state of a resigned leader's EndQuorumEpoch request to one voter. */
 export interface Farewell {
   inFlight: boolean;
   nextMs: number;

@@ -1,6 +1,6 @@
 /**
- * Fetches a snapshot of the leader part by part into a `.part` file. The file gets its name only when it is whole,
- * checked and synced. A download that fails leaves nothing, and the next one begins again.
+ * Downloads a snapshot from the leader in chunks into a `.part` file. The file is renamed only after it is complete,
+ * verified and synced. A failed download leaves nothing on disk, and the next one starts over.
  */
 import { ErrorCode, errorName } from '../protocol/error-codes.ts';
 import type { NodeAddress } from './messages.ts';
@@ -14,7 +14,7 @@ export interface DownloadOptions {
   readonly from: NodeAddress;
   readonly state: RaftState;
   readonly actions: Pick<RaftActions, 'take'>;
-  /** False once the epoch is over or the node stops. */
+  /** Returns false once the epoch has ended or the node is stopping. */
   readonly isWanted: () => boolean;
 }
 
@@ -50,7 +50,8 @@ export async function downloadSnapshot(options: DownloadOptions): Promise<boolea
       if (part.size >= slice.size) break;
     }
     await part.sync();
-    // The log continues behind a snapshot as soon as the snapshot has its name, so one that comes too late gets none.
+    // Once the snapshot has its final name, the log must restart after it. So do not rename one that is no longer
+    // wanted.
     if (!isWanted()) return false;
     part.finish();
     return true;

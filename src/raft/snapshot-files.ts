@@ -1,9 +1,10 @@
 /**
- * Snapshots as files `<end offset>-<epoch>.checkpoint` of the metadata directory: a control batch with the header (and
- * version and voters of a dynamic quorum), data batches, a control batch with the footer; offsets count from 0.
+ * Snapshot files, named `<end offset>-<epoch>.checkpoint`, in the metadata directory. Each holds a control batch with
+ * the header (plus the version and voters of a dynamic quorum), data batches, and a control batch with the footer.
+ * Offsets start at 0.
  *
- * A snapshot comes into being by renaming a synced `.part` file, so that every `.checkpoint` is whole. It goes by being
- * renamed to `.deleted` first: another process may still read it.
+ * A snapshot is created by renaming a synced `.part` file, so every `.checkpoint` file is complete. To delete one, it
+ * is first renamed to `.deleted`, because another process may still be reading it.
  */
 import { join } from 'node:path';
 import { KtsError } from '../base/kts-error.ts';
@@ -32,7 +33,7 @@ import type { SnapshotId, SnapshotReader } from './raft-client.ts';
 import type { Voter } from './voters.ts';
 
 const NAME = /^(\d{20})-(\d{10})\.checkpoint$/;
-/** Several writers may be at one snapshot, so that a number follows the name of a part, as in Kafka. */
+/** Several writers may work on the same snapshot, so a part file's name includes a number, as in Kafka. */
 const REMNANT = /^\d{20}-\d{10}(-\d+)?\.checkpoint(\.part|\.deleted)$/;
 const FILE_MODE = 0o400;
 const DELETE_DELAY_MS = 60_000;
@@ -57,16 +58,16 @@ export const BOOTSTRAP_SNAPSHOT: SnapshotId = { endOffset: 0, epoch: 0 };
 
 export interface SnapshotHead {
   readonly lastContainedLogTimestampMs: number;
-  /** Under kraft.version 0 the snapshot names neither version nor voters. */
+  /** Under kraft.version 0, the snapshot contains neither the version nor the voters. */
   readonly kraftVersion: number;
-  /** Null where only the version is known, as in the first snapshot of a node that joins a quorum. */
+  /** Null if only the version is known, as in the first snapshot of a node that joins an existing quorum. */
   readonly voters: readonly Voter[] | null;
   readonly nowMs: number;
   /** The epoch that the batches carry. */
   readonly epoch: number;
 }
 
-/** All batches of a snapshot in order. Each one is valid until the next one is requested. */
+/** Yields all batches of a snapshot in order. Each is valid only until the next is requested. */
 export function* snapshotBatches(head: SnapshotHead, values: Iterable<Uint8Array>): IterableIterator<Buffer> {
   const { nowMs, epoch } = head;
   const opening = [snapshotHeader(head.lastContainedLogTimestampMs)];
@@ -99,7 +100,7 @@ function brokenSnapshot(path: string, why: string): KtsError {
   });
 }
 
-/** A snapshot in memory, checked batch by batch. */
+/** A snapshot loaded into memory, with every batch verified. */
 export class SnapshotContent implements SnapshotReader {
   readonly id: SnapshotId;
   readonly control: ControlContent;
@@ -147,7 +148,7 @@ export function batchValues(bytes: Uint8Array, at: number): Uint8Array[] {
 interface SnapshotPlace {
   readonly id: SnapshotId;
   readonly path: string;
-  /** The file until it is finished. */
+  /** The path of the file while it is being written. */
   readonly part: string;
   readonly directory: string;
 }
@@ -182,8 +183,8 @@ export class SnapshotPart {
   }
 
   /**
-   * Called after `sync`: the snapshot is durable under its name when this returns. A downloaded snapshot is checked
-   * first, batch by batch.
+   * Call this after `sync`. When it returns, the snapshot is durable under its final name. A downloaded snapshot is
+   * first verified batch by batch.
    */
   finish(check = true): void {
     this.#close();
@@ -196,7 +197,7 @@ export class SnapshotPart {
     this.#finished();
   }
 
-  /** Removes what was not finished: on a full disk it would keep the last space from the log. */
+  /** Removes an unfinished file, which on a full disk would take the last free space from the log. */
   abandon(): void {
     this.#close();
     if (!this.#isFinished) this.#files.removeSync(this.#place.part);
@@ -260,8 +261,8 @@ export class SnapshotFiles {
   }
 
   /**
-   * The time in the snapshot's header, which retention checks every minute. The rest is not looked at: it may be large, and damage to
-   * a snapshot that is about to go is no reason to stop.
+   * Returns the timestamp in the snapshot's header, which retention checks every minute. The rest of the file is not
+   * read: it may be large, and corruption in a snapshot that is about to be deleted should not stop the node.
    */
   lastContainedLogTimestampMs(id: SnapshotId): number {
     const path = this.#path(id);
@@ -273,7 +274,7 @@ export class SnapshotFiles {
     return timestampMs;
   }
 
-  /** -1, longer ago than every limit, where the header itself is damaged. */
+  /** Returns -1, which is older than any retention limit, if the header itself is corrupt. */
   #headerTimestampMs(id: SnapshotId): number {
     const start = this.slice(id, 0, LOG_OVERHEAD_BYTES);
     const header = start.length < LOG_OVERHEAD_BYTES ? start : this.slice(id, 0, batchSizeAt(start, 0));
@@ -281,7 +282,7 @@ export class SnapshotFiles {
     return (isWhole ? readControlBatch(header, 0).headerTimestampMs : undefined) ?? -1;
   }
 
-  /** Writes batch by batch through the pool, so that a large snapshot does not block the event loop. */
+  /** Writes batch by batch through the thread pool, so that a large snapshot does not block the event loop. */
   async write(id: SnapshotId, batches: Iterable<Uint8Array>): Promise<void> {
     const part = this.receive(id);
     try {
@@ -293,7 +294,7 @@ export class SnapshotFiles {
     }
   }
 
-  /** Begins a snapshot as a `.part` file, which it is until it is finished. */
+  /** Starts a snapshot, which remains a `.part` file until it is finished. */
   receive(id: SnapshotId): SnapshotPart {
     const path = this.#path(id);
     const part = path.replace(/\.checkpoint$/, `-${++this.#parts}.checkpoint.part`);
@@ -304,7 +305,7 @@ export class SnapshotFiles {
     });
   }
 
-  /** A part of the file as it is, without regard to batches; empty behind the file's end. */
+  /** Returns a range of the file's raw bytes, regardless of batch boundaries. Empty past the end of the file. */
   slice(id: SnapshotId, position: number, maxBytes: number): Buffer {
     const file = this.#files.openSync(this.#path(id), 'r');
     try {
@@ -324,7 +325,7 @@ export class SnapshotFiles {
   }
 }
 
-/** The fields of a batch that raft hands on. */
+/** Returns the batch header fields that Raft passes to listeners. */
 export function batchTimes(bytes: Uint8Array, at: number): { readonly epoch: number; readonly timestampMs: number } {
   return { epoch: partitionLeaderEpochAt(bytes, at), timestampMs: maxTimestampAt(bytes, at) };
 }

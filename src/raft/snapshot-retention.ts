@@ -1,6 +1,6 @@
 /**
- * Only snapshots free space in the metadata log. The oldest snapshot is deleted when there is a newer one and the log
- * is too large or the snapshot too old; the log then begins at the end of the next snapshot.
+ * Retention of the metadata log, which only snapshots make possible. The oldest snapshot is deleted if there is a newer
+ * one and either the log is too large or the snapshot is too old. The log then starts at the end of the next snapshot.
  */
 
 import type { SnapshotId } from './raft-client.ts';

@@ -1,12 +1,9 @@
-/**
- * The leader's side of FetchSnapshot: it sends parts of a snapshot file as they are, from the position that the request
- * names.
- */
+/** The leader's side of FetchSnapshot: returns raw chunks of a snapshot file from the requested position. */
 import { ErrorCode } from '../protocol/error-codes.ts';
 import type { FetchSnapshotRequest, SnapshotSlice } from './messages.ts';
 import { BOOTSTRAP_SNAPSHOT, compareSnapshotIds, type SnapshotFiles } from './snapshot-files.ts';
 
-/** The largest part that one answer holds, even when a request allows more. */
+/** The maximum chunk size of one response, even if the request allows more. */
 const MAX_SLICE_BYTES = 8 << 20;
 
 export function serveSnapshot(

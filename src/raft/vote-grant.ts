@@ -1,7 +1,7 @@
 /**
- * Decides whether a voter grants its vote, or in a pre-vote, whether it would. In one epoch it votes for one candidate,
- * and only for one whose log has everything that may be committed. This makes two leaders of one epoch, and lost
- * metadata, impossible.
+ * Decides whether a voter grants its vote or, in a pre-vote, whether it would. It votes for one candidate per epoch,
+ * and only for one whose log contains everything that may be committed. This rules out two leaders in one epoch and the
+ * loss of committed metadata.
  */
 import { ZERO_UUID } from '../base/uuid.ts';
 import type { VoteRequest } from './messages.ts';
@@ -19,7 +19,7 @@ export function grantsVote(request: VoteRequest, { log, state, election }: Elect
   const isUpToDate =
     request.lastEpoch > lastEpoch || (request.lastEpoch === lastEpoch && request.endOffset >= log.endOffset());
   if (request.preVote) {
-    // A leader that is alive must not be disturbed by an election.
+    // An election must not disrupt a live leader.
     const hearsLeader = state.role === 'leader' || (state.role === 'follower' && state.hasFetched);
     return isUpToDate && !hearsLeader;
   }

@@ -12,7 +12,7 @@ export const listOffsetsRequest = request('ListOffsets', {
         struct('ListOffsetsPartition', {
           partitionIndex: int32('0+'),
           currentLeaderEpoch: int32('4+', { default: -1, ignorable: true }),
-          // Clients ask for any time, Long.MAX_VALUE included.
+          // Clients may send any timestamp, including Long.MAX_VALUE.
           timestamp: bigint64('0+'),
         }),
         '0+',

@@ -1,4 +1,4 @@
-/** The numbers of the fields in opentelemetry/proto/metrics/v1, resource/v1 and common/v1 that Kafka's clients use. */
+/** The field numbers in opentelemetry/proto/metrics/v1, resource/v1 and common/v1 that Kafka clients use. */
 export const METRICS_DATA = { resourceMetrics: 1 } as const;
 export const RESOURCE_METRICS = { resource: 1, scopeMetrics: 2 } as const;
 export const RESOURCE = { attributes: 1 } as const;
@@ -9,8 +9,8 @@ export const POINT = { startTime: 2, time: 3, asDouble: 4, asInt: 6, attributes:
 export const KEY_VALUE = { key: 1, value: 2 } as const;
 export const ANY_VALUE = { text: 1, isTrue: 2, integer: 3, double: 4 } as const;
 
-/** What a sum tells. */
+/** The aggregation temporality of a sum. */
 export const TEMPORALITY = { delta: 1, cumulative: 2 } as const;
 
-/** The wire types of protobuf. */
+/** Protobuf wire types. */
 export const WIRE = { varint: 0, fixed64: 1, bytes: 2, fixed32: 5 } as const;

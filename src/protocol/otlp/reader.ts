@@ -1,8 +1,8 @@
 /**
- * The metrics that clients push (KIP-714): OpenTelemetry's MetricsData in protobuf. Read are the gauges and sums that
- * Kafka's clients send, with their attributes; all else is passed over by its length, as protobuf intends.
+ * Parses the metrics that clients push (KIP-714): OpenTelemetry MetricsData in Protobuf. It reads the gauges and sums
+ * that Kafka clients send, with their attributes, and skips all other fields.
  *
- * Nothing is kept of the bytes, and a point is made only when it is asked for. Damage is a ProtocolError.
+ * The parser does not retain the input, and creates each point on demand. Corrupt input throws a ProtocolError.
  */
 import { CODEC, decompress } from '../compression/compression.ts';
 import { ProtocolError } from '../kafka-error.ts';
@@ -21,21 +21,21 @@ import {
 } from './fields.ts';
 
 /**
- * Metrics that become larger than this are refused: they are read in one go. A push has at most `telemetry.max.bytes`
- * compressed, and those of Kafka's clients become some 100 KB.
+ * Metrics are parsed in one pass, so larger payloads are rejected. A compressed push is limited by
+ * `telemetry.max.bytes`, and pushes from Kafka clients decompress to about 100 KB.
  */
 const MAX_INFLATED_BYTES = 4 * 1024 * 1024;
 
 export type Attribute = readonly [key: string, value: string];
 
 export interface MetricPoint {
-  /** As `org.apache.kafka.producer.record.queue.time.avg`. */
+  /** For example, `org.apache.kafka.producer.record.queue.time.avg`. */
   readonly name: string;
-  /** A counter only grows, from the start of the client on. */
+  /** A counter is monotonic and cumulative since the client started. */
   readonly kind: 'gauge' | 'counter';
   readonly value: number;
   readonly attributes: readonly Attribute[];
-  /** What the client says of itself, such as its group. */
+  /** Attributes that describe the client, such as its group. */
   readonly resource: readonly Attribute[];
 }
 
@@ -43,13 +43,13 @@ const TENTH_BYTE = 128 ** 9;
 
 type Field = readonly [number: number, value: number | Buffer];
 
-/** The fields of a message in their order: numbers where they are varints, else bytes. */
+/** Yields the fields of a message in order: a number for a varint, otherwise bytes. */
 function* fields(message: Buffer): Generator<Field> {
   const end = message.length;
   let at = 0;
   const varint = (): number => {
     let value = 0;
-    // Of a negative number, which has ten bytes, the distance from -1 is exact where the value itself is not.
+    // A negative number takes ten bytes. Its distance from -1 is exact even though its unsigned value is not.
     let belowMinusOne = 0;
     for (let scale = 1; at < end; scale *= 128) {
       const byte = message[at++] as number;
@@ -64,7 +64,7 @@ function* fields(message: Buffer): Generator<Field> {
     throw damaged('a number has no end');
   };
   const take = (length: number): Buffer => {
-    // A negative length would lead back to bytes that were read already, for ever.
+    // A negative length would move backwards and loop forever.
     if (length < 0 || length > end - at) throw damaged('a field is longer than its message');
     at += length;
     return message.subarray(at - length, at);
@@ -85,12 +85,12 @@ function damaged(why: string): ProtocolError {
   return new ProtocolError(`corrupt metrics: ${why}`);
 }
 
-/** The messages in a repeated field. */
+/** Yields the messages in a repeated field. */
 function* each(message: Buffer, number: number): Generator<Buffer> {
   for (const [found, value] of fields(message)) if (found === number && typeof value !== 'number') yield value;
 }
 
-/** The points of a push as it came, with the codec's number. */
+/** Decompresses a pushed payload with the given codec id and yields its points. */
 export function pushedPoints(compressionType: number, metrics: Buffer): Generator<MetricPoint> {
   return metricPoints(inflatedMetrics(compressionType, metrics));
 }
@@ -142,7 +142,7 @@ function isCounter(sum: Buffer): boolean {
   return isMonotonic && temporality === TEMPORALITY.cumulative;
 }
 
-/** Null where there is none: clients write NaN for an average of nothing. */
+/** Returns null if the point has no finite value. Clients send NaN for the average of no samples. */
 function numberOf(point: Buffer): number | null {
   for (const [number, value] of fields(point)) {
     if (typeof value === 'number' || value.length !== 8) continue;
@@ -169,7 +169,7 @@ function attributesOf(message: Buffer, attributes: number): Attribute[] {
   return found;
 }
 
-/** Null for lists and maps, which no client of Kafka sends. */
+/** Returns null for lists and maps, which Kafka clients do not send. */
 function textOf(anyValue: Buffer): string | null {
   for (const [number, value] of fields(anyValue)) {
     if (number === ANY_VALUE.text && typeof value !== 'number') return value.toString();

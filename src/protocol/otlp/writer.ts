@@ -1,4 +1,4 @@
-/** Writes metrics as clients push them (KIP-714): OpenTelemetry's MetricsData in protobuf. otlp.ts reads them. */
+/** Encodes metrics as clients push them (KIP-714): OpenTelemetry MetricsData in Protobuf. reader.ts parses them. */
 import { unsignedVarintSize, writeUnsignedVarint } from '../../base/varint.ts';
 import {
   ANY_VALUE,
@@ -23,12 +23,12 @@ export interface NewPoint {
 }
 
 export interface AboutPoints {
-  /** The wall clock. */
+  /** The wall-clock time. */
   readonly nowMs: number;
-  /** The time from which counters count. */
+  /** The start time of the counters. */
   readonly sinceMs: number;
   readonly isDelta: boolean;
-  /** What the client says of itself. */
+  /** Attributes that describe the client. */
   readonly resource: readonly Attribute[];
 }
 

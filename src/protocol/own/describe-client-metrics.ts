@@ -1,12 +1,12 @@
 /**
- * DescribeClientMetrics: the latest metrics that clients have pushed to this broker. Kafka has no such API, since there a
- * plugin gets them. It is advertised where clients' metrics are received.
+ * DescribeClientMetrics returns the latest metrics that clients have pushed to this broker. Kafka has no such API,
+ * because it passes the metrics to a plugin. Only brokers that receive client metrics advertise it.
  */
 import { request, response } from '../api-message.ts';
 import { array, bool, bytes, type Decoded, int8, int16, int32, int64, string, struct, uuid } from '../schema.ts';
 
 export const describeClientMetricsRequest = request('DescribeClientMetrics', {
-  /** Ids of clients or of client instances; none means all. */
+  /** Client ids or client instance ids. An empty list selects all clients. */
   clients: array('string', '0+'),
 });
 
@@ -21,10 +21,10 @@ export const describeClientMetricsResponse = response('DescribeClientMetrics', {
       softwareVersion: string('0+'),
       address: string('0+'),
       principal: string('0+'),
-      /** How long ago the metrics came. */
+      /** The time since the metrics were received. */
       ageMs: int64('0+'),
       pushIntervalMs: int32('0+'),
-      /** The client has said that these are its last ones. */
+      /** Whether the client marked this push as its last. */
       terminating: bool('0+'),
       compressionType: int8('0+'),
       metrics: bytes('0+'),

@@ -1,4 +1,4 @@
-/** Serialised files of a log directory. */
+/** Schemas of the files in a log directory. */
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { array, type Decoded, int16, int32, int64, message, string, struct, uint32, uuid } from '../schema.ts';
 
