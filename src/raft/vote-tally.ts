@@ -9,7 +9,7 @@ type Ballot = 'unasked' | 'asked' | 'granted' | 'refused';
 interface Entry {
   readonly voter: Voter;
   ballot: Ballot;
-  /** After a failure the voter is not asked again before this time. */
+  /** After a failure, the voter is not asked again before this time. */
   notBeforeMs: number;
 }
 
@@ -22,8 +22,8 @@ export class VoteTally {
   readonly #reaskMs: number;
 
   /**
-   * The local voter grants its own vote. A voter that refuses is asked again after `reaskMs`, while the remaining votes
-   * can still decide the election, because the reason of its refusal may have gone.
+   * The local voter votes for itself. While the election is undecided, a voter that rejected the request is asked again
+   * after `retryMs`, because its reason may no longer apply.
    */
   constructor(voters: readonly Voter[], localId: number, reaskMs = Number.POSITIVE_INFINITY) {
     this.#reaskMs = reaskMs;
@@ -55,7 +55,7 @@ export class VoteTally {
     return [...this.#entries.values()].filter(({ ballot }) => ballot === 'granted').map(({ voter }) => voter.id);
   }
 
-  /** The voters to be asked now. They count as asked afterwards. */
+  /** Returns the voters to ask now, and marks them as asked. */
   takeUnasked(nowMs: number): Voter[] {
     const voters: Voter[] = [];
     for (const entry of this.#entries.values()) {

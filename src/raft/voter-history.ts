@@ -1,6 +1,6 @@
 /**
- * The kraft.version and the voters by offset, as the log names them. They take effect as soon as they are in the log
- * and are undone when it is truncated. A snapshot holds those at its end.
+ * The kraft.version and the voter set at each offset of the log. A change takes effect as soon as it is in the log, and
+ * is undone if the log is truncated. A snapshot records the values at its end offset.
  */
 import { assert } from '../base/assert.ts';
 import type { ControlContent } from './control-records.ts';
@@ -13,7 +13,7 @@ export interface QuorumContent {
 }
 
 interface Entry extends QuorumContent {
-  /** The offset of the control batch; -1 for the content of a snapshot or of the configuration. */
+  /** The offset of the control batch, or -1 for values from a snapshot or the configuration. */
   readonly offset: number;
 }
 
@@ -29,7 +29,7 @@ export class VoterHistory {
     return this.#entries.at(-1) as Entry;
   }
 
-  /** The offset of the batch that set the current voters or version; -1 when they are not from the log. */
+  /** The offset of the batch that set the current voters or version, or -1 if they did not come from the log. */
   get latestOffset(): number {
     return (this.#entries.at(-1) as Entry).offset;
   }
@@ -40,8 +40,9 @@ export class VoterHistory {
   }
 
   /**
-   * Whether the replica was a voter before changes that are not known to be committed. It may have the only log that is
-   * long enough to win (section 4.2.2 of Ongaro's thesis). False when its node votes now, even with another directory.
+   * Reports whether the replica was a voter before changes that are not known to be committed. It may have the only log
+   * that is long enough to win an election (section 4.2.2 of Ongaro's thesis). Returns false if its node id is a voter
+   * now, even with another directory.
    */
   wasVoter(key: ReplicaKey, highWatermark: number): boolean {
     if (this.latest.voters.some(({ id }) => id === key.id)) return false;
@@ -50,7 +51,7 @@ export class VoterHistory {
     return before.some(({ voters }) => voters.some((voter) => isSameVoter(voter, key)));
   }
 
-  /** Records the control batch at `offset`. Returns true when it changes the voters or the version. */
+  /** Records the control batch at `offset`. Returns true if it changes the voters or the version. */
   take(offset: number, control: ControlContent): boolean {
     if (control.kraftVersion === undefined && control.voters === undefined) return false;
     assert(offset > this.latestOffset, 'control batches come in order');
@@ -63,14 +64,14 @@ export class VoterHistory {
     return true;
   }
 
-  /** The log was truncated to `offset`. Returns true when a change was undone. */
+  /** Undoes the changes at or after `offset`. Returns true if there were any. */
   truncateTo(offset: number): boolean {
     const before = this.#entries.length;
     this.#entries = this.#entries.filter((entry) => entry.offset < offset);
     return this.#entries.length < before;
   }
 
-  /** The log now begins at a snapshot with this content. */
+  /** Restarts the history from a snapshot. */
   restart(start: QuorumContent): void {
     this.#entries = [{ ...start, offset: -1 }];
   }

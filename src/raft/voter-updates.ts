@@ -1,6 +1,7 @@
 /**
- * The updates that a follower sends its leader at intervals: that its listeners or versions differ from those in the
- * voter set, or, with auto join, that it wants to vote and that its former, lost directory is to be removed.
+ * Periodic requests from a follower to its leader. They report listeners or versions that differ from those in the
+ * voter set. With auto join, they also remove the node's previous, lost directory from the voter set and add the
+ * current one.
  */
 import { ErrorCode, errorName } from '../protocol/error-codes.ts';
 import type { RaftRequest, RaftResponse } from './messages.ts';
@@ -13,9 +14,9 @@ const INTERVAL_FACTOR = 3;
 
 export class VoterUpdates {
   readonly #state: RaftState;
-  /** The last epoch whose leader of a static quorum was sent the update. */
+  /** In a static quorum, the last epoch whose leader accepted the update. */
   #toldEpoch = -1;
-  /** Why this controller could not join, as far as the log has it. */
+  /** The most recently logged reason why this controller could not join. */
   #refusal = '';
 
   constructor(state: RaftState) {
@@ -43,7 +44,7 @@ export class VoterUpdates {
     else if (response?.errorCode === ErrorCode.NONE) this.#toldEpoch = epoch;
   }
 
-  /** Says each reason once, or nobody would learn why a controller that is to join never votes. */
+  /** Logs each reason once, so that an operator can see why a joining controller never becomes a voter. */
   #sayRefusal(response: RaftResponse | null): void {
     const { errorCode, errorMessage } = response ?? { errorCode: ErrorCode.REQUEST_TIMED_OUT, errorMessage: null };
     const reason = errorCode === ErrorCode.NONE ? '' : (errorMessage ?? errorName(errorCode));
@@ -53,7 +54,7 @@ export class VoterUpdates {
     this.#refusal = reason;
   }
 
-  /** Null while the voter set is right about this node. */
+  /** Returns null if the voter set is up to date for this node. */
   #neededRequest(): RaftRequest | null {
     const { quorum, history } = this.#state;
     const { clusterId, localEndpoints, autoJoin = false } = this.#state.options;
@@ -80,7 +81,7 @@ export class VoterUpdates {
     };
   }
 
-  /** The leader of a static quorum keeps the update only in memory, so each new leader is told once. */
+  /** The leader of a static quorum keeps the update only in memory, so it is sent once to each new leader. */
   #differs(mine: Voter, kraftVersion: number, epoch: number): boolean {
     if (kraftVersion < 1) return this.#toldEpoch !== epoch;
     const { min, max } = mine.kraftVersion;

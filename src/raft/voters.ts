@@ -1,5 +1,6 @@
 /**
- * The voters of a quorum, either configured (static, kraft.version 0) or named by the log (dynamic, kraft.version 1).
+ * The voters of a quorum, which come either from the configuration (static, kraft.version 0) or from the log (dynamic,
+ * kraft.version 1).
  */
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import type { VotersRecord } from '../protocol/records/control.ts';
@@ -12,13 +13,13 @@ export interface VoterEndpoint {
 
 export interface Voter {
   readonly id: number;
-  /** ZERO_UUID in a static quorum, where an id alone names a voter. */
+  /** ZERO_UUID in a static quorum, where the id alone identifies a voter. */
   readonly directoryId: Uuid;
   readonly endpoints: readonly VoterEndpoint[];
   readonly kraftVersion: { readonly min: number; readonly max: number };
 }
 
-/** The versions that this software supports. */
+/** The kraft.version range that kts supports. */
 export const SUPPORTED_KRAFT_VERSION: Voter['kraftVersion'] = { min: 0, max: 1 };
 
 export function staticVoter(id: number, endpoint: VoterEndpoint): Voter {
@@ -60,8 +61,8 @@ export function sameEndpoints(a: readonly VoterEndpoint[], b: readonly VoterEndp
 }
 
 /**
- * In a static quorum the id identifies a voter; in a dynamic one the id and the directory do, so that a node with a
- * wiped disk is another voter.
+ * A static quorum identifies a voter by id. A dynamic quorum also uses the directory id, so a node with a wiped disk is
+ * a different voter.
  */
 export function isSameVoter(voter: Voter, key: { readonly id: number; readonly directoryId: Uuid }): boolean {
   return voter.id === key.id && (voter.directoryId === ZERO_UUID || voter.directoryId === key.directoryId);

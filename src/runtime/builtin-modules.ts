@@ -1,6 +1,6 @@
 /**
- * Node modules that are expensive to load and not always needed: crypto, net and zlib cost a start five, four and three
- * milliseconds of CPU. They are loaded on first use.
+ * Lazy access to Node modules that are expensive to load and not always needed. crypto, net and zlib add 5, 4 and 3 ms
+ * of CPU time to start-up.
  */
 
 import type * as NodeCrypto from 'node:crypto';

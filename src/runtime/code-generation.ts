@@ -1,10 +1,10 @@
 /**
- * The only use of `new Function`. The source always comes from kts's own compiler, never from outside. Returns null
- * where the process forbids code generation (`--disallow-code-generation-from-strings`, a content policy); callers have
- * a slower form for that case.
+ * The only use of `new Function`. The source always comes from kts's own compiler, never from external input. If the
+ * process disallows code generation (`--disallow-code-generation-from-strings`, a content security policy), callers
+ * fall back to a slower implementation.
  */
 
-/** The function whose body is `body`, or null where code generation is forbidden. */
+/** Compiles a function, or returns null if code generation is disallowed. */
 export function functionFromSource(
   parameters: readonly string[],
   body: string,
@@ -12,7 +12,7 @@ export function functionFromSource(
   try {
     return new Function(...parameters, body) as (...values: never[]) => unknown;
   } catch (error) {
-    // A SyntaxError would be a bug of the compiler and must not be taken for a ban.
+    // A SyntaxError is a bug in the compiler and must not be mistaken for disallowed code generation.
     if (error instanceof EvalError) return null;
     throw error;
   }

@@ -1,4 +1,4 @@
-/** Waiting with a limit. */
+/** Delays and deadlines. */
 import type { Runtime } from './runtime.ts';
 
 export function pause(runtime: Runtime, ms: number): Promise<void> {
@@ -7,7 +7,7 @@ export function pause(runtime: Runtime, ms: number): Promise<void> {
   });
 }
 
-/** A point in monotonic time that work must not pass. */
+/** A point in monotonic time by which work must finish. */
 export class Deadline {
   readonly #runtime: Runtime;
   readonly #at: number;

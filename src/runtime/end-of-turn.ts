@@ -1,6 +1,6 @@
 /**
- * Does something once for all that a turn of the event loop asks for, when the events that were ready are handled. A process that
- * ends before that does it first.
+ * Coalesces requests made during one event-loop turn into a single call, which runs after the ready events have been
+ * handled. If the process exits first, the call runs on exit.
  */
 
 import process from 'node:process';
@@ -24,7 +24,7 @@ export class EndOfTurn {
     nodeTimers.soon(this.#end);
   }
 
-  /** Does it without waiting, whether or not it was asked for. */
+  /** Runs the callback immediately, whether or not it was requested. */
   now(): void {
     if (this.#isAsked) process.off('exit', this.#end);
     this.#isAsked = false;

@@ -1,12 +1,12 @@
-/** Resolves names and addresses with the machine's resolver. Nothing here rejects. */
+/** Resolves host names and addresses with the system resolver. These functions never reject. */
 import { nodeTimers } from './node/node-timers.ts';
 
-/** Whether a name is an address or leads to one. */
+/** Reports whether the host is an IP address or resolves to one. */
 export async function isResolvable(host: string): Promise<boolean> {
   return (await addressesOf(host)).length > 0;
 }
 
-/** The addresses of a host, in the form in which sockets report them; none when the name cannot be resolved. */
+/** Returns a host's addresses in the format that sockets report, or an empty array if the name does not resolve. */
 export async function addressesOf(host: string): Promise<readonly string[]> {
   const { promises } = process.getBuiltinModule('node:dns');
   const { SocketAddress } = process.getBuiltinModule('node:net');
@@ -21,12 +21,12 @@ export async function addressesOf(host: string): Promise<readonly string[]> {
   }
 }
 
-/** A resolver that does not answer must not delay the start of a node for longer. */
+/** The longest that an unresponsive resolver may delay a node's start-up. */
 const NAME_TIMEOUT_MS = 2_000;
 
 /**
- * The machine's canonical name, like Java's `getCanonicalHostName`: the name that belongs to the address of its host
- * name. Without such a name it is the address, and without an address the host name.
+ * Returns the machine's canonical name, like Java's `getCanonicalHostName`: the reverse lookup of its host name's
+ * address. Falls back to the address, and then to the host name.
  */
 export async function canonicalHostName(hostname: string): Promise<string> {
   const { promises } = process.getBuiltinModule('node:dns');

@@ -1,29 +1,29 @@
-/** Runs another program, such as ssh, beside this one, and hands over its output line by line. */
+/** Runs another program, such as ssh, and delivers its output line by line. */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 
 export interface LineProgram {
   readonly env: NodeJS.ProcessEnv;
-  /** What the program reads from its standard input. */
+  /** The text to write to the program's standard input. */
   readonly input: string;
-  /** Leaves the input open behind `input`, so that the program can tell from its end that this process has gone. */
+  /** Keeps stdin open after `input`, so that the program can detect this process's exit by the end of its input. */
   readonly keepsInput?: boolean;
-  /** Keys such as Ctrl-C, which reach this program, do not reach the other. */
+  /** Runs the program in its own process group, so that it does not receive Ctrl-C from the terminal. */
   readonly isApart?: boolean;
-  /** The program is ended after this time. */
+  /** The program is terminated after this time. */
   readonly timeoutMs?: number;
   readonly onOut: (line: string) => void;
   readonly onErr: (line: string) => void;
 }
 
 export interface LineProgramEnd {
-  /** Null when a signal has ended it. */
+  /** Null if the program was killed by a signal. */
   readonly exitCode: number | null;
   readonly wasTimedOut: boolean;
 }
 
-/** How long a program may take to end by itself after it was asked to. */
+/** The grace period between SIGTERM and SIGKILL. */
 const KILL_AFTER_MS = 2_000;
 
 function lines(stream: Readable, take: (line: string) => void): Promise<void> {
@@ -32,7 +32,7 @@ function lines(stream: Readable, take: (line: string) => void): Promise<void> {
   });
 }
 
-/** Resolves when the program has ended and all its lines were handed over. Rejects when it cannot be started. */
+/** Resolves when the program has exited and all of its output has been delivered. Rejects if it cannot be started. */
 export async function runLineProgram(
   file: string,
   words: readonly string[],
@@ -40,7 +40,7 @@ export async function runLineProgram(
 ): Promise<LineProgramEnd> {
   const { env, isApart = false } = options;
   const child = spawn(file, words, { env, detached: isApart, stdio: ['pipe', 'pipe', 'pipe'] });
-  // A program that ends without reading its input is judged by its exit code.
+  // Ignore write errors: if the program exits without reading its input, its exit code decides the result.
   child.stdin.on('error', () => undefined);
   child.stdin.write(options.input);
   if (!options.keepsInput) child.stdin.end();

@@ -1,7 +1,7 @@
 /**
- * The file to which a node's log goes besides its output. One or more processes append to it, and rename it every hour
- * to the name that Kafka uses (`server.log.2026-11-21-15`). A line that cannot be written is dropped silently: a full
- * disk must not stop the node because of its log.
+ * The file that receives a node's log in addition to its standard output. One or more processes append to it and rotate
+ * it hourly to Kafka's naming scheme (`server.log.2026-11-21-15`). Lines that cannot be written are dropped silently,
+ * so that logging on a full disk does not stop the node.
  */
 import fs from 'node:fs';
 import { dirname } from 'node:path';
@@ -13,7 +13,7 @@ function two(n: number): string {
   return n < 10 ? `0${n}` : String(n);
 }
 
-/** `2026-11-21-15` in local time. */
+/** Formats a time as `2026-11-21-15` in the local time zone. */
 function hourName(ms: number): string {
   const d = new Date(ms);
   return `${d.getFullYear()}-${two(d.getMonth() + 1)}-${two(d.getDate())}-${two(d.getHours())}`;
@@ -37,7 +37,10 @@ export class LogFile {
     this.#hour = Math.floor(last / HOUR_MS);
   }
 
-  /** Keeps the line for the next `flush`. Once closed it drops it: the descriptor may be that of a log segment by then. */
+  /**
+   * Buffers the line until the next `flush`. After `close`, lines are dropped, because the descriptor may have been
+   * reused for a log segment.
+   */
   write(line: string): void {
     if (!this.#isClosed) this.#text += line;
   }
@@ -65,11 +68,11 @@ export class LogFile {
     const aside = `${this.#path}.${hourName(this.#hour * HOUR_MS)}`;
     this.#hour = hour;
     try {
-      // When another node has renamed the shared file already, the name exists and the new file stays where it is.
+      // If another node has already rotated the shared file, the link fails and the new file stays in place.
       fs.linkSync(this.#path, aside);
       fs.unlinkSync(this.#path);
     } catch {
-      // The node then continues with the existing file.
+      // Continue with the existing file.
     }
     const next = fs.openSync(this.#path, 'a');
     fs.closeSync(this.#descriptor);

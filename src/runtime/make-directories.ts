@@ -1,6 +1,6 @@
 /**
- * Makes a directory and those above it. Node's own recursive mkdir never returns where a parent exists and the system still
- * answers "no such file or directory", as below /proc and in directories that an automounter fills.
+ * Creates a directory and its parents. Node's recursive mkdir loops forever if a parent exists but the system still
+ * returns ENOENT, as happens under /proc and in automounted directories.
  */
 import fs from 'node:fs';
 import { dirname } from 'node:path';
@@ -12,7 +12,7 @@ export function makeDirectories(path: string): void {
   try {
     fs.mkdirSync(path);
   } catch (error) {
-    // Another process may have made it meanwhile.
+    // Another process may have created it in the meantime.
     if (!isDirectory(path)) throw error;
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Imported for its effect by the modules that programs load: it names a version of Node that is too old at once,
- * instead of a later TypeError. Node 24 is tested; 22.15 is the first version that has everything (zstd came last).
+ * Imported for its side effect by the library entry points: reports an unsupported Node version immediately, instead of
+ * failing later with a TypeError. Node 24 is tested; 22.15 is the first version with every required API (zstd was added
+ * last).
  */
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
 

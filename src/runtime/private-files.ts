@@ -1,4 +1,4 @@
-/** Files with secrets: nobody but their owner may read them, from the first byte on. */
+/** Files that contain secrets. They are readable only by their owner from the moment they have content. */
 import type { Files } from './runtime.ts';
 
 const OWNER_READS_AND_WRITES = 0o600;
@@ -10,7 +10,7 @@ export function makePrivateDirectory(files: Files, path: string): void {
   files.chmodSync(path, OWNER_ALONE);
 }
 
-/** All or nothing. A node that watches the file sees the old content or the new one. */
+/** Replaces the file atomically. A node that watches the file sees either the old or the new content. */
 export function writePrivateFile(files: Files, path: string, content: Uint8Array | string): void {
   const temporary = `${path}.new`;
   files.removeSync(temporary);

@@ -1,6 +1,6 @@
 /**
- * Figures of this process from the operating system and V8, for its metrics. Collecting them costs a timer of 20 ms and
- * a call for each garbage collection, so that it is done only while metrics are read.
+ * Process statistics from the operating system and V8, for metrics. Collecting them costs a 20 ms timer and a callback
+ * per garbage collection, so it runs only while metrics are being read.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { monitorEventLoopDelay, PerformanceObserver, performance } from 'node:perf_hooks';
@@ -15,7 +15,7 @@ export interface CollectedGarbage {
   readonly seconds: number;
 }
 
-/** How much later than planned the event loop ran its timers, in seconds. */
+/** How late the event loop ran its timers, in seconds. */
 export interface LoopDelay {
   readonly min: number;
   readonly max: number;
@@ -24,7 +24,7 @@ export interface LoopDelay {
   readonly quantile: (percent: number) => number;
 }
 
-/** Figures that only Linux provides are null elsewhere. */
+/** Statistics that only Linux provides are null on other platforms. */
 export interface ProcessFigures {
   readonly startedSeconds: number;
   readonly cpuUserSeconds: number;
@@ -70,7 +70,7 @@ export class ProcessWatch {
     return this.#garbage.values();
   }
 
-  /** The delay since the last call. */
+  /** Returns the event loop delay since the last call. */
   loopDelay(): LoopDelay | null {
     const { count, min, max, mean, stddev } = this.#delay;
     if (count === 0) return null;

@@ -1,7 +1,8 @@
 /**
- * The process as a parameter: words, environment, signals, streams, exit code. Engine code and commands receive it;
- * only this file names `process`. Ending the process belongs to the executable alone: others set the exit code.
- * It is the global: importing node:process evaluates all its getters, the streams among them (4.5 ms of every start).
+ * The current process as an injectable value: arguments, environment, signals, streams and exit code. Engine code and
+ * commands receive it instead of using `process`. Only the executable ends the process; other code sets the exit code.
+ * This file uses the `process` global, because importing node:process evaluates all of its getters, including the
+ * streams (4.5 ms on every start).
  */
 import { writeSync } from 'node:fs';
 import { homedir, hostname, tmpdir } from 'node:os';
@@ -12,15 +13,15 @@ export type Signal = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
 
 export interface OutputStream {
   readonly isTerminal: boolean;
-  /** The width of the terminal; 80 without one. */
+  /** The width of the terminal, or 80 if there is none. */
   readonly columns: number;
   /** Returns false when the caller should wait for `drained` before it writes more. */
   write(data: string | Uint8Array): boolean;
   /** Resolves when everything written has been sent, or can no longer be sent. */
   drained(): Promise<void>;
   /**
-   * Writes all bytes at once, without the stream, for bulk output. Must not be mixed with a `write` that is not
-   * drained. Throws EPIPE.
+   * Writes all bytes synchronously, bypassing the stream, for bulk output. Must not be mixed with an undrained `write`.
+   * Throws EPIPE if the reader is gone.
    */
   writeSync(bytes: Uint8Array): void;
 }
@@ -43,18 +44,23 @@ export interface Processes {
   readonly residentBytes: number;
   /** The CPU time of this process in microseconds, user and system. */
   readonly cpuMicros: number;
-  /** Other programs then see these words behind the name of the script, all in one, with blanks between them. */
+  /**
+   * Changes the command line that other processes see to the script name followed by these arguments, as one
+   * space-separated string.
+   */
   showAs(words: readonly string[]): void;
   /** Handles a signal, which then no longer ends the process. The returned function removes the handler. */
   onSignal(signal: Signal, run: () => void): () => void;
   setExitCode(code: number): void;
-  /** Ends the process now. Only the executable and a node that must stop at once call it. */
+  /** Exits immediately. Only the executable, and a node that must stop at once, may call this. */
   exit(code: number): never;
 }
 
 type Stream = Writable & { readonly isTTY?: boolean; readonly columns?: number };
 
-/** Opens the stream lazily: accessing process.stdout costs milliseconds, which a command without output saves. */
+/**
+ * Opens the stream lazily, because accessing process.stdout costs milliseconds that a command without output can save.
+ */
 class NodeOutput implements OutputStream {
   readonly #open: () => Stream;
   readonly #fd: number;
@@ -90,7 +96,7 @@ class NodeOutput implements OutputStream {
       try {
         at += writeSync(this.#fd, bytes, at, bytes.length - at);
       } catch (error) {
-        // Another program has made the pipe non-blocking, and its reader is slow: wait a moment, without spinning.
+        // Another program has made the pipe non-blocking and its reader is slow. Sleep briefly instead of spinning.
         if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') throw error;
         Atomics.wait(SLEEPER, 0, 0, 1);
       }
@@ -122,7 +128,7 @@ export const nodeProcesses: Processes = {
     try {
       return homedir();
     } catch {
-      // The user has no name on this machine, as is usual in containers, and so no home directory.
+      // The user has no passwd entry, as is common in containers, and therefore no home directory.
       return tmpdir();
     }
   },
@@ -143,7 +149,7 @@ export const nodeProcesses: Processes = {
     return used.user + used.system;
   },
   showAs: (words) => {
-    // There is room for as much as was typed, which may have been the script's name without its folder.
+    // The title cannot be longer than the original command line, which may have named the script without its directory.
     process.title = [process.argv0, basename(process.argv[1] ?? ''), ...words].join(' ');
   },
   onSignal: (signal, run) => {

@@ -1,13 +1,13 @@
 /**
- * The only access to the outside: time, randomness, files, sockets. Engine code receives a Runtime, or one of its
- * parts, and never uses the operating system directly, so that a simulation can replace it. node-runtime.ts has the
- * implementation for Node.
+ * The engine's only access to the outside world: time, randomness, files and sockets. Engine code receives a Runtime,
+ * or part of one, and never uses the operating system directly, so that a simulation can replace it. node-runtime.ts
+ * implements it for Node.
  */
 
 export interface Clock {
-  /** The wall clock in ms since 1970, for record timestamps and file ages. */
+  /** The wall-clock time in milliseconds since 1970, for record timestamps and file ages. */
   nowMs(): number;
-  /** The monotonic clock in ms with fractions, for sessions, timeouts and measured durations. */
+  /** The monotonic time in fractional milliseconds, for sessions, timeouts and durations. */
   monotonicMs(): number;
 }
 
@@ -18,35 +18,35 @@ export interface TimerHandle {
 export interface Timers {
   /** Runs once after `delayMs`. The timer keeps the process alive unless `unref` is set. */
   after(delayMs: number, run: () => void, options?: { readonly unref?: boolean }): TimerHandle;
-  /** Runs after the events that are ready now. */
+  /** Runs after the events that are currently ready. */
   soon(run: () => void): void;
 }
 
 export interface Random {
   bytes(size: number): Uint8Array;
-  /** A whole number in [0, limit). */
+  /** Returns an integer in [0, limit). */
   int(limit: number): number;
 }
 
 /**
- * An open file. Positions are absolute; there is no cursor. Buffers are borrowed until the call, or its promise, is
- * done.
+ * An open file. Positions are absolute; there is no cursor. Buffers are borrowed until the call returns or its promise
+ * settles.
  */
 export interface FileHandle {
   readonly path: string;
-  /** Returns the bytes read; fewer than asked only at the end of the file. */
+  /** Returns the number of bytes read, which is less than `length` only at the end of the file. */
   readSync(target: Uint8Array, offset: number, length: number, position: number): number;
-  /** Writes all bytes or throws; a short write throws after what it wrote (the caller cuts the file back). */
+  /** Writes all bytes or throws. A failed write may leave partial data, which the caller must truncate. */
   writeSync(source: Uint8Array, offset: number, length: number, position: number): void;
   writevSync(sources: readonly Uint8Array[], position: number): void;
   read(target: Uint8Array, offset: number, length: number, position: number): Promise<number>;
   write(source: Uint8Array, offset: number, length: number, position: number): Promise<void>;
-  /** fdatasync through the pool. */
+  /** Runs fdatasync in the thread pool. */
   sync(): Promise<void>;
   syncSync(): void;
   truncateSync(size: number): void;
   sizeSync(): number;
-  /** Closes the file once no operation of the pool uses it. */
+  /** Closes the file once no thread pool operation is using it. */
   close(): void;
 }
 
@@ -54,7 +54,7 @@ export interface FileStat {
   readonly size: number;
   readonly modifiedMs: number;
   readonly isDirectory: boolean;
-  /** A device or a pipe, which no file may take the place of. */
+  /** Whether this is a device or a pipe, which must not be replaced by a regular file. */
   readonly isSpecial?: boolean;
 }
 
@@ -62,50 +62,56 @@ export interface FileLock {
   release(): void;
 }
 
-/** `r`: existing, read only. `rw`: existing, read and write. `create`: read and write, made when absent. `new`: must not exist. */
+/**
+ * `r`: existing file, read-only. `rw`: existing file, read and write. `create`: read and write, created if missing.
+ * `new`: like `create`, but the file must not exist.
+ */
 export type OpenMode = 'r' | 'rw' | 'create' | 'new';
 
-/** Errors are Node's, with `code` (ENOENT, ENOSPC, EIO…). */
+/** File system access. Methods throw Node's system errors, with a `code` such as ENOENT, ENOSPC or EIO. */
 export interface Files {
   openSync(path: string, mode: OpenMode): FileHandle;
   statSync(path: string): FileStat | null;
-  /** The names in a directory, unsorted. An absent directory throws ENOENT. */
+  /** Returns the names in a directory, unsorted. Throws ENOENT if the directory is missing. */
   listSync(directory: string): string[];
   /** `maxBytes` bounds the read from a pipe or a device, whose size is not known in advance. */
   readFileSync(path: string, maxBytes?: number): Buffer;
   writeFileSync(path: string, content: Uint8Array | string): void;
-  /** Writes `path.tmp`, syncs it, renames it over `path` and syncs the directory: all or nothing. */
+  /** Replaces a file atomically: writes `path.tmp`, syncs it, renames it over `path` and syncs the directory. */
   replaceFileSync(path: string, content: Uint8Array | string): void;
-  /** Like replaceFileSync, through the pool. */
+  /** Like replaceFileSync, but in the thread pool. */
   replaceFile(path: string, content: Uint8Array | string): Promise<void>;
   renameSync(from: string, to: string): void;
   /** Sets the time that `statSync` returns as `modifiedMs`. */
   setModifiedSync(path: string, modifiedMs: number): void;
-  /** Removes a file; an absent one is no error. */
+  /** Removes a file. A missing file is not an error. */
   removeSync(path: string): void;
   removeTreeSync(path: string): void;
-  /** Like removeTreeSync, through the pool: unlinking large files takes long. */
+  /** Like removeTreeSync, but in the thread pool, because unlinking large files is slow. */
   removeTree(path: string): Promise<void>;
   makeDirectorySync(path: string): void;
   syncDirectorySync(path: string): void;
   chmodSync(path: string, mode: number): void;
   freeBytesSync(path: string): { readonly totalBytes: number; readonly usableBytes: number };
-  /** The lock that Kafka takes on `.lock` of a log directory, or null when another process holds it. */
+  /** Takes the lock that Kafka uses on a log directory's `.lock` file. Returns null if another process holds it. */
   lockSync(path: string): FileLock | null;
   /** Returns the process's limit on open files and sockets, or null if there is none. The first call may be slow. */
   openFileLimit?(): number | null;
 }
 
-/** What both ends of TLS have, in Node's terms. One object stands for one context, which is made once and kept. */
+/**
+ * TLS options common to clients and servers, in Node's terms. One secure context is created and cached per options
+ * object.
+ */
 export interface TlsOptions {
-  /** The own certificate with those that lead from it to an authority, in PEM. Several are of different kinds of keys. */
+  /** This side's certificate chain in PEM. Multiple chains must use different key types. */
   readonly cert?: string | readonly string[];
-  /** The key of the certificate, in PEM. */
+  /** The certificate's private key in PEM. */
   readonly key?: string | readonly string[];
   readonly passphrase?: string;
-  /** The trusted certificates in PEM. Absent: the authorities that Node trusts. */
+  /** The trusted certificates in PEM. Defaults to the CAs that Node trusts. */
   readonly ca?: string | readonly string[];
-  /** The allowed cipher suites by OpenSSL's names, with colons between. Absent: Node's. */
+  /** The allowed cipher suites, as colon-separated OpenSSL names. Defaults to Node's list. */
   readonly ciphers?: string;
   readonly minVersion?: TlsVersion;
   readonly maxVersion?: TlsVersion;
@@ -118,53 +124,54 @@ export interface TlsOptions {
 export type TlsVersion = 'TLSv1' | 'TLSv1.1' | 'TLSv1.2' | 'TLSv1.3';
 
 export interface ServerTls extends TlsOptions {
-  /** A client with a certificate that is not trusted is refused, unless the value is `none`. */
+  /** Unless this is `none`, a client with an untrusted certificate is rejected. */
   readonly clientAuth: 'required' | 'requested' | 'none';
 }
 
 export interface ClientTls extends TlsOptions {
-  /** The name that the server's certificate has to have. Absent: the host that is connected to. */
+  /** The name that the server's certificate must match. Defaults to the host being connected to. */
   readonly servername?: string;
-  /** False: the certificate may have any name. */
+  /** If false, the certificate's name is not verified. */
   readonly verifyHostName?: boolean;
-  /** False: any certificate is accepted. */
+  /** If false, any certificate is accepted. */
   readonly rejectUnauthorized?: boolean;
 }
 
-/** One connection. The owner sets the callbacks once, before the next turn of the loop. */
+/** A network connection. Its owner sets the callbacks once, before the next event-loop turn. */
 export interface Connection {
   readonly remoteAddress: string;
   readonly remotePort: number;
   readonly localAddress: string;
   readonly localPort: number;
-  /** The verified certificate of the other end in DER. Absent without TLS, and where a client has shown none. */
+  /** The peer's verified certificate in DER. Absent without TLS, or if the client presented none. */
   readonly peerCertificate?: Uint8Array;
-  /** With TLS a read brings one of its records at most, which are of 16 KB or less. */
+  /** With TLS, each read delivers at most one TLS record of up to 16 KB. */
   readonly isEncrypted?: boolean;
   /**
-   * On listeners with `tls`, where nothing else is possible before: the server's side of the handshake. Resolves to the
-   * protected connection, which takes the place of this one. When it rejects, this one ends by itself. `destroy` ends a
-   * handshake that takes too long.
+   * Performs the server side of the TLS handshake. Present on listeners with `tls`, where it must be called first.
+   * Resolves to the encrypted connection, which replaces this one. If it rejects, this connection closes itself. Call
+   * `destroy` to abort a slow handshake.
    */
   readonly startTls?: (tls: ServerTls) => Promise<Connection>;
-  /** Bytes handed to `write` that the kernel has not taken yet. */
+  /** The number of bytes passed to `write` that the kernel has not accepted yet. */
   readonly bufferedBytes: number;
-  /** `bytes` belong to the receiver. */
+  /** The receiver owns `bytes`. */
   onData(receive: (bytes: Buffer) => void): void;
   /**
-   * Replaces `onData` on connections that support it: bytes are read straight into the memory that `target` returns,
-   * and `took` gets the filled part, which it must use before it returns. A returned target stays valid until then.
+   * An alternative to `onData` on connections that support it. Bytes are read directly into the buffer that `target`
+   * returns, and `took` receives the filled part, which it must consume before it returns. The target buffer must stay
+   * valid until then.
    */
   readonly onRead?: (target: () => Uint8Array, took: (bytes: Uint8Array) => void) => void;
-  /** Called once; `error` is set when the connection did not end cleanly. */
+  /** Called once. `error` is set if the connection did not close cleanly. */
   onClose(closed: (error?: Error) => void): void;
-  /** Called when the kernel has taken everything that was buffered, but only after more than 64 KiB were. */
+  /** Called when the write buffer has emptied, but only if it had exceeded 64 KiB. */
   onDrain(drained: () => void): void;
-  /** The bytes must stay unchanged until `written` is called (always called, also when the connection closes). */
+  /** The bytes must not change until `written` is called. It is always called, even if the connection closes. */
   write(bytes: Uint8Array, written?: () => void): void;
   pause(): void;
   resume(): void;
-  /** Closes the connection at once; buffered output is lost. */
+  /** Closes the connection immediately and discards buffered output. */
   destroy(): void;
   /** Closes the connection once the buffered output is sent. */
   end(): void;
@@ -179,29 +186,29 @@ export interface ListenerHandle {
 export interface ConnectOptions {
   readonly host: string;
   readonly port: number;
-  /** Includes the handshake of TLS. */
+  /** Includes the TLS handshake. */
   readonly timeoutMs: number;
   readonly tls?: ClientTls;
 }
 
 export interface Sockets {
-  /** An empty host means every address of the machine, port 0 a free one. */
+  /** An empty host means all interfaces, and port 0 means any free port. */
   listen(
     options: { readonly host: string; readonly port: number; readonly backlog?: number; readonly tls?: boolean },
     accept: (connection: Connection) => void,
   ): Promise<ListenerHandle>;
   /**
-   * Rejects with Node's error (ECONNREFUSED, ETIMEDOUT, ENOTFOUND…), with TLS also with that of the handshake
-   * (CERT_HAS_EXPIRED, ERR_TLS_CERT_ALTNAME_INVALID, ERR_SSL_…).
+   * Rejects with Node's system error (ECONNREFUSED, ETIMEDOUT, ENOTFOUND…) or TLS handshake error (CERT_HAS_EXPIRED,
+   * ERR_TLS_CERT_ALTNAME_INVALID, ERR_SSL_…).
    */
   connect(options: ConnectOptions): Promise<Connection>;
 }
 
-/** Another thread of the process. Messages are copied. */
+/** A worker thread. Messages are copied. */
 export interface Thread {
   post(message: unknown): void;
   onMessage(receive: (message: unknown) => void): void;
-  /** Called at least once; the error is that which has ended it, if any. */
+  /** Called at least once, with the error that ended the thread, if any. */
   onEnd(ended: (error: Error | null) => void): void;
   stop(): Promise<void>;
 }
@@ -212,6 +219,9 @@ export interface Runtime {
   readonly random: Random;
   readonly files: Files;
   readonly sockets: Sockets;
-  /** `worker` is the path of a `-worker.ts` file below src, without its ending. Absent where all work is done in one thread. */
+  /**
+   * `worker` is the path of a `-worker.ts` file relative to src, without the extension. Absent if the runtime is
+   * single-threaded.
+   */
   readonly startThread?: (worker: string) => Promise<Thread>;
 }

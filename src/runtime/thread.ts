@@ -1,7 +1,6 @@
 /**
- * Starts threads, each from a file of its own that ends in `-worker.ts`. The build makes a separate program of each
- * such file and puts it beside the bundle. This module is loaded only for work that is large enough for a thread to
- * pay.
+ * Starts worker threads, each from its own `-worker.ts` file. The build bundles each such file separately, next to the
+ * main bundle. This module is loaded only for work that is large enough to justify a thread.
  */
 import { getSystemErrorName } from 'node:util';
 import type { Worker as Thread } from 'node:worker_threads';
@@ -11,15 +10,15 @@ declare const __KTS_BUILT__: boolean | undefined;
 
 const BUILT_FOLDER = '/dist/';
 
-/** `name` is the path of the file below src, without its ending. Throws when the thread cannot be started. */
+/** `name` is the file's path relative to src, without the extension. Throws if the thread cannot be started. */
 export function startThread(name: string, workerData: unknown): Thread {
   const file = fileOf(name);
-  // The thread itself would say so later, with an error that looks like one of the disk.
+  // Otherwise the thread would fail later, with an error that looks like a disk failure.
   if (!process.getBuiltinModule('node:fs').existsSync(file)) {
     throw new Error(`${file.pathname} is gone: this program was removed or replaced, and has to be started again`);
   }
   const { Worker } = process.getBuiltinModule('node:worker_threads');
-  // The thread's outputs are not forwarded, because that would make the descriptors non-blocking.
+  // The thread's stdout and stderr are not forwarded, because that would make the descriptors non-blocking.
   return new Worker(file, { stdout: true, stderr: true, workerData });
 }
 
@@ -30,7 +29,7 @@ function fileOf(name: string): URL {
   return new URL(`${name}.js`, root);
 }
 
-/** The error of a system call in a thread, which can report only its number. */
+/** Rebuilds a system error from the errno that a thread reported. */
 export function systemError(errno: number, call: string): Error {
   const code = getSystemErrorName(errno);
   return Object.assign(new Error(`${code}: ${call}`), { code, errno });

@@ -1,11 +1,11 @@
-/** Threads that talk with the main one by messages. Loaded with the first of them. */
+/** Worker threads that exchange messages with the main thread. Loaded when the first one starts. */
 import { parentPort } from 'node:worker_threads';
 import type { Thread } from './runtime.ts';
 import { startThread } from './thread.ts';
 
 export function startTalkingThread(name: string): Thread {
   const worker = startThread(name, null);
-  // A thread that waits for work does not keep the process.
+  // An idle thread must not keep the process alive.
   worker.unref();
   return {
     post: (message) => worker.postMessage(message),
@@ -18,7 +18,7 @@ export function startTalkingThread(name: string): Thread {
   };
 }
 
-/** The thread's side: returns what sends to the main thread. */
+/** Called in the worker. Registers `receive` and returns a function that sends to the main thread. */
 export function answerMainThread<In, Out>(receive: (message: In) => void): (message: Out) => void {
   parentPort?.on('message', receive);
   return (message) => parentPort?.postMessage(message);

@@ -1,7 +1,4 @@
-/**
- * Emits a warning of the library to the program that uses it. Node prints it to stderr, or passes it to the program's
- * `warning` listeners.
- */
+/** Emits a library warning. Node prints it to stderr and passes it to the application's `warning` listeners. */
 export function emitWarning(message: string): void {
   process.emitWarning(message, 'KtsWarning');
 }

@@ -1,4 +1,7 @@
-/** Finds the owner of a folder that this process cannot write, because the system's error does not name the owner. */
+/**
+ * Finds the owner of a directory that this process cannot write to, because the system error does not include the
+ * owner.
+ */
 import fs from 'node:fs';
 import { dirname } from 'node:path';
 
@@ -8,7 +11,7 @@ export interface RefusedFolder {
   readonly userId: number;
 }
 
-/** The folder itself, or the nearest existing one above it; null where this process can write to it. */
+/** Returns the directory, or its nearest existing ancestor, if this process cannot write to it; otherwise null. */
 export function refusedFolder(path: string): RefusedFolder | null {
   const stat = fs.statSync(path, { throwIfNoEntry: false });
   if (stat === undefined) return dirname(path) === path ? null : refusedFolder(dirname(path));

@@ -1,6 +1,6 @@
 /**
- * Names under `log.dirs`, as Kafka makes and reads them: files of a segment by its base offset, directories of a
- * partition by topic and number, with the suffixes of deleted, stray and moving ones.
+ * Kafka's naming scheme under `log.dirs`: segment files are named by base offset, and partition directories by topic
+ * and partition, with suffixes for deleted, stray and future logs.
  */
 export const LOG_SUFFIX = '.log';
 export const INDEX_SUFFIX = '.index';
@@ -18,21 +18,21 @@ export const LOG_START_OFFSET_CHECKPOINT = 'log-start-offset-checkpoint';
 export const CLEANER_OFFSET_CHECKPOINT = 'cleaner-offset-checkpoint';
 export const HIGH_WATERMARK_CHECKPOINT = 'replication-offset-checkpoint';
 export const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown';
-/** Not of Apache Kafka, which leaves it alone. */
+/** A kts-specific file, which Apache Kafka ignores. */
 export const TRANSACTION_INDEX_MARK = '.kts_transaction_indexes';
 export const META_PROPERTIES = 'meta.properties';
 export const LOCK_FILE = '.lock';
 export const METADATA_TOPIC_DIRECTORY = '__cluster_metadata-0';
 export const REMOTE_INDEX_CACHE_DIRECTORY = 'remote-log-index-cache';
 
-/** Kafka's limit for names of directories, in characters. */
+/** Kafka's limit on the length of a directory name. */
 const MAX_NAME_LENGTH = 255;
 
 export function offsetName(baseOffset: number): string {
   return String(baseOffset).padStart(20, '0');
 }
 
-/** The offset of `00000000000000000123.log` and its like, or -1 when the name has another form. */
+/** Parses the offset from a name such as `00000000000000000123.log`. Returns -1 for any other name. */
 export function offsetOfName(name: string, suffix: string): number {
   if (name.length !== 20 + suffix.length || !name.endsWith(suffix)) return -1;
   const digits = name.slice(0, 20);
@@ -50,7 +50,7 @@ export interface PartitionDirectoryName {
 const MARKED = /^(.+)\.([0-9a-f]{32})-(delete|future|stray)$/;
 const LIVE = /^(.+)-(\d{1,10})$/;
 
-/** Null when the name is none that Kafka gives to a partition. */
+/** Returns null if the name is not a valid partition directory name. */
 export function parsePartitionDirectory(name: string): PartitionDirectoryName | null {
   const marked = MARKED.exec(name);
   const live = LIVE.exec(marked?.[1] ?? name);
@@ -68,7 +68,7 @@ export function partitionDirectory(topic: string, partition: number): string {
   return `${topic}-${partition}`;
 }
 
-/** `topic-0.<32 hex>-delete`, the topic cut so that the name stays within what file systems allow. */
+/** Returns a name such as `topic-0.<32 hex>-delete`, truncating the topic to stay within file system limits. */
 export function markedPartitionDirectory(
   topic: string,
   partition: number,

@@ -1,26 +1,26 @@
-/** Other processes of this machine: starts them detached, finds them by their command line, and sends them signals. */
+/** Other processes on this machine: starting them detached, finding them by command line, and signalling them. */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { makeDirectories } from '../make-directories.ts';
 
 export interface DetachedOptions {
-  /** The name that `ps` shows in the place of the program's path. */
+  /** The name that `ps` shows instead of the program's path. */
   readonly argv0: string;
-  /** The file for the process's output. Its old content is overwritten. */
+  /** The file for the process's output. Existing content is overwritten. */
   readonly outputFile: string;
   readonly env: NodeJS.ProcessEnv;
 }
 
 /**
- * Runs this program with other arguments, in a session of its own, so that no terminal or ssh waits for it. Returns its
- * pid.
+ * Runs this program again with other arguments, in a new session so that no terminal or ssh connection waits for it.
+ * Returns its pid.
  */
 export function startDetached(words: readonly string[], options: DetachedOptions): number {
   const { argv0, outputFile, env } = options;
   makeDirectories(dirname(outputFile));
   fs.writeFileSync(outputFile, '');
-  // Several nodes may share the file: each appends.
+  // Several nodes may share the file, so each one appends.
   const output = fs.openSync(outputFile, 'a');
   try {
     const program = [...process.execArgv, process.argv[1] as string, ...words];
@@ -32,12 +32,12 @@ export function startDetached(words: readonly string[], options: DetachedOptions
   }
 }
 
-/** The absolute paths of the Node that runs this program, and of the program. */
+/** Returns the absolute paths of the Node executable and of this program. */
 export function programPaths(): { readonly node: string; readonly script: string } {
   return { node: process.execPath, script: fs.realpathSync(process.argv[1] as string) };
 }
 
-/** Creates a link `path` to `target`. */
+/** Creates a symbolic link at `path` that points to `target`. */
 export function linkProgram(path: string, target: string): void {
   if (fs.lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() && fs.readlinkSync(path) === target) return;
   makeDirectories(dirname(path));
@@ -47,17 +47,17 @@ export function linkProgram(path: string, target: string): void {
 
 export interface OtherProcess {
   readonly pid: number;
-  /** The command line, the program first. */
+  /** The command line, starting with the program. */
   readonly words: readonly string[];
 }
 
-/** The processes of this user, except this one. */
+/** Returns the current user's other processes. */
 export function ownProcesses(): OtherProcess[] {
   const all = process.platform === 'linux' ? processesOfProc() : processesOfPs();
   return all.filter(({ pid }) => pid !== process.pid);
 }
 
-/** Reads /proc, which separates the arguments exactly and also works in containers without `ps`. */
+/** Reads /proc, which preserves argument boundaries and also works in containers without `ps`. */
 function processesOfProc(): OtherProcess[] {
   const user = process.geteuid?.();
   return fs.readdirSync('/proc').flatMap((name) => {
@@ -67,20 +67,20 @@ function processesOfProc(): OtherProcess[] {
       const words = wordsOf(fs.readFileSync(`/proc/${name}/cmdline`, 'utf8'));
       return words.length === 0 ? [] : [{ pid: Number(name), words }];
     } catch {
-      // The process ended while it was read.
+      // The process exited while it was being read.
       return [];
     }
   });
 }
 
-/** A process that has hidden its secrets has all its words in one, as `showAs` writes them. */
+/** A process that has redacted its command line with `showAs` has all arguments in one space-separated string. */
 function wordsOf(commandLine: string): string[] {
   const text = commandLine.replace(/\0+$/, '');
   if (text === '') return [];
   return text.includes('\0') ? text.split('\0') : text.split(' ');
 }
 
-/** `ps` does not show where an argument with blanks ends. */
+/** `ps` does not preserve the boundaries of arguments that contain spaces. */
 function processesOfPs(): OtherProcess[] {
   const user = String(process.geteuid?.());
   const text = execFileSync('ps', ['-ww', '-u', user, '-o', 'pid=,command='], { encoding: 'utf8' });
@@ -90,7 +90,10 @@ function processesOfPs(): OtherProcess[] {
   });
 }
 
-/** The working directory of a process, to which relative arguments refer; null where the system does not tell. */
+/**
+ * Returns the working directory of a process, for resolving its relative arguments, or null if the system does not
+ * expose it.
+ */
 export function workingDirectoryOf(pid: number): string | null {
   try {
     return fs.readlinkSync(`/proc/${pid}/cwd`);
@@ -110,12 +113,12 @@ export function environmentOf(pid: number): Record<string, string> | undefined {
   }
 }
 
-/** Asks a process to end. Returns false when it does not exist any more. */
+/** Sends SIGTERM. Returns false if the process no longer exists. */
 export function terminate(pid: number): boolean {
   return signal(pid, 'SIGTERM');
 }
 
-/** Ends a process at once. Returns false when it does not exist any more. */
+/** Sends SIGKILL. Returns false if the process no longer exists. */
 export function kill(pid: number): boolean {
   return signal(pid, 'SIGKILL');
 }
@@ -129,16 +132,16 @@ function signal(pid: number, name: 'SIGTERM' | 'SIGKILL'): boolean {
   }
 }
 
-/** The first program of that name on `path` whose beginning `isMeant` accepts. */
+/** Returns the first executable with this name on `path` whose first bytes `accepts` approves. */
 export function findProgram(name: string, path: string, isMeant: (beginning: string) => boolean): string | null {
-  // An empty entry means the working directory to a shell; programs there are never run.
+  // To a shell, an empty entry means the working directory. Programs there are never run.
   for (const directory of path.split(':').filter((entry) => entry !== '')) {
     const file = `${directory}/${name}`;
     try {
       fs.accessSync(file, fs.constants.X_OK);
       if (isMeant(beginningOf(file))) return file;
     } catch {
-      // This directory does not have the program.
+      // The program is not in this directory.
     }
   }
   return null;
@@ -154,20 +157,20 @@ function beginningOf(file: string): string {
   }
 }
 
-/** Runs another program to its end, with this process's input and output. Returns its exit code. */
+/** Runs another program to completion with this process's stdio, and returns its exit code. */
 export function runProgram(file: string, words: readonly string[]): number {
   return spawnSync(file, words, { argv0: basename(file), stdio: 'inherit' }).status ?? 1;
 }
 
-/** The standard output of a shell command; stderr is passed on. Throws when the command fails. */
+/** Returns the standard output of a shell command; stderr is inherited. Throws if the command fails. */
 export function shellOutput(line: string): string {
   return execFileSync('sh', ['-c', line], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
 }
 
 /**
- * Replaces this process by another program, like a shell's `exec`: same pid, same signals. A shell finds and starts the
- * program, because Node ends itself when the kernel refuses a file, such as a script without a first line. Returns the
- * exit code where only a child process is possible.
+ * Replaces this process with another program, like a shell's `exec`, keeping the pid and signals. A shell locates and
+ * starts the program, because Node aborts if the kernel rejects the file, such as a script without a shebang. Where
+ * exec is unavailable, runs a child process and returns its exit code.
  */
 export function becomeProgram(name: string, words: readonly string[], env: NodeJS.ProcessEnv): number {
   const line = ['-c', 'exec "$0" "$@"', name, ...words];

@@ -1,4 +1,4 @@
-/** A connection over a socket of Node, which is plain TCP or TLS. See node-sockets.ts. */
+/** A connection over a Node socket, either plain TCP or TLS. See node-sockets.ts. */
 
 import type { Socket } from 'node:net';
 import { microtask } from '../../base/microtask.ts';
@@ -6,19 +6,25 @@ import type { Connection } from '../runtime.ts';
 import { nodeTimers } from './node-timers.ts';
 
 const LINGER_MS = 250;
-/** Of a longer answer over TLS the peer gets the first part while the next one is encrypted. Smaller parts cost more CPU. */
+/**
+ * Long TLS writes are split so that the peer receives one part while the next is encrypted. Smaller parts cost more
+ * CPU.
+ */
 const TLS_PART_BYTES = 512 * 1024;
-/** The last part may be longer: what stands before the records of a Fetch must not leave a write to their last bytes. */
+/**
+ * The last part may be longer, so that the header of a Fetch response does not push the last few record bytes into an
+ * extra write.
+ */
 const LAST_TLS_PART_BYTES = TLS_PART_BYTES + 64 * 1024;
 
-/** Determines where the received bytes of one socket go, and which callback gets them. */
+/** Determines which buffer receives a socket's bytes, and which callback is notified. */
 export class ReadPath {
-  /** What has arrived before the socket had an owner. */
+  /** Bytes that arrived before the socket had an owner. */
   readonly #early: Buffer[] = [];
   target: () => Uint8Array = () => SCRATCH;
   took: (bytes: Uint8Array) => void = (bytes) => this.keep(bytes);
 
-  /** The options for Node, which calls `buffer` before a read and `callback` after it. */
+  /** The `onread` option for Node, which calls `buffer` before each read and `callback` after it. */
   readonly onread = {
     buffer: (): Uint8Array => this.target(),
     callback: (size: number, buffer: Uint8Array): boolean => {
@@ -32,8 +38,8 @@ export class ReadPath {
   }
 
   /**
-   * From now on bytes go to the owner, and first those that came before it, though not at once: a server's connection asks for bytes
-   * before it knows whether its client has to log in.
+   * Delivers bytes to the owner from now on, starting with any that arrived early. Those are delivered in a microtask,
+   * because a server connection starts reading before it knows whether its client must authenticate.
    */
   give(target: () => Uint8Array, took: (bytes: Uint8Array) => void): void {
     this.target = target;
@@ -54,7 +60,7 @@ export class ReadPath {
   }
 }
 
-/** Small reads of all sockets share this buffer. It is used up before the next read. */
+/** The buffer shared by small reads on all sockets. Its content is consumed before the next read. */
 const SCRATCH = new Uint8Array(64 * 1024);
 
 type Ends = Pick<Connection, 'remoteAddress' | 'remotePort' | 'localAddress' | 'localPort'>;
@@ -80,8 +86,8 @@ export class NodeConnection implements Connection {
   #ended = false;
 
   /**
-   * An accepted connection keeps the `ends` that it had when it came: after a reset the system tells no address any more,
-   * while requests that came before the reset are still read.
+   * An accepted connection keeps the addresses that it had when it was accepted. After a reset the system no longer
+   * reports them, but requests that arrived before the reset are still read.
    */
   constructor(socket: Socket, readPath?: ReadPath, peerCertificate?: Uint8Array, ends: Ends = endsOf(socket)) {
     this.#socket = socket;
@@ -142,7 +148,7 @@ export class NodeConnection implements Connection {
   }
 
   #writeInParts(bytes: Uint8Array, written?: () => void): void {
-    // Node would join all parts that wait, and encrypt them at once.
+    // Otherwise Node would concatenate all queued parts and encrypt them at once.
     Object.assign(this.#socket, { _writev: null });
     let at = 0;
     for (; at + LAST_TLS_PART_BYTES < bytes.length; at += TLS_PART_BYTES) {
@@ -167,8 +173,8 @@ export class NodeConnection implements Connection {
   end(): void {
     if (this.#ended) return;
     this.#ended = true;
-    // Closing over unread input resets the connection, and a reset may cost the peer answers that it has not read yet:
-    // its input is dropped until it closes its side too, though not for long.
+    // Closing with unread input resets the connection, and the peer may then lose responses that it has not read yet.
+    // So discard its input until it closes its side too, or until the linger time expires.
     this.#socket.resume();
     this.#socket.end(() => {
       nodeTimers.after(LINGER_MS, () => this.#socket.destroy(), { unref: true });
@@ -176,7 +182,7 @@ export class NodeConnection implements Connection {
   }
 }
 
-/** An IPv4 address as a dual-stack socket reports it, without the `::ffff:` in front. */
+/** Removes the `::ffff:` prefix that a dual-stack socket adds to an IPv4 address. */
 function plainAddress(address: string | undefined): string {
   if (address === undefined) return '';
   return address.startsWith('::ffff:') && address.includes('.') ? address.slice(7) : address;

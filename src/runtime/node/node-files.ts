@@ -1,6 +1,6 @@
 /**
- * Files of the operating system. Calls are synchronous as a rule (measured: half the latency and CPU of the pool). Only
- * fsync and the forms that return a promise go through the pool, and a file is not closed while they run.
+ * The real file system. Calls are synchronous by default, which measured at half the latency and CPU cost of the thread
+ * pool. Only fsync and the methods that return a promise use the thread pool, and a file is not closed while they run.
  */
 import fs from 'node:fs';
 import { dirname } from 'node:path';
@@ -19,7 +19,7 @@ const FLAGS: Record<OpenMode, number> = {
 class NodeFileHandle implements FileHandle {
   readonly path: string;
   readonly #fd: number;
-  /** The number of pool operations that still use the descriptor. */
+  /** The number of thread pool operations that are still using the descriptor. */
   #pending = 0;
   #closing = false;
 
@@ -52,7 +52,7 @@ class NodeFileHandle implements FileHandle {
     for (const source of sources) total += source.length;
     const wrote = fs.writevSync(this.#fd, sources, position);
     if (wrote === total) return;
-    // Continues after a short write until everything is written, or throws the error that prevents it.
+    // After a short write, write the remainder, which either completes or throws the underlying error.
     let before = 0;
     for (const source of sources) {
       const skip = Math.min(Math.max(0, wrote - before), source.length);
@@ -128,7 +128,7 @@ function isMissing(error: unknown): boolean {
   return code === 'ENOENT' || code === 'ENOTDIR';
 }
 
-/** Windows does not open directories; there is nothing to sync then. */
+/** Windows cannot sync directories, so this does nothing there. */
 function syncDirectory(path: string): void {
   if (process.platform === 'win32') return;
   const fd = fs.openSync(path, constants.O_RDONLY);
@@ -150,10 +150,10 @@ function writeDurably(path: string, content: Uint8Array | string): void {
 }
 
 /**
- * Kafka's lock on a log directory is a POSIX record lock over the whole of `.lock`. Node has no call for one, but SQLite
- * takes record locks within that range: an exclusive transaction that writes nothing leaves the file empty and holds
- * what Java then finds taken, and fails where Java holds it. Nothing else may open the file: closing any descriptor of
- * it would give the lock up.
+ * Kafka locks a log directory with a POSIX record lock on the whole `.lock` file. Node has no API for that, but SQLite
+ * takes record locks within that range. An exclusive transaction that writes nothing leaves the file empty, blocks
+ * Java's lock, and fails if Java holds the lock. Nothing else in the process may open the file, because closing any
+ * descriptor for it would release the lock.
  */
 function lockThroughSqlite(path: string): FileLock | null {
   const { DatabaseSync: Database } = process.getBuiltinModule('node:sqlite');
@@ -278,13 +278,14 @@ class NodeFiles implements Files {
   }
 
   setModifiedSync(path: string, modifiedMs: number): void {
-    // Seconds as a fraction are not exact: half a millisecond more keeps the right one when it is read.
+    // Fractional seconds are inexact. Adding half a millisecond makes the value read back as the same millisecond.
     const seconds = (modifiedMs + 0.5) / 1000;
     fs.utimesSync(path, seconds, seconds);
   }
 
   removeSync(path: string): void {
-    // Node's error for an absent file costs more than the question, and a recovery removes many that never were.
+    // Node's error for a missing file costs more than checking first, and recovery removes many files that never
+    // existed.
     if (fs.lstatSync(path, { throwIfNoEntry: false }) === undefined) return;
     try {
       fs.unlinkSync(path);

@@ -1,5 +1,6 @@
 /**
- * The Runtime of the operating system. Engine code never imports it: the executable and the public modules pass it in.
+ * The Runtime backed by the operating system. Engine code never imports it; the executable and the library entry points
+ * inject it.
  */
 
 import type { Runtime } from '../runtime.ts';

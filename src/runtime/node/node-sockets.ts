@@ -1,8 +1,8 @@
 /**
- * Real TCP. Every socket has TCP_NODELAY and SO_KEEPALIVE set, as Kafka's do: without the first a small answer waits
- * for the peer's delayed acknowledgement (6 times the latency measured).
- * Sockets read into memory of their owner (`onRead`); `onData` copies out of a shared buffer, so that what it hands over is
- * the receiver's own. The kernel's window is the only queue in front, which is what makes `pause` push back on the peer.
+ * Real TCP sockets. As in Kafka, every socket sets TCP_NODELAY and SO_KEEPALIVE; without the former, a small response
+ * waits for the peer's delayed ACK (measured at 6 times the latency). Sockets read directly into their owner's memory
+ * (`onRead`), while `onData` copies from a shared buffer so that the receiver owns the bytes. The kernel's receive
+ * window is the only queue, so `pause` applies backpressure to the peer.
  */
 
 import type { NetConnectOpts, Socket, SocketConstructorOpts } from 'node:net';
@@ -13,9 +13,9 @@ import { endsOf, NodeConnection, ReadPath } from './node-connection.ts';
 import { nodeTimers } from './node-timers.ts';
 
 /**
- * Node lets a socket read into memory of its owner (`onread`), but only sockets that it makes itself: an accepted one has
- * to be made again over its handle. It saves a buffer per read and half of the garbage collections under load. Should a
- * later Node hide the handle, the plain way is still there.
+ * Node supports reading into a caller's buffer (`onread`) only as a constructor option, so an accepted socket must be
+ * recreated from its handle. This saves one buffer per read and half of the garbage collections under load. If a future
+ * Node hides the handle, the ordinary read path is used.
  */
 function withReadPath(accepted: Socket): NodeConnection {
   const inner = accepted as Socket & { _handle?: unknown };
@@ -32,7 +32,7 @@ function withReadPath(accepted: Socket): NodeConnection {
   return new NodeConnection(socket, path, undefined, ends);
 }
 
-/** A connection that can do nothing before the handshake. */
+/** Returns a connection that is unusable until the TLS handshake completes. */
 function beforeTls(accepted: Socket, startTls: typeof import('./node-tls.ts').startTls): Connection {
   const plain = new NodeConnection(accepted);
   return Object.assign(plain, { startTls: (tls: ServerTls) => startTls(accepted, plain, tls) });
@@ -45,14 +45,14 @@ async function listen(
   const tls = options.tls ? await import('./node-tls.ts') : null;
   return new Promise((resolve, reject) => {
     const server = netModule().createServer({ noDelay: true, keepAlive: true, pauseOnConnect: true }, (socket) => {
-      // The peer has already gone: its socket has no address any more.
+      // The peer has already disconnected, so the socket has no address.
       if (socket.remoteAddress === undefined) socket.destroy();
       else accept(tls === null ? withReadPath(socket) : beforeTls(socket, tls.startTls));
     });
     server.once('error', reject);
     startListening(server, options, () => {
       server.off('error', reject);
-      // An error such as EMFILE while accepting refuses that connection; the listener stays open.
+      // An accept error such as EMFILE drops that connection only; the listener stays open.
       server.on('error', () => {});
       const address = server.address();
       if (address === null || typeof address === 'string') throw new TypeError('a TCP listener has an address');
@@ -60,7 +60,7 @@ async function listen(
         host: address.address,
         port: address.port,
         close: async () => {
-          // Stops accepting at once. Open connections are closed by their owner.
+          // Stops accepting immediately. Open connections are closed by their owners.
           server.close();
         },
       });
@@ -68,7 +68,9 @@ async function listen(
   });
 }
 
-/** Node reports a host with several addresses as an AggregateError without a message; its first cause says it. */
+/**
+ * For a host with several addresses, Node throws an AggregateError without a message. Report its first cause instead.
+ */
 function connectFailure(error: Error): Error {
   const causes = (error as { errors?: readonly unknown[] }).errors;
   const first = causes?.[0];
@@ -103,9 +105,9 @@ async function connect(options: ConnectOptions): Promise<Connection> {
 }
 
 /**
- * Rejects with a plain error of Node when the connection fails, or is not there in time. After the process has been busy
- * for longer than that, the event loop runs timers before it learns of connections that have long been made: those are
- * looked at first.
+ * Rejects with a Node system error if the connection fails or times out. If the process was busy for longer than the
+ * timeout, the event loop runs timers before it sees connections that have already completed, so the timeout first lets
+ * pending I/O run.
  */
 function withinTime(socket: Socket, connected: Promise<Connection>, timeoutMs: number): Promise<Connection> {
   return new Promise((resolve, reject) => {

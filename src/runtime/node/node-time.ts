@@ -15,10 +15,10 @@ export const nodeClock: Clock = {
   },
 };
 
-/** Null where the device does not exist (Windows); then crypto is loaded instead. */
+/** Null if there is no random device (Windows), in which case crypto is loaded instead. */
 let device: number | null | undefined;
 
-/** Random bytes without loading crypto, which costs a start five milliseconds. */
+/** Returns random bytes without loading crypto, which would add 5 ms to start-up. */
 function randomBytes(size: number): Uint8Array {
   const bytes = new Uint8Array(size);
   if (device === undefined) device = openDevice();
@@ -36,7 +36,7 @@ function openDevice(): number | null {
   }
 }
 
-/** A multiple of the limit, so that every remainder is as likely. */
+/** Uses rejection sampling, so that every value is equally likely. */
 function randomInt(limit: number): number {
   const range = 2 ** 48;
   const usable = range - (range % limit);

@@ -1,6 +1,6 @@
 /**
- * Reads a descriptor in a thread of its own, which processes the bytes into pieces. While the reader uses one piece,
- * the thread fills the next ones (see shared-pieces.ts).
+ * Reads a file descriptor in a worker thread, which processes the bytes into chunks. While the caller uses one chunk,
+ * the thread fills the next ones (see shared-chunks.ts).
  */
 import type { Worker as Thread } from 'node:worker_threads';
 import { asError } from '../../base/as-error.ts';
@@ -9,31 +9,31 @@ import { CUT, END, PIECE, type ThreadInput } from './piece-writer.ts';
 import { endAt, FREE, handOver, markAt, PIECES, STOP_AT, sharedPieces } from './shared-pieces.ts';
 
 export interface Piece {
-  /** Valid until the next piece is requested. */
+  /** Valid until the next chunk is requested. */
   readonly bytes: Buffer;
-  /** A number that the thread has attached to the piece. */
+  /** A number that the thread attached to the chunk. */
   readonly mark: number;
 }
 
 export interface BackgroundReaderOptions<Settings> {
   readonly descriptor: number;
   readonly pieceBytes: number;
-  /** The path of the thread's file below src, without its ending. The file calls `writePieces`. */
+  /** The path of the worker's file relative to src, without the extension. The file must call `writeChunks`. */
   readonly worker: string;
   readonly settings: Settings;
 }
 
-/** The pieces that the thread has made, in order. */
+/** The chunks that the thread has produced, in order. */
 export interface Pieces {
   /**
-   * Returns undefined at the end. The memory of the previous piece is used again. Throws the error of a failed read.
+   * Returns the next chunk, or undefined at the end, and releases the previous chunk's memory. Throws if a read failed.
    */
   next(): Promise<Piece | undefined>;
   /** Stops reading. Everything that was read is still delivered. */
   stop(): void;
-  /** Reading was stopped before the end of the input, so that the last piece may be incomplete. */
+  /** Whether reading stopped before the end of the input, in which case the last chunk may be incomplete. */
   readonly isCut: boolean;
-  /** Drops all remaining pieces. */
+  /** Discards all remaining chunks. */
   abandon(): void;
 }
 
@@ -41,7 +41,7 @@ export class BackgroundReader<Settings> implements Pieces {
   readonly #buffers: readonly Buffer[];
   readonly #control: Int32Array;
   readonly #thread: Thread;
-  /** The number of pieces that were delivered by the thread and not requested yet. */
+  /** The number of chunks that the thread has delivered and the caller has not requested yet. */
   #ready = 0;
   #used = 0;
   #holds = false;

@@ -1,6 +1,6 @@
 /**
- * Writes to a descriptor from a thread of its own: while a pipe's reader takes one piece, the next ones are filled (see
- * shared-pieces.ts).
+ * Writes to a file descriptor from a worker thread, so that the next chunks can be filled while a pipe's reader
+ * consumes the current one (see shared-chunks.ts).
  */
 import type { Worker as Thread } from 'node:worker_threads';
 import { asError } from '../../base/as-error.ts';
@@ -22,11 +22,11 @@ export class BackgroundWriter {
   readonly #buffers: readonly Buffer[];
   readonly #control: Int32Array;
   readonly #thread: Thread;
-  /** The number of pieces handed over. */
+  /** The number of chunks submitted to the thread. */
   #given = 0;
-  /** The number of pieces that are known to be written. */
+  /** The number of chunks known to be written. */
   #written = 0;
-  /** The error that has ended the thread. */
+  /** The error that ended the thread. */
   #error: Error | undefined;
 
   constructor(descriptor: number, pieceBytes: number) {
@@ -40,12 +40,14 @@ export class BackgroundWriter {
     this.#thread.unref();
   }
 
-  /** True once the thread runs. Until then pieces only wait, and the caller should write by itself. */
+  /**
+   * True once the thread is running. Until then, submitted chunks would only wait, so the caller should write directly.
+   */
   get isReady(): boolean {
     return Atomics.load(this.#control, RUNS_AT) === 1;
   }
 
-  /** The memory to fill next. Blocks the calling thread until it is free. */
+  /** Returns the next buffer to fill, blocking the calling thread until it is free. */
   piece(): Buffer {
     const next = this.#given % PIECES;
     this.#await(next);
@@ -53,7 +55,7 @@ export class BackgroundWriter {
     return this.#buffers[next] as Buffer;
   }
 
-  /** Hands over the memory that `piece` returned, up to `end`. Throws the error of an earlier write. */
+  /** Submits the buffer that `chunk` returned, up to `end`. Throws if an earlier write failed. */
   give(end: number): void {
     this.#check();
     const piece = this.#given++ % PIECES;
@@ -61,20 +63,23 @@ export class BackgroundWriter {
     handOver(this.#control, piece, FULL);
   }
 
-  /** How many of the pieces handed over are written. */
+  /** The number of submitted chunks that have been written. */
   get written(): number {
     this.#check();
     this.#count();
     return this.#written;
   }
 
-  /** Blocks until everything handed over is written. */
+  /** Blocks until all submitted chunks are written. */
   drain(): void {
     for (let piece = this.written; piece < this.#given; piece++) this.#await(piece % PIECES);
     this.#count();
   }
 
-  /** Counts a piece before its memory is used again, so that free memory means a written piece. */
+  /**
+   * Counts the written chunks. This must run before a buffer is reused, while a free buffer still implies a written
+   * chunk.
+   */
   #count(): void {
     while (this.#written < this.#given && this.#state(this.#written % PIECES) === FREE) this.#written++;
   }

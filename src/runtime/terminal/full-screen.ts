@@ -1,6 +1,6 @@
 /**
- * The whole terminal for one program, as pagers and editors take it. It is given back in every case in which the process
- * can still do so: at the end, after an error, and when the process exits for another reason.
+ * Switches to the terminal's alternate screen, as pagers and editors do. The normal screen is restored whenever the
+ * process still can: on completion, after an error, and on exit.
  */
 import { writeSync } from 'node:fs';
 import type { ReadStream } from 'node:tty';
@@ -8,7 +8,7 @@ import type { ReadStream } from 'node:tty';
 const TAKE = '\u001b[?1049h\u001b[?25l';
 const GIVE_BACK = '\u001b[?25h\u001b[?1049l';
 
-/** Returns the function that gives the terminal back. */
+/** Returns a function that restores the terminal. */
 export function takeScreen(): () => void {
   let isTaken = true;
   const giveBack = (): void => {
@@ -26,7 +26,7 @@ export function takeScreen(): () => void {
   return giveBack;
 }
 
-/** Passes each key on as soon as it is pressed, also Ctrl-C. Returns the function that ends it. */
+/** Delivers each key as soon as it is pressed, including Ctrl-C. Returns a function that stops reading. */
 export function readKeys(input: ReadStream, press: (key: string) => void): () => void {
   if (!input.isTTY) return () => undefined;
   const pressed = (bytes: Buffer): void => press(bytes.toString());

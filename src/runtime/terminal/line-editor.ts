@@ -1,4 +1,4 @@
-/** Lines typed at a terminal, with history and the Tab key. */
+/** Reads lines from a terminal, with history and tab completion. */
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import { isatty } from 'node:tty';
@@ -7,22 +7,22 @@ export interface LineEditorOptions {
   readonly prompt: () => string;
   /** Completions for the last word of the line. */
   readonly complete: (line: string) => Promise<readonly string[]>;
-  /** Ctrl-C clears the line that is being typed, as in a shell, instead of ending the editor. */
+  /** If true, Ctrl-C clears the current line, as in a shell, instead of closing the editor. */
   readonly clearsOnInterrupt?: boolean;
-  /** The terminal; by default that of the process. */
+  /** The terminal streams. Default to stdin and stdout. */
   readonly input?: Readable;
   readonly output?: Writable;
 }
 
-/** Whether input and output are a terminal. Input from a pipe (`echo ls | kts …`) is read like any other pipe. */
+/** Reports whether both stdin and stdout are terminals. Piped input (`echo ls | kts …`) is read like any other pipe. */
 export function isAtTerminal(): boolean {
   return isatty(0) && isatty(1);
 }
 
 /**
- * Passes one line after the other to `use`, until the input ends or Ctrl-D is typed, or Ctrl-C unless that clears the
- * line. The next line is passed on when `use` has resolved; what is typed or pasted before is kept until then. Ctrl-C
- * does not wait for `use`.
+ * Passes each line to `use` until the input ends or the user presses Ctrl-D, or Ctrl-C unless that clears the line. The
+ * next line is passed once `use` has resolved; anything typed or pasted earlier is queued. Ctrl-C does not wait for
+ * `use`.
  */
 export async function editLines(
   options: LineEditorOptions,
@@ -51,7 +51,7 @@ export async function editLines(
   });
   editor.on('SIGINT', () => {
     if (options.clearsOnInterrupt) {
-      // To the end of the line, behind which the new prompt begins; then everything before it goes.
+      // Move to the end of the line so that the new prompt follows it, then delete the line's content.
       editor.write(null, { ctrl: true, name: 'e' });
       output.write('^C\n');
       editor.write(null, { ctrl: true, name: 'u' });
@@ -64,7 +64,7 @@ export async function editLines(
   const next = async (): Promise<string | undefined> => {
     const ahead = typed.shift();
     if (ahead !== undefined) {
-      // The line was echoed amid the output of the lines before it, so it is printed again.
+      // The line was echoed in the middle of earlier output, so print it again.
       output.write(`${options.prompt()}${ahead}\n`);
       return ahead;
     }
@@ -86,7 +86,7 @@ export async function editLines(
         return;
       }
       const using = use(line);
-      // After Ctrl-C the outcome of the line is ignored.
+      // After Ctrl-C, the line's result is ignored.
       using.catch(() => {});
       if ((await Promise.race([using, interrupted.promise])) === 'end') return;
     }

@@ -1,11 +1,14 @@
-/** The thread of a BackgroundWriter: writes each piece to the descriptor and gives it back. It runs until the process ends. */
+/**
+ * The worker thread of a BackgroundWriter. It writes each chunk to the descriptor and releases it, until the process
+ * exits.
+ */
 import { writeSync } from 'node:fs';
 import { workerData } from 'node:worker_threads';
 import { awaitState, ERRNO_AT, endAt, FREE, FULL, handOver, RUNS_AT, type SharedPieces } from './shared-pieces.ts';
 
-/** How long to wait before a pipe that takes nothing is tried again. */
+/** The delay before retrying a write to a full pipe. */
 const RETRY_MS = 2;
-/** EIO, for a failure that has no error number. */
+/** EIO, used for a failure that has no errno. */
 const UNKNOWN_ERRNO = -5;
 
 const { descriptor, pieces, control } = workerData as SharedPieces;

@@ -1,14 +1,14 @@
-/** The thread's side of a BackgroundReader: it reads the descriptor, and fills the pieces for the reader. */
+/** The worker side of a BackgroundReader: reads the descriptor and fills the chunks for the main thread. */
 import { readSync } from 'node:fs';
 import { parentPort, workerData } from 'node:worker_threads';
 import { awaitState, endAt, FREE, FULL, handOver, markAt, type SharedPieces, STOP_AT } from './shared-pieces.ts';
 
-/** Messages of the thread. An errno of a failed read is posted as a negative number. */
+/** Messages from the thread. The errno of a failed read is posted as a negative number. */
 export const END = 0;
 export const PIECE = 1;
 export const CUT = 2;
 
-/** Special results of `read` instead of a number of bytes. */
+/** Values that `read` returns instead of a byte count. */
 export const NOTHING_YET = -1;
 export const STOPPED = -2;
 
@@ -25,7 +25,10 @@ export class PieceWriter<Settings> {
   #next = 0;
   #isCut = false;
   #waitMs = SHORTEST_WAIT_MS;
-  /** The time since a piece was handed over. Lines that arrive slowly are not held back until the piece is full. */
+  /**
+   * The time spent waiting since the last chunk was submitted. Slowly arriving lines are not delayed until the chunk is
+   * full.
+   */
   #waitedMs = 0;
 
   constructor(input: ThreadInput<Settings>) {
@@ -33,19 +36,20 @@ export class PieceWriter<Settings> {
     this.#input = input;
   }
 
-  /** Reading was stopped before the end of the input. */
+  /** Whether reading stopped before the end of the input. */
   get isCut(): boolean {
     return this.#isCut;
   }
 
   /**
-   * Fills target[at, …) and returns the number of bytes; 0 at the end. NOTHING_YET means that no input came for some
-   * time, so that the caller should hand over what it has. STOPPED means that nothing more will be read, so that the
-   * caller should hand over everything that is complete.
+   * Reads into `target` at `at` and returns the number of bytes, or 0 at the end. NOTHING_YET means that no input
+   * arrived for a while, so the caller should submit what it has. STOPPED means that nothing more will be read, so the
+   * caller should submit everything that is complete.
    */
   read(target: Uint8Array, at: number): number {
     const { descriptor, control } = this.#input;
-    // A pipe is read without blocking, because a blocked thread could not be stopped. So a read can find it empty.
+    // Pipes are read without blocking, because a blocked thread could not be stopped. A read may therefore find no
+    // data.
     for (;;) {
       this.#isCut = Atomics.load(control, STOP_AT) !== 0;
       if (this.#isCut) return STOPPED;
@@ -64,14 +68,14 @@ export class PieceWriter<Settings> {
     }
   }
 
-  /** The memory to fill next, once it is free. */
+  /** Returns the next buffer to fill, once it is free. */
   piece(): Uint8Array {
     const { pieces, control } = this.#input;
     awaitState(control, this.#next, FREE);
     return new Uint8Array(pieces[this.#next] as SharedArrayBuffer);
   }
 
-  /** Hands over the memory that `piece` returned, up to `end`. */
+  /** Submits the buffer that `chunk` returned, up to `end`. */
   give(end: number, mark: number): void {
     const { pieces, control } = this.#input;
     control[endAt(this.#next)] = end;
@@ -83,10 +87,7 @@ export class PieceWriter<Settings> {
   }
 }
 
-/**
- * The main function of a `-worker.ts` file. `run` reads and hands over pieces until the end of the input, or until it
- * is stopped.
- */
+/** The main function of a `-worker.ts` file. `run` reads and submits chunks until the input ends or it is stopped. */
 export function writePieces<Settings>(run: (writer: PieceWriter<Settings>) => void): void {
   const writer = new PieceWriter(workerData as ThreadInput<Settings>);
   try {

@@ -1,8 +1,8 @@
 /**
- * Detects whether any process still reads the pipe on stdout. A write would fail when none does, but there may be
- * nothing to write for hours. On Linux the other processes of the pipeline are visible in /proc: when a reader was
- * found earlier and none is found now, the readers are gone. Processes that cannot be inspected, such as those of
- * another user, count as readers.
+ * Detects whether any process is still reading the stdout pipe. A write would fail if none is, but there may be nothing
+ * to write for hours. On Linux, the other processes of the pipeline are visible in /proc: if a reader was found earlier
+ * and none is found now, the readers are gone. Processes that cannot be inspected, such as those of another user, count
+ * as readers.
  */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
@@ -34,7 +34,7 @@ function isForReading(pid: string, descriptor: string): boolean {
   }
 }
 
-/** The descriptors of the processes that read the pipe, as paths below /proc. */
+/** Returns the /proc paths of the descriptors that read the pipe. */
 function readersOf(pipe: string): string[] {
   const group = processGroupOf('self');
   const found: string[] = [];
@@ -58,7 +58,7 @@ export class PipeReaders {
   #pipe: string | undefined;
   #seen: readonly string[] | undefined;
 
-  /** False until a reader has been found. So the first call has to come before anything is written. */
+  /** Returns false until a reader has been seen, so the first call must come before anything is written. */
   areGone(): boolean {
     if (this.#seen === undefined) {
       const link = linkOf('/proc/self/fd/1');

@@ -1,7 +1,7 @@
 /**
- * Memory that two threads fill and use in turns, piece by piece and in order. Each piece has three control words: its
- * owner, its number of bytes, and a number that was handed over with it. Behind them are three more words: one stops
- * the filling thread, one holds the errno of a failed write, and one is set once the thread runs.
+ * A ring of shared buffers that one thread fills and another consumes, in order. Each chunk has three control words:
+ * its state, its length, and a number attached to it. Three more words follow: a flag that stops the filling thread,
+ * the errno of a failed write, and a flag that is set once the thread is running.
  */
 export const PIECES = 4;
 export const FREE = 0;
@@ -27,18 +27,18 @@ export function sharedPieces(descriptor: number, pieceBytes: number): SharedPiec
   };
 }
 
-/** The state of a piece: FREE or FULL. */
+/** The index of a chunk's state word, which is FREE or FULL. */
 export const stateAt = (piece: number): number => piece * WORDS;
 export const endAt = (piece: number): number => piece * WORDS + 1;
 export const markAt = (piece: number): number => piece * WORDS + 2;
 
-/** Gives the piece to the other thread. */
+/** Passes the chunk to the other thread. */
 export function handOver(control: Int32Array, piece: number, state: number): void {
   Atomics.store(control, stateAt(piece), state);
   Atomics.notify(control, stateAt(piece));
 }
 
-/** Blocks the calling thread until the piece has this state. */
+/** Blocks the calling thread until the chunk has the given state. */
 export function awaitState(control: Int32Array, piece: number, state: number): void {
   const at = stateAt(piece);
   for (let found = Atomics.load(control, at); found !== state; found = Atomics.load(control, at)) {

@@ -1,7 +1,7 @@
 /**
- * Decides about one batch after the other what stays of it, by Kafka's rules. A batch whose records all stay is left as it is; of
- * others the rest is written anew. The last batch of an active producer stays without its records, because its sequence and epoch
- * are still needed.
+ * Decides what to retain of each batch, by Kafka's rules. A batch whose records are all retained is left unchanged;
+ * otherwise the remaining records are rewritten. The last batch of an active producer is retained even without records,
+ * because its sequence number and epoch are still needed.
  */
 import {
   BATCH_HEADER_BYTES,
@@ -25,11 +25,11 @@ import type { LatestRecords } from './latest-records.ts';
 import { RecordSpans } from './record-spans.ts';
 import { RewrittenBatch } from './rewritten-batch.ts';
 
-/** `damaged`: the checksum is wrong, and a new one would hide that. */
+/** `corrupt` means that the checksum is wrong; rewriting the batch would hide that. */
 export type Verdict = 'stays' | 'goes' | 'changed' | 'damaged';
 
 export class BatchCleaner {
-  /** What stays of a batch that was `changed`. */
+  /** The rewritten batch after a `changed` verdict. */
   readonly output = new RewrittenBatch();
   recordsRead = 0;
   recordsKept = 0;
@@ -46,7 +46,7 @@ export class BatchCleaner {
     this.#producers = new Map(job.producers.map((mark) => [mark.producerId, mark]));
   }
 
-  /** `isLast`: the batch says where its segment ends, and stays at least without its records. */
+  /** `isLast` marks the batch that determines where its segment ends. It is always retained, even without records. */
   clean(batch: Buffer, at: number, isLast: boolean): Verdict {
     const count = recordCountAt(batch, at);
     const verdict = isControlAt(batch, at) ? this.#cleanMarker(batch, at) : this.#cleanRecords(batch, at);
@@ -68,7 +68,7 @@ export class BatchCleaner {
     return isControlAt(batch, at) && producerEpochAt(batch, at) === mark.epoch;
   }
 
-  /** A marker stays until all records of its transaction are gone, and from then on as long as a tombstone. */
+  /** A marker is retained until all records of its transaction are gone, and then for as long as a tombstone. */
   #cleanMarker(batch: Buffer, at: number): Verdict {
     const isNeeded = !this.#transactions.isMarkerOfNothing(batch, at);
     if (recordCountAt(batch, at) === 0) return 'goes';
@@ -94,7 +94,10 @@ export class BatchCleaner {
     return this.#thin(batch, at, decompress(codec, packed, this.#job.maxInflatedBytes));
   }
 
-  /** Looks at each record; `records` holds them inflated, or is the batch's own buffer. Runs of them are copied at once. */
+  /**
+   * Filters the records of a batch. `records` holds the decompressed records, or is the batch's own buffer. Consecutive
+   * retained records are copied together.
+   */
   #thin(batch: Buffer, at: number, records: Uint8Array): Verdict {
     const { output } = this;
     const record = this.#record;
@@ -120,7 +123,7 @@ export class BatchCleaner {
     return this.#finish(needsHorizon);
   }
 
-  /** Whether the record that is looked at stays. */
+  /** Reports whether the current record is retained. */
   #stays(offset: number, isHorizonOver: boolean): boolean {
     const { bytes, keyStart, keyLength, isTombstone } = this.#record;
     if (!this.#latest.isLatest(offset, bytes, keyStart, keyLength)) return false;

@@ -1,10 +1,10 @@
 /**
- * One cleaning of a log, as Kafka's Cleaner does it: a first pass over the uncleaned part finds the latest record of each key, a
- * second one over everything below writes the segments anew. When the memory does not hold all keys, the rest is left for the next
- * cleaning.
+ * One compaction of a log, as in Kafka's Cleaner. The first pass scans the dirty section for the latest record of each
+ * key; the second pass rewrites all segments up to the end of that section. If the keys do not all fit in memory, the
+ * rest is left for the next run.
  *
- * Each group of segments is replaced before the next one is written, from the oldest on: a tombstone goes only after the
- * records that it has deleted.
+ * Each group of segments is swapped in before the next is written, oldest first, so a tombstone is removed only after
+ * the records that it deletes.
  */
 import { join } from 'node:path';
 import {
@@ -30,7 +30,7 @@ import type { CleanerJob, CleanerOutside, CleanerSource, CleanerStats } from './
 import { LatestRecords } from './latest-records.ts';
 import { groupSegments, type SizedSource } from './segment-groups.ts';
 
-/** `position` is that of the batch in the file. The bytes are used again when it returns. */
+/** `position` is the batch's position in the file. `bytes` is reused after the call returns. */
 type VisitBatch = (bytes: Buffer, at: number, position: number, file: FileHandle) => boolean;
 
 export async function cleanLog(job: CleanerJob, outside: CleanerOutside): Promise<CleanerStats> {
@@ -47,7 +47,7 @@ class LogCleaning {
   #mapBytesRead = 0;
   #bytesRead = 0;
   #bytesWritten = 0;
-  /** Written, and not yet counted by the throttle. */
+  /** Bytes written that the throttle has not counted yet. */
   #unpaused = 0;
 
   constructor(job: CleanerJob, outside: CleanerOutside) {
@@ -89,7 +89,7 @@ class LogCleaning {
     };
   }
 
-  /** Until the end, or until the memory is used up. */
+  /** The first pass. Runs to the end of the dirty section, or until the offset map is full. */
   async #findLatest(): Promise<void> {
     const { sources, firstDirtyOffset, firstUncleanableOffset } = this.#job;
     const transactions = this.#transactionsFrom(firstDirtyOffset);
@@ -103,12 +103,12 @@ class LogCleaning {
         return this.#note(bytes, at, transactions);
       });
       if (!isWhole) return;
-      // Behind the last batch of a segment there may be a gap.
+      // There may be an offset gap after the last batch of a segment.
       this.#latest.latestOffset = nextBase - 1;
     }
   }
 
-  /** False: the memory is used up. */
+  /** Adds a batch to the offset map. Returns false if the map is full. */
   #note(bytes: Buffer, at: number, transactions: CleanedTransactions): boolean {
     const isControl = isControlAt(bytes, at);
     if (isControl) transactions.isMarkerOfNothing(bytes, at);
@@ -126,7 +126,7 @@ class LogCleaning {
     const first = group[0] as SizedSource;
     const last = group.findLast(({ size }) => size > 0);
     this.#transactions.indexed.length = 0;
-    // A segment alone is written anew only from the first change on: most of a clean log stays as it is.
+    // A single segment is rewritten only once a change is found, because most of a clean log stays the same.
     let writer = group.length > 1 ? this.#writerFor(first) : null;
     try {
       for (const source of group) {
@@ -158,7 +158,7 @@ class LogCleaning {
       throw error;
     }
   }
-  /** Visits the batches in order, until `visit` returns false. Returns false then. */
+  /** Visits the batches in order. Stops and returns false if `visit` returns false. */
   async #eachBatch(source: CleanerSource, visit: VisitBatch): Promise<boolean> {
     const file = this.#open(source);
     try {
@@ -188,7 +188,7 @@ class LogCleaning {
     return new CleanedWriter({ files, directory, baseOffset, indexIntervalBytes, bufferBytes: ioBytes });
   }
 
-  /** A writer that holds the batches before `end` already. */
+  /** Returns a writer that already contains the batches before `end`. */
   #copyOfStart(source: CleanerSource, end: number): CleanedWriter {
     const writer = this.#writerFor(source);
     const chunks = new BatchChunks(this.#job.ioBytes);

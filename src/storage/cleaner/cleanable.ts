@@ -1,8 +1,9 @@
 /**
- * How much of a log may be cleaned, and whether that is worth it, by Kafka's rules. The decision uses only the log's own figures.
+ * Decides how much of a log can be cleaned and whether cleaning is due, by Kafka's rules and from the log's own state
+ * only.
  *
- * Never cleaned are the active segment, what lies above the last stable offset, and segments with a record that is younger than
- * `min.compaction.lag.ms`; always whole segments.
+ * Only whole segments are cleaned. The active segment, anything above the last stable offset, and segments with a
+ * record newer than `min.compaction.lag.ms` are never cleaned.
  */
 import { type LogConfig, NEVER_MS } from '../log/log-config.ts';
 
@@ -23,9 +24,9 @@ export interface CleanableLog<Segment extends CleanableSegment = CleanableSegmen
 
 export interface CleanableAt<Segment extends CleanableSegment = CleanableSegment> {
   readonly nowMs: number;
-  /** Every transaction below has ended, on all replicas in sync. */
+  /** Every transaction below this offset has ended on all in-sync replicas. */
   readonly lastStableOffset: number;
-  /** The latest timestamp of a segment's first batch, or -1. */
+  /** Returns the max timestamp of a segment's first batch, or -1. */
   readonly firstTimestampMs: (segment: Segment) => number;
 }
 
@@ -34,12 +35,12 @@ export interface CleanableRange {
   /** The base offset of the first segment that may not be cleaned. */
   readonly firstUncleanableOffset: number;
   readonly cleanableBytes: number;
-  /** The part of what is cleaned, or may be, that is not yet clean. */
+  /** Dirty bytes as a fraction of the clean and cleanable bytes. */
   readonly dirtyRatio: number;
-  /** By how much `max.compaction.lag.ms` is over. */
+  /** How far `max.compaction.lag.ms` has been exceeded. */
   readonly overdueMs: number;
   readonly isWorthIt: boolean;
-  /** Why the checkpoint is not believed, if so. */
+  /** A warning to log if the checkpoint is invalid. */
   readonly doubt: string | null;
 }
 
@@ -73,7 +74,7 @@ function firstDirty(log: CleanableLog): { readonly offset: number; readonly doub
     return { offset: logStartOffset, doubt };
   }
   if (checkpoint >= logStartOffset) return { offset: checkpoint, doubt: null };
-  // Retention is ahead of the cleaner in a log that is deleted as well.
+  // If the policy also includes delete, it is normal for retention to be ahead of the cleaner.
   const doubt = `Resetting first dirty offset of ${name} to log start offset ${logStartOffset} since the checkpointed offset ${checkpoint} is invalid.`;
   return { offset: logStartOffset, doubt: config.cleanupPolicy.delete ? null : doubt };
 }

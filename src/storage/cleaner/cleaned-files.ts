@@ -1,4 +1,7 @@
-/** Removes what a cleaning that did not end has left in the directory of a log. The next start would do it as well. */
+/**
+ * Removes the `.cleaned` files that an unfinished cleaning left in a log's directory. The next start-up would also
+ * remove them.
+ */
 import { join } from 'node:path';
 import type { Files } from '../../runtime/runtime.ts';
 import {
@@ -12,7 +15,7 @@ import {
 
 const SUFFIXES = [LOG_SUFFIX, INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX];
 
-/** Of one segment. */
+/** Removes the `.cleaned` files of one segment. */
 export function removeCleaned(files: Files, directory: string, baseOffset: number): void {
   for (const suffix of SUFFIXES) files.removeSync(join(directory, offsetName(baseOffset) + suffix + CLEANED_SUFFIX));
 }
@@ -23,6 +26,6 @@ export function removeAllCleaned(files: Files, directory: string): void {
       if (name.endsWith(CLEANED_SUFFIX)) files.removeSync(join(directory, name));
     }
   } catch {
-    // The directory was moved or removed, or its disk has failed, which is told elsewhere.
+    // The directory was moved or removed, or its disk failed, which is reported elsewhere.
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Follows the transactions of a log while its batches pass in order (Kafka's CleanedTransactionMetadata): which batches were aborted,
- * and which markers have outlived the records of their transaction. Nothing above the last stable offset passes here, so that
- * every transaction has ended.
+ * Tracks transactions while the cleaner reads a log's batches in order (Kafka's CleanedTransactionMetadata): which
+ * batches were aborted, and which markers have no records left. The cleaner reads nothing above the last stable offset,
+ * so every transaction has ended.
  */
 import {
   BATCH_HEADER_BYTES,
@@ -25,7 +25,10 @@ interface OngoingAbort {
 }
 
 export class CleanedTransactions {
-  /** Aborted ones whose marker has passed and of which batches are left: the new index of the segment names them. */
+  /**
+   * Aborted transactions whose marker has been read and that still have batches. They go into the new segment's
+   * transaction index.
+   */
   readonly indexed: AbortedTransaction[] = [];
   readonly #aborted: readonly AbortedTransaction[];
   #next = 0;
@@ -33,12 +36,12 @@ export class CleanedTransactions {
   readonly #ongoingCommits = new Set<number>();
   readonly #record = new RecordSpans();
 
-  /** `aborted` is in the order of first offsets. */
+  /** `aborted` must be sorted by first offset. */
   constructor(aborted: readonly AbortedTransaction[]) {
     this.#aborted = aborted;
   }
 
-  /** A batch of records passes. True when its transaction was aborted. */
+  /** Processes a data batch. Returns true if its transaction was aborted. */
   isAborted(bytes: Uint8Array, at: number): boolean {
     if (!isTransactionalAt(bytes, at)) return false;
     const ongoing = this.#ongoingAbort(bytes, at);
@@ -47,7 +50,7 @@ export class CleanedTransactions {
     return ongoing !== undefined;
   }
 
-  /** A control batch passes. True when nothing is left that it would say something of. */
+  /** Processes a control batch. Returns true if no records of its transaction remain. */
   isMarkerOfNothing(bytes: Uint8Array, at: number): boolean {
     const ongoing = this.#ongoingAbort(bytes, at);
     if (recordCountAt(bytes, at) === 0) return true;
@@ -61,7 +64,7 @@ export class CleanedTransactions {
     return false;
   }
 
-  /** The aborted transaction that the batch belongs to. */
+  /** Returns the aborted transaction that the batch belongs to, if any. */
   #ongoingAbort(bytes: Uint8Array, at: number): OngoingAbort | undefined {
     const offset = lastOffsetAt(bytes, at);
     for (;;) {
@@ -71,7 +74,7 @@ export class CleanedTransactions {
       this.#ongoingAborts.set(transaction.producerId, { transaction, hasRecords: false });
     }
     const ongoing = this.#ongoingAborts.get(producerIdAt(bytes, at));
-    // The marker of an earlier one may have been cleaned away.
+    // The marker of an earlier transaction may already have been removed.
     return ongoing !== undefined && offset <= ongoing.transaction.lastOffset ? ongoing : undefined;
   }
 

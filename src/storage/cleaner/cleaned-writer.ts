@@ -1,6 +1,6 @@
 /**
- * Writes the segment that will replace others: records and indexes under Kafka's names with `.cleaned`, so that a start after a
- * crash removes them. All of it is on the disk before the log is asked to take it.
+ * Writes a replacement segment and its indexes under Kafka's file names plus `.cleaned`, so that start-up removes them
+ * after a crash. Everything is durable before the segment is swapped in.
  */
 import { join } from 'node:path';
 import { batchSizeAt, lastOffsetAt, maxTimestampAt } from '../../protocol/batch/batch.ts';
@@ -22,7 +22,7 @@ import { TransactionIndex } from '../segment/transaction-index.ts';
 import { removeCleaned } from './cleaned-files.ts';
 import type { AbortedTransaction } from './cleaner-job.ts';
 
-/** Few files are open at a time, so nothing has to make room for them. */
+/** Only a few files are open at a time, so the pool never has to evict. */
 const OPEN_FILES = 16;
 
 export interface CleanedWriterOptions {
@@ -72,7 +72,7 @@ export class CleanedWriter {
     this.addBytes(bytes, at, size);
   }
 
-  /** Adds bytes that are no batch. */
+  /** Adds raw bytes without indexing them as a batch. */
   addBytes(bytes: Buffer, at: number, size: number): void {
     if (this.#buffered + size > this.#buffer.length) this.#write();
     if (size > this.#buffer.length) {
@@ -85,8 +85,8 @@ export class CleanedWriter {
   }
 
   /**
-   * Resolves when everything is on the disk. The file gets the age of those that it replaces, because retention goes by
-   * it where records have no timestamp.
+   * Resolves when everything is durable. The file inherits the modification time of the segments that it replaces,
+   * because retention uses that for records without timestamps.
    */
   async finish(aborted: readonly AbortedTransaction[], modifiedMs: number): Promise<void> {
     this.#write();
@@ -110,7 +110,7 @@ export class CleanedWriter {
     return join(this.#options.directory, offsetName(this.#options.baseOffset) + suffix + CLEANED_SUFFIX);
   }
 
-  /** As the log itself indexes what is appended. */
+  /** Indexes a batch the same way the log does on append. */
   #index(bytes: Buffer, at: number, size: number): void {
     const lastOffset = lastOffsetAt(bytes, at);
     const maxTimestamp = maxTimestampAt(bytes, at);
@@ -129,7 +129,7 @@ export class CleanedWriter {
   #write(): void {
     const { files, directory } = this.#options;
     const { totalBytes, usableBytes } = files.freeBytesSync(directory);
-    // The last of a disk is for metadata. Some file systems give no figures.
+    // The last free space is reserved for metadata. Some file systems report no size.
     if (totalBytes > 0 && usableBytes < RESERVED_BYTES + this.#buffered) {
       throw Object.assign(new Error(`ENOSPC: too little space is left in ${directory}`), { code: 'ENOSPC' });
     }

@@ -1,12 +1,12 @@
 /**
- * What a thread of the cleaner is told of a log, and what it tells. Both are plain data, because they may pass between threads.
+ * The job that a cleaner thread receives, and its results. Both are plain data, because they may cross threads.
  *
- * The thread reads segments and writes `.cleaned` files beside them. It changes nothing that the log uses: the owner of the log
- * replaces its segments, and may refuse to.
+ * The thread reads segments and writes `.cleaned` files next to them. It modifies nothing that the log uses: the log's
+ * owner swaps the segments in, and may decline to.
  */
 import type { Files } from '../../runtime/runtime.ts';
 
-/** A transaction that was aborted: its offsets are those of its first record and of its marker. */
+/** An aborted transaction, from the offset of its first record to the offset of its marker. */
 export interface AbortedTransaction {
   readonly producerId: number;
   readonly firstOffset: number;
@@ -14,7 +14,7 @@ export interface AbortedTransaction {
   readonly lastStableOffset: number;
 }
 
-/** The last that an active producer has written; `lastOffset` is -1 when that was a marker. */
+/** The last write of an active producer. `lastOffset` is -1 if that write was a marker. */
 export interface ProducerMark {
   readonly producerId: number;
   readonly epoch: number;
@@ -23,7 +23,7 @@ export interface ProducerMark {
 
 export interface CleanerSource {
   readonly baseOffset: number;
-  /** Bytes of whole batches. */
+  /** The size of the segment's complete batches. */
   readonly size: number;
 }
 
@@ -42,20 +42,20 @@ export interface CleanerJob {
   readonly indexIntervalBytes: number;
   readonly maxInflatedBytes: number;
   readonly producers: readonly ProducerMark[];
-  /** Those of the whole log, by their first offsets. */
+  /** The aborted transactions of the whole log, sorted by first offset. */
   readonly abortedTransactions: readonly AbortedTransaction[];
-  /** The memory for the offset map, and how full it may get. */
+  /** The memory budget and the maximum load factor of the offset map. */
   readonly dedupeBytes: number;
   readonly loadFactor: number;
-  /** The memory for reading and for writing, each. */
+  /** The size of the read buffer, and of the write buffer. */
   readonly ioBytes: number;
 }
 
-/** Files are written and synced that can replace some segments. */
+/** A written and synced segment that is ready to replace existing ones. */
 export interface CleanedSegment {
   readonly baseOffset: number;
   readonly size: number;
-  /** How many segments it replaces, of which the first has the same base offset. */
+  /** The number of segments that it replaces, starting with the one at the same base offset. */
   readonly count: number;
   readonly hasTransactionIndex: boolean;
 }
@@ -74,17 +74,17 @@ export interface CleanerStats {
   readonly seconds: number;
 }
 
-/** The surroundings of the work. */
+/** The services that a cleaning needs from its thread. */
 export interface CleanerOutside {
   readonly files: Files;
   monotonicMs(): number;
-  /** Called for bytes that were read or written. Throws CleaningAborted when the work is no longer wanted. */
+  /** Throttles I/O of this many bytes. Throws CleaningAborted if the cleaning has been cancelled. */
   pause(bytes: number): Promise<void>;
-  /** Puts the cleaned segment into the place of the others. Throws CleaningAborted when the log has changed meanwhile. */
+  /** Swaps in the cleaned segment. Throws CleaningAborted if the log has changed in the meantime. */
   replace(segment: CleanedSegment): Promise<void>;
 }
 
-/** The log was truncated, moved, deleted or closed: nothing is wrong with it. */
+/** The log was truncated, moved, deleted or closed. This does not indicate a problem with the log. */
 export class CleaningAborted extends Error {
   override readonly name = 'CleaningAborted';
 }

@@ -1,15 +1,15 @@
-/** Keeps a thread of the cleaner within its share of `log.cleaner.io.max.bytes.per.second`, and ends work that is no longer wanted. */
+/** Throttles a cleaner thread to its share of `log.cleaner.io.max.bytes.per.second`, and aborts cancelled work. */
 import type { Clock, Timers } from '../../runtime/runtime.ts';
 import { CleaningAborted } from './cleaner-job.ts';
 
-/** A sleep is worth it from here on. */
+/** Shorter waits are not worth a timer. */
 const SHORTEST_WAIT_MS = 5;
 
 export class CleanerPace {
   readonly #clock: Clock;
   readonly #timers: Timers;
   #bytesPerMs = Number.POSITIVE_INFINITY;
-  /** When what was read and written so far is paid for. */
+  /** The time at which the I/O done so far is within the rate limit. */
   #dueMs = 0;
   #isAborted = false;
   #wake: () => void = () => {};
@@ -35,7 +35,10 @@ export class CleanerPace {
     this.#wake();
   }
 
-  /** Waits until so many more bytes are due, and at least for one turn of the loop, in which messages come. */
+  /**
+   * Waits until this many more bytes are within the rate limit, and for at least one event-loop turn so that messages
+   * can arrive.
+   */
   async pause(bytes: number): Promise<void> {
     const nowMs = this.#clock.monotonicMs();
     this.#dueMs = Math.max(this.#dueMs, nowMs) + bytes / this.#bytesPerMs;

@@ -1,9 +1,9 @@
-/** The keys `log.cleaner.*` of a broker, which may change while it runs. */
+/** The broker's `log.cleaner.*` settings, which can change at run time. */
 export interface CleanerSettings {
   readonly isEnabled: boolean;
   readonly threads: number;
   readonly ioMaxBytesPerSecond: number;
-  /** For all threads together, as the others. */
+  /** Like the other limits, this is the total for all threads. */
   readonly dedupeBufferBytes: number;
   readonly ioBufferBytes: number;
   readonly loadFactor: number;

@@ -1,8 +1,8 @@
-/** Where a log is cleaned, and the messages of a thread that does it. */
+/** The interface of a cleaner thread, and the messages exchanged with a worker that implements it. */
 import type { Thread } from '../../runtime/runtime.ts';
 import { type CleanedSegment, type CleanerJob, type CleanerStats, CleaningAborted } from './cleaner-job.ts';
 
-/** What is left of an error on its way between threads. */
+/** The parts of an error that can be sent between threads. */
 interface SentError {
   readonly name: string;
   readonly message: string;
@@ -20,11 +20,11 @@ export type FromCleaner =
   | { readonly kind: 'done'; readonly stats: CleanerStats }
   | { readonly kind: 'failed'; readonly error: SentError };
 
-/** Resolves to false when the log has changed, and the work on it is to end. */
+/** Resolves to false if the log has changed and the cleaning must stop. */
 export type ReplaceSegments = (segment: CleanedSegment) => Promise<boolean>;
 
 export interface CleanerThread {
-  /** One log at a time. Rejects with CleaningAborted, or with what went wrong. */
+  /** Cleans one log at a time. Rejects with CleaningAborted or with the error that occurred. */
   clean(job: CleanerJob, replace: ReplaceSegments): Promise<CleanerStats>;
   setRate(bytesPerSecond: number): void;
   abort(): void;
@@ -37,7 +37,7 @@ export class OwnThread implements CleanerThread {
   #resolve: (stats: CleanerStats) => void = () => {};
   #reject: (error: Error) => void = () => {};
   #end: Error | null = null;
-  /** Why the segments could not be replaced. */
+  /** The error that prevented the segment swap. */
   #refusal: Error | null = null;
 
   constructor(thread: Thread) {

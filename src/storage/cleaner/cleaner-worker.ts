@@ -1,4 +1,4 @@
-/** A thread of the cleaner: it cleans one log after the other, as the main thread tells it. */
+/** A cleaner worker thread, which cleans the logs that the main thread sends it, one at a time. */
 import { nodeFiles } from '../../runtime/node/node-files.ts';
 import { nodeClock } from '../../runtime/node/node-time.ts';
 import { nodeTimers } from '../../runtime/node/node-timers.ts';

@@ -1,12 +1,12 @@
-/** When a segment began, by its first batch: `max.compaction.lag.ms` counts from there. */
+/** The timestamp of a segment's first batch, from which `max.compaction.lag.ms` is measured. */
 import { maxTimestampAt } from '../../protocol/batch/batch.ts';
 import { walkHeaders } from '../segment/batch-scan.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
 
-/** Segments that take no more records keep their first one until they are replaced. */
+/** The first batch of an inactive segment does not change, so its timestamp can be cached. */
 const known = new WeakMap<LogSegment, number>();
 
-/** -1 for a segment without records, or whose records have no timestamps. */
+/** Returns -1 if the segment is empty or its records have no timestamps. */
 export function firstTimestampMs(segment: LogSegment): number {
   let timestamp = known.get(segment);
   if (timestamp !== undefined) return timestamp;

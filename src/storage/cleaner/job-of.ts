@@ -1,4 +1,4 @@
-/** What a thread has to know of a log to clean it. */
+/** Builds the job that a cleaner thread needs to clean a log. */
 import { DEFAULT_MAX_INFLATED_BYTES } from '../../protocol/batch/record.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
@@ -46,7 +46,7 @@ function abortedTransactions(log: UnifiedLog): AbortedTransaction[] {
   return found.sort((a, b) => a.firstOffset - b.firstOffset);
 }
 
-/** Those whose last batch may be cleaned. */
+/** Returns the producers whose last batch is within the range to be cleaned. */
 function producersBelow(log: UnifiedLog, offset: number): ProducerMark[] {
   const marks: ProducerMark[] = [];
   for (const { producerId, epoch, batches } of log.producers.entries()) {

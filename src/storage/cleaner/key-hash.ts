@@ -1,9 +1,10 @@
 /**
- * MD5 of a record's key, which stands for the key in the cleaner's offset map, as in Kafka. A weaker hash would let a client that
- * chooses keys take another key's last value out of the log. Node's own takes ten times as long for keys of a few bytes.
+ * MD5 of a record key, which represents the key in the cleaner's offset map, as in Kafka. With a weaker hash, a client
+ * could craft a colliding key and remove another key's latest value from the log. Node's MD5 is ten times slower for
+ * short keys.
  */
 
-/** The four words of the last hash. */
+/** The four words of the most recently computed hash. */
 export const hash = new Int32Array(4);
 
 const BLOCK_BYTES = 64;
@@ -11,7 +12,7 @@ const START = [0x67452301, 0xefcdab89 | 0, 0x98badcfe | 0, 0x10325476] as const;
 const SINES = Int32Array.from({ length: 64 }, (_, i) => Math.floor(Math.abs(Math.sin(i + 1)) * 2 ** 32) | 0);
 const words = new Int32Array(16);
 
-/** Leaves the hash of bytes[start, end) in `hash`. */
+/** Hashes bytes[start, end) and stores the result in `hash`. */
 export function hashKey(bytes: Uint8Array, start: number, end: number): void {
   hash[0] = START[0];
   hash[1] = START[1];
@@ -24,7 +25,7 @@ export function hashKey(bytes: Uint8Array, start: number, end: number): void {
   }
   let w = 0;
   for (; end - at >= 4; at += 4) words[w++] = wordAt(bytes, at);
-  // Behind the key stands a single bit, and at the end of the last block the number of its bits.
+  // MD5 padding: a single 1 bit after the key, and the length in bits at the end of the last block.
   let last = 0x80 << (8 * (end - at));
   for (let i = 0; at + i < end; i++) last |= bytes[at + i]! << (8 * i);
   words[w++] = last;

@@ -1,7 +1,7 @@
 /**
- * What the first pass over the uncleaned part of a log finds: the latest offset of each key, as far as the memory reaches. Which
- * of the records that it has seen are superseded it keeps in a bit for each, so that the second pass need not hash their keys
- * again, nor look into a batch whose records all stay or all go.
+ * The result of the first pass over a log's dirty section: the latest offset of each key, as far as memory allows. It
+ * also keeps one bit per record that marks it as superseded, so that the second pass neither hashes keys again nor
+ * opens batches that are entirely retained or entirely removed.
  */
 import {
   BATCH_HEADER_BYTES,
@@ -14,24 +14,24 @@ import { OffsetBits } from './offset-bits.ts';
 import { OffsetMap } from './offset-map.ts';
 import { RecordSpans } from './record-spans.ts';
 
-/** The bits take at most this part of the memory. Records behind their end are looked up by their keys. */
+/** The maximum share of memory for the bit sets. Records beyond their range are looked up by key. */
 const BITS_SHARE = 1 / 8;
-/** Two for each record. */
+/** The number of bits per record. */
 const BITS = 2;
 
 export interface LatestRecordsOptions {
   readonly firstOffset: number;
-  /** Behind the last record that can come. */
+  /** The exclusive end of the dirty section. */
   readonly endOffset: number;
   readonly memoryBytes: number;
   readonly loadFactor: number;
 }
 
-/** What is known of a batch from the first pass. */
+/** The verdict on a whole batch that the first pass allows. */
 export type Knowledge = 'stays' | 'goes' | 'unknown';
 
 export class LatestRecords {
-  /** The last offset of which the latest records are known. */
+  /** The last offset that the first pass has covered. */
   latestOffset: number;
   recordsWithoutKey = 0;
   readonly #map: OffsetMap;
@@ -49,12 +49,14 @@ export class LatestRecords {
     this.#withTombstone = new OffsetBits(firstOffset, bits);
   }
 
-  /** How full the map is. */
+  /** The fraction of the offset map's memory in use. */
   get utilization(): number {
     return this.#map.utilization;
   }
 
-  /** Takes in the batch at `at`, whose records are inflated in records[start, end). False: the memory is used up. */
+  /**
+   * Adds the batch at `at`, whose decompressed records start at `start` in `records`. Returns false if the map is full.
+   */
   add(batch: Uint8Array, at: number, records: Uint8Array, start = at + BATCH_HEADER_BYTES): boolean {
     const baseOffset = baseOffsetAt(batch, at);
     const end = records === batch ? at + batchSizeAt(batch, at) : records.length;
@@ -62,7 +64,7 @@ export class LatestRecords {
     record.open(records, start, end);
     while (record.next()) {
       const offset = baseOffset + record.offsetDelta;
-      // A part of the batch belongs to an earlier round.
+      // Part of the batch was cleaned in an earlier run.
       if (offset < this.#superseded.firstOffset) continue;
       if (!this.#map.hasRoom) return false;
       if (record.isTombstone) this.#withTombstone.set(baseOffset);
@@ -74,7 +76,9 @@ export class LatestRecords {
     return true;
   }
 
-  /** Whether all records of the batch stay or go, as far as that can be told without a look at them. */
+  /**
+   * Reports whether the batch is entirely retained or entirely removed, if that is known without reading its records.
+   */
   knows(batch: Uint8Array, at: number): Knowledge {
     const first = baseOffsetAt(batch, at);
     const last = lastOffsetAt(batch, at);
@@ -84,7 +88,7 @@ export class LatestRecords {
     return gone === 0 && !this.#withTombstone.has(first) ? 'stays' : 'unknown';
   }
 
-  /** Whether no later record has the key in bytes[start, end); `length` is -1 where there is no key. */
+  /** Reports whether no later record has the same key. `length` is -1 for a record without a key. */
   isLatest(offset: number, bytes: Uint8Array, start: number, length: number): boolean {
     if (offset > this.latestOffset) return true;
     if (this.#superseded.covers(offset, offset)) return !this.#superseded.has(offset);

@@ -1,9 +1,9 @@
 /**
- * Cleans the compacted logs of a node, the filthiest first (Kafka's LogCleaner). The work on files is done by threads; here logs are
- * chosen, and their segments replaced, which takes a few renames.
+ * Cleans a node's compacted logs, dirtiest first (Kafka's LogCleaner). Worker threads do the file I/O; this class
+ * chooses logs and swaps in their segments, which takes a few renames.
  *
- * A log may be truncated, moved or deleted at any time: then the work on it was in vain, and it is chosen again. A log whose records
- * cannot be cleaned is left alone until the next start.
+ * A log may be truncated, moved or deleted at any time, in which case the work is discarded and the log is chosen again
+ * later. A log that cannot be cleaned is skipped until the next restart.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from '../../base/logger.ts';
@@ -39,22 +39,22 @@ interface Choice {
   readonly range: CleanableRange;
 }
 
-/** One of `log.cleaner.threads`. Its thread exists only while there is work. */
+/** One of the `log.cleaner.threads`. Its thread exists only while there is work. */
 interface Lane {
   readonly id: number;
   thread: CleanerThread | null;
-  /** The thread could not be started, or has ended by itself. */
+  /** Set if the thread could not be started or exited unexpectedly. */
   isDead: boolean;
   last: CleanerStats | null;
   wake: () => void;
-  /** Resolves when the lane has ended. */
+  /** Resolves when the lane has stopped. */
   done: Promise<void>;
 }
 
 export class LogCleaner {
-  /** Of the log that needs it most, when it was last looked. */
+  /** The highest dirty ratio seen in the last check. */
   dirtiestRatio = 0;
-  /** By how much `max.compaction.lag.ms` was over, at the most. */
+  /** The most by which `max.compaction.lag.ms` was exceeded in the last check. */
   maxOverdueMs = 0;
   #lastRunMs: number;
   readonly #options: LogCleanerOptions;
@@ -63,7 +63,7 @@ export class LogCleaner {
   #lanes: Lane[] = [];
   readonly #inProgress = new Set<UnifiedLog>();
   readonly #uncleanable = new Set<UnifiedLog>();
-  /** Logs for which there was no space, and when they are tried again. */
+  /** Logs that could not be cleaned for lack of space, and the time at which to retry each. */
   readonly #postponed = new Map<UnifiedLog, number>();
 
   constructor(options: LogCleanerOptions) {
@@ -99,14 +99,14 @@ export class LogCleaner {
     }
   }
 
-  /** What is under way is given up, and leaves no files behind. */
+  /** Aborts cleanings in progress and removes their files. */
   async stop(): Promise<void> {
     if (this.#lanes.length === 0) return;
     this.#logger.info('Shutting down the log cleaner.');
     await Promise.all(this.abandon().map(({ done }) => done));
   }
 
-  /** Ends at once, and leaves the files as they are. */
+  /** Stops immediately without removing any files. */
   abandon(): readonly Lane[] {
     const lanes = this.#lanes;
     this.#lanes = [];
@@ -117,7 +117,7 @@ export class LogCleaner {
     return lanes;
   }
 
-  /** With other settings the work begins anew, as in Kafka. */
+  /** As in Kafka, changing the settings restarts the cleaner. */
   update(settings: CleanerSettings): void {
     if (isDeepStrictEqual(settings, this.#settings)) return;
     const isRunning = this.#lanes.length > 0;
@@ -146,7 +146,7 @@ export class LogCleaner {
     });
   }
 
-  /** False when there was nothing to do. */
+  /** Returns false if there was nothing to do. */
   async #cleanFilthiest(lane: Lane): Promise<boolean> {
     const choice = this.#choose();
     if (choice === null) return false;
@@ -161,11 +161,11 @@ export class LogCleaner {
       return false;
     }
     try {
-      // The cleaner may have been stopped while the thread began.
+      // The cleaner may have been stopped while the thread was starting.
       if (!this.#lanes.includes(lane)) throw new CleaningAborted();
       await this.#clean(lane, lane.thread, choice);
     } catch (error) {
-      // The thread may be what has failed. If it was ended, it has left its files.
+      // The thread itself may have failed. A thread that was terminated leaves its files on disk.
       await this.#endThread(lane);
       removeAllCleaned(this.#options.files, choice.log.path);
       this.#failed(choice.log, error);
@@ -200,7 +200,7 @@ export class LogCleaner {
     return filthiest;
   }
 
-  /** Null when the log's files cannot be read. */
+  /** Returns null if the log's files cannot be read. */
   #rangeOf(log: UnifiedLog, nowMs: number): CleanableRange | null {
     try {
       const range = cleanableRange(log, { nowMs, lastStableOffset: log.lastStableOffset, firstTimestampMs });
@@ -215,7 +215,7 @@ export class LogCleaner {
 
   #isCandidate(log: UnifiedLog): boolean {
     if (!log.config.cleanupPolicy.compact || log.health.failure !== null) return false;
-    // What other replicas have and this one lacks is filled in first.
+    // A log with a gap must first be refilled from other replicas.
     if (this.#inProgress.has(log) || this.#uncleanable.has(log) || log.gapAt !== null) return false;
     const until = this.#postponed.get(log);
     if (until === undefined) return true;
@@ -232,7 +232,7 @@ export class LogCleaner {
     const stats = await thread
       .clean(job, async (cleaned) => isUnchanged() && (await this.#replace(log, segments, cleaned)))
       .catch((error: unknown) => {
-        // A file that is cut while it is read looks damaged.
+        // A file that is truncated while it is being read looks corrupt.
         throw isUnchanged() ? error : new CleaningAborted();
       });
     lane.last = stats;
@@ -245,7 +245,7 @@ export class LogCleaner {
     }
   }
 
-  /** The next group of segments is written only once this swap is on the disk. */
+  /** The next group of segments is written only after this swap is durable. */
   async #replace(log: UnifiedLog, segments: readonly LogSegment[], cleaned: CleanedSegment): Promise<boolean> {
     const first = segments.findIndex(({ baseOffset }) => baseOffset === cleaned.baseOffset);
     if (!log.cleaning.replaceSegments(segments.slice(first, first + cleaned.count), cleaned)) return false;
@@ -254,7 +254,7 @@ export class LogCleaner {
   }
 
   #failed(log: UnifiedLog, error: unknown): void {
-    // A log that was closed or moved takes its files away from the thread.
+    // Closing or moving a log makes its files disappear for the thread, which is not a failure.
     if (error instanceof CleaningAborted || !this.#isServed(log)) return;
     const text = `Failed to clean up log for ${log.name} in dir ${log.directory}`;
     if (isOutOfSpace(error)) {

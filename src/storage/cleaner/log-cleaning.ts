@@ -1,34 +1,34 @@
-/** What a log has to do with the cleaner: how far it is clean, and how its segments are replaced. */
+/** A log's cleaner state: its cleaner checkpoint, and the callback that swaps its segments. */
 import type { LogSegment } from '../segment/log-segment.ts';
 import type { CleanedSegment } from './cleaner-job.ts';
 
 /**
- * Puts a cleaned segment into the place of those that it was made of. False, and nothing is changed, when one of them has left the log
- * since.
+ * Replaces segments with the cleaned segment built from them. Returns false, changing nothing, if any of them is no
+ * longer in the log.
  */
 type ReplaceSegments = (replaced: readonly LogSegment[], cleaned: CleanedSegment) => boolean;
 
 export class LogCleaning {
-  /** Everything below is clean. Null: the log was never cleaned. */
+  /** Everything below this offset is clean. Null if the log has never been cleaned. */
   checkpoint: number | null = null;
-  /** Counts truncations: a cleaning that began before one has read records that may be gone. */
+  /** Counts truncations. A cleaning that started before a truncation may have read records that no longer exist. */
   truncations = 0;
   readonly replaceSegments: ReplaceSegments;
-  /** What was clean of the log that this one is a copy of, when the copying began. */
+  /** For a future log, the state of the original log when copying started. */
   #original: Pick<LogCleaning, 'checkpoint' | 'truncations'> | null = null;
 
   constructor(replaceSegments: ReplaceSegments) {
     this.replaceSegments = replaceSegments;
   }
 
-  /** The log will have all records of another one. */
+  /** Called when this log starts copying another log. */
   beginCopy({ checkpoint, truncations }: LogCleaning): void {
     this.#original = { checkpoint, truncations };
   }
 
   /**
-   * The copy takes the place of the other log. What was cleaned there meanwhile may have been copied before, and counts as dirty:
-   * else a deleted key could come back once its tombstone is gone.
+   * Called when the copy replaces the original. Ranges cleaned in the original since copying started may have been
+   * copied uncleaned, so they count as dirty. Otherwise a deleted key could reappear once its tombstone is removed.
    */
   takeOver({ truncations }: LogCleaning): void {
     this.checkpoint = this.#original?.truncations === truncations ? this.#original.checkpoint : null;

@@ -1,4 +1,4 @@
-/** A bit for each offset of a range. */
+/** A bit set over a range of offsets. */
 export class OffsetBits {
   readonly firstOffset: number;
   readonly #endOffset: number;
@@ -14,7 +14,7 @@ export class OffsetBits {
     return first >= this.firstOffset && last < this.#endOffset;
   }
 
-  /** Offsets outside of the range are left out. */
+  /** Offsets outside the range are ignored. */
   set(offset: number): void {
     if (!this.covers(offset, offset)) return;
     const bit = offset - this.firstOffset;
@@ -27,13 +27,13 @@ export class OffsetBits {
     return (this.#words[Math.floor(bit / 32)]! & (1 << (bit & 31))) !== 0;
   }
 
-  /** How many of [first, last] are set. */
+  /** Returns the number of set bits in [first, last]. */
   count(first: number, last: number): number {
     let count = 0;
     for (let offset = first; offset <= last; offset++) {
       const bit = offset - this.firstOffset;
       const word = this.#words[Math.floor(bit / 32)]!;
-      // Whole words at once.
+      // Count whole words at once.
       if ((bit & 31) === 0 && last - offset >= 31) {
         count += ones(word);
         offset += 31;

@@ -1,9 +1,9 @@
 /**
- * The latest offset of each key, in memory of a fixed size: 24 bytes an entry, 16 for the hash of the key and 8 for the offset, as
- * in Kafka's SkimpyOffsetMap. Nothing is ever taken out.
+ * Maps each key to its latest offset within a fixed memory budget. As in Kafka's SkimpyOffsetMap, an entry takes 24
+ * bytes: 16 for the key's hash and 8 for the offset. Entries are never removed.
  *
- * It begins small and is moved into more memory as it fills, because few keys are found quicker in a small table. Both tables of a
- * move fit into the memory.
+ * The table starts small and grows as it fills, because lookups are faster in a small table. During a resize, the old
+ * and the new table together fit into the budget.
  */
 import { assert } from '../../base/assert.ts';
 import { hash, hashKey } from './key-hash.ts';
@@ -11,10 +11,10 @@ import { hash, hashKey } from './key-hash.ts';
 const ENTRY_BYTES = 24;
 const WORDS = ENTRY_BYTES / 4;
 const DOUBLES = ENTRY_BYTES / 8;
-/** The offset is the third double of an entry. It is stored as one more, because 0 is a free slot. */
+/** The offset is the third double of an entry. It is stored plus one, because 0 marks a free slot. */
 const OFFSET_AT = 2;
 const GROWTH = 8;
-/** After three moves the table has all of the memory but what it leaves. */
+/** After three resizes, the table uses the whole budget except for the size of the previous table. */
 const FIRST_SHARE = GROWTH ** -3;
 const FEWEST_SLOTS = 4;
 const WORD_RANGE = 2 ** 32;
@@ -24,7 +24,7 @@ export class OffsetMap {
   readonly #memoryBytes: number;
   readonly #loadFactor: number;
   #slots = 0;
-  /** How many entries the table takes. */
+  /** The maximum number of entries in the current table. */
   #limit = 0;
   #words = new Int32Array(0);
   #doubles = new Float64Array(0);
@@ -35,17 +35,20 @@ export class OffsetMap {
     this.#allocate(memoryBytes * FIRST_SHARE);
   }
 
-  /** How much of the memory is used, at most 1. */
+  /** The fraction of the memory budget in use. */
   get utilization(): number {
     return (this.size * ENTRY_BYTES) / this.#memoryBytes;
   }
 
-  /** False: the memory takes no other key. */
+  /** Whether another key fits. Grows the table if necessary. */
   get hasRoom(): boolean {
     return this.size < this.#limit || this.#grow();
   }
 
-  /** Sets the offset of the key in bytes[start, end). Returns the offset that it had, or -1. There must be room. */
+  /**
+   * Sets the offset of the key in bytes[start, end), and returns its previous offset or -1. The caller must check
+   * `hasRoom` first.
+   */
   put(bytes: Uint8Array, start: number, end: number, offset: number): number {
     hashKey(bytes, start, end);
     const slot = this.#find(hash[0]!, hash[1]!, hash[2]!, hash[3]!);
@@ -98,7 +101,7 @@ export class OffsetMap {
     this.size++;
   }
 
-  /** The slot of the key with that hash, or the free one for it. */
+  /** Returns the slot that holds this hash, or the free slot where it belongs. */
   #find(a: number, b: number, c: number, d: number): number {
     const words = this.#words;
     const doubles = this.#doubles;

@@ -1,17 +1,17 @@
 /**
- * Where the parts of a record lie, one record after the other, without an object for each. The records were checked when they
- * entered the log, and their batch's checksum before they are walked here.
+ * Iterates over records and exposes the positions of their fields, without allocating. The records were validated on
+ * append, and the caller verifies the batch's checksum first.
  */
 import { readVarint, varintEnd } from '../../base/varint.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
 
 export class RecordSpans {
   bytes: Uint8Array = new Uint8Array(0);
-  /** Of the record with its length. */
+  /** The range of the record, including its length prefix. */
   start = 0;
   end = 0;
   timestampAt = 0;
-  /** Where the offset delta begins, behind the timestamp. */
+  /** The position of the offset delta, which follows the timestamp. */
   offsetAt = 0;
   offsetDelta = 0;
   keyStart = 0;
@@ -20,14 +20,14 @@ export class RecordSpans {
   isTombstone = false;
   #limit = 0;
 
-  /** The records in bytes[start, end) come next. */
+  /** Starts iterating over the records in bytes[start, end). */
   open(bytes: Uint8Array, start: number, end: number): void {
     this.bytes = bytes;
     this.end = start;
     this.#limit = end;
   }
 
-  /** Moves to the next record; false behind the last. */
+  /** Advances to the next record. Returns false after the last one. */
   next(): boolean {
     const limit = this.#limit;
     if (this.end >= limit) return false;
@@ -46,7 +46,7 @@ export class RecordSpans {
     this.keyStart = varintEnd;
     at = varintEnd + Math.max(0, this.keyLength);
     if (this.keyStart < 0 || at >= end) throw new ProtocolError('malformed record in a batch');
-    // In zig-zag a length of -1 is 1.
+    // In zigzag encoding, a length of -1 is the byte 1.
     this.isTombstone = bytes[at] === 1;
     return true;
   }

@@ -1,6 +1,7 @@
 /**
- * A batch with a part of its records: header and records are copied as they are, so that offsets, sequences and timestamps stay
- * what they were, and the header is corrected in the end. The memory is used again for the next batch.
+ * Builds a batch from a subset of another batch's records. The header and records are copied verbatim, which preserves
+ * offsets, sequence numbers and timestamps, and the header is corrected at the end. The buffer is reused for the next
+ * batch.
  */
 import { readVarlong, varlongSize, writeVarint, writeVarlong } from '../../base/varint.ts';
 import {
@@ -26,7 +27,7 @@ import { CODEC, compress } from '../../protocol/compression/compression.ts';
 import { RecordSpans } from './record-spans.ts';
 
 const FIRST_BYTES = 1 << 16;
-/** A record whose timestamp is counted from another base grows by nine bytes at the most, and its length by four. */
+/** Rebasing a record's timestamp grows the delta by at most nine bytes, and the record length by at most four. */
 const MOST_GROWTH = 13;
 
 export class RewrittenBatch {
@@ -36,7 +37,7 @@ export class RewrittenBatch {
   #maxTimestamp = NO_TIMESTAMP;
   readonly #record = new RecordSpans();
 
-  /** Begins with the header of the batch at `at`. */
+  /** Starts a new batch with the header of the batch at `at`. */
   begin(batch: Buffer, at: number): void {
     this.size = 0;
     this.count = 0;
@@ -44,7 +45,7 @@ export class RewrittenBatch {
     this.keep(batch, at, at + BATCH_HEADER_BYTES);
   }
 
-  /** Adds the bytes of whole records, or of the header. */
+  /** Appends the bytes of complete records, or of the header. */
   keep(source: Uint8Array, start: number, end: number): void {
     if (start === end) return;
     this.#reserve(end - start);
@@ -52,14 +53,14 @@ export class RewrittenBatch {
     this.size += end - start;
   }
 
-  /** Called for each record that stays. */
+  /** Must be called for each retained record. */
   note({ bytes, timestampAt, offsetAt }: RecordSpans): void {
     this.count++;
     const timestamp = baseTimestampAt(this.bytes, 0) + readVarlong(bytes, timestampAt, offsetAt);
     if (timestamp > this.#maxTimestamp) this.#maxTimestamp = timestamp;
   }
 
-  /** Sets the delete horizon, from which the timestamps of the records are counted then. */
+  /** Sets the delete horizon and rebases the records' timestamp deltas on it. */
   setDeleteHorizon(horizonMs: number): void {
     const from = this.bytes;
     const end = this.size;
@@ -74,7 +75,7 @@ export class RewrittenBatch {
       const timestamp = appendTime ?? base + readVarlong(from, record.timestampAt, record.offsetAt);
       const rest = record.end - record.offsetAt;
       at = writeVarint(this.bytes, at, 1 + varlongSize(timestamp - horizonMs) + rest);
-      // The attributes of a record, of which none is used.
+      // The record's attributes byte, which is unused.
       this.bytes[at++] = from[record.timestampAt - 1]!;
       at = writeVarlong(this.bytes, at, timestamp - horizonMs);
       from.copy(this.bytes, at, record.offsetAt, record.end);
@@ -85,7 +86,7 @@ export class RewrittenBatch {
     this.bytes[ATTRIBUTES_AT + 1] = this.bytes[ATTRIBUTES_AT + 1]! | DELETE_HORIZON_BIT;
   }
 
-  /** Compresses the records as the batch had them, and corrects the header. */
+  /** Compresses the records with the batch's original codec and corrects the header. */
   finish(): void {
     const codec = codecAt(this.bytes, 0);
     if (codec !== CODEC.none) {
@@ -97,7 +98,7 @@ export class RewrittenBatch {
     this.#seal();
   }
 
-  /** As Kafka writes a batch without records: not compressed, and its latest timestamp stays. */
+  /** Writes an empty batch as Kafka does: uncompressed, with its max timestamp preserved. */
   finishEmpty(): void {
     this.size = BATCH_HEADER_BYTES;
     this.count = 0;

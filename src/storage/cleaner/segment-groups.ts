@@ -1,6 +1,6 @@
 /**
- * Which neighbouring segments are cleaned into one, so that segments do not get ever smaller: as many as fit into `segment.bytes`,
- * with indexes and relative offsets within their bounds.
+ * Groups adjacent segments to be cleaned into one, so that segments do not keep shrinking. A group must fit into
+ * `segment.bytes` and stay within the limits on index size and relative offsets.
  */
 import type { CleanerSource } from './cleaner-job.ts';
 
@@ -9,12 +9,12 @@ const MAX_RELATIVE_OFFSET = 0x7fffffff;
 export interface GroupLimits {
   readonly segmentBytes: number;
   readonly segmentIndexBytes: number;
-  /** Behind the last offset that is cleaned. */
+  /** The exclusive end of the range to clean. */
   readonly endOffset: number;
 }
 
 export interface SizedSource extends CleanerSource {
-  /** Of the larger of its indexes. */
+  /** The size of the larger of the segment's two indexes. */
   readonly indexBytes: number;
 }
 

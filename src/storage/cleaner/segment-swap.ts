@@ -1,6 +1,7 @@
 /**
- * Puts a cleaned segment into the place of those that it was made of, with Kafka's names and in Kafka's order, so that a start after
- * a crash at any point finishes or forgets it (interrupted-swap.ts). Readers that hold an old segment go on reading it.
+ * Replaces segments with the cleaned segment built from them, using Kafka's file names and rename order, so that
+ * start-up after a crash at any point either completes or rolls back the swap (interrupted-swap.ts). Readers that hold
+ * an old segment can keep reading it.
  */
 import {
   CLEANED_SUFFIX,
@@ -17,7 +18,7 @@ import { discardSegmentLater, REPLACED_SUFFIXES } from '../segment/segment-remov
 import type { CleanedSegment } from './cleaner-job.ts';
 
 export interface SegmentSwap {
-  /** In order; the first has the base offset of the cleaned one. */
+  /** The segments to replace, in order. The first has the same base offset as the cleaned segment. */
   readonly replaced: readonly LogSegment[];
   readonly cleaned: CleanedSegment;
 }
@@ -34,7 +35,7 @@ export function swapSegments(context: LogContext, scope: SegmentScope, { replace
     const left = segment === first ? REPLACED_SUFFIXES : undefined;
     discardSegmentLater(context, segment, scope.config.fileDeleteDelayMs, left);
   }
-  // The log goes first: see interrupted-swap.ts.
+  // The log file is renamed first; see interrupted-swap.ts.
   for (const path of paths) files.renameSync(path + SWAP_SUFFIX, path);
   return newSegment(context, scope, { baseOffset, size, isNew: false, hasTransactionIndex });
 }

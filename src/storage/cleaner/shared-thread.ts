@@ -1,11 +1,11 @@
-/** Cleans in turns of the main thread, where the runtime has no other. */
+/** Cleans on the main thread, for runtimes without worker threads. */
 import type { Clock, Files, Timers } from '../../runtime/runtime.ts';
 import { cleanLog } from './clean-log.ts';
 import { type CleanerJob, type CleanerStats, CleaningAborted } from './cleaner-job.ts';
 import { CleanerPace } from './cleaner-pace.ts';
 import type { CleanerThread, ReplaceSegments } from './cleaner-thread.ts';
 
-/** Gives way to everything else after each chunk. */
+/** Yields to the event loop after each chunk. */
 export class SharedThread implements CleanerThread {
   readonly #outside: { readonly files: Files; readonly clock: Clock };
   readonly #pace: CleanerPace;

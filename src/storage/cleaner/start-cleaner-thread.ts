@@ -1,4 +1,4 @@
-/** A thread of its own for the cleaner, where the runtime has threads. */
+/** Starts a worker thread for the cleaner if the runtime supports threads. */
 import type { Runtime } from '../../runtime/runtime.ts';
 import { type CleanerThread, OwnThread } from './cleaner-thread.ts';
 

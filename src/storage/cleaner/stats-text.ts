@@ -1,4 +1,4 @@
-/** Kafka's lines about a cleaning. */
+/** Formats the statistics that Kafka logs after a cleaning. */
 import type { CleanerStats } from './cleaner-job.ts';
 
 const MEGABYTE = 1024 * 1024;

@@ -1,7 +1,7 @@
 /**
- * Kafka's text checkpoints: a line with the version 0, a line with the number of entries, then one entry a line. A
- * missing or empty file means no entries; anything else that does not parse is an error that names the file, and so are
- * leader epochs that do not ascend.
+ * Kafka's text checkpoint format: a line with the version (0), a line with the number of entries, then one entry per
+ * line. A missing or empty file has no entries. Unparsable content, or leader epochs that are not ascending, cause an
+ * error that names the file.
  */
 import type { Files } from '../../runtime/runtime.ts';
 import type { EpochEntry } from '../log/leader-epoch-cache.ts';
@@ -12,7 +12,7 @@ export class CorruptCheckpointError extends Error {
   override readonly name = 'CorruptCheckpointError';
 }
 
-/** `topic-partition` to offset. */
+/** Maps `topic-partition` to an offset. */
 export type OffsetCheckpoint = Map<string, number>;
 
 export function encodeOffsetCheckpoint(

@@ -1,6 +1,6 @@
 /**
- * `.kafka_cleanshutdown`: written last at a clean stop, and removed durably before the next append. Its broker epoch
- * goes to the controller, which then knows that nothing was lost.
+ * `.kafka_cleanshutdown` is written last during a clean shutdown and removed durably before the next append. Its broker
+ * epoch is sent to the controller as proof that no data was lost.
  */
 import { join } from 'node:path';
 import type { Files } from '../../runtime/runtime.ts';
@@ -12,7 +12,7 @@ export interface CleanShutdown {
   readonly brokerEpoch: number;
 }
 
-/** Null when the last stop was not a clean one. The epoch is unknown when the content cannot be parsed. */
+/** Returns null if the last shutdown was unclean. The epoch is unknown if the content cannot be parsed. */
 export function readCleanShutdownFile(files: Files, directory: string): CleanShutdown | null {
   const path = join(directory, CLEAN_SHUTDOWN_FILE);
   if (files.statSync(path) === null) return null;

@@ -1,8 +1,8 @@
 /**
- * Logs that are to replace another log in a different log directory (KIP-113). A future log has a marked name until it
- * holds everything that the present log holds. Then the present log is removed first and its name is taken last: two
- * logs of one partition would keep the node from starting, whereas from a future log alone the next start makes the
- * partition's log.
+ * Future logs, which replace a partition's current log in a different log directory (KIP-113). A future log has a
+ * `-future` name until it has caught up. Then the current log is renamed away first, and the future log takes its name
+ * last. Two logs of one partition would prevent the node from starting, whereas start-up promotes a future log that is
+ * left on its own.
  */
 import { join } from 'node:path';
 import type { LogContext } from '../log/log-context.ts';
@@ -10,7 +10,7 @@ import { UnifiedLog } from '../log/unified-log.ts';
 import type { LogDirectory } from './log-directory.ts';
 import type { LogRemoval } from './log-removal.ts';
 
-/** What LogManager does with the partition's present log and with a failing disk. */
+/** The LogManager operations on current logs and failed directories that FutureLogs needs. */
 export interface PresentLogs {
   readonly directories: readonly LogDirectory[];
   deleteLog(log: UnifiedLog): void;
@@ -21,9 +21,9 @@ export interface PresentLogs {
 export class FutureLogs {
   readonly #present: PresentLogs;
   readonly #removal: LogRemoval;
-  /** The future logs by the partition's name. */
+  /** The future logs by partition name. */
   readonly #logs = new Map<string, UnifiedLog>();
-  /** The target directories of moves that a stop of the node has interrupted. */
+  /** The target directories of moves that were interrupted by a shutdown. */
   readonly #interrupted = new Map<string, string>();
 
   constructor(present: PresentLogs, removal: LogRemoval) {
@@ -59,7 +59,7 @@ export class FutureLogs {
     return future;
   }
 
-  /** The move is cancelled: the future log is removed. */
+  /** Cancels the move and deletes the future log. */
   drop(future: UnifiedLog): void {
     const directory = this.leave(future);
     if (directory === undefined) return;
@@ -70,7 +70,7 @@ export class FutureLogs {
     }
   }
 
-  /** The future log is closed, and its files stay. Returns the directory in which they lie, if that is online. */
+  /** Closes the future log and keeps its files. Returns their log directory if it is online. */
   leave(future: UnifiedLog): LogDirectory | undefined {
     const directory = this.#directoryOf(future);
     if (directory === undefined) return undefined;
@@ -81,8 +81,8 @@ export class FutureLogs {
   }
 
   /**
-   * The future log holds everything that `log` holds, and replaces it. Returns false when its disk refuses the new name: then the
-   * present log has its own again.
+   * Replaces `log` with its future log, which must have caught up. Returns false if the rename fails, in which case the
+   * current log gets its name back.
    */
   promote(log: UnifiedLog, future: UnifiedLog): boolean {
     const directory = this.#directoryOf(future);
@@ -101,7 +101,7 @@ export class FutureLogs {
     return true;
   }
 
-  /** The log's directory is offline. Returns true when the log was a future one. */
+  /** Called when the log's directory goes offline. Returns true if the log was a future log. */
   forget(log: UnifiedLog): boolean {
     return this.#logs.get(log.name) === log && this.#logs.delete(log.name);
   }

@@ -1,6 +1,6 @@
 /**
- * One of `log.dirs`: its lock, its identity, its checkpoints, and the logs in it. A directory is online or offline, and
- * never comes back without a restart.
+ * One entry of `log.dirs`: its lock, identity, checkpoints and logs. A directory that goes offline stays offline until
+ * the node restarts.
  */
 import { join } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
@@ -35,7 +35,7 @@ export interface LoadedCheckpoints {
   readonly cleanerOffsets: OffsetCheckpoint;
 }
 
-/** What the checkpoints say of a log. */
+/** The fields of a log that are checkpointed. */
 type CheckpointedLog = Pick<
   UnifiedLog,
   'topic' | 'partition' | 'recoveryPoint' | 'highWatermark' | 'logStartOffset'
@@ -46,31 +46,34 @@ type CheckpointedLog = Pick<
 
 interface UnopenedLog extends CheckpointedLog {
   readonly path: string;
-  /** The last stop that had it open was not clean. */
+  /** Whether the log was last closed uncleanly. */
   readonly needsRecovery: boolean;
 }
 
 export class LogDirectory {
   readonly path: string;
   readonly logs = new Set<UnifiedLog>();
-  /** Logs that could not be opened, by name. The next start may open them, and needs what the checkpoints say now. */
+  /**
+   * Logs that could not be opened, by name. Their checkpoint entries are preserved, because the next start-up may
+   * succeed in opening them.
+   */
   readonly unopened = new Map<string, UnopenedLog>();
   /** Set once by the manager, right after construction. */
   context: LogContext | null = null;
   id: Uuid = MIGRATING_DIR;
-  /** New replicas go elsewhere (`cordoned.log.dirs`). May be altered while the logs are open. */
+  /** If set, new replicas are placed elsewhere (`cordoned.log.dirs`). Can change at run time. */
   isCordoned = false;
   /** The reason why the directory is offline; null while it is online. */
   failure: string | null = null;
-  /** How many appends were refused because the disk was full. */
+  /** The number of appends rejected because the disk was full. */
   fullDiskRefusals = 0;
   cleanShutdown: CleanShutdown | null = null;
-  /** Every aborted transaction in the logs stands in an index. */
+  /** Whether every aborted transaction in the logs is recorded in a transaction index. */
   hasTransactionIndexes = false;
   readonly #files: Files;
   readonly #logger: Logger;
   #lock: FileLock | null = null;
-  /** The last content of each checkpoint file, so that an unchanged one is not written again. */
+  /** The last content of each checkpoint file, so that an unchanged file is not rewritten. */
   readonly #written = new Map<string, string>();
   // Each file has one writer at a time, since two would share the temporary file.
   readonly #recoveryPointWrites = this.#commit(RECOVERY_POINT_CHECKPOINT, () => this.#recoveryPoints());
@@ -90,9 +93,11 @@ export class LogDirectory {
     return this.#written.size > 0;
   }
 
-  /** Why the next start has to recover the directory, be it that of kts or of Kafka; undefined where it need not. */
+  /**
+   * The reason why the next start-up, by kts or by Kafka, must recover this directory, or undefined if there is none.
+   */
   get doubt(): string | undefined {
-    // A log whose assert failed was closed as it was, without the ends of its indexes and its producer snapshot.
+    // A log with a failed assertion was closed without writing its final index entries or its producer snapshot.
     const open = [...this.logs].find((log) => log.gapAt !== null || log.health.failure !== null);
     if (open !== undefined) return `${open.path} may lack records`;
     const unopened = [...this.unopened.values()].find((log) => log.needsRecovery);
@@ -140,7 +145,7 @@ export class LogDirectory {
     };
   }
 
-  /** Writes recovery points, log start offsets and how far logs are cleaned. */
+  /** Writes the recovery point, log start offset and cleaner offset checkpoints. */
   async writeOffsetCheckpoints(): Promise<void> {
     await this.#recoveryPointWrites.run();
     await this.#logStartOffsetWrites.run();
@@ -168,7 +173,7 @@ export class LogDirectory {
     return encodeOffsetCheckpoint(this.#entries((log) => log.highWatermark));
   }
 
-  /** Names only log start offsets that differ from the first segment's name. */
+  /** Lists only log start offsets that are above the first segment's base offset. */
   #logStartOffsets(): string {
     const moved = this.#checkpointed.filter((log) => log.logStartOffset > (log.segments[0]?.baseOffset ?? 0));
     return encodeOffsetCheckpoint(
@@ -176,7 +181,7 @@ export class LogDirectory {
     );
   }
 
-  /** Empty while no log was ever cleaned; then there is no file. */
+  /** Returns an empty string if no log has ever been cleaned, in which case no file is written. */
   #cleanerOffsets(): string {
     const cleaned = this.#checkpointed.filter((log) => log.cleaning.checkpoint !== null);
     if (cleaned.length === 0 && !this.#written.has(CLEANER_OFFSET_CHECKPOINT)) return '';
@@ -206,7 +211,7 @@ export class LogDirectory {
     try {
       const path = join(this.path, name);
       const offsets = readOffsetCheckpoint(this.#files, path);
-      // The file has to be written again once a log that it names is gone.
+      // Remember the content, so that the file is rewritten once a log that it lists is gone.
       if (offsets.size > 0) this.#written.set(name, this.#files.readFileSync(path).toString());
       return offsets;
     } catch (error) {

@@ -1,6 +1,6 @@
 /**
- * How a log gets to the disk: one flush at a time, shared by all who wait for it. A failed fsync is never tried again: the log takes
- * no more appends.
+ * Flushes a log with group commit: one flush runs at a time, shared by all waiters. A failed fsync is never retried,
+ * and the log then rejects further appends.
  */
 import { dirname } from 'node:path';
 import { AssertionFailure } from '../../base/assert.ts';
@@ -12,7 +12,7 @@ import type { LogContext } from '../log/log-context.ts';
 import type { LogHealth } from '../log/log-health.ts';
 
 interface LogFlushesOptions {
-  /** The log's name, for its errors. */
+  /** The log's name, for error messages. */
   readonly name: string;
   readonly health: LogHealth;
   /** The offset up to which no records are missing. */
@@ -23,7 +23,7 @@ interface LogFlushesOptions {
 const ALREADY_DURABLE = Promise.resolve();
 
 export class LogFlushes {
-  /** Monotonic: the wall clock may be set back, and no flush may wait for that. */
+  /** The time of the last flush. It is monotonic, so that setting the wall clock back cannot delay a flush. */
   lastMs: number;
   readonly #context: LogContext;
   readonly #local: LocalLog;
@@ -49,7 +49,8 @@ export class LogFlushes {
     const { clock, flushTimes } = this.#context;
     const startMs = clock.monotonicMs();
     try {
-      // A full disk refuses these writes, and the log continues without them. After a failed fsync it cannot continue.
+      // These writes fail on a full disk, and the log can continue without them. It cannot continue after a failed
+      // fsync.
       await writeEpochs();
       // The log may have been closed meanwhile, and its files may be gone.
       health.check();
@@ -70,7 +71,7 @@ export class LogFlushes {
     const { name, health } = this.#options;
     if (error instanceof AssertionFailure) throw error;
     const text = `Error while flushing log for ${name} in dir ${dirname(this.#local.path)}`;
-    // The files of a log that was deleted under the flush may be gone: that says nothing of the disk.
+    // If the log was deleted during the flush, its files may be gone, which does not mean that the disk failed.
     if (!health.closed) health.fail(text, error);
     throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, text, { cause: error });
   }

@@ -1,4 +1,4 @@
-/** What the logs of a node are opened with, and what their manager tells its owner. */
+/** The options and callbacks of a LogManager. */
 import type { AssertionFailure } from '../../base/assert.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Uuid } from '../../base/uuid.ts';
@@ -13,7 +13,7 @@ export interface LogManagerIntervals {
   readonly retentionCheckMs: number;
   /** log.flush.scheduler.interval.ms */
   readonly flushSchedulerMs: number;
-  /** log.flush.offset.checkpoint.interval.ms (the log start offsets go with it) */
+  /** log.flush.offset.checkpoint.interval.ms, which also applies to log start offsets */
   readonly offsetCheckpointMs: number;
   /** replica.high.watermark.checkpoint.interval.ms */
   readonly highWatermarkCheckpointMs: number;
@@ -34,11 +34,11 @@ export interface DirectoryFailure {
   readonly path: string;
   readonly id: Uuid;
   readonly reason: string;
-  /** No log directory is left: the node has to stop. */
+  /** True if no log directory is left, so the node must stop. */
   readonly last: boolean;
 }
 
-/** What all logs do with the producers that write to them. */
+/** Producer state settings that apply to all logs. */
 export interface ProducerSettings {
   /** producer.id.expiration.ms */
   readonly idExpirationMs: number;
@@ -54,15 +54,15 @@ export interface LogManagerOptions {
   readonly timers: Timers;
   readonly random: Random;
   readonly logger: Logger;
-  /** The settings of a topic whose log is found on disk. */
+  /** Returns the configuration for a topic whose log is found on disk. */
   readonly configOf: (topic: string) => LogConfig;
   readonly onDirectoryFailure: (failure: DirectoryFailure) => void;
-  /** An invariant of a log does not hold: the node has to stop. */
+  /** Called when a log's invariant is violated and the node must stop. */
   readonly onBug: (failure: AssertionFailure) => void;
   readonly intervals?: Partial<LogManagerIntervals>;
   readonly producerSettings?: ProducerSettings;
   readonly maxOpenFiles?: number;
   readonly cleaner?: CleanerSettings;
-  /** Absent where logs are cleaned in this thread. */
+  /** If absent, logs are cleaned on the main thread. */
   readonly startThread?: Runtime['startThread'];
 }

@@ -1,8 +1,10 @@
 /**
- * All partition logs of a node, in one or several log directories: opening at start, background work (retention,
- * flushing, checkpoints, expiry of producers), deletion, and the clean end. The metadata log is not among them.
+ * Manages all partition logs of a node, across one or more log directories: loading at start-up, background work
+ * (retention, flushing, checkpoints, producer expiry), deletion and clean shutdown. The metadata log is managed
+ * separately.
  *
- * A directory whose disk fails goes offline with its logs; the owner is told, and stops the node when it was the last.
+ * If a disk fails, its directory and logs go offline. The owner is notified, and stops the node if no directory is
+ * left.
  */
 import { basename, join } from 'node:path';
 import { Histogram } from '../../base/histogram.ts';
@@ -48,25 +50,22 @@ export interface LogRequest {
   readonly partition: number;
   readonly topicId: Uuid;
   readonly config: LogConfig;
-  /** The topic's own configs, which are logged with a new log. */
+  /** The topic's config overrides, which are logged when the log is created. */
   readonly overrides?: ReadonlyMap<string, string>;
-  /**
-   * The directory that the controller has assigned. Any value but the id of a live directory leaves the choice to this
-   * node.
-   */
+  /** The directory assigned by the controller. If it is not the id of an online directory, this node chooses one. */
   readonly directoryId?: Uuid;
 }
 
 const DAY_MS = 24 * 60 * 60 * 1000;
-/** Background work over all logs yields to the loop after this time. */
+/** Background work over all logs yields to the event loop after this time. */
 const MAX_TURN_MS = 5;
 const CLOSING_AT_ONCE = 16;
 
 export class LogManager {
   readonly directories: readonly LogDirectory[];
-  /** Broker epoch of the last clean stop, -1 when there was none or the directories disagree. */
+  /** The broker epoch at the last clean shutdown, or -1 if the shutdown was unclean or the directories disagree. */
   readonly previousBrokerEpoch: number;
-  /** May be altered while the logs are open. */
+  /** Can change at run time. */
   producerSettings: ProducerSettings;
   /** Measures the flushes of all logs. */
   readonly flushTimes = new Histogram();
@@ -75,16 +74,23 @@ export class LogManager {
   readonly #pool: FilePool;
   readonly #logger: Logger;
   readonly #logs = new Map<string, UnifiedLog>();
-  /** Logs whose name another one has, of another topic. Only the metadata tells which of the two is stray. */
+  /**
+   * Logs that have the same name as a log of a different topic. Only the metadata can tell which of the two is stray.
+   */
   readonly #twins: UnifiedLog[] = [];
-  /** Partitions whose directory is offline or whose log could not be opened, with the reason and the topic, if it is known. */
+  /**
+   * Partitions whose directory is offline or whose log could not be opened, with the reason and the topic id if it is
+   * known.
+   */
   readonly #unusable = new Map<string, { readonly reason: string; readonly topicId: Uuid | null }>();
   /** Future logs of partitions that move between log directories. */
   readonly futures: FutureLogs;
   readonly #scheduler: LogScheduler;
   readonly #removal: LogRemoval;
   readonly cleaner: LogCleaner;
-  /** The node is closing and the marker of a clean stop will be written, so that no log may be created any more. */
+  /**
+   * Set during shutdown. No log may be created from then on, because the clean shutdown marker is about to be written.
+   */
   #closing = false;
   #isLoaded = false;
 
@@ -134,13 +140,17 @@ export class LogManager {
     return this.#logs.get(partitionDirectory(topic, partition)) ?? null;
   }
 
-  /** The partition's log, made when there is none. A log of the same name with another topic id becomes stray. */
+  /**
+   * Returns the partition's log, creating it if necessary. An existing log with the same name but a different topic id
+   * becomes stray.
+   */
   getOrCreateLog(request: LogRequest): UnifiedLog {
     const name = partitionDirectory(request.topic, request.partition);
     const existing = this.#logs.get(name);
     if (existing !== undefined) {
       if (existing.topicId === request.topicId || existing.topicId === ZERO_UUID) {
-        // The log was opened at start with the broker's defaults; the topic's own configuration came with the metadata.
+        // The log was opened at start-up with the broker's defaults; the topic's configuration arrives with the
+        // metadata.
         existing.updateConfig(request.config);
         return existing;
       }
@@ -153,7 +163,7 @@ export class LogManager {
       const text = `The log for partition ${name} is offline: ${unusable.reason}`;
       throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, text);
     }
-    // A full disk may refuse the new log now, and take it later.
+    // Clear the old entry first: creating the log may fail on a full disk now and succeed later.
     if (this.#unusable.delete(name)) {
       for (const { unopened } of this.directories) unopened.delete(name);
       void this.#forget();
@@ -188,13 +198,13 @@ export class LogManager {
     }
   }
 
-  /** From now on the log, which was moved here from another directory, is the partition's log. */
+  /** Makes a log that was moved from another directory the partition's current log. */
   takeLog(log: UnifiedLog): void {
     this.#logs.set(log.name, log);
     this.#unusable.delete(log.name);
   }
 
-  /** The topic is gone: the directory is renamed at once and removed after `file.delete.delay.ms`. */
+  /** Renames the log's directory immediately and deletes it after `file.delete.delay.ms`. */
   deleteLog(log: UnifiedLog): void {
     const path = this.#moveOut(log, 'delete');
     if (path === null) return;
@@ -202,13 +212,13 @@ export class LogManager {
     this.#removal.removeLater(path, log.config.fileDeleteDelayMs);
   }
 
-  /** The cluster does not know this log. It is kept under another name, so that an operator can inspect it. */
+  /** Renames a log that the cluster does not know, and keeps it so that an operator can inspect it. */
   #renameToStray(log: UnifiedLog): void {
     const path = this.#moveOut(log, 'stray');
     if (path !== null) this.#logger.warn(`Log for partition ${log.name} is stray and is renamed to ${path}`);
   }
 
-  /** Called once the metadata is known: logs that `isAssigned` does not know become stray. Returns how many. */
+  /** Marks the logs that `isAssigned` rejects as stray, and returns their number. Called once the metadata is known. */
   renameStrays(isAssigned: (log: UnifiedLog) => boolean): number {
     const all = [...this.#logs.values(), ...this.#twins.splice(0)];
     const strays = all.filter((log) => !isAssigned(log));
@@ -221,8 +231,8 @@ export class LogManager {
   }
 
   /**
-   * Called once the metadata is known, before the logs are used: writes the transaction indexes that an earlier version left
-   * out. `hasTransactions`: whether there is anything to look for.
+   * Builds the transaction indexes that an earlier version of kts did not write. Called once the metadata is known,
+   * before the logs are used. The scan is skipped unless `hasTransactions` is true.
    */
   async completeTransactionIndexes(hasTransactions: boolean): Promise<void> {
     await this.#eachDirectory(async (directory) => {
@@ -232,21 +242,21 @@ export class LogManager {
         );
         for (const log of [...directory.logs]) await indexWholeLog(directory.context as LogContext, log);
       }
-      // A log that could not be opened is still to be looked at.
+      // A log that could not be opened still has to be scanned.
       if (!directory.hasTransactionIndexes && hasTransactions && directory.unopened.size > 0) return;
       directory.hasTransactionIndexes = true;
       writeIndexMark(this.#options.files, directory.path, null);
     });
   }
 
-  /** Begins the background work. */
+  /** Starts the background tasks. */
   start(): void {
     const { initialTaskDelayMs, ...intervals } = this.#intervals;
     const every = (periodMs: number, work: () => unknown, firstMs = initialTaskDelayMs): void =>
       this.#scheduler.every(periodMs, firstMs, work);
     this.#logger.info(`Starting log cleanup with a period of ${intervals.retentionCheckMs} ms.`);
     every(intervals.retentionCheckMs, () => this.deleteOldSegments());
-    // The period that means never is larger than a number holds exactly.
+    // Long.MAX_VALUE, which means never, is not exactly representable as a number.
     const period = intervals.flushSchedulerMs < 2 ** 63 ? intervals.flushSchedulerMs : '9223372036854775807';
     this.#logger.info(`Starting log flusher with a default period of ${period} ms.`);
     every(intervals.flushSchedulerMs, () => this.flushDirtyLogs());
@@ -260,12 +270,12 @@ export class LogManager {
     log.producers.expire(this.#options.clock.nowMs(), this.producerSettings.idExpirationMs);
   }
 
-  /** Logs that are being cleaned have their turn the next time. */
+  /** Applies retention. Logs that are being cleaned are skipped until the next run. */
   async deleteOldSegments(): Promise<void> {
     await this.#eachLog((log) => void (this.cleaner.isCleaning(log) || log.deleteOldSegments()));
   }
 
-  /** Syncs the logs whose `flush.ms` is over. */
+  /** Flushes the logs whose `flush.ms` has elapsed. */
   async flushDirtyLogs(): Promise<void> {
     const nowMs = this.#options.clock.monotonicMs();
     await this.#eachLog(async (log) => {
@@ -289,7 +299,9 @@ export class LogManager {
     await this.#eachDirectory((directory) => directory.writeHighWatermarks());
   }
 
-  /** The disk under a log directory has failed. Owners of other files in the directory report it here too. */
+  /**
+   * Takes a log directory offline after a disk failure. Other users of the directory report their failures here too.
+   */
   failDirectory(path: string, message: string, cause: unknown): void {
     const directory = this.directories.find((d) => d.path === path);
     if (directory === undefined || directory.offline || this.#scheduler.isStopped) return;
@@ -308,8 +320,8 @@ export class LogManager {
   }
 
   /**
-   * Ends cleanly. Appends must have stopped before. A directory gets its marker when all of its logs were whole and were
-   * closed without an error.
+   * Shuts down cleanly; appends must already have stopped. A directory gets its clean shutdown marker only if all of
+   * its logs were intact and closed without error.
    */
   async shutdown(brokerEpoch: number = UNKNOWN_BROKER_EPOCH): Promise<void> {
     if (this.#scheduler.isStopped) return;
@@ -335,7 +347,7 @@ export class LogManager {
     this.#logger.info('Shutdown complete.');
   }
 
-  /** Closes all files as they are, like a process that was killed. */
+  /** Closes all files without flushing, as if the process had been killed. */
   abandon(): void {
     this.#scheduler.stop();
     this.cleaner?.abandon();
@@ -388,7 +400,7 @@ export class LogManager {
     for (const directory of this.liveDirectories) {
       try {
         await loadDirectory(this.#loadOf(directory, futures));
-        // From here on there will be appends: the marker must be gone for good before the first.
+        // Appends may follow, so the marker's removal must be durable first.
         removeCleanShutdownFile(this.#options.files, directory.path);
       } catch (error) {
         if (error instanceof KtsError) throw error;
@@ -426,10 +438,7 @@ export class LogManager {
     };
   }
 
-  /**
-   * A move that was interrupted begins anew, unless the node was killed in its very last step, when only the new log is
-   * left.
-   */
+  /** An interrupted move starts over, unless the node was killed in its final step and only the future log is left. */
   async #settleFutures(futures: readonly FoundDirectory[]): Promise<void> {
     for (const future of futures) {
       const name = partitionDirectory(future.topic, future.partition);
@@ -465,7 +474,10 @@ export class LogManager {
     });
   }
 
-  /** Gives a live log's directory a marked name and forgets the log. Null when the disk refuses. */
+  /**
+   * Renames a live log's directory with a `-delete` or `-stray` suffix and forgets the log. Returns null if the rename
+   * fails.
+   */
   #moveOut(log: UnifiedLog, kind: 'delete' | 'stray'): string | null {
     const directory = this.directories.find((d) => d.logs.has(log));
     if (directory === undefined || this.#logs.get(log.name) !== log) return null;
@@ -475,7 +487,7 @@ export class LogManager {
     try {
       log.abandon();
       log.rename(path);
-      // While logs are loaded, the files say more than what is open.
+      // During loading, the checkpoint files still list logs that are not open yet, so they must not be rewritten.
       if (this.#isLoaded) void this.#forget();
       return path;
     } catch (error) {
@@ -486,8 +498,9 @@ export class LogManager {
   }
 
   /**
-   * Takes the offsets of a removed log out of the checkpoints. After a crash they would count for the next log of its name, which would
-   * lose what lies below the old log start offset. Another directory may have its successor.
+   * Rewrites the checkpoints without the offsets of removed logs. After a crash, stale offsets would apply to the next
+   * log with the same name, which would lose everything below the old log start offset. That log may be in any
+   * directory.
    */
   async #forget(): Promise<void> {
     await this.#eachDirectory(async (directory) => {
@@ -496,7 +509,7 @@ export class LogManager {
     });
   }
 
-  /** Removes half of a move, or the log of an attempt that failed, without a log line. */
+  /** Silently deletes a partial future log, or the remains of a failed attempt to create a log. */
   #discard(found: FoundDirectory): void {
     try {
       this.#removal.discard(found.directory, found.path, found);
@@ -530,7 +543,7 @@ export class LogManager {
           await work(directory);
         } catch (error) {
           const text = `Disk error while writing to files of log directory ${directory.path}`;
-          // A full disk passes; what was not written now is written the next time.
+          // A full disk is temporary; the files are written on the next attempt.
           if (isOutOfSpace(error)) {
             this.#logger.error(text, error);
             full.add(directory.path);
@@ -546,7 +559,7 @@ export class LogManager {
   }
 }
 
-/** Closes all logs, and then throws the first error. */
+/** Closes all logs, then throws the first error, if any. */
 async function closeAll(logs: UnifiedLog[]): Promise<void> {
   const errors: unknown[] = [];
   const closer = async () => {

@@ -7,10 +7,10 @@ import type { Files } from '../../runtime/runtime.ts';
 import type { LogDirectory } from './log-directory.ts';
 
 /**
- * The online directory for a new log of this name: the one that the controller assigned, else the one with the fewest
- * logs among those that are not cordoned. The replica was assigned before this node heard that all are cordoned, and then it has to
- * lie somewhere all the same. When an earlier attempt failed halfway and left a directory, that one is used again, because two directories of
- * one partition would keep the node from starting.
+ * Returns the online directory for a new log: the one that the controller assigned, or else the uncordoned one with the
+ * fewest logs. A cordoned directory is used if there is no other, because the replica may have been assigned before all
+ * were cordoned. If a failed attempt left a partition directory, it is reused, because two directories of one partition
+ * would prevent the node from starting.
  */
 export function chooseDirectory(
   directories: readonly LogDirectory[],
@@ -32,7 +32,7 @@ export function chooseDirectory(
   return emptiest;
 }
 
-/** A replica whose directory is offline may have its records there, so it is not created anew elsewhere. */
+/** A replica whose assigned directory is offline may have its records there, so it must not be recreated elsewhere. */
 function checkMayLieOffline(
   directories: readonly LogDirectory[],
   live: readonly LogDirectory[],

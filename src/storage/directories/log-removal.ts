@@ -1,6 +1,6 @@
 /**
- * Removes the directory of a partition: it gets a marked name at once, so that the next start recognises it, and its
- * files are deleted later, when no reader uses them any more.
+ * Deletes partition directories. A directory is renamed immediately, so that start-up recognizes it as deleted, and its
+ * files are removed later, when no reader is using them.
  */
 import { join } from 'node:path';
 import type { Logger } from '../../base/logger.ts';
@@ -29,7 +29,7 @@ export class LogRemoval {
     this.#logger = logger;
   }
 
-  /** A marked name that is unique in the log directory. */
+  /** Returns a unique path in the log directory with a `-delete`, `-stray` or `-future` suffix. */
   markedPath({ path }: LogDirectory, of: NamedPartition, kind: 'delete' | 'stray' | 'future'): string {
     const unique = Buffer.alloc(16);
     uuidToBytes(
@@ -40,8 +40,8 @@ export class LogRemoval {
   }
 
   /**
-   * A log that could not be opened may belong to a topic that is gone, and then stands in the way of the next one of its name. It is kept
-   * under a marked name. False where there is no such log.
+   * A log that could not be opened may belong to a deleted topic and block a new topic with the same name. Renames such
+   * a log to stray. Returns false if there is none.
    */
   setAside(directories: readonly LogDirectory[], of: NamedPartition & { readonly topicId: Uuid }): boolean {
     for (const directory of directories) {
@@ -65,7 +65,7 @@ export class LogRemoval {
     });
   }
 
-  /** Renames the partition's directory at `path` at once, so that its name can be used again, and deletes it later. */
+  /** Renames the partition directory at `path` immediately, so that its name can be reused, and deletes it later. */
   discard(directory: LogDirectory, path: string, of: NamedPartition): void {
     const doomed = this.markedPath(directory, of, 'delete');
     this.#files.renameSync(path, doomed);

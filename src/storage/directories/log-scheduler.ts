@@ -1,10 +1,10 @@
 /**
- * Runs background work over the logs of a node. Each task runs again some time after it has ended, until all tasks are
- * stopped.
+ * Schedules a node's background log tasks. Each periodic task runs again a fixed time after it finishes, until the
+ * scheduler is stopped.
  */
 import type { TimerHandle, Timers } from '../../runtime/runtime.ts';
 
-/** The longest that a timer can wait; a longer period means never. */
+/** The maximum timer delay. A longer period means never. */
 const NEVER_MS = 0x7fffffff;
 
 export class LogScheduler {
@@ -41,7 +41,7 @@ export class LogScheduler {
     this.#waiting.add(timer);
   }
 
-  /** Drops waiting tasks. Tasks that are added later still run, until `stop`. */
+  /** Cancels the pending tasks. Tasks that are added later still run, until `stop` is called. */
   clear(): void {
     for (const timer of this.#waiting) timer.cancel();
     this.#waiting.clear();

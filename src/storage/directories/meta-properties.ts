@@ -1,6 +1,6 @@
 /**
- * `meta.properties`: what makes a directory a formatted log directory of one node of one cluster. Only version 1 (KRaft)
- * is understood; version 0 belongs to a ZooKeeper cluster.
+ * `meta.properties` marks a formatted log directory and identifies its node and cluster. Only version 1 (KRaft) is
+ * supported; version 0 belongs to a ZooKeeper cluster.
  */
 import { join } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
@@ -25,7 +25,10 @@ export function writeMetaProperties(files: Files, directory: string, properties:
   files.replaceFileSync(join(directory, META_PROPERTIES), encodeMetaProperties(properties));
 }
 
-/** Null when there is none: the directory is not formatted. Content that cannot be is a KtsError that names the file. */
+/**
+ * Returns null if the file is missing, which means that the directory is not formatted. Invalid content throws a
+ * KtsError that names the file.
+ */
 export function readMetaProperties(files: Files, directory: string): MetaProperties | null {
   const path = join(directory, META_PROPERTIES);
   let text: string;

@@ -1,8 +1,10 @@
 /**
- * Keeps the last few megabytes of a log directory's disk for the metadata log: without them a topic could not even be
- * deleted when the disk is full. Records of topics are refused, as on a full disk, while less than that is left.
+ * Reserves the last few megabytes of a log directory's disk for the metadata log; without them, not even a topic
+ * deletion could be recorded on a full disk. While less than the reserve is free, appends to topics are rejected as if
+ * the disk were full.
  *
- * The system is asked only after so many appended bytes that the reserve cannot be missed by much.
+ * Free space is queried only periodically, by bytes appended, but often enough that the reserve cannot be overrun by
+ * much.
  */
 import type { Logger } from '../../base/logger.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -12,7 +14,7 @@ import type { Files } from '../../runtime/runtime.ts';
 /** Enough for some hours of an idle cluster's metadata. */
 export const RESERVED_BYTES = 4 * 1024 * 1024;
 /**
- * The most bytes that are appended before the free space is read again, because other processes may fill the disk too.
+ * The maximum number of bytes appended between two free space checks, because other processes may also fill the disk.
  */
 const MAX_UNASKED_BYTES = 64 * 1024 * 1024;
 
@@ -30,7 +32,7 @@ export class SpaceGuard {
     this.#logger = logger;
   }
 
-  /** Throws KAFKA_STORAGE_ERROR when `bytes` would take from the reserve. */
+  /** Throws KAFKA_STORAGE_ERROR if appending `bytes` would use up part of the reserve. */
   admit(bytes: number): void {
     if (bytes > this.#unaskedBytes) this.#ask(bytes);
     this.#unaskedBytes -= bytes;
@@ -52,8 +54,8 @@ export class SpaceGuard {
   }
 
   /**
-   * Unlimited where the system gives no figure, or reports a disk without any space, as some file systems do: then the
-   * write itself fails when the disk is full.
+   * Returns an unlimited size if the query fails or reports a total size of zero, as some file systems do. The write
+   * itself then fails when the disk is full.
    */
   #usableBytes(): number {
     try {
