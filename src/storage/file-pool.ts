@@ -1,10 +1,10 @@
 /**
- * Open files, bounded in number. Thousands of partitions have tens of thousands of files; a PooledFile opens on first
- * use and is closed again when more than `limit` are open and it was not used for a while (the clock algorithm: a use
- * only sets a flag).
+ * Bounds the number of open files. Thousands of partitions have tens of thousands of files, so a PooledFile opens on
+ * first use and is closed again if the pool is full and the file has not been used recently (the clock algorithm, in
+ * which a use only sets a flag).
  *
- * A caller uses a handle at once and never keeps it: only a running pool operation outlives the call, and
- * FileHandle.close waits for that.
+ * Callers must use a handle immediately and never retain it. Only a running thread pool operation outlives the call,
+ * and FileHandle.close waits for that.
  */
 import type { FileHandle, Files, OpenMode } from '../runtime/runtime.ts';
 
@@ -21,7 +21,7 @@ export class PooledFile {
   readonly #pool: FilePool;
   /** Set while open. */
   handle: FileHandle | null = null;
-  /** The file was used since the pool's clock hand last passed it. */
+  /** Whether the file was used since the pool's clock hand last passed it. */
   touched = false;
   /** The file's index among the pool's open files; -1 while it is closed. */
   slot = -1;
@@ -51,14 +51,14 @@ export class PooledFile {
     if (this.handle !== null) this.#pool.release(this);
   }
 
-  /** Renames the file on disk and follows it. The handle is given up first, which some systems require. */
+  /** Renames the file on disk. The handle is closed first, which some systems require. */
   rename(path: string): void {
     this.close();
     this.#pool.files.renameSync(this.#path, path);
     this.#path = path;
   }
 
-  /** The file was moved together with its directory. */
+  /** Updates the path after the file's directory was renamed. */
   moved(path: string): void {
     this.close();
     this.#path = path;

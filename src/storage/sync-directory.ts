@@ -1,4 +1,4 @@
-/** Syncs files and directories that were written without waiting, through the pool. */
+/** Syncs directories and closed files in the thread pool. */
 import type { Files, OpenMode } from '../runtime/runtime.ts';
 
 /** Makes new, renamed and removed entries of a directory durable. */

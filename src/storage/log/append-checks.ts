@@ -1,4 +1,4 @@
-/** Checks and numbers batches before anything is written. */
+/** Validates batches and assigns their offsets before anything is written. */
 import {
   baseOffsetAt,
   batchSizeAt,
@@ -14,9 +14,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { LogConfig } from './log-config.ts';
 
-/**
- * Every batch must be whole and no larger than `max.message.bytes`, and all of them together no larger than a segment.
- */
+/** Every batch must be complete and within `max.message.bytes`, and all batches together must fit into a segment. */
 export function checkBatchSizes(bytes: Buffer, config: LogConfig, name: string): void {
   if (bytes.length > config.segmentBytes) {
     throw new KafkaError(
@@ -37,7 +35,7 @@ export function checkBatchSizes(bytes: Buffer, config: LogConfig, name: string):
   }
 }
 
-/** Sets the batches' offsets, from `baseOffset` on, and their epoch. Returns the next offset. */
+/** Assigns offsets starting at `baseOffset`, and the leader epoch, to the batches. Returns the next offset. */
 export function numberBatches(bytes: Buffer, baseOffset: number, leaderEpoch: number): number {
   let next = baseOffset;
   for (let at = 0; at < bytes.length; at += batchSizeAt(bytes, at)) {
@@ -48,7 +46,10 @@ export function numberBatches(bytes: Buffer, baseOffset: number, leaderEpoch: nu
   return next;
 }
 
-/** Checks batches that a leader has numbered. Returns where the whole ones end, and the next offset. */
+/**
+ * Checks batches whose offsets a leader has assigned. Returns the end position of the complete batches, and the next
+ * offset.
+ */
 export function numberedBatches(bytes: Buffer, logEndOffset: number, name: string): { next: number; end: number } {
   let next = logEndOffset;
   let end = 0;

@@ -1,4 +1,7 @@
-/** `leader-epoch-checkpoint` of one log: written through the pool when the epochs have changed, by one writer at a time. */
+/**
+ * A log's `leader-epoch-checkpoint` file. It is written in the thread pool when the epochs change, by one writer at a
+ * time.
+ */
 import { join } from 'node:path';
 import type { Files } from '../../runtime/runtime.ts';
 import { encodeEpochCheckpoint } from '../directories/checkpoint-file.ts';
@@ -11,7 +14,7 @@ export class EpochFile {
   readonly #epochs: LeaderEpochCache;
   /** Returns null once the log is deleted or closed. */
   readonly #directory: () => string | null;
-  // Two writers at once would share the temporary file.
+  // Concurrent writers would share the temporary file.
   readonly #writes = new GroupCommit(() => this.#writeNow());
 
   constructor(files: Files, epochs: LeaderEpochCache, directory: () => string | null) {
@@ -34,7 +37,7 @@ export class EpochFile {
       await this.#files.replaceFile(join(directory, LEADER_EPOCH_CHECKPOINT), content);
     } catch (error) {
       this.#epochs.dirty = true;
-      // When the directory was renamed during the write, the error does not concern the disk.
+      // If the directory was renamed during the write, the error is not a disk failure.
       const present = this.#directory();
       if (present === directory) throw error;
       if (present !== null) await this.#writeNow();

@@ -1,6 +1,6 @@
 /**
- * Bytes of one segment on their way into a response: nothing is read until the frame is encoded, then straight from the
- * file into the frame.
+ * A range of a segment file for a response. Nothing is read until the frame is encoded, and then the bytes go directly
+ * from the file into the frame.
  */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -29,7 +29,10 @@ export class FetchSlice implements RecordsSource {
     );
   }
 
-  /** `visit(bytes, at, position, size)` for each whole batch, with its header at `at`. It ends where `visit` returns false. */
+  /**
+   * Calls `visit(bytes, at, position, size)` for each complete batch, whose header is at `at`, until `visit` returns
+   * false.
+   */
   walkHeaders(visit: (bytes: Buffer, at: number, position: number, size: number) => boolean): void {
     if (this.#file === null) return;
     const from = this.#position;
@@ -42,7 +45,7 @@ export class FetchSlice implements RecordsSource {
     return new FetchSlice(this.#file, this.#position + position, sizeInBytes);
   }
 
-  /** The same bytes in a buffer of their own. */
+  /** Copies the bytes into a new buffer. */
   toBuffer(): Buffer {
     const bytes = Buffer.allocUnsafe(this.sizeInBytes);
     this.copyTo(bytes, 0);

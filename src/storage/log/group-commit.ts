@@ -1,6 +1,6 @@
 /**
- * Work that many callers wait for but that is done once: callers that arrive while it runs share the next run, which
- * begins after they came. For fsync this makes one flush of the disk serve all earlier writes.
+ * Group commit: callers that arrive while the work is running share the next run, which starts after their call. With
+ * fsync as the work, one disk flush covers all earlier writes.
  */
 export class GroupCommit {
   readonly #work: () => Promise<void>;
@@ -15,13 +15,13 @@ export class GroupCommit {
     return this.#running !== null;
   }
 
-  /** Resolves when a run that began at or after this call is done; rejects as the work does. */
+  /** Resolves when a run that started at or after this call completes, and rejects if that run fails. */
   run(): Promise<void> {
     if (this.#next !== null) return this.#next;
     if (this.#running === null) return this.#start();
     const start = () => this.#start();
     this.#next = this.#running.then(start, start);
-    // A caller need not wait, and its leaving must not turn a failure into the end of the process.
+    // Callers need not await the result, so a failure must not become an unhandled rejection.
     this.#next.catch(() => {});
     return this.#next;
   }

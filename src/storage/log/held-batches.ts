@@ -1,7 +1,8 @@
 /**
- * Batches that a log has numbered and will write together: of many small writes, and of those that begin within a page, each costs
- * the system as much as what it copies. Until then they are in memory only: the end of the log, its readers and the answers to
- * those who sent them wait for the file.
+ * Write batching: the record batches that a log appends in one event-loop turn get their offsets immediately and are
+ * written with one system call. For small or unaligned writes, the overhead of the call is as large as the cost of
+ * copying the data. Until the write, the batches exist only in memory: the log end offset does not advance, readers do
+ * not see them, and their producers get no response.
  */
 import type { AssertionFailure } from '../../base/assert.ts';
 import {
@@ -18,17 +19,17 @@ import type { LocalLog } from './local-log.ts';
 import { DEFAULT_LOG_CONFIG } from './log-config.ts';
 import type { LogHealth } from './log-health.ts';
 
-/** So many bytes are written at once, however many more are to come. */
+/** A write batch is written as soon as it reaches this size. */
 const MOST_BYTES = 256 * 1024;
 
-/** What is written together, and shares its fate. */
+/** Record batches that are written with one call, and so succeed or fail together. */
 export class HeldGroup {
   readonly parts: Buffer[] = [];
-  /** Their producers as they were before, by id. */
+  /** The previous state of each producer in the write batch, by producer id, for rollback. */
   readonly before = new Map<number, ProducerEntry | undefined>();
   bytes = 0;
   nextOffset = -1;
-  /** Why they are not in the log after all. */
+  /** Set if the write failed, in which case none of the batches are in the log. */
   error: KafkaError | AssertionFailure | null = null;
 }
 
@@ -50,21 +51,24 @@ export class HeldBatches {
     return this.#group === null;
   }
 
-  /** The offset behind the last batch, held or written. */
+  /** The offset after the last batch, whether pending or written. */
   get nextOffset(): number {
     return this.#group?.nextOffset ?? this.#options.local.logEndOffset;
   }
 
-  /** The group of a batch that is held; null for an offset that is in the file. */
+  /** Returns the pending write batch that contains the offset, or null if the offset is already in the file. */
   groupOf(offset: number): HeldGroup | null {
     return offset >= this.#options.local.logEndOffset ? this.#group : null;
   }
 
-  /** Whether this is one batch outside of transactions that the active segment takes, with those that are held already. */
+  /**
+   * Reports whether `bytes` is a single non-transactional batch that fits into the active segment together with the
+   * pending ones.
+   */
   accepts(bytes: Buffer): boolean {
     const { local, health } = this.#options;
     if (batchSizeAt(bytes, 0) !== bytes.length || isTransactionalAt(bytes, 0) || isControlAt(bytes, 0)) return false;
-    // A full disk has left an empty segment behind a gap, which the next write takes away.
+    // A full disk left an empty segment after an offset gap. An ordinary write must remove it first.
     if (this.nextOffset < local.activeSegment.baseOffset) return false;
     if (local.config.flushMessages !== DEFAULT_LOG_CONFIG.flushMessages) return false;
     const incoming = {
@@ -80,7 +84,7 @@ export class HeldBatches {
     }
   }
 
-  /** Borrows a batch that has its offsets until it is written. */
+  /** Adds a batch whose offsets are assigned. Its bytes are borrowed until they are written. */
   add(bytes: Buffer, nextOffset: number): HeldGroup {
     this.#group ??= new HeldGroup();
     const group = this.#group;
@@ -95,7 +99,9 @@ export class HeldBatches {
     return group;
   }
 
-  /** What cannot be written is out of the log again, and its group has the error. */
+  /**
+   * Writes the pending write batch. On failure, rolls back the producer state and stores the error in the write batch.
+   */
   write(): void {
     const group = this.#group;
     if (group === null) return;

@@ -1,6 +1,6 @@
 /**
- * Which leader epoch began at which offset: what tells a follower where its log and the leader's part ways. Entries
- * ascend in both. The owner of the log writes them to `leader-epoch-checkpoint` when they are `dirty`.
+ * The start offset of each leader epoch, which lets a follower find where its log diverges from the leader's. Entries
+ * ascend in both epoch and offset. The log writes them to `leader-epoch-checkpoint` when they are `dirty`.
  */
 export interface EpochEntry {
   readonly epoch: number;
@@ -17,7 +17,7 @@ export interface EpochEndOffset {
 
 export class LeaderEpochCache {
   #entries: EpochEntry[];
-  /** The entries have changed since the file was written. */
+  /** Whether the entries have changed since the file was written. */
   dirty = false;
 
   constructor(entries: readonly EpochEntry[] = []) {
@@ -38,8 +38,8 @@ export class LeaderEpochCache {
   }
 
   /**
-   * A leader took over at `startOffset`. Entries that contradict this are removed; an epoch that is known keeps its
-   * start.
+   * Records that an epoch starts at `startOffset`. Conflicting entries are removed; an existing epoch keeps its earlier
+   * start offset.
    */
   assign(epoch: number, startOffset: number): void {
     const last = this.#entries.at(-1);
@@ -51,7 +51,7 @@ export class LeaderEpochCache {
     this.dirty = true;
   }
 
-  /** The largest known epoch <= `epoch` and the offset where it ended; (-1, -1) when the answer is not known. */
+  /** Returns the largest known epoch <= `epoch` and its end offset, or (-1, -1) if that is unknown. */
   endOffsetFor(epoch: number, logEndOffset: number): EpochEndOffset {
     if (epoch === UNDEFINED_EPOCH) return { leaderEpoch: UNDEFINED_EPOCH, endOffset: UNDEFINED_EPOCH_OFFSET };
     if (epoch === this.latestEpoch) return { leaderEpoch: epoch, endOffset: logEndOffset };
@@ -70,14 +70,14 @@ export class LeaderEpochCache {
     return UNDEFINED_EPOCH;
   }
 
-  /** The log now ends at `endOffset`: epochs that began there or later have no records. */
+  /** Removes the epochs that start at or after `endOffset`, the new end of the log. */
   truncateFromEnd(endOffset: number): void {
     if ((this.#entries.at(-1)?.startOffset ?? -1) < endOffset) return;
     this.#entries = this.#entries.filter((e) => e.startOffset < endOffset);
     this.dirty = true;
   }
 
-  /** The log now begins at `startOffset`: the epoch that holds it begins there too. */
+  /** Removes the epochs before `startOffset`, the new start of the log. The epoch that contains it now starts there. */
   truncateFromStart(startOffset: number): void {
     const first = this.#entries[0];
     if (first === undefined || first.startOffset >= startOffset) return;

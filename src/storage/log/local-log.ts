@@ -1,10 +1,10 @@
 /**
- * The files of one partition (Kafka's LocalLog): segments in order, the offset behind the last batch, and how far all of it
- * is on the disk. What the records mean (leader epochs, producers, what readers may see) belongs to UnifiedLog.
+ * The files of one partition (Kafka's LocalLog): the ordered segments, the log end offset and the recovery point.
+ * Everything that depends on the meaning of records (leader epochs, producers, visibility) belongs to UnifiedLog.
  *
- * Invariants: segments ascend and the last one takes the appends; the log end offset moves only when a whole batch is in the
- * file; the recovery point moves only to an end offset that was taken before an fsync that succeeded, after all older
- * segments were synced, and never past a truncation that came between. Everything but `sync` is synchronous.
+ * Invariants: segments are in offset order and only the last one is appended to; the log end offset advances only after
+ * a complete batch is in the file; the recovery point advances only to an end offset captured before a successful fsync
+ * of all segments up to it, and never across a truncation. All methods except the sync methods are synchronous.
  */
 import { dirname, join } from 'node:path';
 import { baseOffsetAt } from '../../protocol/batch/batch.ts';
@@ -26,14 +26,17 @@ export interface LocalLogOptions {
   readonly path: string;
   readonly config: LogConfig;
   readonly recoveryPoint: number;
-  /** Shared with the log that owns this one. */
+  /** Shared with the UnifiedLog that owns this log. */
   readonly health: LogHealth;
   readonly cleaning: LogCleaning;
-  /** The directory was just made with its `partition.metadata`; the entry above is not durable yet. */
+  /**
+   * Whether the directory and its `partition.metadata` were just created, so that its entry in the parent directory is
+   * not yet durable.
+   */
   readonly isNew: boolean;
 }
 
-/** Where the log ended when a flush began. */
+/** The end of the log at the time a flush started. */
 export interface FlushMark {
   readonly endOffset: number;
   readonly truncations: number;
@@ -49,10 +52,13 @@ export class LocalLog {
   #active: LogSegment;
   #logEndOffset: number;
   #recoveryPoint: number;
-  /** Files were made or renamed since the directory was last synced. */
+  /** Whether files were created or renamed since the directory was last synced. */
   #hasNewNames: boolean;
   #isNew: boolean;
-  /** Appended, truncated or rebuilt since it was opened: a clean end has to sync the indexes. */
+  /**
+   * Whether the log was appended to, truncated or rebuilt since it was opened, in which case a clean close must sync
+   * the indexes.
+   */
   #hasChanged: boolean;
   #truncations = 0;
 
@@ -71,7 +77,7 @@ export class LocalLog {
     this.#isNew = options.isNew;
   }
 
-  /** The partition's own directory. */
+  /** The partition directory. */
   get path(): string {
     return this.#path;
   }
@@ -92,12 +98,12 @@ export class LocalLog {
     return this.#recoveryPoint;
   }
 
-  /** Nothing has been written or renamed since the last sync. */
+  /** Whether everything that was written or renamed has been synced. */
   get isDurable(): boolean {
     return this.#recoveryPoint >= this.#logEndOffset && !this.#hasNewNames;
   }
 
-  /** Writes whole batches, whose offsets are final, behind the last one. */
+  /** Appends complete batches whose offsets are already assigned. */
   append(parts: readonly Buffer[], nextOffset: number): void {
     const baseOffset = baseOffsetAt(parts[0] as Buffer, 0);
     this.#health.assert(
@@ -110,7 +116,7 @@ export class LocalLog {
     this.#logEndOffset = nextOffset;
   }
 
-  /** From the batch that holds `startOffset` on; the offset lies within the log. */
+  /** Reads from the batch that contains `startOffset`, which must be within the log. */
   read(startOffset: number, maxBytes: number, options: ReadOptions): FetchSlice {
     return sliceSegments(this, startOffset, maxBytes, options);
   }
@@ -119,7 +125,7 @@ export class LocalLog {
     return this.#active.shouldRoll(limits, incoming, this.#context.clock.nowMs());
   }
 
-  /** Begins a new active segment; the one before it was sealed. */
+  /** Starts a new active segment. The previous one must have been sealed. */
   startSegment(baseOffset: number): void {
     this.#health.assert(baseOffset >= this.#logEndOffset, 'a segment begins at or behind the log end offset');
     this.#health.assert(baseOffset > (this.#segments.at(-1)?.baseOffset ?? -1), 'segments ascend');
@@ -129,10 +135,13 @@ export class LocalLog {
     this.#hasChanged = true;
   }
 
-  /** Drops every batch that reaches `offset` or lies behind it; the log may then end before `offset`, where a batch began. */
+  /**
+   * Removes every batch that contains `offset` or a later offset. The log may then end before `offset`, at a batch
+   * boundary.
+   */
   truncateTo(offset: number): void {
     const last = floorSegment(this.#segments, offset);
-    // Damage may hide the place, which is told while the log is still whole.
+    // Corruption may make the offset impossible to locate. Report that before anything is removed.
     const segment = this.#segments[last] as LogSegment;
     if (offset > segment.baseOffset) segment.locate(offset);
     this.#discardFrom(last + 1);
@@ -149,7 +158,10 @@ export class LocalLog {
     this.#afterTruncation();
   }
 
-  /** Takes the oldest segments out of the log; their files go after `file.delete.delay.ms`. Returns where the log begins now. */
+  /**
+   * Removes the oldest segments from the log; their files are deleted after `file.delete.delay.ms`. Returns the base
+   * offset of the first remaining segment.
+   */
   deleteOldest(count: number): number {
     this.#health.assert(count < this.#segments.length, 'a log always has a segment to append to');
     const doomed = this.#segments.splice(0, count);
@@ -158,7 +170,7 @@ export class LocalLog {
     return (this.#segments[0] as LogSegment).baseOffset;
   }
 
-  /** Puts a cleaned segment into the place of those from `index` on that it was made of. */
+  /** Replaces the segments starting at `index` with the cleaned segment built from them. */
   replaceSegments(index: number, cleaned: CleanedSegment): void {
     this.#health.assert(index + cleaned.count < this.#segments.length, 'the active segment is not cleaned');
     const replaced = this.#segments.slice(index, index + cleaned.count);
@@ -168,17 +180,20 @@ export class LocalLog {
     this.#hasChanged = true;
   }
 
-  /** Taken before a flush does anything that waits. */
+  /** Must be called before a flush first awaits anything. */
   flushMark(endOffset: number): FlushMark {
     return { endOffset, truncations: this.#truncations };
   }
 
-  /** Writes what the indexes of rolled segments still hold in memory. A full disk may refuse it, and it is tried again. */
+  /** Writes the buffered index entries of rolled segments. This may fail on a full disk and can be retried. */
   sealUnflushed(): void {
     for (const segment of this.#unflushedSegments().slice(0, -1)) segment.seal();
   }
 
-  /** Moves the recovery point to the mark. Records that a failed fsync has refused are lost: it is not tried again. */
+  /**
+   * Syncs the log and advances the recovery point to the mark. After a failed fsync the data may be lost, so it is
+   * never retried.
+   */
   async sync(mark: FlushMark): Promise<void> {
     const hasNewNames = this.#hasNewNames;
     this.#hasNewNames = false;
@@ -189,13 +204,13 @@ export class LocalLog {
       this.#hasNewNames ||= hasNewNames;
       throw error;
     }
-    // What was written behind a truncation has not been synced.
+    // Data written after a concurrent truncation has not been synced.
     if (this.#health.closed || mark.truncations !== this.#truncations) return;
     this.#health.assert(mark.endOffset <= this.#logEndOffset, 'the recovery point lies within the log');
     this.#recoveryPoint = Math.max(this.#recoveryPoint, mark.endOffset);
   }
 
-  /** For a clean end: the next start trusts the active segment's indexes, so they are synced too. */
+  /** Syncs the active segment's indexes for a clean shutdown, because the next start-up trusts them. */
   async syncIndexes(): Promise<void> {
     if (!this.#hasChanged) return;
     await this.#active.sync(true);
@@ -209,7 +224,7 @@ export class LocalLog {
   rename(path: string): void {
     this.#context.files.renameSync(this.#path, path);
     this.#path = path;
-    // Slices that are on their way into an answer still find their files.
+    // Update the paths, so that slices in pending responses can still be read.
     for (const segment of this.#segments) segment.moved(path);
   }
 
@@ -224,26 +239,27 @@ export class LocalLog {
   #afterTruncation(): void {
     this.#truncations++;
     this.#cleaning.truncated(this.#logEndOffset);
-    // The cut has to reach the disk before anything behind it counts: a crash would bring back what was cut off.
+    // The truncation must be synced before later appends count as durable, or a crash could bring the truncated data
+    // back.
     this.#recoveryPoint = Math.min(this.#recoveryPoint, this.#active.baseOffset);
   }
 
-  /** Older segments first, with their indexes; the last one's are rebuilt after a crash. */
+  /** Syncs the older segments first, with their indexes. The active segment's indexes are rebuilt after a crash. */
   async #syncSegments(): Promise<void> {
     const active = this.#active;
     for (const segment of this.#unflushedSegments()) {
       try {
         if (!segment.isDiscarded && !this.#health.closed) await segment.sync(segment !== active);
       } catch (error) {
-        // Retention or truncation may have taken the segment meanwhile.
+        // Retention or truncation may have removed the segment in the meantime.
         if (!segment.isDiscarded) throw error;
       }
     }
   }
 
   /**
-   * From the last one below the recovery point on: it may have been the active segment when it was synced, without its
-   * indexes.
+   * Starts with the last segment below the recovery point, which may have been synced without its indexes while it was
+   * active.
    */
   #unflushedSegments(): LogSegment[] {
     return this.#segments.slice(floorSegment(this.#segments, this.#recoveryPoint - 1));

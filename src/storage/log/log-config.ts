@@ -1,6 +1,6 @@
 /**
- * What a partition log needs to know of a topic's settings: plain values in their units, already merged from the
- * broker's defaults and the topic's overrides. Storage never reads broker configuration itself.
+ * The topic settings that a partition log needs, as plain values already merged from the broker's defaults and the
+ * topic's overrides. Storage code never reads the broker configuration directly.
  */
 export interface CleanupPolicy {
   readonly delete: boolean;
@@ -13,9 +13,9 @@ export interface LogConfig {
   readonly segmentJitterMs: number;
   readonly segmentIndexBytes: number;
   readonly indexIntervalBytes: number;
-  /** -1: without limit. */
+  /** -1 means unlimited. */
   readonly retentionMs: number;
-  /** -1: without limit. */
+  /** -1 means unlimited. */
   readonly retentionBytes: number;
   readonly cleanupPolicy: CleanupPolicy;
   /** How long tombstones stay in a compacted log. */
@@ -34,7 +34,7 @@ export interface LogConfig {
   readonly preallocate: boolean;
 }
 
-/** Kafka's Long.MAX_VALUE stands for "never" in its settings; every number as large means the same here. */
+/** Kafka's settings use Long.MAX_VALUE for "never". Here, any value at least this large means the same. */
 export const NEVER_MS = Number.MAX_SAFE_INTEGER;
 
 export const DEFAULT_LOG_CONFIG: LogConfig = {

@@ -1,4 +1,4 @@
-/** What the logs of one directory share: access to files, time and logging, and callbacks of the LogManager. */
+/** What the logs of one directory share: access to files, time and logging, and the LogManager's callbacks. */
 import type { AssertionFailure } from '../../base/assert.ts';
 import type { Histogram } from '../../base/histogram.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -14,35 +14,41 @@ export interface LogContext {
   readonly random: Random;
   readonly logger: Logger;
   readonly producerIdExpirationMs: number;
-  /** `transaction.partition.verification.enable`; true when left out. */
+  /** `transaction.partition.verification.enable`. Defaults to true. */
   readonly verifiesTransactions?: boolean;
   /** Measures how long flushes take. */
   readonly flushTimes?: Histogram;
-  /** Checks the disk's free space before records are written; absent where no space is reserved. */
+  /** Checks free disk space before records are written. Absent if no space is reserved. */
   readonly space?: SpaceGuard;
-  /** The directory, outside of every log directory, for whole batches that recovery has to drop. Null deletes them. */
+  /**
+   * A directory outside of all log directories, for valid batches that recovery has to remove. If null, they are
+   * deleted.
+   */
   readonly recoveredDirectory: string | null;
-  /** An append was refused because the disk is full. */
+  /** Called when an append is rejected because the disk is full. */
   onFullDisk?(): void;
-  /** The disk under a log has failed: its directory has to go offline. */
+  /** Called when a log's disk has failed and its directory must go offline. */
   onStorageFailure(message: string, cause: unknown): void;
-  /** An invariant of a log does not hold: the log takes no more calls, and the node has to stop. */
+  /** Called when a log's invariant is violated. The log rejects all further calls, and the node must stop. */
   onBug(failure: AssertionFailure): void;
 }
 
-/** Errors that a full disk gives: they pass when there is space again, so the directory stays online. */
+/** Reports whether an error means that the disk is full. That is temporary, so the directory stays online. */
 export function isOutOfSpace(error: unknown): boolean {
   const { code, cause } = (error ?? {}) as { code?: unknown; cause?: unknown };
   return code === 'ENOSPC' || code === 'EDQUOT' || (cause !== undefined && isOutOfSpace(cause));
 }
 
-/** True for errors of the system (with an errno code), false for bugs, which Node's own codes tell of, and for answers. */
+/** Returns true for system errors (with an errno code), and false for bugs (Node's `ERR_` codes) and KafkaErrors. */
 export function isDiskError(error: unknown): boolean {
   const code = (error as { code?: unknown } | null)?.code;
   return typeof code === 'string' && !code.startsWith('ERR_');
 }
 
-/** For a log that is made: other errors of the system, such as a name that is too long, may concern it alone. */
+/**
+ * Reports whether an error while creating a log means that the disk has failed. Other system errors, such as a name
+ * that is too long, may affect only that log.
+ */
 export function hasDiskFailed(error: unknown): boolean {
   const code = (error as { code?: unknown } | null)?.code;
   return code === 'EIO' || code === 'EROFS';

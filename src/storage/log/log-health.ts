@@ -1,7 +1,7 @@
 /**
- * Whether a log still works, and what its failures mean: a full disk passes, so only that call is refused; whatever else
- * the system says of a file takes the log out of service, and its directory with it. A failed assert is no fault of the disk:
- * the log takes no more calls, its files stay as they are, and the node stops.
+ * Tracks whether a log is usable, and classifies its failures. A full disk is temporary, so only the current call
+ * fails. Any other file system error takes the log and its directory offline. A failed assertion is not a disk failure:
+ * the log rejects further calls, its files are left untouched, and the node stops.
  */
 import { AssertionFailure } from '../../base/assert.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -10,10 +10,10 @@ import { CutBackError } from '../segment/log-segment.ts';
 import { isDiskError, isOutOfSpace, type LogContext } from './log-context.ts';
 
 export class LogHealth {
-  /** Why the log takes no more calls, if so. */
+  /** The reason why the log is offline, or null. */
   failure: string | null = null;
   closed = false;
-  /** An append was refused because the disk is full, and none has succeeded since. */
+  /** Whether an append was rejected because the disk is full, and none has succeeded since. */
   lacksSpace = false;
   readonly #context: LogContext;
   readonly #name: string;
@@ -37,7 +37,7 @@ export class LogHealth {
     this.#context.onStorageFailure(text, cause);
   }
 
-  /** Throws while the rest of the disk is kept for metadata. */
+  /** Throws if the remaining disk space is reserved for metadata. */
   admit(bytes: number): void {
     try {
       this.#context.space?.admit(bytes);
@@ -47,12 +47,12 @@ export class LogHealth {
     }
   }
 
-  /** For invariants of the log as a whole. */
+  /** Asserts an invariant of the whole log. */
   assert(condition: boolean, message: string): void {
     if (!condition) throw this.noted(new AssertionFailure(`${this.#name}: ${message}`));
   }
 
-  /** Passes the error on. When that is a failed assert, the log is out of service first, so that no later call writes. */
+  /** Returns the error. If it is a failed assertion, first takes the log offline so that no later call writes to it. */
   noted(error: unknown): unknown {
     if (error instanceof AssertionFailure && this.failure === null) {
       this.failure = error.message;
@@ -72,7 +72,7 @@ export class LogHealth {
     }
   }
 
-  /** Changes of files that must not stop half way: when the disk fails in one, the log is done. */
+  /** Runs a file change that must not be left half done. Any disk error takes the log offline. */
   changing<T>(what: string, change: () => T): T {
     this.check();
     try {
@@ -83,7 +83,7 @@ export class LogHealth {
     }
   }
 
-  /** For work that can wait: false when the disk is full. */
+  /** Runs work that can be postponed. Returns false if the disk is full. */
   hadSpace(work: () => void): boolean {
     try {
       work();
@@ -94,7 +94,10 @@ export class LogHealth {
     }
   }
 
-  /** What to throw for work that writes nothing that the log depends on: it may be tried again when there is space. */
+  /**
+   * Returns the error to throw for a failed write that the log does not depend on. It can be retried once there is
+   * space.
+   */
   changeError(what: string, error: unknown): unknown {
     if (error instanceof KafkaError || error instanceof AssertionFailure) return this.noted(error);
     const text = `Error while ${what} in dir ${this.#directory()}`;
@@ -103,7 +106,7 @@ export class LogHealth {
     return new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, text, { cause: error });
   }
 
-  /** What to throw for an append that failed; the log's end is where it was. */
+  /** Returns the error to throw for a failed append. The log end offset is unchanged. */
   appendError(error: unknown): unknown {
     const text = `Error while appending records to ${this.#name} in dir ${this.#directory()}`;
     const cause = error instanceof KafkaError || error instanceof CutBackError ? error.cause : error;

@@ -1,6 +1,6 @@
 /**
- * Decides which segments of a log may be deleted. Like Kafka's, the decision is pure and uses only the log's own
- * figures.
+ * Decides which segments of a log can be deleted, by Kafka's rules. The decision is pure and uses only the log's own
+ * state.
  */
 import { offsetName } from '../file-names.ts';
 import type { LogConfig } from './log-config.ts';
@@ -28,8 +28,8 @@ export interface RetentionPlan {
 }
 
 /**
- * Only segments that lie wholly below the high watermark are deleted, and by time or size only where the cleanup policy
- * includes deletion.
+ * Only segments entirely below the high watermark are deleted. Time and size limits apply only if the cleanup policy
+ * includes delete.
  */
 export function planRetention(log: RetentionLog, nowMs: number): RetentionPlan {
   const { config, segments } = log;

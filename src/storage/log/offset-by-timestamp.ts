@@ -1,4 +1,4 @@
-/** ListOffsets by time: the time index narrows the search to a few kilobytes, whose records are then looked at. */
+/** ListOffsets by timestamp. The time index narrows the search to a few kilobytes, whose records are then scanned. */
 import { lastOffsetAt, maxTimestampAt, recordCountAt } from '../../protocol/batch/batch.ts';
 import { forEachRecord } from '../../protocol/batch/record.ts';
 import { walkBatches, walkHeaders } from '../segment/batch-scan.ts';
@@ -14,7 +14,7 @@ interface SearchScope {
   readonly logStartOffset: number;
 }
 
-/** The first record at or behind the log start offset whose timestamp is at least `timestamp`. */
+/** Returns the first record at or after the log start offset whose timestamp is at least `timestamp`. */
 export function findOffsetByTimestamp(scope: SearchScope, timestamp: number): TimestampedOffset | null {
   const first = scope.segments.findIndex((s) => s.size > 0 && s.maxTimestamp.timestamp >= timestamp);
   if (first < 0) return null;
@@ -26,7 +26,7 @@ export function findOffsetByTimestamp(scope: SearchScope, timestamp: number): Ti
   return null;
 }
 
-/** The earliest record that has the latest timestamp of the log. */
+/** Returns the first record with the log's largest timestamp. */
 export function findOffsetOfMaxTimestamp(scope: SearchScope): TimestampedOffset | null {
   const byTimestamp = scope.segments
     .filter(({ size }) => size > 0)
@@ -41,7 +41,10 @@ export function findOffsetOfMaxTimestamp(scope: SearchScope): TimestampedOffset 
   return found;
 }
 
-/** The cleaner may have left of the latest record only its batch. Then it is another one. */
+/**
+ * The cleaner may have emptied the batch with the largest timestamp. Finds the largest timestamp among the remaining
+ * records.
+ */
 function latestLeft(segment: LogSegment, fromOffset: number): TimestampedOffset | null {
   let latest = -1;
   walkHeaders(segment.log.get(), 0, segment.size, (bytes, at) => {

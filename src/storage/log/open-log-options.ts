@@ -1,24 +1,24 @@
-/** What is known of a log before its directory is read. */
+/** The information about a log that is known before its directory is read. */
 import type { Uuid } from '../../base/uuid.ts';
 import type { LogConfig } from './log-config.ts';
 
 export interface OpenLogOptions {
-  /** The partition's own directory; it is made when absent. */
+  /** The partition directory, which is created if it is missing. */
   readonly path: string;
-  /** Id of the log directory that it lies in. */
+  /** The id of the log directory that contains the partition. */
   readonly directoryId?: Uuid;
   readonly topic: string;
   readonly partition: number;
-  /** Null for a log that was found on the disk: any topic id in `partition.metadata` is accepted. */
+  /** Null for a log found on disk, in which case any topic id in `partition.metadata` is accepted. */
   readonly topicId: Uuid | null;
   readonly config: LogConfig;
-  /** The last stop was clean: indexes and snapshots are believed. */
+  /** Whether the last shutdown was clean, in which case indexes and snapshots are trusted. */
   readonly clean: boolean;
-  /** Offsets below are known to be on the disk. */
+  /** Everything below this offset is known to be durable. */
   readonly recoveryPoint: number;
-  /** From the checkpoint; 0 when there is none. */
+  /** The checkpointed log start offset, or 0 if there is none. */
   readonly logStartOffset: number;
   readonly highWatermark?: number | undefined;
-  /** What comes before its first segment is known elsewhere. */
+  /** If true, the records before the first segment are tracked elsewhere, so their absence is not a gap. */
   readonly startsAnywhere?: boolean;
 }

@@ -1,6 +1,6 @@
 /**
- * `partition.metadata`: the topic id that a partition's directory belongs to. Kafka treats a directory without it as
- * stray.
+ * `partition.metadata` holds the id of the topic that a partition directory belongs to. Kafka treats a directory
+ * without it as stray.
  */
 import { join } from 'node:path';
 import { isUuid, type Uuid, ZERO_UUID } from '../../base/uuid.ts';
@@ -15,7 +15,7 @@ export class CorruptPartitionMetadataError extends Error {
   override readonly name = 'CorruptPartitionMetadataError';
 }
 
-/** Null when the file is absent or empty, or, unless the last stop was `clean`, when it was not written to its end. */
+/** Returns null if the file is missing or empty or, after an unclean shutdown, only partly written. */
 export function readPartitionMetadata(files: Files, path: string, clean = true): Uuid | null {
   let text: string;
   try {
@@ -34,7 +34,7 @@ export function readPartitionMetadata(files: Files, path: string, clean = true):
   return match[2] as string;
 }
 
-/** The topic that a partition's directory names as its own. Null when it names none, or what it says cannot be read as one. */
+/** Returns the topic id stored in a partition directory, or null if it is missing or unparsable. */
 export function topicIdOfDirectory(files: Files, directory: string): Uuid | null {
   try {
     return readPartitionMetadata(files, join(directory, PARTITION_METADATA));
@@ -44,7 +44,7 @@ export function topicIdOfDirectory(files: Files, directory: string): Uuid | null
   }
 }
 
-/** A power cut may leave the file only partly on the disk; bytes that were never written read as zeros. */
+/** A power failure may leave the file partly written, with zeros in place of the missing bytes. */
 function isTorn(text: string): boolean {
   const whole = encodePartitionMetadata(ZERO_UUID);
   const head = whole.slice(0, -ZERO_UUID.length);

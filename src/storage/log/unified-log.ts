@@ -1,9 +1,9 @@
 /**
- * The log of one partition (Kafka's UnifiedLog): the files of a LocalLog together with what their records mean: leader epochs,
- * producer state, where readers may begin and end.
+ * The log of one partition (Kafka's UnifiedLog): a LocalLog plus the state derived from its records, namely leader
+ * epochs, producer state and the offsets that bound reads.
  *
- * Invariants: logStartOffset <= highWatermark <= logEndOffset; epochs move only when a whole batch is in the file, and producer
- * state goes back with batches that were held and then refused. Everything but flush and close is synchronous.
+ * Invariants: logStartOffset <= highWatermark <= logEndOffset; epochs advance only after a complete batch is in the
+ * file; producer state is rolled back if a write batch fails. All methods except flush and close are synchronous.
  */
 import { dirname, join } from 'node:path';
 import { MIGRATING_DIR, type Uuid, ZERO_UUID } from '../../base/uuid.ts';
@@ -44,14 +44,19 @@ import type { OpenLogOptions } from './open-log-options.ts';
 export interface AppendResult {
   readonly baseOffset: number;
   readonly lastOffset: number;
-  /** With LogAppendTime the time that the batch carries, else -1. */
+  /** The batch's timestamp under LogAppendTime; otherwise -1. */
   readonly logAppendTimeMs: number;
   readonly logStartOffset: number;
-  /** The batch had been appended before: nothing was written, the offsets are the earlier ones. */
+  /** True if the batch was already in the log. Nothing was written, and the offsets are those of the original. */
   readonly duplicate: boolean;
-  /** Set when `flush.messages` asks for it: the batch must not count as appended here before this resolves. */
+  /**
+   * Set if `flush.messages` requires a flush. The batch does not count as appended on this node until this resolves.
+   */
   readonly durable: Promise<void> | null;
-  /** Set where the batch is held: it counts once `writeHeld` was called, unless an error stands there then. */
+  /**
+   * The write batch that the batch was added to, if any. The append succeeds only if it has no error after
+   * `writePending`.
+   */
   readonly held: HeldGroup | null;
 }
 
@@ -112,7 +117,7 @@ export class UnifiedLog {
     this.updateHighWatermark(options.highWatermark ?? loaded.logStartOffset);
   }
 
-  /** `topic-0`, as Kafka prints a partition. */
+  /** The partition's name as Kafka prints it, such as `topic-0`. */
   get name(): string {
     return `${this.topic}-${this.partition}`;
   }
@@ -122,7 +127,7 @@ export class UnifiedLog {
     return dirname(this.path);
   }
 
-  /** The partition's own directory. */
+  /** The partition directory. */
   get path(): string {
     return this.#local.path;
   }
@@ -144,15 +149,15 @@ export class UnifiedLog {
   }
 
   /**
-   * Where `read_committed` readers have to stop: at the first record of a transaction that is open, or whose marker is not
-   * replicated yet; else at the high watermark.
+   * The offset at which `read_committed` readers must stop: the first record of a transaction that is open or whose
+   * marker is not yet replicated, or else the high watermark.
    */
   get lastStableOffset(): number {
     const { firstUnstable } = this.#producers.transactions;
     return firstUnstable < this.#highWatermark ? Math.max(firstUnstable, this.#logStartOffset) : this.#highWatermark;
   }
 
-  /** Kept between log start and end. */
+  /** The value is clamped between the log start and end offsets. */
   set highWatermark(offset: number) {
     this.updateHighWatermark(offset);
   }
@@ -162,19 +167,19 @@ export class UnifiedLog {
   }
 
   /**
-   * The first offset at which records may be missing that other replicas have (see LoadedLog); null when there is no
-   * such gap, or once it was accepted.
+   * The first offset at which this replica may be missing records that other replicas have (see LoadedLog). Null if
+   * there is no gap or the gaps were accepted.
    */
   get gapAt(): number | null {
     return this.#gaps[0] ?? null;
   }
 
   /**
-   * Called when this replica leads, so that no other replica can fill the gaps: the log is accepted as it is.
+   * Accepts the log with its gaps. Called when this replica becomes the leader, so that no other replica can fill them.
    *
-   * Where every record is synced before it counts, records behind a gap at or above the high watermark were never
-   * acknowledged, and their producers send them again: they are truncated. A gap below the high watermark is older than
-   * the crash. Where Kafka's cleaner may have made the gap, nothing is missing.
+   * If every record is synced before it is acknowledged, records after a gap at or above the high watermark were never
+   * acknowledged and will be resent, so they are truncated. A gap below the high watermark predates the crash. In a
+   * compacted log the cleaner may have created the gap, so nothing is truncated.
    */
   acceptGaps(): void {
     const { flushMessages, cleanupPolicy } = this.config;
@@ -184,8 +189,8 @@ export class UnifiedLog {
   }
 
   /**
-   * The leader has nothing from the first gap up to `offset`. When that reaches the next segment, nothing is missing there: the gap is
-   * forgotten, and the answer is true.
+   * Called when the leader also has no records between the first gap and `offset`. If that range reaches the next
+   * segment, nothing is missing: forgets the gap and returns true.
    */
   closeGap(offset: number): boolean {
     const [gapAt, ...others] = this.#gaps;
@@ -211,12 +216,12 @@ export class UnifiedLog {
     return this.#local.segments;
   }
 
-  /** Monotonic: the wall clock may be set back, and no flush may wait for that. */
+  /** The time of the last flush. It is monotonic, so that setting the wall clock back cannot delay a flush. */
   get lastFlushedMs(): number {
     return this.#flushes.lastMs;
   }
 
-  /** Whether the log still works, and has space. */
+  /** Whether the log is online and has disk space. */
   get health(): Pick<LogHealth, 'failure' | 'lacksSpace'> {
     return this.#health;
   }
@@ -231,7 +236,7 @@ export class UnifiedLog {
     this.#local.config = config;
   }
 
-  /** Sets the high watermark, kept between log start and end. Returns what it is now. */
+  /** Sets the high watermark, clamped between the log start and end offsets, and returns the new value. */
   updateHighWatermark(offset: number): number {
     this.#health.assert(this.#logStartOffset <= this.logEndOffset, 'a log starts before it ends');
     this.#highWatermark = Math.min(Math.max(offset, this.#logStartOffset), this.logEndOffset);
@@ -240,22 +245,26 @@ export class UnifiedLog {
     return this.#highWatermark;
   }
 
-  /** Returns true when the high watermark rose. */
+  /** Returns true if the high watermark advanced. */
   maybeIncrementHighWatermark(offset: number): boolean {
     const before = this.#highWatermark;
     return offset > before && this.updateHighWatermark(offset) > before;
   }
 
-  /** This replica leads from now on: its epoch begins at the log end, even without a record. */
+  /**
+   * Called when this replica becomes the leader. Its epoch starts at the log end offset, even before any record is
+   * written.
+   */
   assignEpochStartOffset(leaderEpoch: number, startOffset = this.logEndOffset): void {
     this.#health.assert(this.#held.isEmpty, 'an epoch begins behind all batches of the one before');
     if (leaderEpoch > this.#epochs.latestEpoch) this.#epochs.assign(leaderEpoch, startOffset);
   }
 
   /**
-   * Appends batches as the leader. They were validated and, where the topic wants it, stamped with the time; offsets and
-   * epoch are patched into `bytes`. An idempotent producer's batch comes alone. Throws a KafkaError and leaves the log
-   * as it was. With `mayHold` a batch may be kept until `writeHeld`, and its bytes are borrowed for as long.
+   * Appends batches as the leader. They must already be validated and, under LogAppendTime, timestamped; offsets and
+   * the epoch are written into `bytes`. An idempotent producer's batch must be appended on its own. On error, throws a
+   * KafkaError and leaves the log unchanged. With `mayDefer`, the batch may join a write batch, and its bytes are then
+   * borrowed until `writePending`.
    */
   appendAsLeader(
     bytes: Buffer,
@@ -267,7 +276,8 @@ export class UnifiedLog {
     checkBatchSizes(bytes, this.config, this.name);
     const isHeld = mayHold && leaderEpoch === this.latestEpoch && this.#held.accepts(bytes);
     if (!isHeld) {
-      // The producers are asked behind that: what is refused here takes them back, and may end the log.
+      // Write pending batches before validating the producer: a failed write rolls back producer state and may take the
+      // log offline.
       this.writeHeld();
       this.#health.check();
     }
@@ -285,14 +295,14 @@ export class UnifiedLog {
     return this.#result(baseOffset, next - 1, maxTimestampAt(bytes, 0), { held });
   }
 
-  /** Writes all batches that are held. */
+  /** Writes the pending write batch, if any. */
   writeHeld(): void {
     this.#held.write();
   }
 
   /**
-   * Appends batches whose offsets and epochs a leader has set: as a follower, or as a log that its owner numbers itself.
-   * A torn batch at the end is left out. Null when there is no whole batch.
+   * Appends batches whose offsets and epochs are already assigned, by the leader or by the log's owner. A partial batch
+   * at the end is ignored. Returns null if there is no complete batch.
    */
   appendAsFollower(bytes: Buffer): AppendResult | null {
     this.writeHeld();
@@ -306,7 +316,7 @@ export class UnifiedLog {
   }
 
   /**
-   * The bytes from the batch that holds `startOffset` on, cut at maxBytes and at maxOffset as Kafka cuts them. Throws
+   * Reads from the batch that contains `startOffset`, limited by maxBytes and maxOffset as in Kafka. Throws
    * OFFSET_OUT_OF_RANGE, CORRUPT_MESSAGE or KAFKA_STORAGE_ERROR.
    */
   read(startOffset: number, maxBytes: number, options: ReadOptions): FetchSlice {
@@ -322,8 +332,8 @@ export class UnifiedLog {
   }
 
   /**
-   * The aborted transactions that have records in [fromOffset, upToOffset), and perhaps some that lie close behind:
-   * `read_committed` readers leave their records out.
+   * Returns the aborted transactions with records in [fromOffset, upToOffset), and possibly some just after that range.
+   * `read_committed` readers skip their records.
    */
   abortedTransactions(fromOffset: number, upToOffset: number): readonly AbortedTransaction[] {
     const found: AbortedTransaction[] = [];
@@ -331,12 +341,15 @@ export class UnifiedLog {
     return found;
   }
 
-  /** ListOffsets by time: the first record at or behind the log start that is not earlier than `timestamp`. */
+  /**
+   * ListOffsets by timestamp: returns the first record at or after the log start offset whose timestamp is at least
+   * `timestamp`.
+   */
   offsetForTimestamp(timestamp: number): TimestampedOffset | null {
     return this.#health.reading(() => findOffsetByTimestamp(this, timestamp));
   }
 
-  /** ListOffsets MAX_TIMESTAMP: the earliest record that has the latest timestamp; null for an empty log. */
+  /** ListOffsets with MAX_TIMESTAMP: returns the first record with the largest timestamp, or null for an empty log. */
   offsetOfMaxTimestamp(): TimestampedOffset | null {
     return this.#health.reading(() => findOffsetOfMaxTimestamp(this));
   }
@@ -345,7 +358,10 @@ export class UnifiedLog {
     return this.#epochs.endOffsetFor(epoch, this.logEndOffset);
   }
 
-  /** Moves the log start offset up (DeleteRecords, or a follower following). Files go with the next retention. */
+  /**
+   * Advances the log start offset, for DeleteRecords or to follow the leader. The files are deleted by the next
+   * retention run.
+   */
   deleteRecordsBefore(offset: number, reason = 'client delete records request'): number {
     if (offset > this.#highWatermark) {
       throw new KafkaError(
@@ -362,14 +378,15 @@ export class UnifiedLog {
   }
 
   /**
-   * Drops everything from `offset` on. True when records went. When that went below the recovery point, its checkpoint
-   * has to be written before more is appended: recovery believes what lies below it.
+   * Removes everything from `offset` onwards, and returns true if records were removed. After a truncation below the
+   * recovery point, the checkpoint must be written before the next append, because recovery trusts everything below the
+   * recovery point.
    */
   truncateTo(offset: number): boolean {
     this.writeHeld();
     this.#health.check();
     if (offset >= this.logEndOffset) {
-      // The epochs may still contradict the leader's at the very end.
+      // The epochs at the very end of the log may still conflict with the leader's.
       this.#epochs.truncateFromEnd(offset);
       return false;
     }
@@ -386,7 +403,7 @@ export class UnifiedLog {
     return true;
   }
 
-  /** Empties the log; it goes on at `offset`. */
+  /** Empties the log and restarts it at `offset`. */
   truncateFullyAndStartAt(offset: number): void {
     this.writeHeld();
     this.#health.check();
@@ -401,13 +418,13 @@ export class UnifiedLog {
     });
   }
 
-  /** Deletes segments that retention or the log start offset has released. Returns how many. */
+  /** Deletes the segments that are past retention or below the log start offset, and returns their number. */
   deleteOldSegments(): number {
     this.writeHeld();
     if (this.#health.closed || this.#health.failure !== null) return 0;
     return this.#health.changing(`deleting old segments of ${this.name}`, () => {
       const plan = planRetention(this, this.#context.clock.nowMs());
-      // The log always has a segment to append to: without space for a new one it keeps the last that it has.
+      // The log must always have an active segment. Without space for a new one, it keeps the last existing segment.
       const isShort = plan.count === this.segments.length && !this.#health.hadSpace(() => this.roll());
       const count = isShort ? plan.count - 1 : plan.count;
       if (count <= 0) return 0;
@@ -422,7 +439,7 @@ export class UnifiedLog {
     });
   }
 
-  /** Closes the active segment and begins a new one at the log end offset (or `atOffset`, behind a gap). */
+  /** Seals the active segment and starts a new one at the log end offset, or at `atOffset` after a gap. */
   roll(atOffset = this.logEndOffset): void {
     this.#health.assert(this.#held.isEmpty, 'a segment is rolled behind all batches');
     const started = this.#context.clock.monotonicMs();
@@ -433,24 +450,24 @@ export class UnifiedLog {
     this.#local.startSegment(baseOffset);
     const took = Math.round(this.#context.clock.monotonicMs() - started);
     this.#context.logger.info(`Rolled new log segment of ${this.name} at offset ${baseOffset} in ${took} ms.`);
-    // The closed segment is synced in the background, so that recovery need not read it. A failure reports itself.
+    // Sync the sealed segment in the background, so that recovery need not read it. The flush reports its own failures.
     this.#context.timers.soon(() => {
       if (!this.#health.closed && this.#health.failure === null) this.flush().catch(() => {});
     });
   }
 
-  /** Resolves when everything appended before the call is on the disk. Shared among all who wait. */
+  /** Resolves when everything appended before the call is durable. Concurrent callers share one flush. */
   flush(): Promise<void> {
     this.writeHeld();
     return this.#flushes.flush();
   }
 
-  /** Flushes when `flush.messages` asks for it; otherwise null. */
+  /** Flushes if `flush.messages` requires it; otherwise returns null. */
   flushIfDue(): Promise<void> | null {
     return this.config.flushMessages <= this.logEndOffset - this.recoveryPoint ? this.flush() : null;
   }
 
-  /** Ends cleanly: exact indexes, producer snapshot and epochs, all of it on the disk. */
+  /** Closes the log cleanly, making its indexes, producer snapshot and epochs complete and durable. */
   async close(): Promise<void> {
     if (this.#health.closed) return;
     this.writeHeld();
@@ -468,19 +485,19 @@ export class UnifiedLog {
     }
   }
 
-  /** Closes all files as they are. */
+  /** Closes all files without flushing. */
   abandon(): void {
     this.#health.closed = true;
     this.#local.closeFiles();
   }
 
-  /** The log's directory goes offline: every later call is answered with an error. */
+  /** Called when the log's directory goes offline. Every later call throws. */
   markFailed(reason: string): void {
     this.#health.failure ??= reason;
     this.#local.closeFiles();
   }
 
-  /** Gives the log's directory another name, under which it goes on unless it was abandoned. */
+  /** Renames the partition directory. The log stays usable unless it was abandoned. */
   rename(path: string): void {
     this.#local.rename(path);
   }
@@ -510,13 +527,17 @@ export class UnifiedLog {
     if (baseOffsetAt(bytes, 0) < this.#local.activeSegment.baseOffset) this.#leaveGap();
     const maxTimestamp = latestTimestamp(bytes);
     if (!this.#local.shouldRoll({ batches: 1, bytes: bytes.length, maxTimestamp, maxOffset: lastOffset })) return;
-    // The leader's cleaner may have left nothing between the log end and the batch. A segment that began behind such a hole would
-    // look after a crash as if records had been lost before it. Only offsets that do not fit into four bytes demand that.
+    // The leader's cleaner may have removed everything between the log end and this batch. After a crash, a segment
+    // that started after such a gap would look like data loss. So skip the gap only if relative offsets would not fit
+    // into four bytes.
     const isNear = lastOffset - this.logEndOffset <= MAX_RELATIVE_OFFSET;
     this.roll(isNear ? this.logEndOffset : baseOffsetAt(bytes, 0));
   }
 
-  /** A segment was begun behind a gap, and a full disk refused its first records. These here belong before it. */
+  /**
+   * Removes an empty segment that was started after a gap and whose first append failed on a full disk. The incoming
+   * records belong before it.
+   */
   #leaveGap(): void {
     this.#local.truncateTo(this.logEndOffset);
     this.#rebuildProducers();
@@ -575,7 +596,8 @@ export class UnifiedLog {
     this.updateHighWatermark(this.#highWatermark);
   }
 
-  // The snapshot is not synced: its checksum detects a torn one, and then an older snapshot and the log are used.
+  // The snapshot is not synced. Its checksum detects a torn write, in which case an older snapshot and the log are
+  // used.
   #writeSnapshot(offset: number): void {
     const path = join(this.path, offsetName(offset) + SNAPSHOT_SUFFIX);
     this.#context.files.writeFileSync(path, encodeProducerSnapshot(this.#producers.entries(), this.#producers.size));

@@ -1,6 +1,6 @@
 /**
- * Finds the aborted transactions of segments in their records, where the index of a segment is lost or was never written.
- * A marker does not say where its transaction began: that follows from the batches before it.
+ * Rebuilds transaction indexes from the records, for segments whose index is lost or was never written. A marker does
+ * not record where its transaction began, so that is derived from the preceding batches.
  */
 import { isTransactionalAt } from '../../protocol/batch/batch.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -24,7 +24,10 @@ export function indexAborted(
   for (const _ of indexingAborted(context, segments, wanted));
 }
 
-/** For a log that was written without these indexes; the log must not be in use. Resolves once they are on the disk. */
+/**
+ * Indexes a log that was written without transaction indexes. The log must not be in use. Resolves once the indexes are
+ * durable.
+ */
 export async function indexWholeLog(
   context: LogContext,
   log: { readonly path: string; readonly segments: readonly LogSegment[] },
@@ -42,7 +45,7 @@ export async function indexWholeLog(
   await syncDirectory(files, log.path);
 }
 
-/** Replaces the transaction indexes of the wanted segments. The log must not change between the steps. */
+/** Rebuilds the transaction indexes of the `wanted` segments incrementally. The log must not change between steps. */
 export function* indexingAborted(
   context: LogContext,
   segments: readonly LogSegment[],
@@ -82,7 +85,7 @@ function* collecting(segment: LogSegment, producers: ProducerState, aborted: End
       position = walkProducers(segment.log.get(), position, segment.size, visit);
     } while (left === 0);
   } catch (error) {
-    // Damaged batches are reported to their readers, and what lies behind them cannot be read either.
+    // Corrupt batches are reported when they are read, and nothing after them is readable either.
     if (!(error instanceof KafkaError)) throw error;
   }
   producers.transactions.replicated(Number.MAX_SAFE_INTEGER);

@@ -1,9 +1,9 @@
 /**
- * The transactions of a partition that its readers must not see the end of yet: those without a marker, and those whose
- * marker lies above the high watermark. The first offset of all of them bounds what `read_committed` shows.
+ * A partition's unstable transactions: those without a marker, and those whose marker is above the high watermark.
+ * Their smallest first offset bounds what `read_committed` readers see.
  */
 
-/** Larger than every offset: nothing is unstable. */
+/** Larger than any offset, meaning that no transaction is unstable. */
 export const ALL_STABLE = Number.MAX_SAFE_INTEGER;
 
 interface Ended {
@@ -15,16 +15,19 @@ interface Ended {
 }
 
 export interface EndedTransaction extends Ended {
-  /** Where readers can go on once the marker is replicated: at the next open transaction, else behind the marker. */
+  /**
+   * The last stable offset once the marker is replicated: the start of the next open transaction, or else the offset
+   * after the marker.
+   */
   readonly lastStableOffset: number;
 }
 
 export class OpenTransactions {
-  /** Producer ids by first offset. Offsets ascend with the appends, and a Map keeps that order. */
+  /** Producer ids by first offset. Offsets ascend with each append, and a Map preserves insertion order. */
   readonly #ongoing = new Map<number, number>();
-  /** Ended above the high watermark, in the order of their markers. */
+  /** Transactions that ended above the high watermark, in marker order. */
   #unreplicated: EndedTransaction[] = [];
-  /** The first offset of all of them, or ALL_STABLE. */
+  /** The smallest first offset of an unstable transaction, or ALL_STABLE. */
   firstUnstable = ALL_STABLE;
 
   get hasUnreplicated(): boolean {
@@ -38,8 +41,8 @@ export class OpenTransactions {
   }
 
   /**
-   * The log ends at `endOffset` now, and the transactions without a marker are to be learned anew. Snapshots know nothing of
-   * markers that are not replicated, so those stay.
+   * Resets the state for a log that now ends at `endOffset`; open transactions must be replayed. Snapshots do not
+   * record unreplicated markers, so those are kept.
    */
   truncateTo(endOffset: number): void {
     this.#ongoing.clear();
@@ -47,7 +50,7 @@ export class OpenTransactions {
     this.#findFirst();
   }
 
-  /** Each transaction begins behind all that were begun before. */
+  /** `firstOffset` must be greater than that of every transaction begun earlier. */
   begin(producerId: number, firstOffset: number): void {
     this.#ongoing.set(firstOffset, producerId);
     if (firstOffset < this.firstUnstable) this.firstUnstable = firstOffset;
@@ -56,13 +59,13 @@ export class OpenTransactions {
   end(transaction: Ended): EndedTransaction {
     this.#ongoing.delete(transaction.firstOffset);
     const ended = { ...transaction, lastStableOffset: this.#firstOngoing(transaction.lastOffset + 1) };
-    // Markers that are learned anew behind a truncation are known already.
+    // A marker that is replayed after a truncation is already in the list.
     if (ended.lastOffset > this.#lastOffset(this.#unreplicated.length - 1)) this.#unreplicated.push(ended);
     else this.#findFirst();
     return ended;
   }
 
-  /** Markers below the high watermark are replicated, so that their transactions are over. */
+  /** Forgets the transactions whose markers are below the high watermark, because they are now stable. */
   replicated(highWatermark: number): void {
     let count = 0;
     while (count < this.#unreplicated.length && this.#lastOffset(count) < highWatermark) count++;

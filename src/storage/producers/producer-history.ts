@@ -1,10 +1,11 @@
 /**
- * A producer snapshot names only the last batch of each producer. Batches may stand before it whose answers never reached
- * their producer; sent again they must be known, not refused as out of order: its producer would take a new epoch and
- * write them twice. So the tail of the log before the snapshot is read for what the snapshot leaves out: at once after an
- * unclean stop, and after a clean one when a producer comes back with such a batch. (Kafka does neither.)
+ * Recovers the recent batches that a producer snapshot omits. A snapshot records only each producer's last batch, but
+ * the responses to earlier batches may never have reached the producer. If it resends them, they must be recognized as
+ * duplicates; rejecting them as out of order would make it bump its epoch and write them twice. So the tail of the log
+ * before the snapshot is scanned: immediately after an unclean shutdown, and on demand after a clean one. (Kafka does
+ * neither.)
  *
- * Only batches that lead up to the snapshot's own are taken, and state that nothing precedes is never made.
+ * Only batches that lead up to the snapshot's own batch are restored, and no producer that the snapshot lacks is added.
  */
 import { lastOffsetAt } from '../../protocol/batch/batch.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -13,10 +14,10 @@ import { CorruptIndexError } from '../segment/entry-file.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
 import { ProducerState } from './producer-state.ts';
 
-/** More than the batches that clients commonly have in flight. */
+/** More than clients commonly have in flight. */
 const TAIL_BYTES = 4 * 1024 * 1024;
 
-/** `producers` holds the state that a snapshot at `snapshotOffset` gave, and nothing later. */
+/** `producers` must hold exactly the state loaded from a snapshot at `snapshotOffset`. */
 export function deepenProducers(
   segments: readonly LogSegment[],
   snapshotOffset: number,
@@ -33,7 +34,7 @@ export function deepenProducers(
       });
     }
   } catch (error) {
-    // Damaged batches are reported to their readers. The snapshot's state holds without them.
+    // Corrupt batches are reported when they are read. The snapshot's state is valid without them.
     if (!(error instanceof KafkaError)) throw error;
     return;
   }
@@ -45,7 +46,7 @@ export function deepenProducers(
   }
 }
 
-/** The last TAIL_BYTES of the segments, or a little more: where to begin in each. */
+/** Returns the start position in each segment that covers at least the last TAIL_BYTES. */
 function tail(segments: readonly LogSegment[]): { readonly segment: LogSegment; readonly position: number }[] {
   const parts: { segment: LogSegment; position: number }[] = [];
   let left = TAIL_BYTES;
@@ -57,7 +58,7 @@ function tail(segments: readonly LogSegment[]): { readonly segment: LogSegment; 
   return parts;
 }
 
-/** A broken index tells nothing: then the whole segment is read. */
+/** If the index is corrupt, the whole segment is read. */
 function startOfTail(segment: LogSegment, position: number): number {
   if (position <= 0) return 0;
   try {
@@ -68,7 +69,7 @@ function startOfTail(segment: LogSegment, position: number): number {
   }
 }
 
-/** Where a batch begins that the index knows, not behind `position`. */
+/** Returns the position of the last indexed batch at or before `position`. */
 function batchAtOrBefore(segment: LogSegment, position: number): number {
   const index = segment.offsetIndex;
   let low = -1;

@@ -1,6 +1,6 @@
 /**
- * Brings the state of a log's producers to an offset: from the newest snapshot below it, and the batches between. Used when a
- * log is opened, after a truncation, and where the aborted transactions of a segment have to be found in its records.
+ * Rebuilds a log's producer state up to an offset, from the newest snapshot below it and the batches in between. Used
+ * when a log is opened, after a truncation, and when a segment's aborted transactions must be derived from its records.
  */
 import { dirname, join } from 'node:path';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -17,21 +17,21 @@ export interface ProducerScope {
   readonly segments: readonly LogSegment[];
   readonly logEndOffset: number;
   /**
-   * Producer snapshots above this offset, where the first gap begins, are ignored: they know batches that are lost, and
-   * would refuse them when their producers send them again.
+   * The offset of the first gap. Snapshots above it are ignored, because they include lost batches and would reject
+   * their retries.
    */
   readonly believed?: number;
-  /** The directory's names, when they were just read. */
+  /** The directory listing, if the caller has just read it. */
   readonly names?: readonly string[];
-  /** Without any snapshot there are no producers: nothing is scanned. */
+  /** If true and there is no snapshot, assume that there are no producers and skip the scan. */
   readonly assumeEmpty?: boolean;
 }
 
 /**
- * Loads the newest snapshot that is whole and not beyond the log end, and takes in the batches behind it. Snapshots
- * beyond the end go, and those that belong to no segment. So do those before the first one: the log was begun anew behind
- * records that it never had, and with them the markers of transactions that were open. Returns the offset of the newest
- * snapshot, or -1.
+ * Loads the newest valid snapshot that is not beyond the log end, and replays the batches after it. Deletes snapshots
+ * that are beyond the end or belong to no segment. Also deletes those before the first segment: the log was restarted
+ * after records that it never had, which may include the markers of transactions that were open. Returns the offset of
+ * the loaded snapshot, or -1.
  */
 export function reloadProducerState(context: LogContext, scope: ProducerScope, producers: ProducerState): number {
   const { files, clock, logger } = context;
@@ -62,7 +62,7 @@ export function reloadProducerState(context: LogContext, scope: ProducerScope, p
     }
   }
   if (from < 0 && scope.assumeEmpty === true && offsets.length === 0) return -1;
-  // Not at a start that reads nothing else; then the segments are those that the log has when a producer comes back.
+  // Defer the scan if start-up reads nothing else. It then runs on the segments that exist when a producer needs it.
   if (scope.assumeEmpty === true)
     producers.older = () => deepenProducers(scope.segments, Number.MAX_SAFE_INTEGER, producers);
   else if (from >= 0) deepenProducers(scope.segments, from, producers);
@@ -74,7 +74,7 @@ export function reloadProducerState(context: LogContext, scope: ProducerScope, p
   return from;
 }
 
-/** The producers as they were where a segment begins, with the transactions that were open there. Changes no file. */
+/** Returns the producer state at the start of a segment, including the transactions open there. Modifies no files. */
 export function producersBefore(
   context: LogContext,
   segments: readonly LogSegment[],
@@ -115,7 +115,7 @@ function replayProducers(
         return undefined;
       });
     } catch (error) {
-      // Damaged batches are reported to their readers. They must not keep the other segments from being served.
+      // Corrupt batches are reported when they are read. They must not prevent the other segments from being served.
       if (!(error instanceof KafkaError)) throw error;
     }
   }

@@ -1,7 +1,7 @@
 /**
- * `NNN.snapshot`: the producer state up to offset NNN (exclusive), as Kafka writes it: int16 version 1, CRC-32C of
- * everything behind it, then 46 bytes for each producer with its last batch. Straight byte code, because a node with
- * thousands of partitions writes one of them for each at a stop.
+ * `NNN.snapshot` holds the producer state before offset NNN, in Kafka's format: int16 version 1, a CRC-32C of
+ * everything after it, then 46 bytes per producer with its last batch. It is encoded by hand for speed, because a node
+ * writes one per partition at shutdown.
  */
 import { int16At, int32At, int64At, setInt16At, setInt32At, setInt64At } from '../../protocol/batch/batch.ts';
 import { crc32c } from '../../protocol/batch/crc32c.ts';

@@ -1,8 +1,8 @@
 /**
- * What a partition remembers of its idempotent producers: epoch, sequences and offsets of the last five batches, and the
- * open transaction. A batch seen before is answered with its earlier offsets; one out of order, of an older epoch or
- * outside of the transaction that it belongs to is refused. The state changes only after the batch is in the log
- * (`apply`), never while it is judged (`check`).
+ * A partition's state for its idempotent producers: the epoch, the sequence numbers and offsets of the last five
+ * batches, and the open transaction. A duplicate batch gets its original offsets. A batch that is out of order, from an
+ * older epoch or outside its transaction is rejected. `check` never changes the state; `apply` does, once the batch is
+ * in the log.
  */
 import { type AppendOrigin, CLIENT_ORIGIN, type VerificationGuard } from '../../protocol/batch/append-origin.ts';
 import {
@@ -28,23 +28,23 @@ import { TransactionVerifications } from './transaction-verifications.ts';
 const BATCHES_KEPT = 5;
 export const NO_OFFSET = -1;
 const LAST_PRODUCER_EPOCH = 0x7fff;
-/** As in Kafka, beyond the longest timeout that a transaction may have. */
+/** As in Kafka, a transaction is late this long after the maximum transaction timeout. */
 const LATE_AFTER_MS = 5 * 60 * 1000;
 
 export interface ProducerBatch {
   readonly lastSequence: number;
   readonly lastOffset: number;
-  /** Last offset minus first. */
+  /** The last offset minus the first offset. */
   readonly offsetDelta: number;
   readonly timestamp: number;
 }
 
-/** `batches` are the latest, oldest first, all of `epoch`. */
+/** `batches` holds the most recent batches of `epoch`, oldest first. */
 export interface ProducerEntry {
   readonly producerId: number;
   epoch: number;
   batches: ProducerBatch[];
-  /** Also moved by transaction markers, which carry no sequence. */
+  /** Also updated by transaction markers, which have no sequence number. */
   lastTimestamp: number;
   coordinatorEpoch: number;
   /** First offset of the open transaction, or -1. */
@@ -52,16 +52,14 @@ export interface ProducerEntry {
 }
 
 export class ProducerState {
-  /**
-   * Reads the batches that a snapshot left out. Set where that was postponed, and called when a producer needs them.
-   */
+  /** Loads the batches that the snapshot omitted. Set if that was deferred, and called when a producer needs them. */
   older: (() => void) | null = null;
   readonly transactions = new OpenTransactions();
   readonly #verifications: TransactionVerifications;
   readonly #entries = new Map<number, ProducerEntry>();
   readonly #partition: string;
 
-  /** `verifies`: whether a producer's first transactional batch needs a guard. */
+  /** `verifies` reports whether a producer's first transactional batch needs a verification guard. */
   constructor(partition: string, verifies: () => boolean = () => true) {
     this.#partition = partition;
     this.#verifications = new TransactionVerifications(partition, verifies);
@@ -75,13 +73,13 @@ export class ProducerState {
     return this.#entries.get(producerId);
   }
 
-  /** What is known of a producer now, for `putBack`. */
+  /** Returns a copy of a producer's current state, for `putBack`. */
   copyOf(producerId: number): ProducerEntry | undefined {
     const entry = this.#entries.get(producerId);
     return entry && { ...entry, batches: [...entry.batches] };
   }
 
-  /** Forgets the batches outside of transactions that were applied since `copyOf`: they are not in the log after all. */
+  /** Restores a state saved by `copyOf`, undoing non-transactional batches whose write failed. */
   putBack(producerId: number, entry: ProducerEntry | undefined): void {
     if (entry === undefined) this.#entries.delete(producerId);
     else this.#entries.set(producerId, entry);
@@ -91,13 +89,13 @@ export class ProducerState {
     return this.#entries.values();
   }
 
-  /** Everything is to be learned anew of a log that ends at `endOffset`. */
+  /** Clears the state so that it can be rebuilt for a log that ends at `endOffset`. */
   clear(endOffset: number): void {
     this.#entries.clear();
     this.transactions.truncateTo(endOffset);
   }
 
-  /** Takes over what a snapshot holds, in the order in which the open transactions began. */
+  /** Loads the entries of a snapshot, and registers their open transactions in offset order. */
   restore(entries: readonly ProducerEntry[]): void {
     for (const entry of entries) this.#entries.set(entry.producerId, entry);
     const open = entries.filter((entry) => entry.currentTxnFirstOffset !== NO_OFFSET);
@@ -112,8 +110,8 @@ export class ProducerState {
   }
 
   /**
-   * The oldest open transaction has had no record for so long that its coordinator should have aborted it: it hangs, and
-   * holds `read_committed` readers up.
+   * Reports whether the oldest open transaction has been idle for so long that its coordinator should have aborted it.
+   * Such a hanging transaction blocks `read_committed` readers.
    */
   hasLateTransaction(nowMs: number, maxTimeoutMs: number): boolean {
     const lastMs = this.#entries.get(this.transactions.oldestProducerId)?.lastTimestamp ?? 0;
@@ -121,10 +119,10 @@ export class ProducerState {
   }
 
   /**
-   * Called before a transactional batch is appended whose partition may be new to its transaction. Null when the
-   * transaction is open here already; else the coordinator has to confirm it before the guard may be used. Throws
-   * INVALID_PRODUCER_EPOCH. With `supportsEpochBump` (`transaction.version` 2) a producer without state begins at
-   * sequence 0.
+   * Called before appending a transactional batch whose partition may be new to its transaction. Returns null if the
+   * transaction is already open here; otherwise returns a guard, which may be used once the coordinator has confirmed
+   * the partition. Throws INVALID_PRODUCER_EPOCH. With `supportsEpochBump` (`transaction.version` 2), a producer
+   * without state must start at sequence 0.
    */
   startVerification(
     producerId: number,
@@ -138,8 +136,8 @@ export class ProducerState {
   }
 
   /**
-   * Judges a batch that a client or coordinator sends: returns the earlier batch when it is a duplicate, null when it
-   * may be appended, and throws what Kafka answers otherwise. Changes nothing.
+   * Validates a batch from a client or coordinator without changing any state. Returns the original batch if it is a
+   * duplicate, or null if it may be appended. Otherwise throws the error that Kafka would return.
    */
   check(bytes: Uint8Array, at: number, offset: number, origin: AppendOrigin = CLIENT_ORIGIN): ProducerBatch | null {
     const producerId = producerIdAt(bytes, at);
@@ -176,8 +174,8 @@ export class ProducerState {
   }
 
   /**
-   * Records a batch that was appended to the log, by a leader or a follower. Control batches have to be there whole, of
-   * others the header is enough. Returns the transaction that the batch has ended, if any.
+   * Records a batch that a leader or follower has appended. Control batches must be complete; for other batches the
+   * header suffices. Returns the transaction that the batch ended, if any.
    */
   apply(bytes: Uint8Array, at: number): EndedTransaction | null {
     const producerId = producerIdAt(bytes, at);
@@ -306,8 +304,8 @@ export class ProducerState {
 }
 
 /**
- * With `transaction.version` 2 a marker carries an epoch that no record of its transaction has. The same epoch again is a
- * marker that is sent once more after its transaction is over, or the last epoch that there is.
+ * With `transaction.version` 2, a marker has a higher epoch than its transaction's records. An equal epoch is valid
+ * only for a marker resent after the transaction ended, or at the maximum epoch.
  */
 function isMarkerEpochValid(epoch: number, entry: ProducerEntry, transactionVersion: number): boolean {
   if (epoch !== entry.epoch) return epoch > entry.epoch;

@@ -1,6 +1,7 @@
 /**
- * Transactions whose coordinator is being asked whether a partition belongs to them (KIP-890). Without a valid guard the
- * first transactional batch of a producer is refused, so that no late batch opens a transaction that nothing would end.
+ * Pending checks with the transaction coordinator that a partition belongs to a transaction (KIP-890). A producer's
+ * first transactional batch is rejected without a valid guard, so that a late batch cannot open a transaction that
+ * would never end.
  */
 import type { VerificationGuard } from '../../protocol/batch/append-origin.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -11,7 +12,7 @@ interface Verification {
   readonly supportsEpochBump: boolean;
   lowestSequence: number;
   epoch: number;
-  /** When `expire` first saw it; null before. */
+  /** The time at which `expire` first saw this entry, or null. */
   seenMs: number | null;
 }
 
@@ -20,7 +21,7 @@ export class TransactionVerifications {
   readonly #isRequired: () => boolean;
   readonly #byProducer = new Map<number, Verification>();
 
-  /** `isRequired`: `transaction.partition.verification.enable`, read at each use. */
+  /** `isRequired` returns `transaction.partition.verification.enable`, and is called on each use. */
   constructor(partition: string, isRequired: () => boolean) {
     this.#partition = partition;
     this.#isRequired = isRequired;
@@ -50,14 +51,14 @@ export class TransactionVerifications {
     return known.guard;
   }
 
-  /** The transaction is open in the partition. */
+  /** Called once the transaction is open in the partition. */
   end(producerId: number): void {
     if (this.#byProducer.size > 0) this.#byProducer.delete(producerId);
   }
 
   /**
-   * A marker has ended a transaction. From `transaction.version` 2 on its epoch is that of the next one, whose first batch
-   * may be on its way through the coordinator already: that guard stays.
+   * Called when a marker ends a transaction. From `transaction.version` 2, the marker has the epoch of the next
+   * transaction, whose first batch may already be awaiting verification; that guard is kept.
    */
   endWithMarker(producerId: number, markerEpoch: number): void {
     const known = this.#byProducer.get(producerId);
@@ -72,14 +73,14 @@ export class TransactionVerifications {
   }
 
   /**
-   * A batch whose predecessor was refused while the coordinator could not be asked has to wait for that one's retry;
-   * appended first, it would make the retry out of order for good.
+   * If a batch was rejected because the coordinator was unavailable, later batches must wait for its retry. Appending
+   * them first would make the retry permanently out of order.
    */
   checkSequence(batch: {
     readonly producerId: number;
     readonly first: number;
     readonly offset: number;
-    /** The partition remembers no batch of the producer. */
+    /** Whether the partition has no batch from this producer. */
     readonly isEmpty: boolean;
   }): void {
     const { producerId, first, offset, isEmpty } = batch;

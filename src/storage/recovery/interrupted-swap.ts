@@ -1,6 +1,7 @@
 /**
- * What a crash leaves of a replacement of segments, Kafka's or our own. Until every new file is called `.swap` nothing is replaced,
- * and the new files go; from then on the replacement is finished, whichever of the old segments are still there.
+ * Completes or rolls back a segment swap, by Kafka or by kts, that a crash interrupted. Until all new files have the
+ * `.swap` suffix, nothing has been replaced and the new files are deleted. After that point the swap is completed,
+ * regardless of which old segments remain.
  */
 import { join } from 'node:path';
 import { lastOffsetAt } from '../../protocol/batch/batch.ts';
@@ -30,16 +31,16 @@ export function settleRenames(context: LogContext, directory: string, names: str
   const cleaned = marked.filter((name) => name.endsWith(CLEANED_SUFFIX)).map(baseOf);
   const smallestCleaned = Math.min(Number.MAX_SAFE_INTEGER, ...cleaned);
   const swaps: string[] = [];
-  // A split makes several segments, which are renamed from the last one to the first. A file that is not renamed yet means that
-  // the old segment is still whole.
+  // A split produces several segments, which are renamed from last to first. If any file has not been renamed yet, the
+  // old segment is still intact.
   for (const name of marked.sort()) {
     if (name.endsWith(SWAP_SUFFIX) && baseOf(name) < smallestCleaned) swaps.push(name);
     else if (!name.endsWith(CLEANED_SUFFIX)) files.removeSync(join(directory, name));
   }
-  // Last, because a `.swap` that belongs to them would be taken for whole without them.
+  // Remove these last, because without them a related `.swap` file would look complete.
   for (const name of marked) if (name.endsWith(CLEANED_SUFFIX)) files.removeSync(join(directory, name));
   for (const swap of swaps) if (isLog(swap)) removeReplaced(context, directory, swap, names);
-  // The log goes first: while it has its suffix, every index without one belongs to the old segment.
+  // Rename the log file first: as long as it has the suffix, every index without the suffix belongs to the old segment.
   for (const swap of [...swaps.filter(isLog), ...swaps.filter((name) => !isLog(name))]) {
     files.renameSync(join(directory, swap), join(directory, swap.slice(0, -SWAP_SUFFIX.length)));
   }
@@ -75,7 +76,7 @@ function lastOffsetOf(context: LogContext, directory: string, name: string): num
       return undefined;
     });
   } catch (error) {
-    // Behind whole batches there may be damage that the replaced segment had as well.
+    // After the valid batches there may be corruption that the replaced segment also had.
     if (last < 0 || !(error instanceof KafkaError)) throw error;
   } finally {
     file.close();

@@ -1,4 +1,4 @@
-/** Opens every partition log that lies in one log directory; yields to the loop between logs. */
+/** Opens every partition log in one log directory, yielding to the event loop between logs. */
 import { join } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -30,7 +30,7 @@ export interface DirectoryLoad {
   /** Returns the log of that name in another directory, if one is open. */
   readonly loaded: (name: string) => UnifiedLog | undefined;
   readonly onLog: (log: UnifiedLog) => void;
-  /** Called for a log of another topic than the log of that name in another directory. */
+  /** Called for a log that has the same name as another topic's log in a different directory. */
   readonly onTwin: (log: UnifiedLog) => void;
   /** Called for a log that cannot be opened; loading continues with the other logs. */
   readonly onBroken: (name: string, reason: string) => void;
@@ -40,7 +40,7 @@ export interface DirectoryLoad {
   /** Called for the directory of a log that never held a record, when another directory has a log of that name. */
   readonly onNeverUsed: (found: FoundDirectory) => void;
   readonly onDeleted: (path: string) => void;
-  /** Called for the future log of a move between directories that has not ended. */
+  /** Called for the future log of an unfinished move between directories. */
   readonly onFuture: (found: FoundDirectory) => void;
 }
 
@@ -79,8 +79,8 @@ export async function loadDirectory(load: DirectoryLoad): Promise<void> {
 }
 
 /**
- * Opens a future log that had replaced the present log, except for its name, when the node was killed. It is recovered
- * from its beginning.
+ * Promotes and opens a future log that was about to be renamed when the node was killed. It is recovered from the
+ * beginning.
  */
 export async function openPromoted(load: DirectoryLoad, { path, topic, partition }: FoundDirectory): Promise<void> {
   const name = partitionDirectory(topic, partition);
@@ -140,7 +140,7 @@ async function openLog(
     load.onBroken(at.name, reason);
     return;
   }
-  // A crash may have cut the log, and what a leader sends for the rest may be dirty.
+  // A crash may have truncated the log, and the records that the leader sends to refill it may be dirty.
   if (cleanEnd !== undefined) log.cleaning.checkpoint = Math.min(cleanEnd, log.logEndOffset);
   if (load.loaded(at.name) !== undefined) {
     directory.logs.add(log);
@@ -165,9 +165,10 @@ async function openUpgraded(context: LogContext, options: OpenLogOptions): Promi
 }
 
 /**
- * Whether to open the log although another directory holds one of the same name. When a failing disk interrupts the
- * creation of a log, which then continues in another directory, one of the two has no records. A disk that was away while a topic was
- * deleted and made anew brings back the log of the former one. Two logs of one topic with records need an operator's decision.
+ * Decides whether to open a log if another directory has one with the same name. If a disk failure interrupted the
+ * creation of a log, which was then created in another directory, one of the two is empty. A disk that was offline
+ * while a topic was deleted and recreated brings back the old topic's log. Two non-empty logs of the same topic need an
+ * operator's decision.
  */
 function settleTwin(
   load: DirectoryLoad,

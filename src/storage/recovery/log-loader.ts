@@ -1,8 +1,8 @@
 /**
- * Opens the directory of one partition, as Kafka's LogLoader: settles half-done renames, opens the segments, recovers
- * what an unclean stop may have torn, and brings epochs and producer state to the log end offset.
+ * Opens a partition directory, like Kafka's LogLoader: resolves interrupted renames, opens the segments, recovers from
+ * an unclean shutdown, and brings the epochs and producer state up to the log end offset.
  *
- * After a clean stop nothing is read but what lies behind the last index entry of the active segment.
+ * After a clean shutdown, only the data after the active segment's last index entry is read.
  */
 import { join } from 'node:path';
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
@@ -39,25 +39,26 @@ import { epochsOfRecords, type RecoveryScope, recoverSegments, refuseOldFormat }
 
 export interface LoadedLog {
   readonly topicId: Uuid;
-  /** Ascending, at least one; the last is the active one. */
+  /** In offset order and never empty. The last segment is the active one. */
   readonly segments: LogSegment[];
   readonly logStartOffset: number;
   readonly logEndOffset: number;
   /**
-   * Where a segment ends before the next one begins, ascending, and where the first one should have begun. Files and names
-   * reach the disk in any order, so that a power cut may take a segment or its end and leave the next; else the log was
-   * compacted, or retention was ahead of the checkpoints.
+   * The offsets, ascending, at which a segment ends before the next one starts, or at which the first segment should
+   * have started. File data and directory entries reach the disk in any order, so a power failure may lose a segment or
+   * its end but keep the next one. A gap can also result from compaction, or from retention running ahead of the
+   * checkpoints.
    */
   readonly gaps: readonly number[];
   readonly epochs: LeaderEpochCache;
   readonly producers: ProducerState;
   /** Offset of the newest producer snapshot, -1 when there is none. */
   readonly snapshotOffset: number;
-  /** Something in the directory is not yet durable. */
+  /** Whether the directory has changes that are not yet durable. */
   readonly changed: boolean;
   /**
-   * The directory and its `partition.metadata` were just made, or may have been made just before a crash or by an attempt
-   * that failed, so that they may not be durable.
+   * Whether the directory and its `partition.metadata` may not be durable, because they were created just now, just
+   * before a crash, or by a failed attempt.
    */
   readonly isNew: boolean;
 }
@@ -71,7 +72,7 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
   const segments = openSegments(context, options, names);
   const scope = segmentScope(options, segments);
   const epochs = loadEpochs(context, options, segments);
-  // A log that is made may find the directory that an earlier attempt left when a disk refused it.
+  // When a log is created, the directory may already exist from an earlier attempt that hit a disk error.
   const isMade = options.topicId !== null;
   let changed = isMade;
   let gaps: readonly number[] = [];
@@ -114,7 +115,7 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
     `${options.topic}-${options.partition}`,
     () => context.verifiesTransactions ?? true,
   );
-  // Recovery takes snapshots away together with their segments.
+  // Recovery deletes snapshots together with their segments.
   const left = changed && !isNew ? files.listSync(options.path) : names;
   const first = (segments[0] as LogSegment).baseOffset;
   const believed = gaps.find((offset) => offset >= first) ?? logEndOffset;
@@ -133,7 +134,7 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
     producers,
     snapshotOffset,
     changed,
-    // A kill may have come before the first flush.
+    // The node may have been killed before the first flush.
     isNew: isMade || !options.clean,
   };
 }
@@ -148,25 +149,26 @@ function recover(context: LogContext, scope: RecoveryScope & { readonly segments
   return gaps;
 }
 
-/** Where a segment belongs. */
+/** The log that a segment belongs to. */
 export interface SegmentScope {
   readonly config: LogConfig;
   readonly directory: string;
-  /** All segments of the log, as it has them at any time. */
+  /** The log's live list of segments. */
   readonly segments: readonly LogSegment[];
 }
 
 export function createSegment(context: LogContext, scope: SegmentScope, baseOffset: number): LogSegment {
   const segment = newSegment(context, scope, { baseOffset, size: 0, isNew: true, hasTransactionIndex: false });
-  // A leftover of the same name would be taken for records of this segment. An empty file is left alone: ext4 writes a
-  // file that was ever truncated to nothing out when it is closed, which would stall the loop for a whole segment.
+  // Truncate a leftover file with the same name, whose content would be mistaken for this segment's records. Leave an
+  // empty file alone: ext4 flushes a file on close if it was ever truncated to zero, which would block the event loop
+  // for a whole segment.
   const file = segment.log.get();
   if (file.sizeSync() > 0) file.truncateSync(0);
   segment.resetIndexes();
   return segment;
 }
 
-/** Opens the files of a segment, or makes them. */
+/** Opens or creates the files of a segment. */
 export function newSegment(
   context: LogContext,
   { config, directory, segments }: SegmentScope,
@@ -203,7 +205,7 @@ function loadTopicId(context: LogContext, options: OpenLogOptions): Uuid {
     // The log's first flush syncs the file; until then the log holds nothing that could be lost.
     context.files.writeFileSync(path, encodePartitionMetadata(topicId));
   } catch (error) {
-    // A full disk may have taken a part of it, which the next attempt would find damaged.
+    // A full disk may have left a partial file, which the next attempt would report as corrupt.
     context.files.removeSync(path);
     throw error;
   }
@@ -233,7 +235,10 @@ function loadEpochs(
   return epochsOfRecords(segments);
 }
 
-/** Records below the first known epoch are from before Kafka 0.11, which had none, or the file of epochs was lost once. */
+/**
+ * Records below the first known epoch either predate Kafka 0.11, which introduced epochs, or mean that the epoch
+ * checkpoint was lost.
+ */
 function hasRecordsBelow(offset: number, segments: readonly LogSegment[]): boolean {
   const first = segments.find(({ size }) => size > 0);
   if (first === undefined || first.baseOffset >= offset) return false;
@@ -275,7 +280,7 @@ function openSegments(context: LogContext, options: OpenLogOptions, names: reado
   return segments;
 }
 
-/** Rebuilds the indexes from the records without judging them: damage is reported to readers. */
+/** Rebuilds the indexes from the batch headers without verifying checksums. Corruption is reported when it is read. */
 function rebuildIndexes(context: LogContext, scope: SegmentScope, segment: LogSegment): void {
   const { config, segments } = scope;
   segment.resetIndexes();
@@ -293,7 +298,7 @@ function rebuildIndexes(context: LogContext, scope: SegmentScope, segment: LogSe
       return undefined;
     });
   } catch (error) {
-    // An index over the part before the damage is a legal one.
+    // An index that covers only the part before the corruption is still valid.
     if (!(error instanceof KafkaError)) throw error;
   }
   if (hasMarkers) indexAborted(context, segments, new Set([segment]));
@@ -310,13 +315,13 @@ function sayCorruptIndex(context: LogContext, segment: LogSegment, cause: Corrup
 function openActive(context: LogContext, options: OpenLogOptions, segments: readonly LogSegment[]): number {
   const active = segments.at(-1) as LogSegment;
   const sizeOnDisk = active.size;
-  // Only a checkpoint from a clean stop can tell the end.
+  // Only a checkpoint from a clean shutdown gives the log end offset.
   const isEndKnown = options.clean && options.recoveryPoint > active.baseOffset;
   let end = tailOf(active);
   const isRestored =
     isEndKnown && end !== options.recoveryPoint && restoreLastOffset(context, active, options.recoveryPoint);
   if (isRestored || end instanceof CorruptIndexError) {
-    // The indexes may know the wrong offset.
+    // The indexes may contain the wrong offset.
     if (!isRestored) sayCorruptIndex(context, active, end as CorruptIndexError);
     active.size = sizeOnDisk;
     rebuildIndexes(context, segmentScope(options, segments), active);
@@ -329,13 +334,13 @@ function openActive(context: LogContext, options: OpenLogOptions, segments: read
     );
     active.log.get().truncateSync(active.size);
   }
-  // Where the end is not known the log has to be recovered.
+  // If the end offset is unknown, the log must be recovered.
   const { misplacedAt } = active;
   if (misplacedAt !== null && !isEndKnown) throw damaged(active.log.path, misplacedAt);
   return end;
 }
 
-/** Where the segment ends, or what is wrong with its index. */
+/** Returns the segment's end offset, or the error found in its index. */
 function tailOf(segment: LogSegment): number | CorruptIndexError {
   try {
     segment.checkIndexes();
@@ -347,8 +352,8 @@ function tailOf(segment: LogSegment): number | CorruptIndexError {
 }
 
 /**
- * No checksum covers the offset of a batch. That of the last one follows from the end of the log: where the disk has another one, which
- * cannot be, it is put back. Kafka goes on behind the wrong one. False where nothing was changed.
+ * Repairs a corrupt base offset in the last batch. No checksum covers that field, but it can be derived from the known
+ * log end offset. (Kafka would continue after the wrong offset.) Returns false if nothing was changed.
  */
 function restoreLastOffset(context: LogContext, segment: LogSegment, end: number): boolean {
   const file = segment.log.get();
@@ -371,7 +376,7 @@ function restoreLastOffset(context: LogContext, segment: LogSegment, end: number
   if (batchIntegrity(batch, 0, size) !== size) return false;
   batch.writeBigInt64BE(BigInt(right));
   file.writeSync(batch, 0, 8, position);
-  // The recovery point is behind it already.
+  // Sync now, because the recovery point is already past this batch.
   file.syncSync();
   context.logger.error(
     `The last batch of ${file.path} had offset ${base}; the log has ended at ${end}, so it is ${right} again`,
@@ -380,9 +385,9 @@ function restoreLastOffset(context: LogContext, segment: LogSegment, end: number
 }
 
 /**
- * A batch of the active segment has another offset on the disk than it was written with, so that the last batch may not
- * tell where the log ends. The recovery point does, since the last stop was clean. The segment is kept for its readers and
- * takes no more records, because they could not be found behind the damage.
+ * Handles an active segment that contains a batch with a corrupt offset. The last batch may then not give the log end
+ * offset, but the recovery point does, because the shutdown was clean. The segment stays readable, and a new one is
+ * started, because records appended after the corruption could not be located.
  */
 function continueBehindDamage(context: LogContext, options: OpenLogOptions, segments: LogSegment[]): number {
   const { log, misplacedAt } = segments.at(-1) as LogSegment;

@@ -1,9 +1,9 @@
 /**
- * After an unclean stop: every segment from the recovery point on is read batch by batch, its checksums are checked, its
- * indexes and epochs rebuilt. The first bad batch ends the log, as in Kafka; whole batches behind it are moved aside
- * and named in one line. Below the recovery point records were on the disk already, so what is bad there is damage, not
- * the trace of a crash: a wrong checksum is reported and the batch kept, and only broken framing, where nothing behind
- * can be told apart any more, ends the log there, loudly.
+ * Recovery after an unclean shutdown. Every segment from the recovery point on is read batch by batch, its checksums
+ * are verified, and its indexes and epochs are rebuilt. As in Kafka, the log is truncated at the first invalid batch;
+ * valid batches after it are moved aside and reported in one log line. Records below the recovery point were already
+ * durable, so a problem there is corruption rather than a torn write. A wrong checksum is then reported and the batch
+ * is kept. Only broken framing, which makes the following batches unreadable, truncates the log there, with an error.
  */
 import { basename, join } from 'node:path';
 import {
@@ -39,7 +39,7 @@ export interface RecoveryScope {
 }
 
 export interface RecoveryReport {
-  /** The number of segments at the end that were dropped from the log and deleted. */
+  /** The number of trailing segments that were removed from the log and deleted. */
   readonly dropped: number;
   /** See LoadedLog. */
   readonly gaps: readonly number[];
@@ -56,11 +56,12 @@ export function recoverSegments(context: LogContext, scope: RecoveryScope): Reco
 function recoverEach(context: LogContext, scope: RecoveryScope, withMarkers: Set<LogSegment>): RecoveryReport {
   const { segments, options } = scope;
   let first = segments.length - 1;
-  // An active segment is synced without its indexes. Where the recovery point lies at its end it may have been rolled since.
+  // An active segment is synced without its indexes. If the recovery point is at its end, it may have been rolled
+  // since.
   const synced = isSyncedWhileActive(options.config) ? options.recoveryPoint - 1 : options.recoveryPoint;
   while (first > 0 && (segments[first] as LogSegment).baseOffset > synced) first--;
-  // The file of epochs may be ahead of the records: a power cut can bring back what a new leader's records had replaced,
-  // and then a follower would take the old ones for the new leader's.
+  // The epoch checkpoint may be ahead of the records. A power failure can bring back records that a new leader's had
+  // replaced, and a follower would then mistake them for the new leader's.
   scope.epochs.truncateFromEnd(segments[first]?.baseOffset ?? 0);
   const gaps: number[] = [];
   const begin = Math.max(options.recoveryPoint, options.logStartOffset);
@@ -97,11 +98,14 @@ function noteGap(context: LogContext, gaps: number[], offset: number, behind: Lo
 
 interface LostTail {
   readonly segment: LogSegment;
-  /** Whole batches behind the last valid one. */
+  /** Valid batches found after the first invalid one. */
   readonly batches: Buffer[];
 }
 
-/** Where it ends. What is not whole is cut, after `beforeCut`: a crash between must not leave a gap. */
+/**
+ * Recovers one segment and returns its end offset. An invalid tail is truncated after `beforeCut` runs, so that a crash
+ * in between leaves no gap.
+ */
 function recoverSegment(
   context: LogContext,
   scope: RecoveryScope,
@@ -154,20 +158,20 @@ function recoverSegment(
 }
 
 /**
- * A message in a format from before Kafka 0.11 is not damaged: a log that was cut there would lose its records. The loader has them
- * written anew (old-segments.ts).
+ * Throws at a message from before Kafka 0.11, which is not corrupt; truncating there would lose records. The loader
+ * then has the segment converted (old-segments.ts).
  */
 export function refuseOldFormat(log: PooledFile, position: number, end: number): void {
   if (!isOldFormat(log.get(), position, end)) return;
-  // The file will be replaced, and an open one would keep its space.
+  // The file will be replaced, and an open descriptor would keep its space allocated.
   log.close();
   const text = `${log.path} holds messages in a format from before Kafka 0.11`;
   throw new KafkaError(ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT, text);
 }
 
 /**
- * Behind batches of today an old message counts only with its checksum: a power cut may leave the first bytes of a batch and zeros for
- * the rest, which say the same.
+ * After v2 batches, a legacy message counts only if its checksum is valid. A power failure may leave the first bytes of
+ * a batch followed by zeros, which looks the same.
  */
 export function isOldFormat(file: FileHandle, position: number, end: number): boolean {
   const head = Buffer.alloc(MAGIC_AT + 1, MAGIC_V2);
@@ -181,15 +185,16 @@ export function isOldFormat(file: FileHandle, position: number, end: number): bo
 }
 
 /**
- * The file of epochs may be older than a truncation, behind which a later leader's records of an earlier epoch came: what
- * the records say holds, also where the file names a later epoch for them.
+ * The epoch checkpoint may predate a truncation after which a later leader sent records of an earlier epoch. The
+ * records take precedence, even if the file assigns them a later epoch.
  */
 function learnEpoch(epochs: LeaderEpochCache, epoch: number, offset: number): void {
   if (epoch >= 0 && epochs.epochFor(offset) !== epoch) epochs.assign(epoch, offset);
 }
 
 /**
- * For a log whose file of epochs is damaged, or knows only those from a later offset on. Records behind damage of their own are left out.
+ * Derives the epochs from the records, if the epoch checkpoint is corrupt or covers only later offsets. Records after a
+ * corrupt batch are ignored.
  */
 export function epochsOfRecords(segments: readonly LogSegment[], known = new LeaderEpochCache()): LeaderEpochCache {
   const epochs = new LeaderEpochCache();
@@ -201,7 +206,7 @@ export function epochsOfRecords(segments: readonly LogSegment[], known = new Lea
   return epochs;
 }
 
-/** False where damage hides the rest of the segment. */
+/** Returns false if corruption hides the rest of the segment. */
 function learnEpochs(epochs: LeaderEpochCache, { log, size }: Pick<LogSegment, 'log' | 'size'>, end: number): boolean {
   let position = 0;
   let isWhole = true;
@@ -219,9 +224,7 @@ function learnEpochs(epochs: LeaderEpochCache, { log, size }: Pick<LogSegment, '
   return isWhole;
 }
 
-/**
- * Batches with a valid checksum in [from, end), wherever they begin, because the framing is lost behind a torn batch.
- */
+/** Searches [from, end) byte by byte for batches with a valid checksum, because framing is lost after a torn batch. */
 function wholeBatches(file: FileHandle, from: number, end: number, minOffset: number): Buffer[] {
   const found: Buffer[] = [];
   const chunk = Buffer.allocUnsafeSlow(Math.min(end - from, 1 << 20));
@@ -256,7 +259,7 @@ function batchSize(chunk: Buffer, at: number): number {
   return chunk.readInt32BE(at + 8) + 12;
 }
 
-/** Keeps what would be lost in files outside of the log directories, and names it in one log line. */
+/** Saves the data that recovery removes in files outside the log directories, and reports it in one log line. */
 function moveAside(context: LogContext, scope: RecoveryScope, lost: LostTail, later: readonly LogSegment[]): void {
   if (lost.batches.length === 0 && later.every((s) => s.size === 0)) return;
   const { options } = scope;
@@ -269,7 +272,7 @@ function moveAside(context: LogContext, scope: RecoveryScope, lost: LostTail, la
   const directory = join(target, `${basename(options.path)}-${context.clock.nowMs()}`);
   try {
     context.files.makeDirectorySync(directory);
-    // The last one goes first: a crash between must not leave a gap.
+    // Move the last segment first, so that a crash in between leaves no gap.
     for (const segment of later.toReversed()) setAside(context, segment, join(directory, basename(segment.log.path)));
     if (lost.batches.length > 0) {
       const bytes = Buffer.concat(lost.batches);
@@ -281,12 +284,12 @@ function moveAside(context: LogContext, scope: RecoveryScope, lost: LostTail, la
   }
 }
 
-/** A renamed file needs no space, of which there may be none, and no time, whatever its size. */
+/** Prefers a rename, which needs no free space and takes no time regardless of the file's size. */
 function setAside(context: LogContext, segment: LogSegment, path: string): void {
   try {
     segment.log.rename(path);
   } catch {
-    // The log directory may be a disk of its own.
+    // The log directory may be on a different file system.
     copyFile(context, segment, path);
   }
 }

@@ -1,9 +1,9 @@
 /**
- * Writes the segments of a log anew that have messages from before Kafka 0.11, so that all other code knows format 2 only. This
+ * Converts segments that contain messages from before Kafka 0.11, so that all other code handles only format v2. This
  * happens once, before the log is opened.
  *
- * An old segment stays whole until the new one is on the disk; a start after a crash then finishes the replacement
- * (interrupted-swap.ts), or forgets it. What is damaged stays damaged, for recovery and readers to judge.
+ * An old segment stays intact until the new one is durable, and start-up after a crash completes or rolls back the swap
+ * (interrupted-swap.ts). Corrupt data stays corrupt, for recovery and readers to handle.
  */
 import { join } from 'node:path';
 import {
@@ -48,12 +48,12 @@ import { TransactionIndex } from '../segment/transaction-index.ts';
 import { isOldFormat } from './log-recovery.ts';
 
 const CHUNK_BYTES = 1 << 20;
-/** Positions are int32. Small messages with times of the broker may need twice the space that they had. */
+/** Positions are int32. Small LogAppendTime messages may double in size. */
 const MOST_SEGMENT_BYTES = 0x7fff_ffff;
 
 type OldLog = Pick<OpenLogOptions, 'path' | 'config'>;
 
-/** Resolves to the number of segments that were written anew. */
+/** Resolves to the number of segments that were converted. */
 export async function upgradeOldSegments(
   context: LogContext,
   log: OldLog,
@@ -69,7 +69,7 @@ export async function upgradeOldSegments(
     for (const baseOffset of ascending) {
       path = join(log.path, offsetName(baseOffset) + LOG_SUFFIX);
       if (await upgrade.run(baseOffset)) written++;
-      // Behind them come the batches of later years, which may be many.
+      // The remaining segments are newer, and there may be many of them, so stop here.
       else if (written > 0) break;
     }
   } catch (error) {
@@ -91,13 +91,13 @@ class SegmentUpgrade {
   readonly #context: LogContext;
   readonly #log: OldLog;
   readonly #mostSegmentBytes: number;
-  /** The latest epoch of the segments so far. */
+  /** The highest epoch in the segments processed so far. */
   #leaderEpoch = 0;
-  /** Behind the last batch that was written. */
+  /** The offset after the last batch written. */
   #next = 0;
-  /** Transactions have ended in the segment. */
+  /** Whether the segment contains transaction markers. */
   #hasMarkers = false;
-  /** More than one where the new batches do not fit into one segment. */
+  /** There is more than one writer if the converted batches do not fit into one segment. */
   readonly #writers: NewSegment[] = [];
 
   constructor(context: LogContext, log: OldLog, mostSegmentBytes: number) {
@@ -106,7 +106,7 @@ class SegmentUpgrade {
     this.#mostSegmentBytes = mostSegmentBytes;
   }
 
-  /** False for a segment without old messages, which is left alone. */
+  /** Returns false, and changes nothing, if the segment has no legacy messages. */
   async run(baseOffset: number): Promise<boolean> {
     const { files, logger } = this.#context;
     const path = this.#pathOf(baseOffset, LOG_SUFFIX);
@@ -133,7 +133,7 @@ class SegmentUpgrade {
     }
   }
 
-  /** The position of the first bytes that are no batch of format 2. */
+  /** Returns the position of the first bytes that are not a v2 batch. */
   #passCurrent(file: FileHandle, size: number): number {
     let end = 0;
     try {
@@ -154,7 +154,7 @@ class SegmentUpgrade {
       const got = file.readSync(chunk, 0, Math.min(chunk.length, size - position), position);
       const bytes = chunk.subarray(0, got);
       const from = position;
-      // What an old message is damaged in may be its size.
+      // The corrupt part of a legacy message may be its size field.
       const taken = takeWhole(bytes, upgrade, (at, end) => findMessage(file, from + at, from + end, baseOffset) - from);
       position += taken;
       const more = taken > 0 ? 0 : sizeOfNext(bytes, size - position);
@@ -170,7 +170,7 @@ class SegmentUpgrade {
     upgrade.end();
   }
 
-  /** What is no message: damage, or the end that a crash has cut off. Recovery and readers decide about it. */
+  /** Copies bytes that are not a message (corruption, or a tail torn by a crash) for recovery and readers to handle. */
   #copyAsIs(file: FileHandle, from: number, end: number): void {
     const chunk = Buffer.allocUnsafeSlow(Math.min(CHUNK_BYTES, end - from));
     for (let position = from; position < end; ) {
@@ -200,7 +200,7 @@ class SegmentUpgrade {
     this.#hasMarkers ||= isEndTxnAt(batch, 0);
     const last = lastOffsetAt(batch, 0);
     const { baseOffset } = this.#writers.at(-1) as NewSegment;
-    // No checksum covers the offset of an old message. One that does not lie behind the one before it stays out of the indexes.
+    // No checksum covers a legacy message's offset. A message whose offset is out of order is not indexed.
     if (baseOffsetAt(batch, 0) < this.#next || last < this.#next || last - baseOffset > MAX_RELATIVE_OFFSET) {
       this.#writer.addBytes(batch, 0, batch.length);
       return;
@@ -211,12 +211,13 @@ class SegmentUpgrade {
     this.#writer.add(batch, 0);
   }
 
-  /** With the names and in the order that interrupted-swap.ts expects. */
+  /** Uses the file names and the rename order that interrupted-swap.ts expects. */
   async #replace(baseOffset: number): Promise<void> {
     const { files } = this.#context;
     const modifiedMs = files.statSync(this.#pathOf(baseOffset, LOG_SUFFIX))?.modifiedMs ?? 0;
     const aborted = this.#abortedTransactions(baseOffset);
-    // The index of transactions may have been lost with the others. Where one is missing, the loader makes all of them anew.
+    // The transaction index may have been lost together with the others. If an index is missing, the loader rebuilds
+    // all of them.
     const isIndexed = aborted.length > 0 || !this.#hasMarkers;
     const paths: string[] = [];
     while (this.#writers.length > 0) {
@@ -252,7 +253,10 @@ class SegmentUpgrade {
   }
 }
 
-/** Returns where the whole messages and batches end. `next` finds the first message that lies between two positions. */
+/**
+ * Converts the complete messages and batches and returns where they end. `next` finds the first message between two
+ * positions.
+ */
 function takeWhole(bytes: Buffer, upgrade: OldMessageUpgrade, next: (at: number, end: number) => number): number {
   for (let at = 0, size = 0; ; at += size) {
     size = wholeBatchSize(bytes, at, bytes.length);
@@ -262,14 +266,16 @@ function takeWhole(bytes: Buffer, upgrade: OldMessageUpgrade, next: (at: number,
   }
 }
 
-/** The size of the message that begins here, or -1 when the file has no whole one. */
+/**
+ * Returns the size of the message at the start of `bytes`, or -1 if it is invalid or extends past the end of the file.
+ */
 function sizeOfNext(bytes: Buffer, left: number): number {
   if (bytes.length < LOG_OVERHEAD_BYTES || wholeBatchSize(bytes, 0, bytes.length) === BATCH_CORRUPT) return -1;
   const size = batchSizeAt(bytes, 0);
   return size > left ? -1 : size;
 }
 
-/** The position of the next whole message or batch of the segment, wherever it begins; `end` when there is none. */
+/** Searches byte by byte for the next valid message or batch. Returns its position, or `end` if there is none. */
 function findMessage(file: FileHandle, from: number, end: number, baseOffset: number): number {
   const chunk = Buffer.allocUnsafeSlow(Math.min(CHUNK_BYTES, Math.max(end - from, MIN_MESSAGE_BYTES)));
   for (let position = from; end - position >= MIN_MESSAGE_BYTES; ) {

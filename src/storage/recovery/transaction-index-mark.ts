@@ -1,9 +1,9 @@
 /**
- * Whether every aborted transaction in a log directory stands in a `.txnindex`. Segments without aborted transactions have
- * no such file, so that a missing one tells nothing, and only the records could. Earlier versions of kts wrote none.
+ * Tracks whether every aborted transaction in a log directory is recorded in a `.txnindex` file. Segments without
+ * aborted transactions have no such file, so its absence proves nothing, and earlier versions of kts wrote none.
  *
- * Therefore the directory says who used it last: a small file of this version, beside what Apache Kafka leaves. Without it, or
- * when an earlier version was there since, the records are read once.
+ * A small marker file, next to Kafka's own files, therefore records which software last used the directory. If it is
+ * missing, or an earlier version has run since, the records are scanned once.
  */
 import { join } from 'node:path';
 import type { Files } from '../../runtime/runtime.ts';
@@ -11,11 +11,13 @@ import type { CleanShutdown } from '../directories/clean-shutdown-file.ts';
 import { INDEX_SUFFIX, parsePartitionDirectory, TRANSACTION_INDEX_MARK } from '../file-names.ts';
 
 const IN_USE = 'in use';
-/** One tells it; those that hold no index are few. */
+/** The number of logs to inspect. One is usually enough, because few logs have no index. */
 const LOGS_ASKED = 50;
 const INDEX_ENTRY_BYTES = 8;
 
-/** While the directory is in use, and with the broker epoch of its clean stop. */
+/**
+ * Writes the marker: `stoppedAt` is null while the directory is in use, and the broker epoch after a clean shutdown.
+ */
 export function writeIndexMark(files: Files, directory: string, stoppedAt: number | null): void {
   files.writeFileSync(join(directory, TRANSACTION_INDEX_MARK), stoppedAt === null ? IN_USE : `stopped ${stoppedAt}`);
 }
@@ -28,14 +30,15 @@ export function hasTransactionIndexes(
   const path = join(directory, TRANSACTION_INDEX_MARK);
   const mark = files.statSync(path) === null ? null : files.readFileSync(path).toString('latin1');
   if (found.cleanShutdown === null) return mark === IN_USE || wasKafkaKilled(files, directory);
-  // Apache Kafka takes its lock file away at a clean stop, and kts leaves it.
+  // Apache Kafka deletes its lock file on a clean shutdown, whereas kts keeps it.
   if (mark === `stopped ${found.cleanShutdown.brokerEpoch}` || !found.lockFile) return true;
-  // An earlier version came after this one was killed. The next start could not tell, when this one is killed before it has read the records.
+  // An earlier version ran after this one was killed. Remove the marker, or another kill before the scan finishes would
+  // hide that from the next start-up.
   if (mark === IN_USE) files.removeSync(path);
   return false;
 }
 
-/** Only a running Kafka has indexes that end with zeros, and every version of kts cuts them when it opens the log. */
+/** Only a running Kafka broker has indexes padded with zeros; every version of kts trims them when it opens the log. */
 function wasKafkaKilled(files: Files, directory: string): boolean {
   const logs = files.listSync(directory).filter((name) => parsePartitionDirectory(name)?.kind === 'live');
   return logs.slice(0, LOGS_ASKED).some((name) => {

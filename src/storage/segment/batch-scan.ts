@@ -1,6 +1,6 @@
 /**
- * Walking the batches of a log file. Lookups read headers only, through one small window shared by all logs, since
- * everything here is synchronous; recovery and timestamp searches read whole batches into a buffer of their own.
+ * Scans the batches of a log file. Lookups read only headers, through one small buffer shared by all logs, which is
+ * safe because scans are synchronous. Recovery and timestamp searches read complete batches into their own buffer.
  */
 import {
   BATCH_CORRUPT,
@@ -21,9 +21,9 @@ const WINDOW_BYTES = 8192;
 const window = Buffer.allocUnsafeSlow(WINDOW_BYTES);
 
 /**
- * Visits the headers of the batches in [from, end) of the file: `visit(window, at, position, size)`, where the header's
- * 61 bytes are at `at`. Stops when it returns false. Returns the position after the last batch visited; a batch that is
- * not whole within `end` is not visited. Damage is a CORRUPT_MESSAGE that names the file.
+ * Calls `visit(window, at, position, size)` for each batch in [from, end) of the file, with its 61-byte header at `at`,
+ * until `visit` returns false. A batch that extends past `end` is not visited. Returns the position after the last
+ * visited batch. Corruption throws a CORRUPT_MESSAGE error that names the file.
  */
 export function walkHeaders(
   file: FileHandle,
@@ -53,8 +53,8 @@ export function walkHeaders(
 }
 
 /**
- * As `walkHeaders`, for the state of producers: the markers of transactions are visited whole, because their one record
- * says how the transaction ended.
+ * Like `walkHeaders`, but for rebuilding producer state: transaction markers are read completely, because their record
+ * says whether the transaction was committed.
  */
 export function walkProducers(
   file: FileHandle,
@@ -77,7 +77,7 @@ export function damaged(path: string, position: number): KafkaError {
   );
 }
 
-/** What `findBatch` found last. */
+/** The result of the most recent `findBatch`. */
 export const found = { position: 0, size: 0, baseOffset: 0, lastOffset: 0 };
 
 function matchTarget(bytes: Buffer, at: number, position: number, size: number): boolean {
@@ -104,14 +104,14 @@ interface ScannedSegment {
 }
 
 let target = 0;
-/** Behind the last offset of the batch before. */
+/** The offset after the previous batch. */
 let next = 0;
 let outcome: 'none' | 'hit' | 'misplaced' = 'none';
 
 /**
- * The first batch from position `from` on whose last offset is at least `offset`; it stands in `found` when the answer is
- * true. No checksum covers the offsets, so a batch that does not lie behind the one before it is damage as well. So is one
- * that would reach beyond the segment: whoever looks for an offset behind it would take the rest of the segment for a gap.
+ * Finds the first batch at or after position `from` whose last offset is at least `offset`. If it returns true, the
+ * batch is in `found`. No checksum covers offsets, so an out-of-order batch counts as corruption. So does a batch that
+ * extends past the segment, because a later offset would otherwise be mistaken for a gap.
  */
 export function findBatch(segment: ScannedSegment, from: number, offset: number): boolean {
   target = offset;
@@ -119,7 +119,7 @@ export function findBatch(segment: ScannedSegment, from: number, offset: number)
   outcome = 'none';
   const file = segment.log.get();
   const end = walkHeaders(file, from, segment.size, matchTarget);
-  // The walk changes it, which the compiler does not see.
+  // The scan assigns `outcome`, which TypeScript's narrowing does not see.
   const reached = outcome as 'none' | 'hit' | 'misplaced';
   if (reached === 'misplaced') throw damaged(file.path, found.position);
   if (reached === 'none' && end < segment.size) throw damaged(file.path, end);
@@ -128,18 +128,19 @@ export function findBatch(segment: ScannedSegment, from: number, offset: number)
 
 const FIRST_CHUNK_BYTES = 256 * 1024;
 
-/** Why a walk over whole batches ended. */
+/** The reason why `walkBatches` stopped. */
 export type WalkEnd = 'end' | 'stopped' | 'incomplete' | 'corrupt';
 
 export interface WalkResult {
-  /** After the last batch that was visited and accepted. */
+  /** The position after the last accepted batch. */
   readonly position: number;
   readonly why: WalkEnd;
 }
 
 /**
- * Visits whole batches in [from, end): `visit(buffer, at, position, size)`; the buffer is reused. `visit` answers true
- * to go on, false to stop behind this batch, null to refuse it as corrupt. Whatever cannot be a batch ends the walk.
+ * Calls `visit(buffer, at, position, size)` for each complete batch in [from, end); the buffer is reused. `visit`
+ * returns true to continue, false to stop after this batch, or null to reject it as corrupt. The scan also stops at
+ * anything that is not a batch.
  */
 export function walkBatches(
   file: FileHandle,
@@ -173,7 +174,10 @@ export function walkBatches(
   return { position, why: 'end' };
 }
 
-/** The size that the header at `at` claims, BATCH_INCOMPLETE while its header is not read, BATCH_CORRUPT for nonsense. */
+/**
+ * Returns the size in the header at `at`, BATCH_INCOMPLETE if the header has not been read yet, or BATCH_CORRUPT if it
+ * is invalid.
+ */
 function sizeWithin(buffer: Buffer, at: number, filled: number, left: number): number {
   if (at + BATCH_HEADER_BYTES > filled) return BATCH_INCOMPLETE;
   const size = batchSizeAt(buffer, at);

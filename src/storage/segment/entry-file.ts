@@ -1,10 +1,10 @@
 /**
- * A sparse index of fixed-size entries in ascending order, as Kafka's .index and .timeindex: a part on disk and a tail
- * in memory that is not written yet. Only the active segment has a tail; it is written out when it grows beyond a
- * bound, and at roll, flush and close, so that memory per partition is bounded and what lies on disk is always exact:
- * no preallocated zeros. Preallocated tails that an unclean Kafka left are recognised and cut.
+ * A sparse index of fixed-size entries in ascending order, like Kafka's .index and .timeindex files. It consists of
+ * entries on disk and an unwritten tail in memory. Only the active segment has a tail, which is written when it exceeds
+ * a limit and on roll, flush and close. Memory per partition is therefore bounded, and the file is never padded with
+ * zeros. Padding left by an unclean Kafka shutdown is detected and trimmed.
  *
- * The file may hold fewer entries than the log would allow (any sparse subset is legal), never wrong ones.
+ * The file may have fewer entries than the log would allow, because any subset is valid, but never wrong ones.
  */
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { FilePool, PooledFile } from '../file-pool.ts';
@@ -13,7 +13,7 @@ import { findBlock, forgetBlocks, freeBlock, type IndexBlock } from './index-blo
 const MAX_TAIL_ENTRIES = 512;
 const NO_BYTES = Buffer.alloc(0);
 
-/** The index cannot be one of this log; it has to be rebuilt from the records. */
+/** The index is inconsistent with its log and must be rebuilt from the records. */
 export class CorruptIndexError extends Error {
   override readonly name = 'CorruptIndexError';
 }
@@ -21,13 +21,13 @@ export class CorruptIndexError extends Error {
 export abstract class EntryFile {
   readonly file: PooledFile;
   readonly entrySize: number;
-  /** The number of entries in the file; -1 until it was read. */
+  /** The number of entries in the file, or -1 until the file has been read. */
   #onDisk = -1;
   #tail: Buffer | null = null;
   #tailEntries = 0;
-  /** Where the last entry was found that lies in the file. */
+  /** The cached block that held the most recently located on-disk entry. */
   #block: IndexBlock | null = null;
-  /** The buffer that `locate` left its entry in. */
+  /** The buffer that contains the entry found by `locate`. */
   protected view: Buffer = NO_BYTES;
 
   constructor(pool: FilePool, path: string, entrySize: number, isNew: boolean) {
@@ -36,7 +36,7 @@ export abstract class EntryFile {
     if (isNew) this.#onDisk = 0;
   }
 
-  /** True when the bytes in `view` at `at` are an entry, not the zeros of a preallocated file. */
+  /** Reports whether the bytes at `at` in `view` are an entry rather than the zero padding of a preallocated file. */
   protected abstract isEntry(at: number): boolean;
 
   /** Drops every entry with an offset >= `offset`. */
@@ -46,7 +46,7 @@ export abstract class EntryFile {
     return this.#diskEntries() + this.#tailEntries;
   }
 
-  /** Entries that are not in the file yet. */
+  /** The number of entries not yet written to the file. */
   get unwritten(): number {
     return this.#tailEntries;
   }
@@ -72,7 +72,7 @@ export abstract class EntryFile {
     return (index - block.first) * this.entrySize;
   }
 
-  /** Room for one more entry at the end: `view` and the position to write it to. */
+  /** Reserves an entry at the end, and returns the position in `view` at which to write it. */
   protected extend(): number {
     this.#diskEntries();
     if (this.#tailEntries >= MAX_TAIL_ENTRIES) this.#tryWrite();
@@ -87,8 +87,8 @@ export abstract class EntryFile {
   }
 
   /**
-   * Writes the tail into the file. When that fails the tail stays in memory, and is written to the same place the next
-   * time.
+   * Writes the tail to the file. On failure the tail stays in memory, and the next attempt writes it to the same
+   * position.
    */
   write(): void {
     if (this.#tailEntries === 0) return;
@@ -99,20 +99,20 @@ export abstract class EntryFile {
     this.#tailEntries = 0;
   }
 
-  // The records are in their file already when an entry is added, so a full disk must not fail the append: the tail
-  // grows.
+  // The records are already in their file when an entry is added, so a full disk must not fail the append. The tail
+  // grows instead.
   #tryWrite(): void {
     try {
       this.write();
     } catch {
-      // The next roll, flush or close meets the same error where a caller can handle it.
+      // The next roll, flush or close hits the same error at a point where the caller can handle it.
     }
   }
 
-  /** Called when the segment takes no more appends: writes everything into the file and frees the memory. */
+  /** Writes all entries to the file and frees the tail. Called when the segment becomes inactive. */
   seal(): void {
     this.write();
-    // An index without entries is an empty file, as Kafka leaves it.
+    // As in Kafka, an index without entries is an empty file.
     if (this.entries === 0) this.file.get();
     this.#tail = null;
   }
@@ -129,7 +129,7 @@ export abstract class EntryFile {
     this.#tailEntries = 0;
   }
 
-  /** Syncs the file through the pool. The tail must have been written before. */
+  /** Syncs the file in the thread pool. The tail must already have been written. */
   sync(): Promise<void> {
     return this.file.get().sync();
   }
@@ -151,7 +151,7 @@ export abstract class EntryFile {
     return this.#onDisk >= 0 ? this.#onDisk : this.#open();
   }
 
-  /** Counts the entries of an existing file: whole ones, without the zeros behind the last. */
+  /** Counts the entries of an existing file, ignoring trailing zero padding. */
   #open(): number {
     const bytes = this.file.get().sizeSync();
     if (bytes % this.entrySize !== 0) {
@@ -182,7 +182,7 @@ export abstract class EntryFile {
   }
 }
 
-/** Thrown where an index is asked for what it cannot hold; the caller has to roll before. */
+/** The error for an offset that does not fit into the index. The caller should have rolled the segment first. */
 export function indexOverflow(path: string, offset: number): KafkaError {
   return new KafkaError(-1, `Offset ${offset} does not fit into index ${path}`);
 }

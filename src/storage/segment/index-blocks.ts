@@ -1,6 +1,6 @@
 /**
- * Blocks of index files in memory, shared by all indexes. A binary search ends with many reads of the same block, and a reader that
- * follows a log comes back to the ones it has used.
+ * A cache of index file blocks, shared by all indexes. A binary search ends with many reads of the same block, and a
+ * consumer that follows a log keeps returning to the same blocks.
  */
 const BLOCK_BYTES = 4096;
 const MAX_BLOCKS = 32;
@@ -25,7 +25,7 @@ export function findBlock(owner: object, index: number): IndexBlock | null {
   return null;
 }
 
-/** The block that was loaded the longest ago. It has no owner until the caller has filled it. */
+/** Evicts the least recently loaded block and returns it. It has no owner until the caller fills it. */
 export function freeBlock(): IndexBlock {
   const at = loads++ % MAX_BLOCKS;
   if (at === blocks.length) blocks.push(new IndexBlock());
@@ -34,7 +34,7 @@ export function freeBlock(): IndexBlock {
   return block;
 }
 
-/** The file of `owner` changes. */
+/** Invalidates the cached blocks of an index whose file is changing. */
 export function forgetBlocks(owner: object): void {
   for (const block of blocks) if (block.owner === owner) block.owner = null;
 }

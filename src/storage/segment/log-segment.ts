@@ -1,7 +1,7 @@
 /**
- * One segment: a .log file of batches back to back with its sparse indexes, all named by the base offset. `size`
- * counts whole batches only: bytes behind it are leftovers of a failed write and are never read. Indexes follow what is
- * in the file, never lead it.
+ * One segment: a .log file of consecutive batches and its sparse indexes, all named after the base offset. `size`
+ * counts only complete batches; any bytes after that are left over from a failed write and are never read. The indexes
+ * never refer to data that is not yet in the file.
  */
 import { join } from 'node:path';
 import { baseOffsetAt, batchSizeAt, lastOffsetAt, maxTimestampAt } from '../../protocol/batch/batch.ts';
@@ -24,15 +24,15 @@ export interface SegmentOptions {
   readonly pool: FilePool;
   readonly directory: string;
   readonly baseOffset: number;
-  /** Bytes of whole batches in the file. */
+  /** The size of the complete batches in the file. */
   readonly size: number;
-  /** True: none of the files exists yet. */
+  /** True if none of the files exist yet. */
   readonly isNew: boolean;
-  /** Its `.txnindex` exists. */
+  /** Whether the segment's `.txnindex` file exists. */
   readonly hasTransactionIndex: boolean;
   readonly createdMs: number;
   readonly rollJitterMs: number;
-  /** Called with a segment whose indexes are broken, to say so and rebuild them. */
+  /** Logs the problem and rebuilds the indexes of a segment whose index is corrupt. */
   readonly rebuild: (segment: LogSegment, cause: CorruptIndexError) => void;
 }
 
@@ -47,9 +47,9 @@ export class LogSegment {
   readonly log: PooledFile;
   readonly rollJitterMs: number;
   size: number;
-  /** When the file was made or last emptied. */
+  /** The time at which the file was created or last emptied. */
   createdMs: number;
-  /** No longer part of its log: deleted, or about to be. */
+  /** True once the segment has been removed from its log, whether or not its files are deleted yet. */
   isDiscarded = false;
   readonly #pool: FilePool;
   readonly #rebuild: SegmentOptions['rebuild'];
@@ -58,16 +58,21 @@ export class LogSegment {
   readonly #offsetIndex: SegmentIndex<OffsetIndex>;
   readonly #timeIndex: SegmentIndex<TimeIndex>;
   readonly #transactionIndex: SegmentIndex<TransactionIndex>;
-  /** Whatever concerns every index goes over these. */
+  /** All three indexes, for operations that apply to each of them. */
   readonly #indexes: readonly SegmentIndex[];
   #bytesSinceIndexEntry = 0;
-  /** The position of a batch that `loadTail` has found not to lie behind the one before it, which is damage; else null. */
+  /**
+   * The position of a batch whose offsets `loadTail` found to be out of order, which means corruption; otherwise null.
+   */
   misplacedAt: number | null = null;
-  /** Null until the time index was asked. */
+  /** Null until the time index has been read. */
   #maxTimestamp: TimestampOffset | null = null;
   #maxTimestampMs = -1;
   #maxTimestampOffset: number;
-  /** Largest timestamp of the first batch, which rolling by time counts from; undefined until it was read, -1: none. */
+  /**
+   * The max timestamp of the first batch, from which time-based rolling is measured. Undefined until it is read; -1 if
+   * there is none.
+   */
   #firstTimestamp: number | undefined;
 
   constructor(options: SegmentOptions) {
@@ -105,12 +110,12 @@ export class LogSegment {
     return join(this.#directory, offsetName(this.baseOffset) + suffix);
   }
 
-  /** Throws CorruptIndexError when the file cannot be this segment's. */
+  /** Throws a CorruptIndexError if the file is inconsistent with this segment. */
   get offsetIndex(): OffsetIndex {
     return this.#offsetIndex.get(this.#isNew);
   }
 
-  /** Throws CorruptIndexError when the file cannot be this segment's. */
+  /** Throws a CorruptIndexError if the file is inconsistent with this segment. */
   get timeIndex(): TimeIndex {
     return this.#timeIndex.get(this.#isNew);
   }
@@ -119,13 +124,16 @@ export class LogSegment {
     return this.#healed(() => this.#transactionIndex.get(this.#isNew));
   }
 
-  /** The latest timestamp in the segment with the offset up to which it was seen; timestamp -1 when it is empty. */
+  /**
+   * The segment's largest timestamp and the last offset of the batch that has it. The timestamp is -1 if the segment is
+   * empty.
+   */
   get maxTimestamp(): TimestampOffset {
     this.#healed(() => this.#loadMaxTimestamp());
     return { timestamp: this.#maxTimestampMs, offset: this.#maxTimestampOffset };
   }
 
-  /** For retention: the file's age where the records tell none. */
+  /** The timestamp used for retention. Falls back to the file's modification time if the records have no timestamps. */
   get largestTimestampMs(): number {
     this.#healed(() => this.#loadMaxTimestamp());
     if (this.#maxTimestampMs >= 0) return this.#maxTimestampMs;
@@ -147,19 +155,19 @@ export class LogSegment {
     );
   }
 
-  /** How long the segment has been open, by the clock of its records where they have one. */
+  /** Returns the segment's age, by record timestamps if there are any, and otherwise by the wall clock. */
   #waitedMs(maxTimestamp: number, nowMs: number): number {
     const first = this.#rollingTimestamp();
     return first >= 0 ? maxTimestamp - first : nowMs - this.createdMs;
   }
 
   /**
-   * Writes whole batches, whose offsets are final, at the end, all parts with one call. All or nothing: after an error the file
-   * is cut back to what it was; when even that fails the error says so.
+   * Appends complete batches, whose offsets are already assigned, with a single write. The append is atomic: after an
+   * error the file is truncated to its previous size. If that also fails, throws a RollbackError.
    */
   append(parts: readonly Buffer[], indexIntervalBytes: number): void {
     const file = this.log.get();
-    // Whatever can fail without having written fails here: nothing may fail between the write and the bookkeeping.
+    // Do everything that can fail before the write, because nothing may fail between the write and the bookkeeping.
     this.#loadMaxTimestamp();
     void this.offsetIndex.entries;
     try {
@@ -180,7 +188,10 @@ export class LogSegment {
     this.#isNew = false;
   }
 
-  /** Index entries for the batch at `batch.at`, which lies in the file at `position`; for appends and rebuilding alike. */
+  /**
+   * Updates the indexes for the batch at `batch.at`, which is at `position` in the file. Used by both appends and
+   * rebuilds.
+   */
   noteAppended(
     bytes: Buffer,
     position: number,
@@ -198,7 +209,7 @@ export class LogSegment {
     this.#bytesSinceIndexEntry += batch.size;
   }
 
-  /** The batch that holds `offset`, or the next one behind it: true when there is one, and then it stands in `found`. */
+  /** Finds the batch that contains `offset`, or else the next one. If it returns true, the batch is in `found`. */
   locate(offset: number): boolean {
     const from = this.#healed(() => this.offsetIndex.positionBefore(offset));
     const isFound = findBatch(this, from, offset);
@@ -208,8 +219,8 @@ export class LogSegment {
   }
 
   /**
-   * No batch holds the offset. That is right in a compacted log; else a batch has another offset on the disk than it was
-   * written with, and then it does not fit between its neighbours. Throws CORRUPT_MESSAGE.
+   * Verifies a gap at an offset that no batch contains. A gap is normal in a compacted log. If it comes from a corrupt
+   * base offset instead, that batch does not fit between its neighbours, and this throws CORRUPT_MESSAGE.
    */
   #checkGap(offset: number, behind: number): void {
     findBatch(
@@ -219,23 +230,26 @@ export class LogSegment {
     );
   }
 
-  /** Where to begin looking for records at or behind `fromOffset` that are not earlier than `timestamp`. */
+  /**
+   * Returns the position from which to search for records at or after `fromOffset` with a timestamp of at least
+   * `timestamp`.
+   */
   positionForTimestamp(timestamp: number, fromOffset: number): number {
     return this.#healed(() => {
-      // Nothing up to the entry's offset is as late as what is looked for.
+      // All records up to this entry's offset are older than the target timestamp.
       const entry = this.timeIndex.lookup(timestamp - 1);
       return this.offsetIndex.positionBefore(Math.max(entry.offset, fromOffset));
     });
   }
 
-  /** Where the batches below `offset` end. */
+  /** Returns the end position of the batches below `offset`. */
   endPositionBefore(offset: number): number {
     return this.locate(offset) ? found.position : this.size;
   }
 
   /**
-   * Walks what lies behind the last index entry and returns the offset after the last batch. Bytes behind that are the
-   * torn end of a write; the caller decides about them by comparing `size` before and after.
+   * Scans the batches after the last index entry and returns the offset after the last one. Any remaining bytes are a
+   * torn write, which the caller detects by comparing `size` before and after.
    */
   loadTail(): number {
     let next = this.baseOffset;
@@ -256,14 +270,14 @@ export class LogSegment {
     return next;
   }
 
-  /** Drops all batches that reach `offset` or beyond. Returns the offset at which the log now ends. */
+  /** Removes every batch that contains `offset` or a later offset. Returns the new end offset. */
   truncateTo(offset: number, nowMs: number): number {
     let end = offset;
     let position = this.size;
     if (offset <= this.baseOffset) position = 0;
     else if (this.locate(offset)) {
       position = found.position;
-      // Cut within a batch: the whole batch goes, and the log ends where it began.
+      // If the offset is inside a batch, the whole batch is removed and the log ends at its base offset.
       end = Math.min(offset, found.baseOffset);
     }
     this.truncateToPosition(position, end, nowMs);
@@ -285,7 +299,7 @@ export class LogSegment {
     this.loadTail();
   }
 
-  /** Throws CorruptIndexError when an index cannot be this segment's. */
+  /** Throws a CorruptIndexError if an index is inconsistent with this segment. */
   checkIndexes(): void {
     void this.timeIndex.entries;
     void this.#transactionIndex.get(this.#isNew).entries;
@@ -294,7 +308,8 @@ export class LogSegment {
     const { offset, position } = this.offsetIndex.entry(entries - 1);
     let matches = false;
     try {
-      // Followers of Kafka before 4.1 have written several batches with one entry: where the first begins, and the last one ends.
+      // Before Kafka 4.1, followers wrote one entry for several batches, with the first batch's position and the last
+      // batch's offset.
       matches = findBatch(this, position, offset) && found.lastOffset === offset;
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;
@@ -305,7 +320,7 @@ export class LogSegment {
     );
   }
 
-  /** Throws the indexes away; the caller then walks the batches and calls noteAppended for each. */
+  /** Discards the indexes. The caller must then call `noteAppended` for each batch. */
   resetIndexes(): void {
     for (const index of this.#indexes) index.reset(this.#pool.files);
     this.#bytesSinceIndexEntry = 0;
@@ -314,7 +329,7 @@ export class LogSegment {
     this.#maxTimestamp = { timestamp: -1, offset: this.baseOffset };
   }
 
-  /** Everything into the files and the last time index entry added: what a segment looks like that takes no more. */
+  /** Makes the segment inactive: appends the final time index entry and writes out the indexes. */
   seal(): void {
     this.log.get();
     this.#healed(() => {
@@ -324,7 +339,7 @@ export class LogSegment {
     });
   }
 
-  /** fsync through the pool. Indexes are synced with the segment once they are complete. */
+  /** Syncs the segment in the thread pool. The indexes are synced too once they are complete. */
   async sync(withIndexes: boolean): Promise<void> {
     if (!withIndexes) return this.log.get().sync();
     this.seal();
@@ -336,14 +351,14 @@ export class LogSegment {
     for (const index of this.#indexes) index.close();
   }
 
-  /** The directory was renamed; the files went with it. */
+  /** Updates the paths after the partition directory was renamed. */
   moved(directory: string): void {
     this.#directory = directory;
     this.log.moved(this.pathOf(LOG_SUFFIX));
     for (const index of this.#indexes) index.moved(directory);
   }
 
-  /** An index that turns out to be broken while it is used is rebuilt from the records, once. */
+  /** Runs `use`. If it finds a corrupt index, rebuilds the indexes from the records and retries once. */
   #healed<T>(use: () => T): T {
     try {
       return use();
@@ -362,7 +377,7 @@ export class LogSegment {
     try {
       if (findBatch(this, from, offset)) return;
     } catch (error) {
-      // Damaged records say nothing against the index, and retention needs it.
+      // Corrupt records do not mean that the index is wrong, and retention needs the index.
       if (error instanceof KafkaError) return;
       throw error;
     }
@@ -386,7 +401,7 @@ export class LogSegment {
     this.#maxTimestampMs = this.#maxTimestamp.timestamp;
     this.#maxTimestampOffset = this.#maxTimestamp.offset;
     if (this.timeIndex.entries > 0) return;
-    // The records have no timestamps, or the index was emptied by hand.
+    // The records have no timestamps, or someone emptied the index manually.
     walkHeaders(this.log.get(), 0, this.size, (bytes, at) => {
       this.#noteTimestamp(maxTimestampAt(bytes, at), lastOffsetAt(bytes, at));
       return undefined;
@@ -412,7 +427,9 @@ export class LogSegment {
   }
 }
 
-/** The file may hold a torn batch behind its size: the log must take no more appends. */
+/**
+ * A failed append could not be rolled back. The file may end with a torn batch, so the log must reject further appends.
+ */
 export class CutBackError extends Error {
   override readonly name = 'CutBackError';
 }

@@ -1,6 +1,6 @@
 /**
- * `.index`: entries of {int32 offset relative to the segment's base, int32 byte position}. An entry names the last
- * offset of a batch and where that batch begins. A lookup gives the position to start scanning from.
+ * The `.index` file: entries of {int32 offset relative to the segment's base offset, int32 byte position}. An entry
+ * holds a batch's last offset and its start position. A lookup returns the position from which to scan.
  */
 import { assert } from '../../base/assert.ts';
 import { int32At, setInt32At } from '../../protocol/batch/batch.ts';
@@ -11,7 +11,7 @@ export const OFFSET_INDEX_ENTRY_BYTES = 8;
 
 export class OffsetIndex extends EntryFile {
   readonly baseOffset: number;
-  /** Of the last entry, as far as it was added since the file was opened or cut. */
+  /** The last entry appended since the file was opened or truncated. */
   #lastRelative = -1;
   #lastPosition = -1;
 
@@ -20,7 +20,7 @@ export class OffsetIndex extends EntryFile {
     this.baseOffset = baseOffset;
   }
 
-  // The first entry never lies at position 0: it is written only once enough bytes went before it.
+  // No real entry has position 0, because the first one is written only after the index interval has passed.
   protected override isEntry(at: number): boolean {
     return int32At(this.view, at + 4) !== 0;
   }
@@ -52,7 +52,7 @@ export class OffsetIndex extends EntryFile {
     return index < 0 ? 0 : this.#positionAt(index);
   }
 
-  /** The offset of the first entry whose batch begins at or behind `position`; null when there is none. */
+  /** Returns the offset of the first entry whose batch starts at or after `position`, or null. */
   offsetAtOrBehind(position: number): number | null {
     const count = this.entries;
     let low = 0;
@@ -76,7 +76,7 @@ export class OffsetIndex extends EntryFile {
     this.#lastPosition = -1;
   }
 
-  /** The last entry must lie within a segment of `segmentBytes`. */
+  /** Checks that the last entry is within a segment of `segmentBytes` bytes. */
   sanityCheck(segmentBytes: number): void {
     const count = this.entries;
     if (count === 0) return;
@@ -88,7 +88,7 @@ export class OffsetIndex extends EntryFile {
     }
   }
 
-  // `view` changes with `locate`, so the position is taken first.
+  // `locate` may replace `view`, so it must be called first.
   #relativeAt(index: number): number {
     const at = this.locate(index);
     return int32At(this.view, at);
@@ -103,7 +103,7 @@ export class OffsetIndex extends EntryFile {
     let low = -1;
     let high = this.entries - 1;
     const memory = this.firstInMemory;
-    // Most lookups are near the end: what is in memory is asked first, and answers without a look at the file.
+    // Most lookups are near the end, so check the in-memory tail first and avoid reading the file.
     if (memory <= high && this.#relativeAt(memory) <= relative) low = memory;
     else if (memory <= high) high = memory - 1;
     while (low < high) {

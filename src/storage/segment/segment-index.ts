@@ -1,4 +1,4 @@
-/** One index of a segment: a file that is opened and checked when it is first needed, and made anew when it is broken. */
+/** One index of a segment. The file is opened and validated on first use, and recreated if it is corrupt. */
 import { join } from 'node:path';
 import type { Files } from '../../runtime/runtime.ts';
 import { offsetName } from '../file-names.ts';
@@ -7,7 +7,7 @@ import type { EntryFile } from './entry-file.ts';
 export interface SegmentIndexOptions<Index> {
   readonly suffix: string;
   readonly open: (path: string, isNew: boolean) => Index;
-  /** Throws CorruptIndexError when an existing file cannot be this segment's. */
+  /** Throws a CorruptIndexError if an existing file is inconsistent with the segment. */
   check(index: Index): void;
 }
 
@@ -27,7 +27,7 @@ export class SegmentIndex<Index extends EntryFile = EntryFile> {
     return join(this.#directory, offsetName(this.#baseOffset) + this.#options.suffix);
   }
 
-  /** `isNew`: the segment's files do not exist yet, so there is nothing to check. */
+  /** If `isNew` is true, the segment's files do not exist yet and validation is skipped. */
   get(isNew: boolean): Index {
     if (this.#index !== null) return this.#index;
     const index = this.#options.open(this.#path, isNew);
@@ -36,7 +36,7 @@ export class SegmentIndex<Index extends EntryFile = EntryFile> {
     return index;
   }
 
-  /** Replaces the file by an empty index. */
+  /** Replaces the file with an empty index. */
   reset(files: Files): void {
     this.close();
     files.removeSync(this.#path);

@@ -1,4 +1,4 @@
-/** Finding bytes among the segments of a log: indexes and headers are looked at, records are not. */
+/** Locates byte ranges in a log's segments, using only indexes and batch headers. */
 
 import { EMPTY_SLICE, FetchSlice } from '../log/fetch-slice.ts';
 import { damaged, found } from './batch-scan.ts';
@@ -6,11 +6,11 @@ import type { LogSegment } from './log-segment.ts';
 import type { AbortedTransaction } from './transaction-index.ts';
 
 export interface ReadOptions {
-  /** Only what lies below, e.g. the high watermark for consumers. */
+  /** The exclusive upper bound of the read, such as the high watermark for consumers. */
   readonly maxOffset: number;
-  /** Answer the first batch whole even when it is larger than maxBytes; otherwise nothing, where it does not fit. */
+  /** If true, the first batch is returned even if it exceeds maxBytes. Otherwise such a read returns nothing. */
   readonly minOneBatch: boolean;
-  /** Where it is given, the aborted transactions that have records in the answer are added to it. */
+  /** If given, receives the aborted transactions that have records in the result. */
   readonly aborted?: AbortedTransaction[] | null;
 }
 
@@ -18,7 +18,7 @@ export interface ReadOptions {
 export function floorSegment(segments: readonly LogSegment[], offset: number): number {
   let low = 0;
   let high = segments.length - 1;
-  // Nearly every reader is at the end.
+  // Nearly all reads are at the end of the log.
   if (offset >= (segments[high] as LogSegment).baseOffset) return high;
   while (low < high) {
     const middle = (low + high + 1) >> 1;
@@ -28,7 +28,10 @@ export function floorSegment(segments: readonly LogSegment[], offset: number): n
   return low;
 }
 
-/** From the batch that holds `startOffset` (or the next one behind a gap) to the end of its segment at most. */
+/**
+ * Returns a slice from the batch that contains `startOffset`, or the next batch after a gap, up to at most the end of
+ * its segment.
+ */
 export function sliceSegments(
   log: { readonly segments: readonly LogSegment[]; readonly logEndOffset: number },
   startOffset: number,
@@ -38,13 +41,13 @@ export function sliceSegments(
   const { segments, logEndOffset } = log;
   for (let i = floorSegment(segments, startOffset); i < segments.length; i++) {
     const segment = segments[i] as LogSegment;
-    // A gap at the end of a segment: the offset lies in the next one.
+    // The offset is in a gap at the end of this segment, so continue with the next one.
     if (!segment.locate(startOffset)) continue;
     const { position, size: batchSize, baseOffset, lastOffset } = found;
     const nextBase = segments[i + 1]?.baseOffset ?? logEndOffset;
     if (lastOffset >= nextBase) throw damaged(segment.log.path, position);
     if (baseOffset >= options.maxOffset) return EMPTY_SLICE;
-    // Java consumers give up at an answer that holds records and no whole batch.
+    // Java consumers fail on a response that has record bytes but no complete batch.
     if (!options.minOneBatch && maxBytes < batchSize) return EMPTY_SLICE;
     const end = options.maxOffset >= nextBase ? segment.size : segment.endPositionBefore(options.maxOffset);
     const limit = options.minOneBatch ? Math.max(maxBytes, batchSize) : maxBytes;
@@ -59,7 +62,7 @@ export function sliceSegments(
   return EMPTY_SLICE;
 }
 
-/** An aborted transaction stands in the index of the segment that holds its marker, which may lie far behind its records. */
+/** An aborted transaction is indexed in the segment that contains its marker, which may be far after its records. */
 export function findAborted(
   segments: readonly LogSegment[],
   range: { readonly fromOffset: number; readonly upToOffset: number },

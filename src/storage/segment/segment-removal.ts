@@ -1,4 +1,4 @@
-/** The two ways in which a segment leaves its log: at once, or renamed first and removed when readers are done. */
+/** Removes a segment's files, either immediately or by renaming them now and deleting them once readers are done. */
 import type { Files } from '../../runtime/runtime.ts';
 import {
   DELETED_SUFFIX,
@@ -12,7 +12,7 @@ import {
 import type { LogContext } from '../log/log-context.ts';
 import type { LogSegment } from './log-segment.ts';
 
-/** The log file is deleted last: without it the others are orphans, which the next start removes. */
+/** The log file is deleted last. Start-up removes any orphaned index files. */
 const SUFFIXES = [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX, SNAPSHOT_SUFFIX, LOG_SUFFIX];
 
 export function discardSegment(files: Files, segment: LogSegment): void {
@@ -22,8 +22,8 @@ export function discardSegment(files: Files, segment: LogSegment): void {
 }
 
 /**
- * Deletes segments at the end of a log, the last one first, and durably: when the segment before them is truncated
- * next, a power cut must not bring them back behind a gap.
+ * Durably deletes a log's trailing segments, last one first. If the preceding segment is truncated next, a power
+ * failure must not bring them back after a gap.
  */
 export function discardTail(files: Files, directory: string, segments: readonly LogSegment[]): void {
   if (segments.length === 0) return;
@@ -31,14 +31,14 @@ export function discardTail(files: Files, directory: string, segments: readonly 
   files.syncDirectorySync(directory);
 }
 
-/** Readers may still hold a segment that was replaced before under the same name. */
+/** Returns an unused `.deleted` name, because readers may still hold an earlier replaced segment with the same name. */
 function deletedName(files: Files, path: string): string {
   let name = path + DELETED_SUFFIX;
   for (let i = 1; files.statSync(name) !== null; i++) name = `${path}.${i}${DELETED_SUFFIX}`;
   return name;
 }
 
-/** A segment with the same base offset takes the place, and the producer snapshot there is as good for it. */
+/** When a segment is replaced by one with the same base offset, its producer snapshot remains valid and is kept. */
 export const REPLACED_SUFFIXES = SUFFIXES.filter((suffix) => suffix !== SNAPSHOT_SUFFIX);
 
 /** Renames the segment and deletes it later, so that slices of it stay readable until then. */

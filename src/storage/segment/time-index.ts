@@ -1,6 +1,6 @@
 /**
- * `.timeindex`: entries of {int64 timestamp, int32 offset relative to the segment's base}, timestamps strictly
- * ascending. An entry says that no record up to that offset is later than that timestamp.
+ * The `.timeindex` file: entries of {int64 timestamp, int32 offset relative to the segment's base offset}, with
+ * strictly ascending timestamps. No record up to an entry's offset has a later timestamp than the entry.
  */
 import { assert } from '../../base/assert.ts';
 import { int32At, int64At, setInt32At, setInt64At } from '../../protocol/batch/batch.ts';
@@ -16,7 +16,7 @@ export interface TimestampOffset {
 
 export class TimeIndex extends EntryFile {
   readonly baseOffset: number;
-  /** Of the last entry, as far as it was added since the file was opened or cut. */
+  /** The relative offset of the last entry appended since the file was opened or truncated. */
   #lastRelative = -1;
 
   constructor(pool: FilePool, path: string, baseOffset: number, isNew: boolean) {
@@ -28,7 +28,7 @@ export class TimeIndex extends EntryFile {
     return int32At(this.view, at) !== 0 || int32At(this.view, at + 4) !== 0 || int32At(this.view, at + 8) !== 0;
   }
 
-  /** Timestamp -1 at the base offset when there is no entry. */
+  /** The last entry, or timestamp -1 at the base offset if the index is empty. */
   get last(): TimestampOffset {
     const count = this.entries;
     return count === 0 ? { timestamp: -1, offset: this.baseOffset } : this.entry(count - 1);
@@ -39,7 +39,7 @@ export class TimeIndex extends EntryFile {
     return { timestamp: int64At(this.view, at), offset: this.baseOffset + int32At(this.view, at + 8) };
   }
 
-  /** Adds the entry when its timestamp is later than the last; otherwise there is nothing to say. */
+  /** Appends an entry only if its timestamp is later than the last entry's. */
   maybeAppend(timestamp: number, offset: number): void {
     const relative = offset - this.baseOffset;
     if (relative < 0 || relative > 0x7fffffff) throw indexOverflow(this.file.path, offset);
@@ -78,7 +78,7 @@ export class TimeIndex extends EntryFile {
     this.#lastRelative = -1;
   }
 
-  /** Checks the file alone, without the log. */
+  /** Validates the file on its own, without reading the log. */
   sanityCheck(): void {
     const count = this.entries;
     if (count === 0) return;
@@ -91,7 +91,7 @@ export class TimeIndex extends EntryFile {
     }
   }
 
-  // `view` changes with `locate`, so the position is taken first.
+  // `locate` may replace `view`, so it must be called first.
   #timestampAt(index: number): number {
     const at = this.locate(index);
     return int64At(this.view, at);

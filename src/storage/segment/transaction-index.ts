@@ -1,8 +1,9 @@
 /**
- * `.txnindex`: the aborted transactions whose markers lie in a segment, 34 bytes each: int16 version 0, int64 producer id,
- * first offset, offset of the marker, and the last stable offset behind it. Both offsets at the end ascend.
+ * The `.txnindex` file: the aborted transactions whose markers are in a segment. Each entry has 34 bytes: int16 version
+ * 0, then int64 producer id, first offset, marker offset, and last stable offset after the marker. The last two are
+ * ascending.
  *
- * Most segments have none, and then there is no file, as in Kafka.
+ * As in Kafka, a segment without aborted transactions, which is the common case, has no file.
  */
 import { int16At, int64At, setInt16At, setInt64At } from '../../protocol/batch/batch.ts';
 import type { FilePool } from '../file-pool.ts';
@@ -29,7 +30,7 @@ export class TransactionIndex extends EntryFile {
     this.#hasFile = !isNew;
   }
 
-  /** Kafka writes no padding. A marker never lies at offset 0, because a record of its transaction lies before it. */
+  /** Kafka writes no padding here. A marker is never at offset 0, because a record of its transaction precedes it. */
   protected override isEntry(at: number): boolean {
     return int64At(this.view, at + LAST_AT) > 0;
   }
@@ -44,8 +45,8 @@ export class TransactionIndex extends EntryFile {
   }
 
   /**
-   * Adds the transactions that overlap [fromOffset, upToOffset) to `found`. True when no later segment can hold another
-   * one of them.
+   * Adds the transactions that overlap [fromOffset, upToOffset) to `found`. Returns true if no later segment can
+   * contain more.
    */
   collect(
     { fromOffset, upToOffset }: { readonly fromOffset: number; readonly upToOffset: number },
@@ -102,7 +103,7 @@ export class TransactionIndex extends EntryFile {
     );
   }
 
-  /** Index of the first entry whose marker lies at or behind `offset`. */
+  /** Returns the index of the first entry whose marker is at or after `offset`. */
   #firstEndingAt(offset: number): number {
     let low = 0;
     let high = this.entries;
@@ -114,7 +115,7 @@ export class TransactionIndex extends EntryFile {
     return low;
   }
 
-  // `view` changes with `locate`, so the position is taken first.
+  // `locate` may replace `view`, so it must be called first.
   #lastOffset(index: number): number {
     const at = this.locate(index);
     return int64At(this.view, at + LAST_AT);
