@@ -1,6 +1,6 @@
 /** The checksum from tables and from the native package, per call. Run: npx node bench/crc32c.ts */
 
-import { crc32c, crc32cOfTables } from '../src/protocol/batch/crc32c.ts';
+import { crc32c, crc32cWithTables } from '../src/protocol/batch/crc32c.ts';
 import { nativeCrc } from '../src/protocol/compression/native.ts';
 import { measure, row } from './measure.ts';
 
@@ -9,7 +9,7 @@ for (const size of [61, 150, 300, 400, 500, 1000, 4096, 65_536, 1 << 20]) {
   const bytes = Buffer.from(Array.from({ length: size + 21 }, (_, i) => (i * 7919) & 0xff));
   row(
     `tables, ${size} B`,
-    measure(() => crc32cOfTables(bytes, 21, bytes.length)),
+    measure(() => crc32cWithTables(bytes, 21, bytes.length)),
   );
   if (native !== null)
     row(

@@ -4,13 +4,13 @@ import type { CallOptions } from '../client/cluster/cluster-client.ts';
 import { toKafkaError } from '../client/error-text.ts';
 import { api } from '../network/api.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
-import { KafkaError } from '../protocol/kafka-error.ts';
-import { type MetricPoint, pushedPoints } from '../protocol/otlp/reader.ts';
 import {
   type DescribeClientMetricsResponse,
   describeClientMetricsRequest,
   describeClientMetricsResponse,
-} from '../protocol/own/describe-client-metrics.ts';
+} from '../protocol/extensions/describe-client-metrics.ts';
+import { KafkaError } from '../protocol/kafka-error.ts';
+import { type MetricPoint, pushedPoints } from '../protocol/otlp/reader.ts';
 import type { AdminClient } from './admin-client.ts';
 
 const DESCRIBE_CLIENT_METRICS = api(describeClientMetricsRequest, describeClientMetricsResponse);

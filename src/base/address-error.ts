@@ -6,7 +6,7 @@ export class AddressError extends KtsError {
   readonly strictText: string;
 
   constructor(message: string, strictText: string) {
-    super(message, { exitCode: EXIT.usage, hint: 'an address is HOST:PORT, several are separated by commas' });
+    super(message, { exitCode: EXIT.usage, hint: 'use HOST:PORT, and separate multiple addresses with commas' });
     this.strictText = strictText;
   }
 }

@@ -8,10 +8,10 @@
 
 const BUCKETS = 232;
 const WINDOW_MS = 5 * 60_000;
-const NOTE_EVERY_MS = 30_000;
+const SAMPLE_INTERVAL_MS = 30_000;
 
 /** A copy of the bucket counts at one point in time. */
-interface Note {
+interface Sample {
   readonly atMs: number;
   readonly counts: Uint32Array;
 }
@@ -20,7 +20,7 @@ export class Histogram {
   count = 0;
   sumMicros = 0;
   readonly #counts = new Uint32Array(BUCKETS);
-  readonly #notes: Note[] = [];
+  readonly #samples: Sample[] = [];
 
   /** Records a duration in whole microseconds. Durations above 17 minutes are clamped. */
   record(micros: number): void {
@@ -61,12 +61,13 @@ export class Histogram {
   }
 
   #recent(nowMs: number): Uint32Array {
-    const notes = this.#notes;
+    const samples = this.#samples;
     // There is no sample before the first read, so everything recorded until then counts as recent.
-    if (notes.length === 0) notes.push({ atMs: nowMs, counts: new Uint32Array(BUCKETS) });
-    while (notes.length > 1 && nowMs - (notes[1] as Note).atMs >= WINDOW_MS) notes.shift();
-    const before = (notes[0] as Note).counts;
-    if (nowMs - (notes.at(-1) as Note).atMs >= NOTE_EVERY_MS) notes.push({ atMs: nowMs, counts: this.#counts.slice() });
+    if (samples.length === 0) samples.push({ atMs: nowMs, counts: new Uint32Array(BUCKETS) });
+    while (samples.length > 1 && nowMs - (samples[1] as Sample).atMs >= WINDOW_MS) samples.shift();
+    const before = (samples[0] as Sample).counts;
+    if (nowMs - (samples.at(-1) as Sample).atMs >= SAMPLE_INTERVAL_MS)
+      samples.push({ atMs: nowMs, counts: this.#counts.slice() });
     return this.#counts.map((count, i) => count - (before[i] as number));
   }
 }

@@ -56,7 +56,7 @@ function groupsOf(text: string): number[] {
       const [a, b, c, d] = ipv4Bytes(group) as unknown as readonly [number, number, number, number];
       return [(a << 8) | b, (c << 8) | d];
     }
-    if (!/^[0-9a-f]{1,4}$/i.test(group)) throw new RangeError(`not a group of an IP address: ${group}`);
+    if (!/^[0-9a-f]{1,4}$/i.test(group)) throw new RangeError(`invalid IPv6 address group: ${group}`);
     return [Number.parseInt(group, 16)];
   });
 }

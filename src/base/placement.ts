@@ -8,7 +8,7 @@
  */
 
 /** Returns an integer in [0, limit). */
-interface Dice {
+interface RandomSource {
   int(limit: number): number;
 }
 
@@ -33,12 +33,12 @@ class BrokerList {
   #taken = 0;
   #round = 0;
 
-  constructor(ids: readonly number[], random: Dice) {
+  constructor(ids: readonly number[], random: RandomSource) {
     this.#ids = ids.toSorted((a, b) => a - b);
     this.#offset = ids.length === 0 ? 0 : random.int(ids.length);
   }
 
-  shuffle(random: Dice): void {
+  shuffle(random: RandomSource): void {
     this.#ids = shuffled(this.#ids, random);
   }
 
@@ -60,7 +60,7 @@ interface Rack {
   readonly fenced: BrokerList;
 }
 
-function shuffled<T>(list: readonly T[], random: Dice): T[] {
+function shuffled<T>(list: readonly T[], random: RandomSource): T[] {
   const result = list.slice();
   for (let i = result.length - 1; i > 0; i--) {
     const j = random.int(i + 1);
@@ -70,13 +70,13 @@ function shuffled<T>(list: readonly T[], random: Dice): T[] {
 }
 
 class RackList {
-  readonly #random: Dice;
+  readonly #random: RandomSource;
   readonly #unfencedCount: number;
   #racks: readonly Rack[];
   #offset: number;
   #round = 0;
 
-  constructor(brokers: readonly UsableBroker[], random: Dice) {
+  constructor(brokers: readonly UsableBroker[], random: RandomSource) {
     this.#random = random;
     this.#unfencedCount = brokers.filter((broker) => !broker.fenced).length;
     // Brokers without a rack come before all racks.
@@ -99,10 +99,10 @@ class RackList {
     for (; leader === undefined; first = (first + 1) % count) leader = this.#racks[first]?.unfenced.next(this.#round);
     const replicas = [leader];
     // The leader's rack is skipped for one turn.
-    let sitsOut = (first + count - 1) % count;
+    let skippedRack = (first + count - 1) % count;
     for (let at = this.#offset; replicas.length < replicationFactor; at = (at + 1) % count) {
-      if (at === sitsOut) {
-        sitsOut = -1;
+      if (at === skippedRack) {
+        skippedRack = -1;
         continue;
       }
       const rack = this.#racks[at] as Rack;
@@ -141,7 +141,11 @@ export function placementRefusal(brokers: readonly UsableBroker[], replicationFa
 }
 
 /** Returns the replicas of each partition, preferred leader first. The caller must check `placementRefusal` first. */
-export function placeOnBrokers(brokers: readonly UsableBroker[], random: Dice, spec: PlacementSpec): number[][] {
+export function placeOnBrokers(
+  brokers: readonly UsableBroker[],
+  random: RandomSource,
+  spec: PlacementSpec,
+): number[][] {
   const racks = new RackList(brokers, random);
   return Array.from({ length: spec.partitions }, () => racks.place(spec.replicationFactor));
 }

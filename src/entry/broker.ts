@@ -6,7 +6,7 @@
  * // any Kafka client: broker.bootstrapServers
  * ```
  */
-import '../runtime/needed-node.ts';
+import '../runtime/check-node-version.ts';
 import { join } from 'node:path';
 import { createLogger, type Logger, SILENT_LOGGER } from '../base/logger.ts';
 import { nearestWord } from '../base/nearest.ts';

@@ -14,7 +14,7 @@
  * `createProducer`, `createConsumer`, `createShareConsumer` and `createAdmin` take Java's configuration.
  * See docs/guides/client.md.
  */
-import '../runtime/needed-node.ts';
+import '../runtime/check-node-version.ts';
 import { Admin } from '../client/admin/admin.ts';
 import { ResourceType } from '../client/admin/configs.ts';
 import type { ListedTopic, NewTopic, TopicDescription } from '../client/admin/topics.ts';

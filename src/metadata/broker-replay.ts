@@ -2,9 +2,9 @@
  * Replays the records that register, fence and unregister brokers, and those that register and unregister controllers.
  */
 import type { RegisterBrokerRecord, RegisterControllerRecord } from '../protocol/records/metadata.ts';
-import { brokenLog } from './broken-log.ts';
 import type { MetadataDelta } from './delta.ts';
 import type { BrokerRegistration, VersionRange } from './image.ts';
+import { inconsistentLogError } from './inconsistent-log.ts';
 import type { MetadataRecord } from './records.ts';
 
 export type BrokerRecordUnion = Extract<
@@ -42,8 +42,9 @@ export function replayBrokerRecord(delta: MetadataDelta, record: BrokerRecordUni
 
 function existing(delta: MetadataDelta, id: number, epoch: number): BrokerRegistration {
   const broker = delta.broker(id);
-  if (broker === undefined) throw brokenLog(`a change of broker ${id}, which is not registered`);
-  if (broker.epoch !== epoch) throw brokenLog(`a change of broker ${id} in epoch ${epoch} instead of ${broker.epoch}`);
+  if (broker === undefined) throw inconsistentLogError(`broker ${id} is changed but not registered`);
+  if (broker.epoch !== epoch)
+    throw inconsistentLogError(`broker ${id} is changed at epoch ${epoch}, but its epoch is ${broker.epoch}`);
   return broker;
 }
 
@@ -83,7 +84,7 @@ export function replayControllerRecord(delta: MetadataDelta, record: ControllerR
 function removeController(delta: MetadataDelta, id: number): void {
   const present = delta.controllers.get(id);
   const isRegistered = present === undefined ? delta.base.controllers.has(id) : present !== null;
-  if (!isRegistered) throw brokenLog(`the end of controller ${id}, which is not registered`);
+  if (!isRegistered) throw inconsistentLogError(`controller ${id} is removed but not registered`);
   delta.controllers.set(id, null);
 }
 

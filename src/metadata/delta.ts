@@ -7,7 +7,6 @@
  */
 
 import type { Uuid } from '../base/uuid.ts';
-import { brokenLog } from './broken-log.ts';
 import { replayBrokerRecord, replayControllerRecord } from './broker-replay.ts';
 import { METADATA_VERSION } from './features.ts';
 import {
@@ -23,6 +22,7 @@ import {
   type TopicImage,
   type VerbatimRecords,
 } from './image.ts';
+import { inconsistentLogError } from './inconsistent-log.ts';
 import type { MetadataRecord } from './records.ts';
 import { replayTopicRecord } from './topic-replay.ts';
 import { replayVerbatimRecord } from './verbatim-replay.ts';
@@ -160,7 +160,7 @@ export class MetadataDelta {
   }
 
   addTopic(name: string, id: Uuid): void {
-    if (this.topicIdByName(name) !== undefined) throw brokenLog(`topic ${name} is created twice`);
+    if (this.topicIdByName(name) !== undefined) throw inconsistentLogError(`topic ${name} is created twice`);
     this.topics.set(id, { before: null, name, id, partitions: new Map() });
     this.#idByNewName.set(name, id);
   }
@@ -169,7 +169,8 @@ export class MetadataDelta {
     const delta = this.topics.get(id);
     const before = delta === undefined ? this.base.topics.byId(id) : delta.before;
     const name = delta?.name ?? before?.name;
-    if (name === undefined || this.deletedTopics.has(id)) throw brokenLog(`an unknown topic ${id} is removed`);
+    if (name === undefined || this.deletedTopics.has(id))
+      throw inconsistentLogError(`an unknown topic ${id} is removed`);
     this.topics.delete(id);
     if (this.#idByNewName.get(name) === id) this.#idByNewName.delete(name);
     if (before !== null && before !== undefined) this.deletedTopics.set(id, before);
@@ -272,7 +273,7 @@ function applyNullable<V>(
 function applyTopic(delta: TopicDelta): TopicImage {
   const partitions = delta.before === null ? [] : delta.before.partitions.slice();
   for (const id of [...delta.partitions.keys()].sort((a, b) => a - b)) {
-    if (id > partitions.length) throw brokenLog(`topic ${delta.name} lacks partition ${partitions.length}`);
+    if (id > partitions.length) throw inconsistentLogError(`topic ${delta.name} lacks partition ${partitions.length}`);
     partitions[id] = delta.partitions.get(id) as PartitionImage;
   }
   return { name: delta.name, id: delta.id, partitions };

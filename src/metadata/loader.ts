@@ -57,7 +57,7 @@ export class MetadataLoader implements RaftListener {
     this.#publishers.push(publisher);
     const { image } = this;
     if (image.offset >= 0) {
-      publisher.onMetadataUpdate(deltaFromNothing(image), image, { logBytes: 0, fromSnapshot: true, endOfBatch: true });
+      publisher.onMetadataUpdate(deltaFromEmpty(image), image, { logBytes: 0, fromSnapshot: true, endOfBatch: true });
     }
     publisher.onControllerChange?.(this.#leader);
     return () => {
@@ -133,7 +133,7 @@ export class MetadataLoader implements RaftListener {
   }
 }
 
-function deltaFromNothing(image: MetadataImage): MetadataDelta {
+function deltaFromEmpty(image: MetadataImage): MetadataDelta {
   const delta = new MetadataDelta(EMPTY_IMAGE);
   for (const record of metadataRecordsOf(image)) delta.replay(record);
   return delta;
@@ -154,14 +154,14 @@ export function deltaBetween(before: MetadataImage, after: MetadataImage): Metad
     }
   }
   for (const name of before.features.keys()) if (!after.features.has(name)) delta.features.set(name, 0);
-  for (const kind of KEPT_KINDS) {
+  for (const kind of VERBATIM_KINDS) {
     for (const key of before[kind].keys()) if (!after[kind].has(key)) delta.verbatim[kind].set(key, undefined);
   }
   for (const record of metadataRecordsOf(after)) if (!isKnown(before, record)) delta.replay(record);
   return delta;
 }
 
-const KEPT_KINDS = ['clientQuotas', 'acls', 'scram', 'delegationTokens'] as const;
+const VERBATIM_KINDS = ['clientQuotas', 'acls', 'scram', 'delegationTokens'] as const;
 
 /** Every change to a partition increments its epoch, so equal epochs imply equal partitions. */
 function isKnown(before: MetadataImage, record: MetadataRecord): boolean {

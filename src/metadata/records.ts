@@ -129,7 +129,7 @@ export function encodeRecord(record: MetadataRecord): Uint8Array {
 
 function takeVarint(bytes: Uint8Array, cursor: { at: number }, what: string): number {
   const value = readUnsignedVarint(bytes, cursor.at, bytes.length);
-  if (varintEnd < 0) throw new ProtocolError(`metadata record has no whole ${what}`);
+  if (varintEnd < 0) throw new ProtocolError(`metadata record has a truncated or invalid ${what}`);
   cursor.at = varintEnd;
   return value;
 }

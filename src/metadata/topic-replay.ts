@@ -1,7 +1,8 @@
 /** Replays the records that create, change and remove topics and their partitions. */
-import { brokenLog } from './broken-log.ts';
+
 import type { MetadataDelta } from './delta.ts';
 import type { TopicImage } from './image.ts';
+import { inconsistentLogError } from './inconsistent-log.ts';
 import { applyPartitionChange, partitionFromRecord } from './partition.ts';
 import type { MetadataRecord } from './records.ts';
 
@@ -21,7 +22,8 @@ export function replayTopicRecord(delta: MetadataDelta, record: TopicRecordUnion
     case 'partition': {
       const { topicId, partitionId } = record.value;
       const topic = delta.topicDelta(topicId);
-      if (topic === undefined) throw brokenLog(`partition ${partitionId} belongs to an unknown topic ${topicId}`);
+      if (topic === undefined)
+        throw inconsistentLogError(`partition ${partitionId} belongs to an unknown topic ${topicId}`);
       topic.partitions.set(partitionId, partitionFromRecord(record.value));
       return;
     }
@@ -30,7 +32,7 @@ export function replayTopicRecord(delta: MetadataDelta, record: TopicRecordUnion
       const before = delta.partition(topicId, partitionId);
       const topic = delta.topicDelta(topicId);
       if (before === undefined || topic === undefined) {
-        throw brokenLog(`a change of an unknown partition ${topicId}-${partitionId}`);
+        throw inconsistentLogError(`an unknown partition ${topicId}-${partitionId} is changed`);
       }
       topic.partitions.set(partitionId, applyPartitionChange(before, record.value));
       return;
@@ -47,7 +49,7 @@ export function replayTopicRecord(delta: MetadataDelta, record: TopicRecordUnion
 function replayClearElr(delta: MetadataDelta, name: string): void {
   if (name !== '') {
     const id = delta.topicIdByName(name);
-    if (id === undefined) throw brokenLog(`ClearElr names an unknown topic ${name}`);
+    if (id === undefined) throw inconsistentLogError(`ClearElr names an unknown topic ${name}`);
     clearElrOf(delta, id);
     return;
   }

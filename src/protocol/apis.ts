@@ -50,7 +50,7 @@ const CONTROLLER = ['controller'] as const;
 const BOTH = ['broker', 'controller'] as const;
 
 const NODES_ONLY = ['ClusterAction Cluster'] as const;
-const NOTHING = [] as const;
+const NO_PERMISSIONS = [] as const;
 
 const DEFINITIONS = {
   Produce: {
@@ -110,8 +110,8 @@ const DEFINITIONS = {
     listeners: BROKER,
     authorization: ['Describe Cluster', 'Describe Group'],
   },
-  SaslHandshake: { key: 17, versions: '0-1', flexible: 'none', listeners: BOTH, authorization: NOTHING },
-  ApiVersions: { key: 18, versions: '0-5', flexible: '3+', listeners: BOTH, authorization: NOTHING },
+  SaslHandshake: { key: 17, versions: '0-1', flexible: 'none', listeners: BOTH, authorization: NO_PERMISSIONS },
+  ApiVersions: { key: 18, versions: '0-5', flexible: '3+', listeners: BOTH, authorization: NO_PERMISSIONS },
   CreateTopics: {
     key: 19,
     versions: '2-7',
@@ -218,7 +218,7 @@ const DEFINITIONS = {
     authorization: ['Alter Cluster'],
   },
   DescribeLogDirs: { key: 35, versions: '1-5', flexible: '2+', listeners: BROKER, authorization: ['Describe Cluster'] },
-  SaslAuthenticate: { key: 36, versions: '0-2', flexible: '2+', listeners: BOTH, authorization: NOTHING },
+  SaslAuthenticate: { key: 36, versions: '0-2', flexible: '2+', listeners: BOTH, authorization: NO_PERMISSIONS },
   CreatePartitions: {
     key: 37,
     versions: '0-3',
@@ -241,7 +241,7 @@ const DEFINITIONS = {
     flexible: '2+',
     listeners: BOTH,
     forwardable: true,
-    authorization: NOTHING,
+    authorization: NO_PERMISSIONS,
   },
   ExpireDelegationToken: {
     key: 40,
@@ -249,7 +249,7 @@ const DEFINITIONS = {
     flexible: '2+',
     listeners: BOTH,
     forwardable: true,
-    authorization: NOTHING,
+    authorization: NO_PERMISSIONS,
   },
   DescribeDelegationToken: {
     key: 41,
@@ -398,8 +398,14 @@ const DEFINITIONS = {
     authorization: ['Describe Group', 'Describe Topic'],
   },
   ControllerRegistration: { key: 70, versions: '0', flexible: '0+', listeners: CONTROLLER, authorization: NODES_ONLY },
-  GetTelemetrySubscriptions: { key: 71, versions: '0', flexible: '0+', listeners: BROKER, authorization: NOTHING },
-  PushTelemetry: { key: 72, versions: '0', flexible: '0+', listeners: BROKER, authorization: NOTHING },
+  GetTelemetrySubscriptions: {
+    key: 71,
+    versions: '0',
+    flexible: '0+',
+    listeners: BROKER,
+    authorization: NO_PERMISSIONS,
+  },
+  PushTelemetry: { key: 72, versions: '0', flexible: '0+', listeners: BROKER, authorization: NO_PERMISSIONS },
   AssignReplicasToDirs: { key: 73, versions: '0', flexible: '0+', listeners: CONTROLLER, authorization: NODES_ONLY },
   ListConfigResources: {
     key: 74,
@@ -527,7 +533,7 @@ const DEFINITIONS = {
  * APIs that only kts has. Their keys are far above Kafka's, and a node advertises them only if configured to. Kafka
  * clients ignore unknown keys.
  */
-const OWN_DEFINITIONS = {
+const KTS_DEFINITIONS = {
   DescribeClientMetrics: {
     key: 10_000,
     versions: '0',
@@ -537,7 +543,7 @@ const OWN_DEFINITIONS = {
   },
 } as const satisfies Readonly<Record<string, ApiDefinition>>;
 
-type Definitions = typeof DEFINITIONS & typeof OWN_DEFINITIONS;
+type Definitions = typeof DEFINITIONS & typeof KTS_DEFINITIONS;
 export type ApiName = keyof Definitions;
 
 export interface Api extends ApiDefinition {
@@ -549,10 +555,10 @@ const apisOf = (definitions: Readonly<Record<string, ApiDefinition>>): Api[] =>
 
 /** Kafka's APIs, in key order. */
 export const APIS: readonly Api[] = apisOf(DEFINITIONS);
-const OWN_APIS: readonly Api[] = apisOf(OWN_DEFINITIONS);
+const KTS_APIS: readonly Api[] = apisOf(KTS_DEFINITIONS);
 
 /** API keys by name. */
-export const ApiKey = Object.fromEntries([...APIS, ...OWN_APIS].map(({ name, key }) => [name, key])) as {
+export const ApiKey = Object.fromEntries([...APIS, ...KTS_APIS].map(({ name, key }) => [name, key])) as {
   readonly [Name in ApiName]: Definitions[Name]['key'];
 };
 
@@ -566,7 +572,7 @@ for (const api of APIS) {
 
 /** Returns undefined for an unknown key. */
 export function apiOf(key: number): Api | undefined {
-  return BY_KEY[key] ?? OWN_APIS.find((api) => api.key === key);
+  return BY_KEY[key] ?? KTS_APIS.find((api) => api.key === key);
 }
 
 /**
@@ -574,7 +580,7 @@ export function apiOf(key: number): Api | undefined {
  * flexible, and undefined for an unknown key.
  */
 export function firstFlexibleVersion(key: number): number | undefined {
-  return FIRST_FLEXIBLE_VERSIONS[key] ?? (OWN_APIS.some((api) => api.key === key) ? 0 : undefined);
+  return FIRST_FLEXIBLE_VERSIONS[key] ?? (KTS_APIS.some((api) => api.key === key) ? 0 : undefined);
 }
 
 export function advertisedVersions({ advertised, versions }: Api): VersionRange {

@@ -99,7 +99,7 @@ const CURSOR: Cursor = { position: 0, elements: 0 };
 
 function checkedRange(bytes: Uint8Array, start: number, end: number): Buffer {
   if (!(start >= 0 && end >= start && end <= bytes.length)) {
-    throw new RangeError(`no range of ${bytes.length} bytes: ${start} to ${end}`);
+    throw new RangeError(`range ${start} to ${end} is outside a buffer of ${bytes.length} bytes`);
   }
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }

@@ -37,7 +37,7 @@ export function decodeRequestHeader(frame: Uint8Array): DecodedRequestHeader {
   const apiKey = int16At(frame, 0);
   const apiVersion = int16At(frame, 2);
   const firstFlexible = firstFlexibleVersion(apiKey);
-  if (firstFlexible === undefined) throw new ProtocolError(`there is no API with key ${apiKey}`);
+  if (firstFlexible === undefined) throw new ProtocolError(`unknown API key ${apiKey}`);
   const { value, end } = decodePrefix(requestHeader, apiVersion >= firstFlexible ? 2 : 1, frame);
   return { apiKey, apiVersion, correlationId: value.correlationId, clientId: value.clientId, bodyStart: end };
 }

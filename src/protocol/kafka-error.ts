@@ -33,14 +33,14 @@ export class KafkaError extends Error {
     const row = errorRow(code);
     this.errorName = row.name;
     this.retriable = row.retriable;
-    if (options !== undefined) note(this, options);
+    if (options !== undefined) attachSubject(this, options);
   }
 }
 
-const CONCERNS = ['topic', 'partition', 'group', 'broker'] as const;
+const SUBJECT_FIELDS = ['topic', 'partition', 'group', 'broker'] as const;
 
-function note(error: KafkaError, concerns: Concerns): void {
-  for (const name of CONCERNS) if (concerns[name] !== undefined) Object.assign(error, { [name]: concerns[name] });
+function attachSubject(error: KafkaError, concerns: Concerns): void {
+  for (const name of SUBJECT_FIELDS) if (concerns[name] !== undefined) Object.assign(error, { [name]: concerns[name] });
 }
 
 /**
@@ -49,12 +49,12 @@ function note(error: KafkaError, concerns: Concerns): void {
  */
 export function about<E>(error: E, concerns: Concerns): E | KafkaError {
   if (!(error instanceof KafkaError)) return error;
-  const isOther = CONCERNS.some((name) => {
+  const isOther = SUBJECT_FIELDS.some((name) => {
     return error[name] !== undefined && concerns[name] !== undefined && error[name] !== concerns[name];
   });
   if (isOther)
     return new KafkaError(error.code, error.message, { cause: error.cause, broker: error.broker, ...concerns });
-  note(error, concerns);
+  attachSubject(error, concerns);
   return error;
 }
 

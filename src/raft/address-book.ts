@@ -49,7 +49,7 @@ export class AddressBook {
   }
 
   /** Forgets a learned address that did not respond, so that the voter set's address is used instead. */
-  doubt(address: NodeAddress): void {
+  forget(address: NodeAddress): void {
     if (this.#learned.get(address.id) === address) this.#learned.delete(address.id);
   }
 

@@ -35,7 +35,7 @@ export class AppendQueue {
   #appendMs = -1;
 
   startAt(offset: number): void {
-    assert(this.#builder === null, 'nothing was gathered yet');
+    assert(this.#builder === null, 'the append queue is empty');
     this.#baseOffset = offset;
   }
 

@@ -51,8 +51,8 @@ export class CommittedDelivery {
     for (const reader of [...this.#readers]) this.#catchUp(reader);
   }
 
-  tellLeader(): void {
-    for (const reader of [...this.#readers]) this.#tellLeaderTo(reader);
+  notifyLeaderChange(): void {
+    for (const reader of [...this.#readers]) this.#notifyLeaderChange(reader);
   }
 
   #catchUp(reader: Reader): void {
@@ -64,10 +64,10 @@ export class CommittedDelivery {
       if (bytes.length === 0) break;
       for (let at = 0; at < bytes.length && reader.nextOffset < end; at += batchSizeAt(bytes, at)) {
         checkBatch(bytes, at, reader.nextOffset);
-        if (nextOffsetAt(bytes, at) > reader.nextOffset) hand(reader, bytes, at);
+        if (nextOffsetAt(bytes, at) > reader.nextOffset) deliverBatch(reader, bytes, at);
       }
     }
-    this.#tellLeaderTo(reader);
+    this.#notifyLeaderChange(reader);
   }
 
   /**
@@ -83,7 +83,7 @@ export class CommittedDelivery {
     reader.nextOffset = latest.endOffset;
   }
 
-  #tellLeaderTo(reader: Reader): void {
+  #notifyLeaderChange(reader: Reader): void {
     const { leaderId, epoch, epochStartOffset } = this.#state.quorum;
     if (epochStartOffset >= 0 && reader.nextOffset <= epochStartOffset) return;
     if (epoch === reader.leader.epoch && leaderId === reader.leader.leaderId) return;
@@ -94,12 +94,12 @@ export class CommittedDelivery {
 
 function checkBatch(bytes: Uint8Array, at: number, nextOffset: number): void {
   if (batchIntegrity(bytes, at, bytes.length) > 0 && baseOffsetAt(bytes, at) <= nextOffset) return;
-  throw new KtsError(`The metadata log is damaged: it has no whole batch of offset ${nextOffset} any more.`, {
-    hint: 'Look at the disk, and restore the directory from a copy, or from another controller of the cluster.',
+  throw new KtsError(`The metadata log is corrupt: there is no valid batch at offset ${nextOffset}.`, {
+    hint: 'Check the disk, then restore the directory from a backup or from another controller.',
   });
 }
 
-function hand(reader: Reader, bytes: Uint8Array, at: number): void {
+function deliverBatch(reader: Reader, bytes: Uint8Array, at: number): void {
   const { epoch, timestampMs } = batchTimes(bytes, at);
   reader.nextOffset = nextOffsetAt(bytes, at);
   reader.listener.onCommit({

@@ -7,15 +7,15 @@ import type { QuorumOptions } from './quorum-options.ts';
 import type { Voter } from './voters.ts';
 
 /** The interval between two voters' slots. An election, including its fsyncs, normally fits into it. */
-const TURN_MS = 75;
+const SLOT_MS = 75;
 /** The delay before a rejected pre-vote is retried. */
-export const REASK_MS = 2 * TURN_MS;
+export const PRE_VOTE_RETRY_MS = 2 * SLOT_MS;
 
 /**
  * How many election timeouts a node that was removed from the voter set waits before it requests votes anyway. This
  * matters only if no other node can become leader.
  */
-const VOTED_OUT_FACTOR = 4;
+const REMOVED_VOTER_FACTOR = 4;
 
 export class ElectionTiming {
   readonly #options: QuorumOptions;
@@ -30,26 +30,26 @@ export class ElectionTiming {
   }
 
   /** The additional delay for a node that was removed from the voter set. */
-  votedOutMs(): number {
-    return this.#options.timeouts.electionMs * VOTED_OUT_FACTOR;
+  removedVoterDelayMs(): number {
+    return this.#options.timeouts.electionMs * REMOVED_VOTER_FACTOR;
   }
 
   /** Returns this voter's slot by its rank among the voters, ignoring the voter `without`. */
-  turnMs(voters: readonly Voter[], without = -1): number {
+  slotMs(voters: readonly Voter[], without = -1): number {
     let turn = 0;
     for (const { id } of voters) if (id < this.#options.localId && id !== without) turn++;
-    return turn * TURN_MS;
+    return turn * SLOT_MS;
   }
 
   /** The delay before the first election after start-up. */
   firstMs(voters: readonly Voter[]): number {
-    return this.#options.prompt ? this.turnMs(voters) : this.electionTimeoutMs();
+    return this.#options.prompt ? this.slotMs(voters) : this.electionTimeoutMs();
   }
 
   /** The delay after a split vote. */
   splitBackoffMs(voters: readonly Voter[]): number {
     const { timeouts, random, prompt } = this.#options;
-    if (prompt) return this.turnMs(voters) + random.int(TURN_MS);
+    if (prompt) return this.slotMs(voters) + random.int(SLOT_MS);
     return timeouts.electionBackoffMaxMs > 0 ? random.int(timeouts.electionBackoffMaxMs) : 0;
   }
 
@@ -58,8 +58,8 @@ export class ElectionTiming {
    * successor waits twice as long as the previous one.
    */
   successorBackoffMs(place: number, voters: readonly Voter[]): number {
-    if (place < 0) return this.#options.prompt ? this.turnMs(voters) : 0;
+    if (place < 0) return this.#options.prompt ? this.slotMs(voters) : 0;
     if (place === 0) return 0;
-    return backoffMs({ firstMs: TURN_MS, maxMs: this.#options.timeouts.electionBackoffMaxMs }, place - 1);
+    return backoffMs({ firstMs: SLOT_MS, maxMs: this.#options.timeouts.electionBackoffMaxMs }, place - 1);
   }
 }

@@ -2,7 +2,7 @@
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import { type ControlContent, kraftVersionRecord, kraftVotersRecord, leaderChangeRecord } from './control-records.ts';
-import type { ToldVoter } from './membership.ts';
+import type { ReportedVoter } from './membership.ts';
 import { SUPPORTED_KRAFT_VERSION, sameEndpoints, type Voter, type VoterEndpoint } from './voters.ts';
 
 export interface EpochStart {
@@ -39,17 +39,17 @@ export function epochRecords(start: EpochStart) {
 
 /** This node's listeners may have changed since the voters were written. */
 function withLocalEndpoints({ leaderId, voters, localEndpoints: endpoints }: EpochStart): readonly Voter[] {
-  const mine = voters.find(({ id }) => id === leaderId);
-  if (mine === undefined || endpoints.length === 0 || sameEndpoints(mine.endpoints, endpoints)) return voters;
-  return voters.map((voter) => (voter === mine ? { ...voter, endpoints } : voter));
+  const self = voters.find(({ id }) => id === leaderId);
+  if (self === undefined || endpoints.length === 0 || sameEndpoints(self.endpoints, endpoints)) return voters;
+  return voters.map((voter) => (voter === self ? { ...voter, endpoints } : voter));
 }
 
 /** Combines a static quorum's voter with the endpoints and versions that it reported to the current leader. */
-export function dynamicVoter(voter: Voter, told: ToldVoter | null): Voter {
-  if (told === null) {
-    const message = `Cannot set kraft.version to 1 before voter ${voter.id} has told its directory id; try again in a few seconds`;
+export function dynamicVoter(voter: Voter, reported: ReportedVoter | null): Voter {
+  if (reported === null) {
+    const message = `Cannot set kraft.version to 1 before voter ${voter.id} has reported its directory id; try again in a few seconds`;
     throw new KafkaError(ErrorCode.INVALID_UPDATE_VERSION, message);
   }
-  const endpoints = told.endpoints.length > 0 ? told.endpoints : voter.endpoints;
-  return { ...voter, directoryId: told.directoryId, endpoints, kraftVersion: SUPPORTED_KRAFT_VERSION };
+  const endpoints = reported.endpoints.length > 0 ? reported.endpoints : voter.endpoints;
+  return { ...voter, directoryId: reported.directoryId, endpoints, kraftVersion: SUPPORTED_KRAFT_VERSION };
 }

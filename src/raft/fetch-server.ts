@@ -5,24 +5,23 @@
  * chunks.
  */
 import { ErrorCode } from '../protocol/error-codes.ts';
-import type { Fetched, FetchRequest, FetchSnapshotRequest, RaftResponse } from './messages.ts';
+import type { Fetched, FetchRequest, FetchSnapshotRequest, RaftResponse, SnapshotSlice } from './messages.ts';
 import type { SnapshotId } from './raft-client.ts';
 import type { OffsetAndEpoch } from './raft-log.ts';
 import type { RaftActions, RaftState } from './raft-state.ts';
-import { BOOTSTRAP_SNAPSHOT, compareSnapshotIds } from './snapshot-files.ts';
-import { serveSnapshot } from './snapshot-server.ts';
+import { BOOTSTRAP_SNAPSHOT, compareSnapshotIds, type SnapshotFiles } from './snapshot-files.ts';
 
 interface Parked {
   readonly request: FetchRequest;
-  readonly done: (answer: RaftResponse) => void;
+  readonly done: (response: RaftResponse) => void;
 }
 
-type Place =
+type LogPosition =
   | { readonly diverging: OffsetAndEpoch; readonly snapshotId: null }
   | { readonly diverging: null; readonly snapshotId: SnapshotId | null };
 
-const VALID: Place = { diverging: null, snapshotId: null };
-const NOTHING = new Uint8Array(0);
+const VALID: LogPosition = { diverging: null, snapshotId: null };
+const NO_RECORDS = new Uint8Array(0);
 
 export class FetchServer {
   readonly #state: RaftState;
@@ -35,19 +34,19 @@ export class FetchServer {
   }
 
   handle(request: FetchRequest): RaftResponse | Promise<RaftResponse> {
-    const refused = this.#refusal(request);
-    if (refused !== null) return refused;
+    const rejection = this.#validate(request);
+    if (rejection !== null) return rejection;
     const place = this.#locate(request);
-    if (place.diverging !== null || place.snapshotId !== null) return this.#with(place, NOTHING);
+    if (place.diverging !== null || place.snapshotId !== null) return this.#respond(place, NO_RECORDS);
     // This may advance the high watermark, which the same response then reports.
-    this.#count(request);
-    return this.#decide(request) ?? this.#park(request);
+    this.#recordProgress(request);
+    return this.#tryRespond(request) ?? this.#park(request);
   }
 
   handleSnapshot(request: FetchSnapshotRequest): RaftResponse {
     const { quorum, snapshots } = this.#state;
-    const refused = this.#otherCluster(request.clusterId) ?? this.#notNow(request.epoch);
-    if (refused !== null) return refused;
+    const rejection = this.#validateClusterId(request.clusterId) ?? this.#validateEpoch(request.epoch);
+    if (rejection !== null) return rejection;
     quorum.leader?.fetchedSnapshot(request.replica, this.#state.nowMs());
     const { errorCode, slice } = serveSnapshot(snapshots, request);
     const response = this.#state.respond(errorCode);
@@ -60,9 +59,9 @@ export class FetchServer {
     const parked = this.#parked;
     this.#parked = [];
     for (const one of parked) {
-      const answer = this.#decide(one.request);
-      if (answer === null) this.#parked.push(one);
-      else one.done(answer);
+      const response = this.#tryRespond(one.request);
+      if (response === null) this.#parked.push(one);
+      else one.done(response);
     }
   }
 
@@ -70,29 +69,29 @@ export class FetchServer {
    * Records a replica's progress. A fetch without a replica id comes from a tool that reads the log, and does not
    * affect the high watermark.
    */
-  #count(request: FetchRequest): void {
+  #recordProgress(request: FetchRequest): void {
     this.#state.whileOpen(() => {
       if (request.replica.id < 0) return;
       if (this.#state.quorum.fetched(request, this.#state.nowMs())) this.#actions.committed();
     });
   }
 
-  #otherCluster(clusterId: string | null): RaftResponse | null {
+  #validateClusterId(clusterId: string | null): RaftResponse | null {
     const isOther = clusterId !== null && clusterId !== this.#state.options.clusterId;
     return isOther ? this.#state.respond(ErrorCode.INCONSISTENT_CLUSTER_ID) : null;
   }
 
-  #refusal(request: FetchRequest): RaftResponse | null {
-    const refused = this.#otherCluster(request.clusterId);
-    if (refused !== null) return refused;
+  #validate(request: FetchRequest): RaftResponse | null {
+    const rejection = this.#validateClusterId(request.clusterId);
+    if (rejection !== null) return rejection;
     if (request.offset < 0 || request.lastEpoch < 0 || request.epoch < 0 || request.maxWaitMs < 0) {
       return this.#state.respond(ErrorCode.INVALID_REQUEST);
     }
-    return this.#notNow(request.epoch);
+    return this.#validateEpoch(request.epoch);
   }
 
   /** Returns the error response for a request in this epoch, or null if the request can be served. */
-  #notNow(epoch: number): RaftResponse | null {
+  #validateEpoch(epoch: number): RaftResponse | null {
     const { quorum, isClosed } = this.#state;
     if (epoch < quorum.epoch) return this.#state.respond(ErrorCode.FENCED_LEADER_EPOCH);
     if (epoch > quorum.epoch) return this.#state.respond(ErrorCode.UNKNOWN_LEADER_EPOCH);
@@ -100,21 +99,21 @@ export class FetchServer {
   }
 
   /** Returns the response if one is ready, or null if the fetch must keep waiting. */
-  #decide(request: FetchRequest): RaftResponse | null {
+  #tryRespond(request: FetchRequest): RaftResponse | null {
     const { log, quorum } = this.#state;
-    const refused = this.#notNow(request.epoch);
-    if (refused !== null) return refused;
+    const rejection = this.#validateEpoch(request.epoch);
+    if (rejection !== null) return rejection;
     // A snapshot may have truncated the log while the fetch was parked.
     const place = this.#locate(request);
-    if (place.diverging !== null || place.snapshotId !== null) return this.#with(place, NOTHING);
-    const records = request.offset < log.endOffset() ? log.read(request.offset, request.maxBytes) : NOTHING;
+    if (place.diverging !== null || place.snapshotId !== null) return this.#respond(place, NO_RECORDS);
+    const records = request.offset < log.endOffset() ? log.read(request.offset, request.maxBytes) : NO_RECORDS;
     // KIP-1166: respond immediately if the follower's high watermark is lower than the leader's.
-    const isNews = request.highWatermark !== null && request.highWatermark < quorum.highWatermark;
-    if (records.length === 0 && !isNews && request.maxWaitMs > 0) return null;
-    return this.#with(place, records);
+    const hasNewHighWatermark = request.highWatermark !== null && request.highWatermark < quorum.highWatermark;
+    if (records.length === 0 && !hasNewHighWatermark && request.maxWaitMs > 0) return null;
+    return this.#respond(place, records);
   }
 
-  #with(place: Place, records: Uint8Array): RaftResponse {
+  #respond(place: LogPosition, records: Uint8Array): RaftResponse {
     const { log, quorum } = this.#state;
     const fetched: Fetched = {
       highWatermark: quorum.highWatermark,
@@ -141,7 +140,7 @@ export class FetchServer {
           const index = this.#parked.indexOf(parked);
           if (index >= 0) this.#parked.splice(index, 1);
           try {
-            resolve(this.#decide({ ...request, maxWaitMs: 0 }) ?? this.#state.respond(ErrorCode.NONE));
+            resolve(this.#tryRespond({ ...request, maxWaitMs: 0 }) ?? this.#state.respond(ErrorCode.NONE));
           } catch (error) {
             // If the log cannot be read, only this fetch fails, as it would if it had not been parked.
             reject(error);
@@ -154,7 +153,7 @@ export class FetchServer {
   }
 
   /** Checks whether the end of the fetcher's log matches this log, and if not, where the fetcher must continue. */
-  #locate(request: FetchRequest): Place {
+  #locate(request: FetchRequest): LogPosition {
     const { log, snapshots } = this.#state;
     const latest = snapshots.latest();
     const isServed = latest !== null && compareSnapshotIds(latest, BOOTSTRAP_SNAPSHOT) !== 0;
@@ -183,4 +182,21 @@ export class FetchServer {
     if (atStart === undefined || end.offset !== atStart.endOffset) return end;
     return { offset: end.offset, epoch: Math.max(end.epoch, Math.min(epoch, atStart.epoch)) };
   }
+}
+
+/** The maximum chunk size of one response, even if the request allows more. */
+const MAX_SLICE_BYTES = 8 << 20;
+
+/** The leader's side of FetchSnapshot: returns raw chunks of a snapshot file from the requested position. */
+function serveSnapshot(
+  snapshots: SnapshotFiles,
+  request: FetchSnapshotRequest,
+): { readonly errorCode: number; readonly slice: SnapshotSlice | null } {
+  const isBootstrap = compareSnapshotIds(request.id, BOOTSTRAP_SNAPSHOT) === 0;
+  if (isBootstrap || !snapshots.has(request.id)) return { errorCode: ErrorCode.SNAPSHOT_NOT_FOUND, slice: null };
+  const size = snapshots.sizeInBytes(request.id);
+  if (request.position < 0 || request.position >= size)
+    return { errorCode: ErrorCode.POSITION_OUT_OF_RANGE, slice: null };
+  const bytes = snapshots.slice(request.id, request.position, Math.max(1, Math.min(request.maxBytes, MAX_SLICE_BYTES)));
+  return { errorCode: ErrorCode.NONE, slice: { id: request.id, size, position: request.position, bytes } };
 }

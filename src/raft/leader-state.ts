@@ -23,7 +23,7 @@ export interface Progress {
   lastLeaderEnd: number;
 }
 
-interface Telling {
+interface Announcement {
   nextMs: number;
   inFlight: boolean;
 }
@@ -45,7 +45,7 @@ export class LeaderState {
   /** The progress of each replica, keyed by the `id:directory` that it reports. */
   readonly #progress = new Map<string, Progress>();
   /** When to resend BeginQuorumEpoch to each voter that is not fetching, by voter id. */
-  readonly #telling = new Map<number, Telling>();
+  readonly #announcements = new Map<number, Announcement>();
   #fetchedVoters = new Set<number>();
   #checkQuorumAtMs: number;
   #localEnd = -1;
@@ -87,8 +87,9 @@ export class LeaderState {
     const neededNobody = this.checkQuorumAtMs === Number.POSITIVE_INFINITY;
     this.#voters = voters;
     if (neededNobody) this.#checkQuorumAtMs = nowMs + this.#checkQuorumMs;
-    for (const id of this.#telling.keys()) if (!voters.some((voter) => voter.id === id)) this.#telling.delete(id);
-    return this.#raise();
+    for (const id of this.#announcements.keys())
+      if (!voters.some((voter) => voter.id === id)) this.#announcements.delete(id);
+    return this.#advanceHighWatermark();
   }
 
   // Replica progress.
@@ -96,13 +97,13 @@ export class LeaderState {
   localLogIsDurable(endOffset: number): boolean {
     assert(endOffset >= this.#localEnd, 'the log of a leader only grows');
     this.#localEnd = endOffset;
-    return this.#raise();
+    return this.#advanceHighWatermark();
   }
 
   /** Records a fetch from `offset` while this log ends at `leaderEnd`. Returns true if the high watermark advanced. */
   fetched(key: ReplicaKey, offset: number, leaderEnd: number, nowMs: number): boolean {
-    assert(offset <= leaderEnd, 'a replica that counts has nothing that its leader lacks');
-    const progress = this.#of(key);
+    assert(offset <= leaderEnd, 'a replica does not fetch past the log end offset of its leader');
+    const progress = this.#progressFor(key);
     if (offset >= leaderEnd) progress.lastCaughtUpMs = nowMs;
     else if (progress.lastLeaderEnd >= 0 && offset >= progress.lastLeaderEnd) {
       progress.lastCaughtUpMs = Math.max(progress.lastCaughtUpMs, progress.lastFetchMs);
@@ -113,19 +114,19 @@ export class LeaderState {
     this.#expireObservers(nowMs);
     const voter = this.#voters.find((one) => isSameVoter(one, key));
     if (voter === undefined) return false;
-    this.#isAlive(voter.id, nowMs);
-    return this.#raise();
+    this.#markAlive(voter.id, nowMs);
+    return this.#advanceHighWatermark();
   }
 
   /** A replica that fetches a snapshot is alive, although it is far behind. */
   fetchedSnapshot(key: ReplicaKey, nowMs: number): void {
     const voter = this.#voters.find((one) => isSameVoter(one, key));
-    if (voter !== undefined) this.#isAlive(voter.id, nowMs);
+    if (voter !== undefined) this.#markAlive(voter.id, nowMs);
   }
 
-  #isAlive(voterId: number, nowMs: number): void {
-    const telling = this.#telling.get(voterId);
-    if (telling !== undefined) telling.nextMs = nowMs + this.#fetchTimeoutMs / 2;
+  #markAlive(voterId: number, nowMs: number): void {
+    const announcement = this.#announcements.get(voterId);
+    if (announcement !== undefined) announcement.nextMs = nowMs + this.#fetchTimeoutMs / 2;
     this.#fetchedVoters.add(voterId);
     const others = this.#others();
     let seen = 0;
@@ -135,7 +136,7 @@ export class LeaderState {
     this.#checkQuorumAtMs = nowMs + this.#checkQuorumMs;
   }
 
-  #of(key: ReplicaKey): Progress {
+  #progressFor(key: ReplicaKey): Progress {
     const name = `${key.id}:${key.directoryId}`;
     let progress = this.#progress.get(name);
     if (progress === undefined) {
@@ -183,7 +184,7 @@ export class LeaderState {
    * Advances the high watermark to the largest offset that a majority has. A leader that was removed from the voter set
    * does not count itself.
    */
-  #raise(): boolean {
+  #advanceHighWatermark(): boolean {
     if (this.#epochStartOffset < 0 || this.#voters.length === 0) return false;
     const ends = this.#voters.map((voter) => this.#endOf(voter)).sort((a, b) => b - a);
     // Cap the high watermark at this node's durable offset, so that committed records can be read locally.
@@ -219,34 +220,34 @@ export class LeaderState {
   }
 
   /** Returns the voters that are due for a BeginQuorumEpoch request, and marks the requests as in flight. */
-  takeUntold(nowMs: number): Voter[] {
+  takeDueAnnouncements(nowMs: number): Voter[] {
     const voters: Voter[] = [];
     for (const voter of this.#others()) {
-      let telling = this.#telling.get(voter.id);
-      if (telling === undefined) {
-        telling = { nextMs: nowMs, inFlight: false };
-        this.#telling.set(voter.id, telling);
+      let announcement = this.#announcements.get(voter.id);
+      if (announcement === undefined) {
+        announcement = { nextMs: nowMs, inFlight: false };
+        this.#announcements.set(voter.id, announcement);
       }
-      if (telling.inFlight || telling.nextMs > nowMs) continue;
-      telling.inFlight = true;
+      if (announcement.inFlight || announcement.nextMs > nowMs) continue;
+      announcement.inFlight = true;
       voters.push(voter);
     }
     return voters;
   }
 
-  told(voterId: number, nextMs: number): void {
-    const telling = this.#telling.get(voterId);
-    if (telling === undefined) return;
-    telling.inFlight = false;
-    telling.nextMs = nextMs;
+  notified(voterId: number, nextMs: number): void {
+    const announcement = this.#announcements.get(voterId);
+    if (announcement === undefined) return;
+    announcement.inFlight = false;
+    announcement.nextMs = nextMs;
   }
 
-  nextTellMs(): number {
+  nextAnnouncementMs(): number {
     let next = Number.POSITIVE_INFINITY;
     for (const voter of this.#others()) {
-      const telling = this.#telling.get(voter.id);
-      if (telling === undefined) return Number.NEGATIVE_INFINITY;
-      if (!telling.inFlight) next = Math.min(next, telling.nextMs);
+      const announcement = this.#announcements.get(voter.id);
+      if (announcement === undefined) return Number.NEGATIVE_INFINITY;
+      if (!announcement.inFlight) next = Math.min(next, announcement.nextMs);
     }
     return next;
   }

@@ -32,7 +32,7 @@ import { downloadSnapshot } from './snapshot-download.ts';
 const MAX_WAIT_MS = 500;
 const DEFAULT_MAX_BYTES = 1 << 20;
 /** The delay after a rejected fetch. It equals the maximum backoff for reconnecting to an unreachable node. */
-const REFUSED_PAUSE_MS = 200;
+const REJECTED_BACKOFF_MS = 200;
 
 /** Leaders ignore the offset of a fetch without a replica id. */
 const READER: ReplicaKey = { id: -1, directoryId: ZERO_UUID };
@@ -44,7 +44,7 @@ export interface FollowerParts {
   readonly delivery: CommittedDelivery;
 }
 
-interface Flight {
+interface InFlightFetch {
   readonly from: number;
   readonly generation: number;
 }
@@ -53,7 +53,7 @@ export class LogFollower {
   readonly #state: RaftState;
   readonly #parts: FollowerParts;
   readonly #actions: Pick<RaftActions, 'take'>;
-  #isStrange = false;
+  #hasLoggedRejection = false;
 
   constructor(state: RaftState, parts: FollowerParts, actions: Pick<RaftActions, 'take'>) {
     this.#state = state;
@@ -62,21 +62,21 @@ export class LogFollower {
   }
 
   /** Sends the next fetch if it is due. */
-  go(): void {
+  fetchIfDue(): void {
     const state = this.#state;
     if (state.isClosed) return;
     const flight = state.quorum.takeFetch(state.nowMs());
     if (flight !== null) void this.#fetch(flight);
   }
 
-  async #fetch(flight: Flight): Promise<void> {
+  async #fetch(flight: InFlightFetch): Promise<void> {
     const state = this.#state;
     const { quorum } = state;
     if (quorum.canVote && !this.#parts.sync.isDurable && !state.log.waitsForSpace()) {
       await this.#parts.sync.whenDurable();
       if (state.isClosed || !quorum.isCurrentFetch(flight.generation)) return;
       // Time spent waiting for the local disk must not count towards the fetch timeout.
-      if (quorum.hasFetched) quorum.leaderAnswered(state.nowMs());
+      if (quorum.hasFetched) quorum.leaderResponded(state.nowMs());
     }
     const address =
       flight.from < 0 ? state.addresses.anyNode() : (state.addresses.leader(flight.from) ?? state.addresses.anyNode());
@@ -85,16 +85,16 @@ export class LogFollower {
       return;
     }
     const request = this.#request();
-    let answer: RaftResponse;
+    let response: RaftResponse;
     try {
-      answer = await state.send(address, request);
+      response = await state.send(address, request);
     } catch (error) {
-      state.options.logger.debug(`No answer to a fetch from ${address.host}:${address.port}: ${causeText(error)}`);
-      state.addresses.doubt(address);
+      state.options.logger.debug(`No response to a fetch from ${address.host}:${address.port}: ${causeText(error)}`);
+      state.addresses.forget(address);
       this.#end(flight, false);
       return;
     }
-    await this.#answered(flight, request, answer, address);
+    await this.#handleResponse(flight, request, response, address);
   }
 
   #request(): FetchRequest {
@@ -112,7 +112,7 @@ export class LogFollower {
     };
   }
 
-  #end(flight: Flight, ok: boolean): void {
+  #end(flight: InFlightFetch, ok: boolean): void {
     const state = this.#state;
     if (state.isClosed) return;
     state.guard(() => {
@@ -126,42 +126,47 @@ export class LogFollower {
    * Logs once why a controller rejects this node, which would otherwise just appear to find no leader. Returns false
    * for transient errors.
    */
-  #isRefusal(errorCode: number, { host, port }: NodeAddress): boolean {
+  #isPermanentRejection(errorCode: number, { host, port }: NodeAddress): boolean {
     const { logger, clusterId } = this.#state.options;
     const why = new Map<number, string>([
       [
         ErrorCode.INCONSISTENT_CLUSTER_ID,
-        `is of another cluster than ${clusterId}, with which this node was formatted`,
+        `belongs to a different cluster; this node was formatted with cluster id ${clusterId}`,
       ],
       [
         ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
-        'refuses this node: its super.users lack the user that nodes log in as (User:ANONYMOUS without a log-in)',
+        'denies access to this node: add the principal that nodes authenticate as to its super.users (User:ANONYMOUS without authentication)',
       ],
     ]).get(errorCode);
     if (why === undefined) return false;
-    if (!this.#isStrange) logger.error(`The controller at ${host}:${port} ${why}`);
-    this.#isStrange = true;
+    if (!this.#hasLoggedRejection) logger.error(`The controller at ${host}:${port} ${why}`);
+    this.#hasLoggedRejection = true;
     return true;
   }
 
-  async #answered(flight: Flight, request: FetchRequest, answer: RaftResponse, from: NodeAddress): Promise<void> {
+  async #handleResponse(
+    flight: InFlightFetch,
+    request: FetchRequest,
+    response: RaftResponse,
+    from: NodeAddress,
+  ): Promise<void> {
     const state = this.#state;
     const { quorum } = state;
     if (state.isClosed) return;
-    state.addresses.learn(answer.nodes, from);
-    state.guard(() => this.#actions.take(quorum.discovered(answer.leaderId, answer.epoch, state.nowMs())));
+    state.addresses.learn(response.nodes, from);
+    state.guard(() => this.#actions.take(quorum.discovered(response.leaderId, response.epoch, state.nowMs())));
     if (state.isClosed || !quorum.isCurrentFetch(flight.generation)) return;
-    if (answer.errorCode !== ErrorCode.NONE && this.#isRefusal(answer.errorCode, from)) {
-      state.options.timers.after(REFUSED_PAUSE_MS, () => this.#end(flight, false), { unref: true });
+    if (response.errorCode !== ErrorCode.NONE && this.#isPermanentRejection(response.errorCode, from)) {
+      state.options.timers.after(REJECTED_BACKOFF_MS, () => this.#end(flight, false), { unref: true });
       return;
     }
-    const { fetched } = answer;
-    const isGood = answer.errorCode === ErrorCode.NONE && answer.epoch === request.epoch && fetched !== undefined;
+    const { fetched } = response;
+    const isGood = response.errorCode === ErrorCode.NONE && response.epoch === request.epoch && fetched !== undefined;
     if (!isGood || quorum.role !== 'follower') {
       this.#end(flight, false);
       return;
     }
-    quorum.leaderAnswered(state.nowMs());
+    quorum.leaderResponded(state.nowMs());
     state.options.onLeaderCommitted?.(fetched.highWatermark);
     let ok = true;
     if (fetched.snapshotId !== null) ok = await this.#download(flight, fetched.snapshotId, from);
@@ -208,16 +213,16 @@ export class LogFollower {
    * or a batch was invalid.
    */
   #append(records: Uint8Array): boolean {
-    const { end, controls, isDamaged } = this.#accepted(records);
+    const { end, controls, isCorrupt } = this.#accepted(records);
     if (end > 0) this.#parts.writer.appendFetched(records.subarray(0, end), controls);
-    return end > 0 && !isDamaged;
+    return end > 0 && !isCorrupt;
   }
 
   /**
    * Finds the complete batches before the first one that is corrupt or has a later epoch than the leader that was
    * asked. A deposed leader may truncate and overwrite the part of the file that it is still sending.
    */
-  #accepted(records: Uint8Array): { end: number; controls: number[]; isDamaged: boolean } {
+  #accepted(records: Uint8Array): { end: number; controls: number[]; isCorrupt: boolean } {
     const { log, quorum, options } = this.#state;
     let end = 0;
     let offset = log.endOffset();
@@ -229,28 +234,28 @@ export class LogFollower {
       const batchEpoch = size < 0 ? -1 : partitionLeaderEpochAt(records, end);
       if (baseOffsetAt(records, end) !== offset || batchEpoch < epoch || batchEpoch > quorum.epoch) {
         options.logger.warn(`The leader of epoch ${quorum.epoch} has sent invalid metadata at offset ${offset}`);
-        return { end, controls, isDamaged: true };
+        return { end, controls, isCorrupt: true };
       }
       if (isControlAt(records, end)) controls.push(end);
       epoch = batchEpoch;
       offset = nextOffsetAt(records, end);
       end += size;
     }
-    return { end, controls, isDamaged: false };
+    return { end, controls, isCorrupt: false };
   }
 
-  async #download(flight: Flight, id: SnapshotId, from: NodeAddress): Promise<boolean> {
+  async #download(flight: InFlightFetch, id: SnapshotId, from: NodeAddress): Promise<boolean> {
     const state = this.#state;
     const { quorum } = state;
     try {
-      const isWhole = await downloadSnapshot({
+      const isComplete = await downloadSnapshot({
         id,
         from,
         state,
         actions: this.#actions,
         isWanted: () => !state.isClosed && quorum.isCurrentFetch(flight.generation),
       });
-      if (!isWhole) return false;
+      if (!isComplete) return false;
     } catch (error) {
       state.options.logger.warn(`The snapshot ${id.endOffset}-${id.epoch} could not be fetched: ${causeText(error)}`);
       return false;

@@ -74,7 +74,7 @@ export class LogWriter {
   /** Restarts the log at the end of a snapshot downloaded from the leader. */
   restartAt(id: SnapshotId): void {
     const { log, snapshots, history, options, quorum } = this.#state;
-    assert(id.endOffset >= quorum.highWatermark, 'the snapshot of a leader has all that is committed');
+    assert(id.endOffset >= quorum.highWatermark, 'the snapshot of a leader contains all committed records');
     options.logger.info(`The metadata log continues at the end of snapshot ${id.endOffset}-${id.epoch} of the leader`);
     const { control } = snapshots.read(id);
     log.truncateFully(id);

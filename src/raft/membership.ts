@@ -24,14 +24,14 @@ const CAUGHT_UP_WITHIN_MS = 60 * 60 * 1000;
 
 interface Pending {
   readonly offset: number;
-  readonly done: (answer: RaftResponse) => void;
+  readonly done: (response: RaftResponse) => void;
 }
 
 /**
  * The endpoints and versions that a voter of a static quorum has reported. The upgrade to kraft.version 1 writes them
  * to the log.
  */
-export interface ToldVoter {
+export interface ReportedVoter {
   readonly directoryId: Uuid;
   readonly endpoints: readonly VoterEndpoint[];
 }
@@ -41,7 +41,7 @@ export class Membership {
   readonly #writer: LogWriter;
   #isBusy = false;
   #pending: Pending | null = null;
-  readonly #told = new Map<number, ToldVoter>();
+  readonly #reportedVoters = new Map<number, ReportedVoter>();
 
   constructor(state: RaftState, writer: LogWriter) {
     this.#state = state;
@@ -57,22 +57,23 @@ export class Membership {
   /** Called on loss of leadership. The next leader may or may not commit the appended change. */
   lostLeadership(): void {
     this.#finish(this.#state.respond(ErrorCode.NOT_LEADER_OR_FOLLOWER));
-    this.#told.clear();
+    this.#reportedVoters.clear();
   }
 
-  toldOf(voterId: number): ToldVoter | null {
-    return this.#told.get(voterId) ?? null;
+  reportedVoter(voterId: number): ReportedVoter | null {
+    return this.#reportedVoters.get(voterId) ?? null;
   }
 
-  #finish(answer: RaftResponse): void {
+  #finish(response: RaftResponse): void {
     const pending = this.#pending;
     this.#pending = null;
-    pending?.done(answer);
+    pending?.done(response);
   }
 
   async add(request: AddVoterRequest): Promise<RaftResponse> {
-    const refused = this.#refusal(request.clusterId) ?? this.#refusedVoter(request) ?? this.#notYet('adding');
-    if (refused !== null) return refused;
+    const rejection =
+      this.#validate(request.clusterId) ?? this.#validateVoter(request) ?? this.#checkCanChangeVoters('adding');
+    if (rejection !== null) return rejection;
     const { voters } = this.#state.history.latest;
     if (voters.some(({ id }) => id === request.voter.id)) {
       const message = `The voter id for ${keyText(request.voter)} is already part of the set of voters ${votersText(voters)}.`;
@@ -93,7 +94,7 @@ export class Membership {
       return this.#state.respond(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     if (kraftVersion === null) {
       const where = request.endpoints.map(({ name, host, port }) => `${name}://${host}:${port}`).join(', ');
-      const message = `Request timed out waiting for the new voter ${keyText(request.voter)} to answer at ${where}`;
+      const message = `Request timed out waiting for the new voter ${keyText(request.voter)} to respond at ${where}`;
       return this.#state.respond(ErrorCode.REQUEST_TIMED_OUT, message);
     }
     const level = this.#state.history.latest.kraftVersion;
@@ -139,13 +140,13 @@ export class Membership {
   }
 
   remove(request: RemoveVoterRequest): RaftResponse | Promise<RaftResponse> {
-    const refused = this.#refusal(request.clusterId);
-    if (refused !== null) return refused;
+    const rejection = this.#validate(request.clusterId);
+    if (rejection !== null) return rejection;
     if (request.voter.id < 0 || request.voter.directoryId === ZERO_UUID) {
       return this.#state.respond(ErrorCode.INVALID_REQUEST, "Remove voter request didn't include a valid voter");
     }
-    const notYet = this.#notYet('removing');
-    if (notYet !== null) return notYet;
+    const notReady = this.#checkCanChangeVoters('removing');
+    if (notReady !== null) return notReady;
     const { voters } = this.#state.history.latest;
     const left = voters.filter((voter) => !isVoterKey(voter, request.voter));
     if (left.length === voters.length || left.length === 0) {
@@ -160,23 +161,26 @@ export class Membership {
     if (request.epoch < this.#state.quorum.epoch) return this.#state.respond(ErrorCode.FENCED_LEADER_EPOCH);
     if (request.epoch > this.#state.quorum.epoch) return this.#state.respond(ErrorCode.UNKNOWN_LEADER_EPOCH);
     const { voters, kraftVersion } = this.#state.history.latest;
-    const refused = this.#refusal(request.clusterId) ?? this.#refusedVoter(request);
-    if (refused !== null) return refused;
+    const rejection = this.#validate(request.clusterId) ?? this.#validateVoter(request);
+    if (rejection !== null) return rejection;
     const level = kraftVersion;
     if (level < request.kraftVersion.min || level > request.kraftVersion.max)
       return this.#state.respond(ErrorCode.INVALID_REQUEST);
-    const mine = voters.find((voter) => isSameVoter(voter, request.voter));
-    if (mine === undefined) return this.#state.respond(ErrorCode.VOTER_NOT_FOUND);
+    const existing = voters.find((voter) => isSameVoter(voter, request.voter));
+    if (existing === undefined) return this.#state.respond(ErrorCode.VOTER_NOT_FOUND);
     if (kraftVersion === 0) {
-      this.#told.set(request.voter.id, { directoryId: request.voter.directoryId, endpoints: request.endpoints });
+      this.#reportedVoters.set(request.voter.id, {
+        directoryId: request.voter.directoryId,
+        endpoints: request.endpoints,
+      });
       return this.#state.respond(ErrorCode.NONE);
     }
-    const notYet = this.#notYet('updating');
-    if (notYet !== null) return notYet;
+    const notReady = this.#checkCanChangeVoters('updating');
+    if (notReady !== null) return notReady;
     const { endpoints } = request;
-    if (!sameEndpoints(mine.endpoints, endpoints) || !sameRange(mine.kraftVersion, request.kraftVersion)) {
-      const next = { ...mine, endpoints, kraftVersion: request.kraftVersion };
-      this.#appendVoters(voters.map((voter) => (voter === mine ? next : voter)));
+    if (!sameEndpoints(existing.endpoints, endpoints) || !sameRange(existing.kraftVersion, request.kraftVersion)) {
+      const next = { ...existing, endpoints, kraftVersion: request.kraftVersion };
+      this.#appendVoters(voters.map((voter) => (voter === existing ? next : voter)));
     }
     return this.#state.respond(ErrorCode.NONE);
   }
@@ -186,13 +190,13 @@ export class Membership {
     return listenerName === undefined ? endpoints[0] : endpoints.find(({ name }) => name === listenerName);
   }
 
-  #refusal(clusterId: string | null): RaftResponse | null {
+  #validate(clusterId: string | null): RaftResponse | null {
     if (clusterId !== null && clusterId !== this.#state.options.clusterId)
       return this.#state.respond(ErrorCode.INCONSISTENT_CLUSTER_ID);
     return this.#state.quorum.isLeader ? null : this.#state.respond(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }
 
-  #refusedVoter(request: AddVoterRequest | UpdateVoterRequest): RaftResponse | null {
+  #validateVoter(request: AddVoterRequest | UpdateVoterRequest): RaftResponse | null {
     if (request.voter.id < 0 || request.voter.directoryId === ZERO_UUID) {
       return this.#state.respond(ErrorCode.INVALID_REQUEST, "Add voter request didn't include a valid voter");
     }
@@ -203,7 +207,7 @@ export class Membership {
     return null;
   }
 
-  #notYet(what: string): RaftResponse | null {
+  #checkCanChangeVoters(what: string): RaftResponse | null {
     const { leader, highWatermark } = this.#state.quorum;
     if (this.#isBusy || this.#pending !== null) {
       const message = 'Request timed out waiting for leader to handle previous voter change request';

@@ -27,7 +27,7 @@ function fitLogToSnapshots(log: RaftLog, snapshots: SnapshotFiles): void {
   if (start > 0 && (latest === null || latest.endOffset < start)) {
     throw new KtsError(
       `The metadata log in ${snapshots.directory} begins at offset ${start}, and there is no snapshot up to it.`,
-      { hint: 'Restore the directory from a copy, or from another controller of the cluster.' },
+      { hint: 'Restore the directory from a backup or from another controller.' },
     );
   }
   for (const id of snapshots.ids) if (id.endOffset < start) snapshots.delete(id);
@@ -59,14 +59,17 @@ export function loadQuorumLog(
     });
     assert(offset > before, 'the metadata log can be read to its end');
   }
-  refuseUnknownVersion(history);
+  checkKraftVersion(history);
   return history;
 }
 
-export function refuseUnknownVersion(history: VoterHistory): void {
+export function checkKraftVersion(history: VoterHistory): void {
   const { kraftVersion } = history.latest;
   if (kraftVersion <= SUPPORTED_KRAFT_VERSION.max) return;
-  throw new KtsError(`The metadata log has kraft.version ${kraftVersion}, which this software does not know.`, {
-    hint: 'It was written by a newer version; start that one.',
-  });
+  throw new KtsError(
+    `The metadata log has kraft.version ${kraftVersion}, which this version of kts does not support.`,
+    {
+      hint: 'The log was written by a newer version. Start the node with that version.',
+    },
+  );
 }

@@ -75,9 +75,9 @@ export interface QuorumStep {
 }
 
 /** Like the step's own messages, the response may be sent only after the step's election state is durable. */
-export interface AnsweredStep {
+export interface StepWithResponse {
   readonly step: QuorumStep;
-  readonly answer: RaftResponse;
+  readonly response: RaftResponse;
 }
 
 export type QuorumRole =

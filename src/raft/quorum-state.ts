@@ -37,8 +37,8 @@ export function quorumStateText(state: ElectionState, kraftVersion: number, vote
 
 export function parseQuorumState(text: string, path: string): ElectionState {
   const broken = (why: string): KtsError =>
-    new KtsError(`The file ${path} is not a quorum-state of Kafka: ${why}.`, {
-      hint: 'Restore it from a copy of the directory; a voter must not guess in which epoch it voted.',
+    new KtsError(`The file ${path} is not a valid quorum-state file: ${why}.`, {
+      hint: 'Restore it from a backup. A voter must not guess which epoch it voted in.',
     });
   let data: Record<string, unknown>;
   try {

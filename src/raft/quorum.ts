@@ -9,7 +9,8 @@ import { assert } from '../base/assert.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { beginQuorumEpochRequest, endQuorumEpochRequest, voteRequest } from './election-requests.ts';
-import { ElectionTiming, REASK_MS } from './election-timing.ts';
+import { ElectionTiming, PRE_VOTE_RETRY_MS } from './election-timing.ts';
+import { FollowerFetch } from './follower-fetch.ts';
 import { LeaderState } from './leader-state.ts';
 import type {
   BeginQuorumEpochRequest,
@@ -20,10 +21,9 @@ import type {
   ReplicaKey,
   VoteRequest,
 } from './messages.ts';
-import { OwnFetch } from './own-fetch.ts';
-import type { AnsweredStep, QuorumOptions, QuorumRole, QuorumSend, QuorumStep } from './quorum-options.ts';
+import type { QuorumOptions, QuorumRole, QuorumSend, QuorumStep, StepWithResponse } from './quorum-options.ts';
 import type { ElectionState } from './quorum-state.ts';
-import type { Farewell, RoleState } from './role-state.ts';
+import type { ResignationNotice, RoleState } from './role-state.ts';
 import { grantsVote } from './vote-grant.ts';
 import { VoteTally } from './vote-tally.ts';
 import { isSameVoter, type Voter } from './voters.ts';
@@ -44,9 +44,9 @@ export class Quorum {
   #sends: QuorumSend[] = [];
   #before: { readonly role: QuorumRole; readonly epoch: number; readonly leaderId: number };
   // This node's fetch as a follower.
-  readonly #fetch = new OwnFetch();
+  readonly #fetch = new FollowerFetch();
   /** Set if the leader is not responding, so that the next fetch asks another node who the leader is. */
-  #elsewhere = false;
+  #asksOtherNode = false;
 
   constructor(options: QuorumOptions) {
     this.#options = options;
@@ -129,7 +129,7 @@ export class Quorum {
   #electionAt(atMs: number): number {
     if (this.isVoter) return atMs;
     const isNeeded = this.canVote && this.#options.wasVoter(this.#highWatermark);
-    return isNeeded ? atMs + this.#timing.votedOutMs() : Number.POSITIVE_INFINITY;
+    return isNeeded ? atMs + this.#timing.removedVoterDelayMs() : Number.POSITIVE_INFINITY;
   }
 
   #view() {
@@ -157,10 +157,10 @@ export class Quorum {
       case 'candidate':
         return Math.min(state.untilMs, state.isBackingOff ? Number.POSITIVE_INFINITY : state.tally.nextAskMs());
       case 'leader':
-        return Math.min(state.leader.checkQuorumAtMs, state.leader.nextTellMs());
+        return Math.min(state.leader.checkQuorumAtMs, state.leader.nextAnnouncementMs());
       case 'resigned': {
         let next = state.electAtMs;
-        for (const farewell of state.farewells.values()) if (!farewell.inFlight) next = Math.min(next, farewell.nextMs);
+        for (const notice of state.notices.values()) if (!notice.inFlight) next = Math.min(next, notice.nextMs);
         return next;
       }
     }
@@ -171,7 +171,7 @@ export class Quorum {
     const wasLeader = this.#before.role === 'leader';
     const epochBefore = this.#before.epoch;
     while (this.#advance(nowMs)) {}
-    this.#gather(nowMs);
+    this.#queueRequests(nowMs);
     const after = this.#view();
     const { role, epoch, leaderId } = this.#before;
     this.#before = after;
@@ -219,19 +219,19 @@ export class Quorum {
     }
   }
 
-  #gather(nowMs: number): void {
+  #queueRequests(nowMs: number): void {
     const state = this.#state;
     if (state.role === 'prospective' || (state.role === 'candidate' && !state.isBackingOff)) {
       const isPreVote = state.role === 'prospective';
       for (const voter of state.tally.takeUnasked(nowMs))
         this.#send(voter.id, voteRequest(this.#options, this.epoch, voter, isPreVote));
     } else if (state.role === 'leader') {
-      for (const voter of state.leader.takeUntold(nowMs))
+      for (const voter of state.leader.takeDueAnnouncements(nowMs))
         this.#send(voter.id, beginQuorumEpochRequest(this.#options, this.epoch, voter));
     } else if (state.role === 'resigned') {
-      for (const [id, farewell] of state.farewells) {
-        if (farewell.inFlight || farewell.nextMs > nowMs) continue;
-        farewell.inFlight = true;
+      for (const [id, notice] of state.notices) {
+        if (notice.inFlight || notice.nextMs > nowMs) continue;
+        notice.inFlight = true;
         this.#send(id, endQuorumEpochRequest(this.#options, this.epoch, state.successors));
       }
     }
@@ -245,12 +245,12 @@ export class Quorum {
 
   #enter(state: RoleState, election: ElectionState | null): void {
     if (election !== null) {
-      assert(election.epoch >= this.#election.epoch, 'the epoch of a voter never falls');
+      assert(election.epoch >= this.#election.epoch, 'the epoch of a voter never decreases');
       this.#election = election;
       this.#persist = true;
     }
     this.#state = state;
-    this.#elsewhere = false;
+    this.#asksOtherNode = false;
     this.#fetch.reset();
   }
 
@@ -258,12 +258,12 @@ export class Quorum {
     return { role: 'follower', fetchUntilMs: nowMs + this.#options.timeouts.fetchMs, hasFetched: false };
   }
 
-  #resignedState(successors: readonly ReplicaKey[], electAtMs: number, told = this.#voters): RoleState {
-    const farewells = new Map<number, Farewell>();
-    for (const { id } of told) {
-      if (id !== this.#options.localId) farewells.set(id, { inFlight: false, nextMs: Number.NEGATIVE_INFINITY });
+  #resignedState(successors: readonly ReplicaKey[], electAtMs: number, notified = this.#voters): RoleState {
+    const notices = new Map<number, ResignationNotice>();
+    for (const { id } of notified) {
+      if (id !== this.#options.localId) notices.set(id, { inFlight: false, nextMs: Number.NEGATIVE_INFINITY });
     }
-    return { role: 'resigned', farewells, successors, electAtMs };
+    return { role: 'resigned', notices, successors, electAtMs };
   }
 
   #isOnlyVoter(): boolean {
@@ -277,8 +277,8 @@ export class Quorum {
       this.#enter(this.#state, election);
       return this.#becomeLeader([this.#options.localId], nowMs);
     }
-    const reaskMs = this.#options.prompt ? REASK_MS : undefined;
-    const tally = new VoteTally(this.#voters, this.#options.localId, reaskMs);
+    const retryMs = this.#options.prompt ? PRE_VOTE_RETRY_MS : undefined;
+    const tally = new VoteTally(this.#voters, this.#options.localId, retryMs);
     this.#enter({ role: 'prospective', tally, untilMs: nowMs + this.#timing.electionTimeoutMs() }, null);
     return true;
   }
@@ -314,7 +314,7 @@ export class Quorum {
 
   /** After a lost pre-vote, returns to following the previous leader, if there was one. */
   #retreat(nowMs: number): boolean {
-    this.#notBeforeMs = nowMs + REASK_MS;
+    this.#notBeforeMs = nowMs + PRE_VOTE_RETRY_MS;
     const { leaderId } = this.#election;
     if (leaderId === this.#options.localId) {
       this.#enter(this.#resignedState([], nowMs + this.#timing.electionTimeoutMs()), null);
@@ -340,8 +340,8 @@ export class Quorum {
     // This node led the epoch and has forgotten that, so it must not vote in it. If it is not a voter, the leader was
     // another directory with the same node id, which may still be leading.
     if (leaderId === this.#options.localId) {
-      const told = this.isVoter ? this.#voters : [];
-      this.#enter(this.#resignedState([], nowMs + this.#timing.electionTimeoutMs(), told), election);
+      const notified = this.isVoter ? this.#voters : [];
+      this.#enter(this.#resignedState([], nowMs + this.#timing.electionTimeoutMs(), notified), election);
     } else this.#enter(this.#followerState(nowMs), election);
   }
 
@@ -369,13 +369,13 @@ export class Quorum {
   }
 
   /** The number of voters that have not yet acknowledged this node's resignation. */
-  get openFarewells(): number {
-    return this.#state.role === 'resigned' ? this.#state.farewells.size : 0;
+  get pendingResignationNotices(): number {
+    return this.#state.role === 'resigned' ? this.#state.notices.size : 0;
   }
 
   // Requests.
 
-  #answer(errorCode: number, granted?: boolean): RaftResponse {
+  #response(errorCode: number, granted?: boolean): RaftResponse {
     const head = {
       errorCode,
       errorMessage: null,
@@ -386,10 +386,10 @@ export class Quorum {
     return granted === undefined ? head : { ...head, granted };
   }
 
-  #answered(errorCode: number, nowMs: number, granted?: boolean): AnsweredStep {
+  #respondAfterStep(errorCode: number, nowMs: number, granted?: boolean): StepWithResponse {
     // Take the step first, because the response depends on the resulting role.
     const step = this.#step(nowMs);
-    return { step, answer: this.#answer(errorCode, granted) };
+    return { step, response: this.#response(errorCode, granted) };
   }
 
   #isForThisVoter(key: ReplicaKey): boolean {
@@ -398,15 +398,16 @@ export class Quorum {
     return isThisNode && (key.directoryId === ZERO_UUID || key.directoryId === localDirectoryId);
   }
 
-  vote(request: VoteRequest, nowMs: number): AnsweredStep {
-    if (request.clusterId !== null && request.clusterId !== this.#options.clusterId) return this.#foreign(nowMs);
+  vote(request: VoteRequest, nowMs: number): StepWithResponse {
+    if (request.clusterId !== null && request.clusterId !== this.#options.clusterId)
+      return this.#rejectClusterId(nowMs);
     const isIllegal = request.preVote ? request.lastEpoch > request.epoch : request.lastEpoch >= request.epoch;
     if (request.endOffset < 0 || request.lastEpoch < 0 || request.candidate.id < 0 || isIllegal) {
-      return this.#answered(ErrorCode.INVALID_REQUEST, nowMs, false);
+      return this.#respondAfterStep(ErrorCode.INVALID_REQUEST, nowMs, false);
     }
-    if (request.epoch < this.epoch) return this.#answered(ErrorCode.FENCED_LEADER_EPOCH, nowMs, false);
+    if (request.epoch < this.epoch) return this.#respondAfterStep(ErrorCode.FENCED_LEADER_EPOCH, nowMs, false);
     if (request.epoch > this.epoch) this.#unattached(request.epoch, nowMs);
-    if (!this.#isForThisVoter(request.voter)) return this.#answered(ErrorCode.INVALID_VOTER_KEY, nowMs, false);
+    if (!this.#isForThisVoter(request.voter)) return this.#respondAfterStep(ErrorCode.INVALID_VOTER_KEY, nowMs, false);
     const { log } = this.#options;
     const granted = grantsVote(request, { log, state: this.#state, election: this.#election });
     if (granted && !request.preVote && this.#election.votedId < 0) {
@@ -420,29 +421,34 @@ export class Quorum {
         },
       );
     }
-    return this.#answered(ErrorCode.NONE, nowMs, granted);
+    return this.#respondAfterStep(ErrorCode.NONE, nowMs, granted);
   }
 
-  #foreign(nowMs: number): AnsweredStep {
-    const { step, answer } = this.#answered(ErrorCode.INCONSISTENT_CLUSTER_ID, nowMs, false);
-    return { step, answer: { ...answer, leaderId: -1, epoch: -1 } };
+  #rejectClusterId(nowMs: number): StepWithResponse {
+    const { step, response } = this.#respondAfterStep(ErrorCode.INCONSISTENT_CLUSTER_ID, nowMs, false);
+    return { step, response: { ...response, leaderId: -1, epoch: -1 } };
   }
 
-  begin(request: BeginQuorumEpochRequest, nowMs: number): AnsweredStep {
-    if (request.clusterId !== null && request.clusterId !== this.#options.clusterId) return this.#foreign(nowMs);
-    if (request.leaderId < 0) return this.#answered(ErrorCode.INVALID_REQUEST, nowMs);
-    if (request.epoch < this.epoch) return this.#answered(ErrorCode.FENCED_LEADER_EPOCH, nowMs);
+  begin(request: BeginQuorumEpochRequest, nowMs: number): StepWithResponse {
+    if (request.clusterId !== null && request.clusterId !== this.#options.clusterId)
+      return this.#rejectClusterId(nowMs);
+    if (request.leaderId < 0) return this.#respondAfterStep(ErrorCode.INVALID_REQUEST, nowMs);
+    if (request.epoch < this.epoch) return this.#respondAfterStep(ErrorCode.FENCED_LEADER_EPOCH, nowMs);
     this.#discover(request.leaderId, request.epoch, nowMs);
     // The leader itself has made contact, so stop looking for another one.
     const isBack = this.role === 'prospective' && this.#election.leaderId === request.leaderId;
     if (isBack) this.#enter(this.#followerState(nowMs), null);
-    return this.#answered(this.#isForThisVoter(request.voter) ? ErrorCode.NONE : ErrorCode.INVALID_VOTER_KEY, nowMs);
+    return this.#respondAfterStep(
+      this.#isForThisVoter(request.voter) ? ErrorCode.NONE : ErrorCode.INVALID_VOTER_KEY,
+      nowMs,
+    );
   }
 
-  end(request: EndQuorumEpochRequest, nowMs: number): AnsweredStep {
-    if (request.clusterId !== null && request.clusterId !== this.#options.clusterId) return this.#foreign(nowMs);
-    if (request.leaderId < 0) return this.#answered(ErrorCode.INVALID_REQUEST, nowMs);
-    if (request.epoch < this.epoch) return this.#answered(ErrorCode.FENCED_LEADER_EPOCH, nowMs);
+  end(request: EndQuorumEpochRequest, nowMs: number): StepWithResponse {
+    if (request.clusterId !== null && request.clusterId !== this.#options.clusterId)
+      return this.#rejectClusterId(nowMs);
+    if (request.leaderId < 0) return this.#respondAfterStep(ErrorCode.INVALID_REQUEST, nowMs);
+    if (request.epoch < this.epoch) return this.#respondAfterStep(ErrorCode.FENCED_LEADER_EPOCH, nowMs);
     this.#discover(request.leaderId, request.epoch, nowMs);
     const state = this.#state;
     if (state.role === 'follower' && this.#election.leaderId === request.leaderId) {
@@ -450,20 +456,23 @@ export class Quorum {
       state.fetchUntilMs = Math.min(state.fetchUntilMs, nowMs + this.#timing.successorBackoffMs(place, this.#voters));
       state.hasFetched = false;
     }
-    return this.#answered(ErrorCode.NONE, nowMs);
+    return this.#respondAfterStep(ErrorCode.NONE, nowMs);
   }
 
   /** Records a replica's fetch from this leader. Returns true if the high watermark advanced. */
   fetched(request: FetchRequest, nowMs: number): boolean {
     const { leader } = this;
     assert(leader !== null, 'only a leader counts fetches');
-    return leader.fetched(request.replica, request.offset, this.#options.log.endOffset(), nowMs) && this.#raise(leader);
+    return (
+      leader.fetched(request.replica, request.offset, this.#options.log.endOffset(), nowMs) &&
+      this.#advanceHighWatermark(leader)
+    );
   }
 
   // Responses.
 
   /** Processes the response to a request from an earlier step. */
-  answered(request: ElectionRequest, answer: RaftResponse, to: number, nowMs: number): QuorumStep {
+  responded(request: ElectionRequest, response: RaftResponse, to: number, nowMs: number): QuorumStep {
     const state = this.#state;
     const isCurrent = request.epoch === this.epoch;
     const retryAtMs = nowMs + this.#options.timeouts.retryBackoffMs;
@@ -471,17 +480,21 @@ export class Quorum {
       const isMine = isCurrent && state.role === (request.preVote ? 'prospective' : 'candidate');
       if (isMine && (state.role === 'prospective' || state.role === 'candidate')) {
         // A voter that does not support pre-votes is assumed to grant the real vote.
-        const isTooOld = request.preVote && this.isVoter && answer.errorCode === ErrorCode.UNSUPPORTED_VERSION;
-        const isNoAnswer = !isTooOld && answer.errorCode !== ErrorCode.NONE && answer.epoch < this.epoch;
-        if (isNoAnswer) state.tally.failed(to, retryAtMs);
+        const isTooOld = request.preVote && this.isVoter && response.errorCode === ErrorCode.UNSUPPORTED_VERSION;
+        const isFailure = !isTooOld && response.errorCode !== ErrorCode.NONE && response.epoch < this.epoch;
+        if (isFailure) state.tally.failed(to, retryAtMs);
         else
-          state.tally.answered(to, isTooOld || (answer.granted === true && answer.errorCode === ErrorCode.NONE), nowMs);
+          state.tally.responded(
+            to,
+            isTooOld || (response.granted === true && response.errorCode === ErrorCode.NONE),
+            nowMs,
+          );
       }
     } else if (request.kind === 'begin') {
       // A voter that rejects the request, for example because of its directory id, would reject an immediate retry too.
-      if (isCurrent && state.role === 'leader') state.leader.told(to, nowMs + this.#options.timeouts.fetchMs / 2);
-    } else if (isCurrent && state.role === 'resigned') state.farewells.delete(to);
-    this.#discover(answer.leaderId, answer.epoch, nowMs);
+      if (isCurrent && state.role === 'leader') state.leader.notified(to, nowMs + this.#options.timeouts.fetchMs / 2);
+    } else if (isCurrent && state.role === 'resigned') state.notices.delete(to);
+    this.#discover(response.leaderId, response.epoch, nowMs);
     return this.#step(nowMs);
   }
 
@@ -490,10 +503,10 @@ export class Quorum {
     const state = this.#state;
     const retryAtMs = nowMs + this.#options.timeouts.retryBackoffMs;
     if (request.epoch === this.epoch) {
-      if (state.role === 'leader') state.leader.told(to, retryAtMs);
+      if (state.role === 'leader') state.leader.notified(to, retryAtMs);
       else if (state.role === 'resigned') {
-        const farewell = state.farewells.get(to);
-        if (farewell !== undefined) Object.assign(farewell, { inFlight: false, nextMs: retryAtMs });
+        const notice = state.notices.get(to);
+        if (notice !== undefined) Object.assign(notice, { inFlight: false, nextMs: retryAtMs });
       } else if (request.kind === 'vote' && state.role === (request.preVote ? 'prospective' : 'candidate')) {
         if (state.role === 'prospective' || state.role === 'candidate') state.tally.failed(to, retryAtMs);
       }
@@ -514,14 +527,14 @@ export class Quorum {
   gone(nodeId: number, nowMs: number): QuorumStep {
     const state = this.#state;
     if (state.role === 'follower' && this.#election.leaderId === nodeId) {
-      const electAtMs = Math.max(nowMs + this.#timing.turnMs(this.#voters, nodeId), this.#notBeforeMs);
+      const electAtMs = Math.max(nowMs + this.#timing.slotMs(this.#voters, nodeId), this.#notBeforeMs);
       state.fetchUntilMs = Math.min(state.fetchUntilMs, electAtMs);
       state.hasFetched = false;
     }
     // A candidate that cannot win without that node's vote moves on to the next epoch sooner.
-    if (state.role === 'candidate') state.tally.answered(nodeId, false, nowMs);
+    if (state.role === 'candidate') state.tally.responded(nodeId, false, nowMs);
     // A resigned leader stops waiting for that node's acknowledgement.
-    if (state.role === 'resigned') state.farewells.delete(nodeId);
+    if (state.role === 'resigned') state.notices.delete(nodeId);
     return this.#step(nowMs);
   }
 
@@ -538,7 +551,7 @@ export class Quorum {
   takeFetch(nowMs: number): { readonly from: number; readonly generation: number } | null {
     const generation = this.#wantsFetch() ? this.#fetch.take(nowMs) : null;
     if (generation === null) return null;
-    return { from: this.role === 'follower' && !this.#elsewhere ? this.#election.leaderId : -1, generation };
+    return { from: this.role === 'follower' && !this.#asksOtherNode ? this.#election.leaderId : -1, generation };
   }
 
   /** Reports whether the response to this fetch is still valid. */
@@ -554,7 +567,7 @@ export class Quorum {
   /**
    * Resets the fetch timeout. Called when the leader responds, and again when the fetched records have been written.
    */
-  leaderAnswered(nowMs: number): void {
+  leaderResponded(nowMs: number): void {
     const state = this.#state;
     if (state.role !== 'follower') return;
     state.fetchUntilMs = nowMs + this.#options.timeouts.fetchMs;
@@ -566,7 +579,7 @@ export class Quorum {
     if (!this.isCurrentFetch(generation)) return;
     this.#fetch.ended(ok ? Number.NEGATIVE_INFINITY : nowMs + this.#options.timeouts.retryBackoffMs);
     // While the leader is not responding, a node that cannot start an election also asks other nodes.
-    this.#elsewhere = !ok && !this.isVoter && !this.#elsewhere;
+    this.#asksOtherNode = !ok && !this.isVoter && !this.#asksOtherNode;
   }
 
   // The log.
@@ -575,7 +588,7 @@ export class Quorum {
   updateVoters(voters: readonly Voter[], nowMs: number): boolean {
     this.#voters = voters;
     const { leader } = this;
-    return leader?.updateVoters(voters, nowMs) === true && this.#raise(leader);
+    return leader?.updateVoters(voters, nowMs) === true && this.#advanceHighWatermark(leader);
   }
 
   /** Records the offset at which the first batch of the epoch was appended. */
@@ -588,7 +601,7 @@ export class Quorum {
   localLogIsDurable(endOffset: number): boolean {
     const { leader } = this;
     if (leader === null || !leader.localLogIsDurable(endOffset)) return false;
-    return this.#raise(leader);
+    return this.#advanceHighWatermark(leader);
   }
 
   /** Adopts the leader's high watermark, capped at the local log end offset. Returns true if it advanced. */
@@ -599,7 +612,7 @@ export class Quorum {
     return true;
   }
 
-  #raise(leader: LeaderState): boolean {
+  #advanceHighWatermark(leader: LeaderState): boolean {
     if (leader.highWatermark <= this.#highWatermark) return false;
     this.#highWatermark = leader.highWatermark;
     return true;

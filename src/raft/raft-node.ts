@@ -8,20 +8,20 @@
 import { assert } from '../base/assert.ts';
 import { causeText } from '../base/logger.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
+import type { Clock, TimerHandle, Timers } from '../runtime/runtime.ts';
 import { CommittedDelivery } from './committed-delivery.ts';
 import { kraftVersionRecord, kraftVotersRecord } from './control-records.ts';
-import { DeadlineTimer } from './deadline-timer.ts';
 import { dynamicVoter, epochRecords } from './epoch-records.ts';
 import { FetchServer } from './fetch-server.ts';
+import type { Progress } from './leader-state.ts';
 import { LogFollower } from './log-follower.ts';
 import { LogSync } from './log-sync.ts';
 import { LogWriter } from './log-writer.ts';
 import { Membership } from './membership.ts';
 import type { BeginQuorumEpochRequest, NodeAddress, RaftRequest, RaftResponse } from './messages.ts';
 import type { Quorum } from './quorum.ts';
-import { describe } from './quorum-description.ts';
-import { loadQuorumLog, refuseUnknownVersion } from './quorum-log.ts';
-import type { AnsweredStep, QuorumSend, QuorumStep } from './quorum-options.ts';
+import { checkKraftVersion, loadQuorumLog } from './quorum-log.ts';
+import type { QuorumSend, QuorumStep, StepWithResponse } from './quorum-options.ts';
 import { QuorumStateFile } from './quorum-state.ts';
 import {
   type LeaderAndEpoch,
@@ -29,20 +29,20 @@ import {
   type QuorumDescription,
   type RaftClient,
   type RaftListener,
+  type ReplicaProgress,
   type SnapshotId,
 } from './raft-client.ts';
 import type { RaftMetrics } from './raft-metrics.ts';
 import type { RaftNodeOptions } from './raft-options.ts';
 import { type RaftActions, RaftState } from './raft-state.ts';
 import { repeat } from './repeat.ts';
-import { snapshotBatches } from './snapshot-files.ts';
-import { cleanSnapshots } from './snapshot-retention.ts';
+import { cleanSnapshots, snapshotBatches } from './snapshot-files.ts';
 import { VoterUpdates } from './voter-updates.ts';
 import type { Voter } from './voters.ts';
 
 const CLEAN_INTERVAL_MS = 60_000;
 /** How long a stopping leader waits for the voters to acknowledge its resignation. */
-const FAREWELL_MS = 500;
+const RESIGNATION_TIMEOUT_MS = 500;
 /** A leader resigns if an fsync takes longer than this many fetch timeouts, because it blocks all writes. */
 const STALL_FACTOR = 1.5;
 
@@ -58,7 +58,7 @@ export class RaftNode implements RaftClient {
   readonly #membership: Membership;
   readonly #voterUpdates: VoterUpdates;
   readonly #timer: DeadlineTimer;
-  #farewell: (() => void) | null = null;
+  #onResigned: (() => void) | null = null;
   #started = false;
 
   constructor(options: RaftNodeOptions) {
@@ -120,10 +120,10 @@ export class RaftNode implements RaftClient {
     const { timers, logger } = this.#options;
     const { timeouts } = this.#state;
     this.#voterUpdates.start();
-    const patienceMs = timeouts.fetchMs * STALL_FACTOR;
+    const stallTimeoutMs = timeouts.fetchMs * STALL_FACTOR;
     repeat(timers, Math.max(1, timeouts.fetchMs), () => {
       const isAlone = this.#quorum.voters.length <= 1;
-      if (this.#quorum.isLeader && !isAlone && this.#sync.waitedMs() > patienceMs) {
+      if (this.#quorum.isLeader && !isAlone && this.#sync.waitedMs() > stallTimeoutMs) {
         logger.warn('The metadata log cannot be written: this node resigns, so that another voter can lead');
         this.resign(this.#quorum.epoch);
       }
@@ -140,7 +140,7 @@ export class RaftNode implements RaftClient {
     if (this.#started) {
       this.#writer.queue.drain();
       await this.#sync.whenDurable();
-      await this.#sayFarewell();
+      await this.#resignBeforeClose();
     }
     this.#state.isClosed = true;
     this.#timer.cancel();
@@ -148,11 +148,11 @@ export class RaftNode implements RaftClient {
     this.#options.transport?.close();
   }
 
-  async #sayFarewell(): Promise<void> {
+  async #resignBeforeClose(): Promise<void> {
     if (this.#state.isClosed || !this.#quorum.isLeader || this.#quorum.voters.length <= 1) return;
     const { promise, resolve } = Promise.withResolvers<void>();
-    this.#farewell = resolve;
-    const timer = this.#options.timers.after(FAREWELL_MS, resolve, { unref: true });
+    this.#onResigned = resolve;
+    const timer = this.#options.timers.after(RESIGNATION_TIMEOUT_MS, resolve, { unref: true });
     this.#state.whileOpen(() => this.#take(this.#quorum.resign(this.#state.nowMs())));
     await promise;
     timer.cancel();
@@ -178,19 +178,19 @@ export class RaftNode implements RaftClient {
       this.#membership.lostLeadership();
     }
     if (step.becameLeader) this.#beginEpoch();
-    else if (step.changed) this.#sayRole();
+    else if (step.changed) this.#logRole();
     for (const send of step.sends) this.#send(send);
     if (step.changed) {
       this.#state.metrics.roleChanged(this.#quorum.role, this.#quorum.leaderId, this.#state.nowMs());
-      this.#delivery.tellLeader();
+      this.#delivery.notifyLeaderChange();
       this.#fetchServer.wake();
     }
-    if (this.#quorum.openFarewells === 0) this.#farewell?.();
-    this.#follower.go();
+    if (this.#quorum.pendingResignationNotices === 0) this.#onResigned?.();
+    this.#follower.fetchIfDue();
     if (!this.#state.isClosed) this.#timer.arm(this.#quorum.deadlineMs());
   }
 
-  #sayRole(): void {
+  #logRole(): void {
     const { role, epoch, leaderId } = this.#quorum;
     const { logger, nodeId } = this.#options;
     logger.info(`Completed transition to ${role}(localId=${nodeId}, epoch=${epoch}, leaderId=${leaderId})`);
@@ -201,23 +201,23 @@ export class RaftNode implements RaftClient {
     const address = this.#state.addresses.voter(to);
     const sent =
       address === null
-        ? Promise.reject(new Error(`there is no address of node ${to}`))
+        ? Promise.reject(new Error(`the address of node ${to} is unknown`))
         : this.#state.send(address, request);
     sent.then(
-      (answer) =>
+      (response) =>
         this.#state.whileOpen(() => {
-          this.#state.addresses.learn(answer.nodes);
-          this.#take(this.#quorum.answered(request, answer, to, this.#state.nowMs()));
+          this.#state.addresses.learn(response.nodes);
+          this.#take(this.#quorum.responded(request, response, to, this.#state.nowMs()));
         }),
       (error: unknown) => {
-        logger.debug(`No answer to ${request.kind} from node ${to}: ${causeText(error)}`);
+        logger.debug(`No response to ${request.kind} from node ${to}: ${causeText(error)}`);
         this.#state.whileOpen(() => this.#take(this.#quorum.failed(request, to, this.#state.nowMs())));
       },
     );
   }
 
   #refused(address: NodeAddress): void {
-    if (address.id < 0 || (this.#options.prompt !== true && this.#farewell === null)) return;
+    if (address.id < 0 || (this.#options.prompt !== true && this.#onResigned === null)) return;
     this.#state.whileOpen(() => this.#take(this.#quorum.gone(address.id, this.#state.nowMs())));
   }
 
@@ -226,11 +226,11 @@ export class RaftNode implements RaftClient {
     if (this.#state.isClosed || !this.#started) return this.#state.respond(ErrorCode.BROKER_NOT_AVAILABLE);
     switch (request.kind) {
       case 'vote':
-        return this.#answered(() => this.#quorum.vote(request, this.#state.nowMs()));
+        return this.#respondAfterStep(() => this.#quorum.vote(request, this.#state.nowMs()));
       case 'begin':
-        return this.#answered(() => this.#begun(request));
+        return this.#respondAfterStep(() => this.#handleBeginEpoch(request));
       case 'end':
-        return this.#answered(() => this.#quorum.end(request, this.#state.nowMs()));
+        return this.#respondAfterStep(() => this.#quorum.end(request, this.#state.nowMs()));
       case 'fetch':
         return this.#fetchServer.handle(request);
       case 'snapshot':
@@ -244,19 +244,19 @@ export class RaftNode implements RaftClient {
     }
   }
 
-  #answered(run: () => AnsweredStep): RaftResponse {
-    let answer: RaftResponse | null = null;
+  #respondAfterStep(run: () => StepWithResponse): RaftResponse {
+    let response: RaftResponse | null = null;
     this.#state.whileOpen(() => {
       const result = run();
       this.#take(result.step);
-      answer = result.answer;
+      response = result.response;
     });
-    return this.#state.withLeader(answer ?? this.#state.respond(ErrorCode.BROKER_NOT_AVAILABLE));
+    return this.#state.withLeader(response ?? this.#state.respond(ErrorCode.BROKER_NOT_AVAILABLE));
   }
 
-  #begun(request: BeginQuorumEpochRequest): AnsweredStep {
+  #handleBeginEpoch(request: BeginQuorumEpochRequest): StepWithResponse {
     const result = this.#quorum.begin(request, this.#state.nowMs());
-    const { leaderId, epoch } = result.answer;
+    const { leaderId, epoch } = result.response;
     // Only a request from the current leader in the current epoch may update the leader's address.
     if (leaderId === request.leaderId && epoch === request.epoch)
       this.#state.addresses.learnEndpoints(leaderId, request.endpoints);
@@ -282,7 +282,7 @@ export class RaftNode implements RaftClient {
 
   #votersChanged(): void {
     const { voters } = this.#state.history.latest;
-    refuseUnknownVersion(this.#state.history);
+    checkKraftVersion(this.#state.history);
     this.#state.addresses.updateVoters(voters);
     if (this.#quorum.updateVoters(voters, this.#state.nowMs())) this.#committed();
     // The leader may have to notify new voters, and its majority may now need different followers.
@@ -341,7 +341,7 @@ export class RaftNode implements RaftClient {
     const { nodeId, directoryId, localEndpoints } = this.#options;
     const local = { directoryId, endpoints: localEndpoints };
     const voters = this.#quorum.voters.map((voter) =>
-      dynamicVoter(voter, voter.id === nodeId ? local : this.#membership.toldOf(voter.id)),
+      dynamicVoter(voter, voter.id === nodeId ? local : this.#membership.reportedVoter(voter.id)),
     );
     if (validateOnly) return this.nextOffset() - 1;
     const records = [kraftVersionRecord(level), kraftVotersRecord(voters)];
@@ -414,4 +414,81 @@ export class RaftNode implements RaftClient {
     const { clock, nodeId, log } = this.#options;
     return describe(this.#quorum, { nodeId, logEndOffset: log.endOffset(), clock });
   }
+}
+
+/**
+ * A single timer for the next deadline. It may fire early, in which case the callback finds nothing to do and re-arms
+ * it.
+ */
+class DeadlineTimer {
+  readonly #clock: Clock;
+  readonly #timers: Timers;
+  readonly #run: () => void;
+  #timer: TimerHandle | null = null;
+  #atMs = Number.POSITIVE_INFINITY;
+
+  constructor(clock: Clock, timers: Timers, run: () => void) {
+    this.#clock = clock;
+    this.#timers = timers;
+    this.#run = run;
+  }
+
+  /** Deadlines move forward with every message, so a timer that is already set to an earlier time is left running. */
+  arm(atMs: number): void {
+    if (atMs === Number.POSITIVE_INFINITY || (this.#timer !== null && this.#atMs <= atMs)) return;
+    this.cancel();
+    this.#atMs = atMs;
+    // Wait at least a millisecond, so that overdue deadlines cannot starve other events.
+    const delayMs = Math.max(1, atMs - this.#clock.monotonicMs());
+    this.#timer = this.#timers.after(delayMs, () => this.#fire(), { unref: true });
+  }
+
+  #fire(): void {
+    this.#timer = null;
+    this.#run();
+  }
+
+  cancel(): void {
+    this.#timer?.cancel();
+    this.#timer = null;
+  }
+}
+
+interface DescribeOptions {
+  readonly nodeId: number;
+  readonly logEndOffset: number;
+  readonly clock: Clock;
+}
+
+/** DescribeQuorum: the progress of all replicas, with wall-clock timestamps. Null unless this node is the leader. */
+function describe(quorum: Quorum, { nodeId, logEndOffset, clock }: DescribeOptions): QuorumDescription | null {
+  const { leader, voters, epoch: leaderEpoch, highWatermark } = quorum;
+  if (leader === null) return null;
+  const nowMs = clock.nowMs();
+  const monotonicMs = clock.monotonicMs();
+  const wallMs = (atMs: number): number => (atMs < 0 ? -1 : Math.round(nowMs - (monotonicMs - atMs)));
+  const row = (progress: Progress): ReplicaProgress => ({
+    replicaId: progress.key.id,
+    directoryId: progress.key.directoryId,
+    logEndOffset: progress.endOffset,
+    lastFetchTimestampMs: wallMs(progress.lastFetchMs),
+    lastCaughtUpTimestampMs: wallMs(progress.lastCaughtUpMs),
+  });
+  const voterRow = (voter: Voter): ReplicaProgress => {
+    const { id: replicaId, directoryId } = voter;
+    if (leader.isLocal(voter)) {
+      return { replicaId, directoryId, logEndOffset, lastFetchTimestampMs: nowMs, lastCaughtUpTimestampMs: nowMs };
+    }
+    const progress = leader.progressOf(voter);
+    if (progress !== null) return { ...row(progress), directoryId };
+    return { replicaId, directoryId, logEndOffset: -1, lastFetchTimestampMs: -1, lastCaughtUpTimestampMs: -1 };
+  };
+  return {
+    leaderId: nodeId,
+    leaderEpoch,
+    highWatermark,
+    voters: voters.map(voterRow),
+    observers: leader.observers(monotonicMs).map(row),
+    nodes: voters.map((voter) => ({ id: voter.id, listeners: voter.endpoints })),
+  };
 }

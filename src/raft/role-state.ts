@@ -4,7 +4,7 @@ import type { ReplicaKey } from './messages.ts';
 import type { VoteTally } from './vote-tally.ts';
 
 /** The state of a resigned leader's EndQuorumEpoch request to one voter. */
-export interface Farewell {
+export interface ResignationNotice {
   inFlight: boolean;
   nextMs: number;
 }
@@ -17,7 +17,7 @@ export type RoleState =
   | { readonly role: 'follower'; fetchUntilMs: number; hasFetched: boolean }
   | {
       readonly role: 'resigned';
-      readonly farewells: Map<number, Farewell>;
+      readonly notices: Map<number, ResignationNotice>;
       readonly successors: readonly ReplicaKey[];
       readonly electAtMs: number;
     };

@@ -27,7 +27,7 @@ export async function downloadSnapshot(options: DownloadOptions): Promise<boolea
   const part = snapshots.receive(id);
   try {
     for (;;) {
-      const answer = await state.send(from, {
+      const response = await state.send(from, {
         kind: 'snapshot',
         clusterId,
         replica: quorum.local,
@@ -37,14 +37,14 @@ export async function downloadSnapshot(options: DownloadOptions): Promise<boolea
         maxBytes: snapshotMaxBytes,
       });
       if (!isWanted()) return false;
-      state.addresses.learn(answer.nodes, from);
-      const { slice } = answer;
-      if (answer.errorCode !== ErrorCode.NONE || slice === undefined) {
-        logger.info(`The leader answers ${errorName(answer.errorCode)} for snapshot ${id.endOffset}-${id.epoch}`);
-        state.guard(() => actions.take(quorum.discovered(answer.leaderId, answer.epoch, state.nowMs())));
+      state.addresses.learn(response.nodes, from);
+      const { slice } = response;
+      if (response.errorCode !== ErrorCode.NONE || slice === undefined) {
+        logger.info(`The leader returned ${errorName(response.errorCode)} for snapshot ${id.endOffset}-${id.epoch}`);
+        state.guard(() => actions.take(quorum.discovered(response.leaderId, response.epoch, state.nowMs())));
         return false;
       }
-      quorum.leaderAnswered(state.nowMs());
+      quorum.leaderResponded(state.nowMs());
       if (slice.position !== part.size || slice.bytes.length === 0) return false;
       await part.write(slice.bytes);
       if (part.size >= slice.size) break;

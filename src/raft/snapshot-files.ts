@@ -30,11 +30,12 @@ import {
   snapshotHeader,
 } from './control-records.ts';
 import type { SnapshotId, SnapshotReader } from './raft-client.ts';
+import type { RaftNodeOptions } from './raft-options.ts';
 import type { Voter } from './voters.ts';
 
 const NAME = /^(\d{20})-(\d{10})\.checkpoint$/;
 /** Several writers may work on the same snapshot, so a part file's name includes a number, as in Kafka. */
-const REMNANT = /^\d{20}-\d{10}(-\d+)?\.checkpoint(\.part|\.deleted)$/;
+const LEFTOVER_FILE = /^\d{20}-\d{10}(-\d+)?\.checkpoint(\.part|\.deleted)$/;
 const FILE_MODE = 0o400;
 const DELETE_DELAY_MS = 60_000;
 const RECORDS_PER_BATCH = 1024;
@@ -94,9 +95,9 @@ export function snapshotBytes(head: SnapshotHead, values: Iterable<Uint8Array>):
   return Buffer.concat([...snapshotBatches(head, values)].map((batch) => Buffer.from(batch)));
 }
 
-function brokenSnapshot(path: string, why: string): KtsError {
-  return new KtsError(`The snapshot ${path} is damaged: ${why}.`, {
-    hint: 'Restore the directory from a copy, or from another controller of the cluster.',
+function corruptSnapshotError(path: string, why: string): KtsError {
+  return new KtsError(`The snapshot ${path} is corrupt: ${why}.`, {
+    hint: 'Restore the directory from a backup or from another controller.',
   });
 }
 
@@ -113,12 +114,12 @@ export class SnapshotContent implements SnapshotReader {
     let at = 0;
     while (at < bytes.length) {
       const size = batchIntegrity(bytes, at, bytes.length);
-      if (size <= 0) throw brokenSnapshot(path, `there is no whole batch at byte ${at}`);
+      if (size <= 0) throw corruptSnapshotError(path, `there is no valid batch at byte ${at}`);
       if (isControlAt(bytes, at)) Object.assign(control, readControlBatch(bytes, at));
       at += size;
     }
-    if (control.headerTimestampMs === undefined) throw brokenSnapshot(path, 'it has no header');
-    if (control.isFooter !== true) throw brokenSnapshot(path, 'it has no footer');
+    if (control.headerTimestampMs === undefined) throw corruptSnapshotError(path, 'it has no header');
+    if (control.isFooter !== true) throw corruptSnapshotError(path, 'it has no footer');
     this.control = control;
   }
 
@@ -230,7 +231,7 @@ export class SnapshotFiles {
     for (const name of this.#files.listSync(this.directory)) {
       const id = parseSnapshotFileName(name);
       if (id !== null) this.#ids.push(id);
-      else if (REMNANT.test(name)) this.#files.removeSync(join(this.directory, name));
+      else if (LEFTOVER_FILE.test(name)) this.#files.removeSync(join(this.directory, name));
     }
     this.#ids.sort(compareSnapshotIds);
   }
@@ -278,8 +279,8 @@ export class SnapshotFiles {
   #headerTimestampMs(id: SnapshotId): number {
     const start = this.slice(id, 0, LOG_OVERHEAD_BYTES);
     const header = start.length < LOG_OVERHEAD_BYTES ? start : this.slice(id, 0, batchSizeAt(start, 0));
-    const isWhole = batchIntegrity(header, 0, header.length) > 0 && isControlAt(header, 0);
-    return (isWhole ? readControlBatch(header, 0).headerTimestampMs : undefined) ?? -1;
+    const isComplete = batchIntegrity(header, 0, header.length) > 0 && isControlAt(header, 0);
+    return (isComplete ? readControlBatch(header, 0).headerTimestampMs : undefined) ?? -1;
   }
 
   /** Writes batch by batch through the thread pool, so that a large snapshot does not block the event loop. */
@@ -328,4 +329,38 @@ export class SnapshotFiles {
 /** Returns the batch header fields that Raft passes to listeners. */
 export function batchTimes(bytes: Uint8Array, at: number): { readonly epoch: number; readonly timestampMs: number } {
   return { epoch: partitionLeaderEpochAt(bytes, at), timestampMs: maxTimestampAt(bytes, at) };
+}
+
+type Retention = Pick<RaftNodeOptions, 'log' | 'clock' | 'retentionBytes' | 'retentionMs' | 'logger'>;
+
+function totalBytes(snapshots: SnapshotFiles, options: Retention): number {
+  let bytes = options.log.sizeInBytes();
+  for (const id of snapshots.ids) bytes += snapshots.sizeInBytes(id);
+  return bytes;
+}
+
+function isTooOld(snapshots: SnapshotFiles, id: SnapshotId, options: Retention): boolean {
+  if (options.retentionMs < 0) return false;
+  return options.clock.nowMs() - snapshots.lastContainedLogTimestampMs(id) > options.retentionMs;
+}
+
+/**
+ * Retention of the metadata log, which only snapshots make possible. The oldest snapshot is deleted if there is a newer
+ * one and either the log is too large or the snapshot is too old. The log then starts at the end of the next snapshot.
+ */
+export function cleanSnapshots(snapshots: SnapshotFiles, options: Retention): void {
+  for (;;) {
+    const [oldest, next] = snapshots.ids;
+    if (oldest === undefined || next === undefined) return;
+    const isTooLarge = options.retentionBytes >= 0 && totalBytes(snapshots, options) > options.retentionBytes;
+    // Every later snapshot repeats the voters of the bootstrap snapshot.
+    const isBootstrap = compareSnapshotIds(oldest, BOOTSTRAP_SNAPSHOT) === 0;
+    if (!isTooLarge && !isBootstrap && !isTooOld(snapshots, oldest, options)) return;
+    if (isBootstrap && !isTooLarge && !isTooOld(snapshots, next, options)) return;
+    options.logger.info(
+      `Deleting snapshot ${oldest.endOffset}-${oldest.epoch}: the metadata log now begins at ${next.endOffset}`,
+    );
+    snapshots.delete(oldest);
+    if (next.endOffset > options.log.startOffset()) options.log.deleteBefore(next);
+  }
 }

@@ -8,13 +8,13 @@ import type { VoteRequest } from './messages.ts';
 import type { ElectionState } from './quorum-state.ts';
 import type { RoleState } from './role-state.ts';
 
-export interface Elector {
+export interface VoterState {
   readonly log: { endOffset(): number; lastEpoch(): number };
   readonly state: RoleState;
   readonly election: ElectionState;
 }
 
-export function grantsVote(request: VoteRequest, { log, state, election }: Elector): boolean {
+export function grantsVote(request: VoteRequest, { log, state, election }: VoterState): boolean {
   const lastEpoch = log.lastEpoch();
   const isUpToDate =
     request.lastEpoch > lastEpoch || (request.lastEpoch === lastEpoch && request.endOffset >= log.endOffset());

@@ -4,7 +4,7 @@
  */
 import type { Voter } from './voters.ts';
 
-type Ballot = 'unasked' | 'asked' | 'granted' | 'refused';
+type Ballot = 'unasked' | 'asked' | 'granted' | 'rejected';
 
 interface Entry {
   readonly voter: Voter;
@@ -14,26 +14,26 @@ interface Entry {
 }
 
 function isOpen({ ballot }: Entry): boolean {
-  return ballot === 'unasked' || ballot === 'refused';
+  return ballot === 'unasked' || ballot === 'rejected';
 }
 
 export class VoteTally {
   readonly #entries = new Map<number, Entry>();
-  readonly #reaskMs: number;
+  readonly #retryMs: number;
 
   /**
    * The local voter votes for itself. While the election is undecided, a voter that rejected the request is asked again
    * after `retryMs`, because its reason may no longer apply.
    */
-  constructor(voters: readonly Voter[], localId: number, reaskMs = Number.POSITIVE_INFINITY) {
-    this.#reaskMs = reaskMs;
+  constructor(voters: readonly Voter[], localId: number, retryMs = Number.POSITIVE_INFINITY) {
+    this.#retryMs = retryMs;
     for (const voter of voters) {
       const ballot = voter.id === localId ? 'granted' : 'unasked';
       this.#entries.set(voter.id, { voter, ballot, notBeforeMs: Number.NEGATIVE_INFINITY });
     }
   }
 
-  #count(ballot: Ballot): number {
+  #recordProgress(ballot: Ballot): number {
     let count = 0;
     for (const entry of this.#entries.values()) if (entry.ballot === ballot) count++;
     return count;
@@ -44,11 +44,11 @@ export class VoteTally {
   }
 
   get isWon(): boolean {
-    return this.#count('granted') >= this.majority;
+    return this.#recordProgress('granted') >= this.majority;
   }
 
   get isLost(): boolean {
-    return this.#entries.size - this.#count('refused') < this.majority;
+    return this.#entries.size - this.#recordProgress('rejected') < this.majority;
   }
 
   get granted(): number[] {
@@ -74,11 +74,11 @@ export class VoteTally {
     return next;
   }
 
-  answered(voterId: number, granted: boolean, nowMs: number): void {
+  responded(voterId: number, granted: boolean, nowMs: number): void {
     const entry = this.#entries.get(voterId);
     if (entry === undefined || entry.ballot === 'granted') return;
-    entry.ballot = granted ? 'granted' : 'refused';
-    entry.notBeforeMs = nowMs + this.#reaskMs;
+    entry.ballot = granted ? 'granted' : 'rejected';
+    entry.notBeforeMs = nowMs + this.#retryMs;
   }
 
   failed(voterId: number, retryAtMs: number): void {

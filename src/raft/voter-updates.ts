@@ -15,9 +15,9 @@ const INTERVAL_FACTOR = 3;
 export class VoterUpdates {
   readonly #state: RaftState;
   /** In a static quorum, the last epoch whose leader accepted the update. */
-  #toldEpoch = -1;
+  #reportedEpoch = -1;
   /** The most recently logged reason why this controller could not join. */
-  #refusal = '';
+  #lastRejection = '';
 
   constructor(state: RaftState) {
     this.#state = state;
@@ -40,18 +40,20 @@ export class VoterUpdates {
     if (leader === null || request === null) return;
     const { epoch } = quorum;
     const response = await this.#state.send(leader, request).catch(() => null);
-    if (request.kind !== 'updateVoter') this.#sayRefusal(response);
-    else if (response?.errorCode === ErrorCode.NONE) this.#toldEpoch = epoch;
+    if (request.kind !== 'updateVoter') this.#logRejection(response);
+    else if (response?.errorCode === ErrorCode.NONE) this.#reportedEpoch = epoch;
   }
 
   /** Logs each reason once, so that an operator can see why a joining controller never becomes a voter. */
-  #sayRefusal(response: RaftResponse | null): void {
+  #logRejection(response: RaftResponse | null): void {
     const { errorCode, errorMessage } = response ?? { errorCode: ErrorCode.REQUEST_TIMED_OUT, errorMessage: null };
     const reason = errorCode === ErrorCode.NONE ? '' : (errorMessage ?? errorName(errorCode));
-    if (reason !== '' && reason !== this.#refusal) {
-      this.#state.options.logger.warn(`This controller does not vote yet, the leader refuses it: ${reason}`);
+    if (reason !== '' && reason !== this.#lastRejection) {
+      this.#state.options.logger.warn(
+        `This controller is not a voter yet, because the leader rejected its request: ${reason}`,
+      );
     }
-    this.#refusal = reason;
+    this.#lastRejection = reason;
   }
 
   /** Returns null if the voter set is up to date for this node. */
@@ -61,15 +63,15 @@ export class VoterUpdates {
     const { voters, kraftVersion } = history.latest;
     const { local, epoch } = quorum;
     if (quorum.isVoter) {
-      const mine = voters.find((voter) => isSameVoter(voter, local));
-      if (mine === undefined || !this.#differs(mine, kraftVersion, epoch)) return null;
+      const self = voters.find((voter) => isSameVoter(voter, local));
+      if (self === undefined || !this.#differs(self, kraftVersion, epoch)) return null;
       const range = SUPPORTED_KRAFT_VERSION;
       return { kind: 'updateVoter', clusterId, epoch, voter: local, endpoints: localEndpoints, kraftVersion: range };
     }
     if (!autoJoin || kraftVersion < 1) return null;
-    const former = voters.find(({ id }) => id === local.id);
-    if (former !== undefined) {
-      return { kind: 'removeVoter', clusterId, voter: { id: former.id, directoryId: former.directoryId } };
+    const previous = voters.find(({ id }) => id === local.id);
+    if (previous !== undefined) {
+      return { kind: 'removeVoter', clusterId, voter: { id: previous.id, directoryId: previous.directoryId } };
     }
     const voter = { voter: local, endpoints: localEndpoints };
     return {
@@ -82,10 +84,10 @@ export class VoterUpdates {
   }
 
   /** The leader of a static quorum keeps the update only in memory, so it is sent once to each new leader. */
-  #differs(mine: Voter, kraftVersion: number, epoch: number): boolean {
-    if (kraftVersion < 1) return this.#toldEpoch !== epoch;
-    const { min, max } = mine.kraftVersion;
+  #differs(self: Voter, kraftVersion: number, epoch: number): boolean {
+    if (kraftVersion < 1) return this.#reportedEpoch !== epoch;
+    const { min, max } = self.kraftVersion;
     const isOtherRange = min !== SUPPORTED_KRAFT_VERSION.min || max !== SUPPORTED_KRAFT_VERSION.max;
-    return isOtherRange || !sameEndpoints(mine.endpoints, this.#state.options.localEndpoints);
+    return isOtherRange || !sameEndpoints(self.endpoints, this.#state.options.localEndpoints);
   }
 }

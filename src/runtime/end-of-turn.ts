@@ -9,25 +9,25 @@ import { nodeTimers } from './node/node-timers.ts';
 export class EndOfTurn {
   readonly #run: () => void;
   readonly #end = (): void => {
-    if (this.#isAsked) this.now();
+    if (this.#isRequested) this.now();
   };
-  #isAsked = false;
+  #isRequested = false;
 
   constructor(run: () => void) {
     this.#run = run;
   }
 
   ask(): void {
-    if (this.#isAsked) return;
-    this.#isAsked = true;
+    if (this.#isRequested) return;
+    this.#isRequested = true;
     process.once('exit', this.#end);
     nodeTimers.soon(this.#end);
   }
 
   /** Runs the callback immediately, whether or not it was requested. */
   now(): void {
-    if (this.#isAsked) process.off('exit', this.#end);
-    this.#isAsked = false;
+    if (this.#isRequested) process.off('exit', this.#end);
+    this.#isRequested = false;
     this.#run();
   }
 }

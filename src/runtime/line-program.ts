@@ -35,11 +35,11 @@ function lines(stream: Readable, take: (line: string) => void): Promise<void> {
 /** Resolves when the program has exited and all of its output has been delivered. Rejects if it cannot be started. */
 export async function runLineProgram(
   file: string,
-  words: readonly string[],
+  args: readonly string[],
   options: LineProgram,
 ): Promise<LineProgramEnd> {
   const { env, isApart = false } = options;
-  const child = spawn(file, words, { env, detached: isApart, stdio: ['pipe', 'pipe', 'pipe'] });
+  const child = spawn(file, args, { env, detached: isApart, stdio: ['pipe', 'pipe', 'pipe'] });
   // Ignore write errors: if the program exits without reading its input, its exit code decides the result.
   child.stdin.on('error', () => undefined);
   child.stdin.write(options.input);

@@ -51,7 +51,7 @@ export class LogFile {
     this.#text = '';
     try {
       const hour = Math.floor(this.#nowMs() / HOUR_MS);
-      if (hour > this.#hour) this.#setAside(hour);
+      if (hour > this.#hour) this.#rotate(hour);
       fs.writeSync(this.#descriptor, text);
     } catch {
       // The same lines also go to the node's output.
@@ -64,12 +64,12 @@ export class LogFile {
     fs.closeSync(this.#descriptor);
   }
 
-  #setAside(hour: number): void {
-    const aside = `${this.#path}.${hourName(this.#hour * HOUR_MS)}`;
+  #rotate(hour: number): void {
+    const rotated = `${this.#path}.${hourName(this.#hour * HOUR_MS)}`;
     this.#hour = hour;
     try {
       // If another node has already rotated the shared file, the link fails and the new file stays in place.
-      fs.linkSync(this.#path, aside);
+      fs.linkSync(this.#path, rotated);
       fs.unlinkSync(this.#path);
     } catch {
       // Continue with the existing file.

@@ -2,12 +2,12 @@
 import type { Files } from './runtime.ts';
 
 const OWNER_READS_AND_WRITES = 0o600;
-const OWNER_ALONE = 0o700;
+const OWNER_ONLY = 0o700;
 
 export function makePrivateDirectory(files: Files, path: string): void {
   if (files.statSync(path) !== null) return;
   files.makeDirectorySync(path);
-  files.chmodSync(path, OWNER_ALONE);
+  files.chmodSync(path, OWNER_ONLY);
 }
 
 /** Replaces the file atomically. A node that watches the file sees either the old or the new content. */

@@ -48,7 +48,7 @@ export interface Processes {
    * Changes the command line that other processes see to the script name followed by these arguments, as one
    * space-separated string.
    */
-  showAs(words: readonly string[]): void;
+  showAs(args: readonly string[]): void;
   /** Handles a signal, which then no longer ends the process. The returned function removes the handler. */
   onSignal(signal: Signal, run: () => void): () => void;
   setExitCode(code: number): void;
@@ -148,9 +148,9 @@ export const nodeProcesses: Processes = {
     const used = process.cpuUsage();
     return used.user + used.system;
   },
-  showAs: (words) => {
+  showAs: (args) => {
     // The title cannot be longer than the original command line, which may have named the script without its directory.
-    process.title = [process.argv0, basename(process.argv[1] ?? ''), ...words].join(' ');
+    process.title = [process.argv0, basename(process.argv[1] ?? ''), ...args].join(' ');
   },
   onSignal: (signal, run) => {
     process.on(signal, run);

@@ -15,7 +15,7 @@ export function startThread(name: string, workerData: unknown): Thread {
   const file = fileOf(name);
   // Otherwise the thread would fail later, with an error that looks like a disk failure.
   if (!process.getBuiltinModule('node:fs').existsSync(file)) {
-    throw new Error(`${file.pathname} is gone: this program was removed or replaced, and has to be started again`);
+    throw new Error(`${file.pathname} is missing: kts was removed or replaced while it was running; restart it`);
   }
   const { Worker } = process.getBuiltinModule('node:worker_threads');
   // The thread's stdout and stderr are not forwarded, because that would make the descriptors non-blocking.

@@ -27,7 +27,7 @@ describe('a fetch that is held', () => {
     const replica = { id: 2, directoryId: 'JEXY6aqzQY-32P5TStzaFg' };
     const place = { epoch: 1, offset: 0, lastEpoch: 0, highWatermark: null };
     const request: FetchRequest = { kind: 'fetch', clusterId: 'c', replica, ...place, maxBytes: 1, maxWaitMs: 500 };
-    const answer = Promise.resolve(server.handle(request));
+    const response = Promise.resolve(server.handle(request));
     const served = Promise.resolve(server.handle({ ...request, maxWaitMs: 400 }));
     time.advance(400);
     expect(await served).toMatchObject({ errorCode: ErrorCode.NONE });
@@ -35,7 +35,7 @@ describe('a fetch that is held', () => {
     log.read = () => {
       throw new Error('EIO');
     };
-    const failed = expect(answer).rejects.toThrow('EIO');
+    const failed = expect(response).rejects.toThrow('EIO');
     time.advance(100);
     await failed;
   });

@@ -82,10 +82,10 @@ function changeVoters(world: QuorumWorld, id: number): void {
   const isVoter = voters.some((one) => one.id === id);
   if (isVoter && voters.length <= 3) return;
   const addition = { endpoints: [endpointOf(id)], timeoutMs: 1_000, ackWhenCommitted: true };
-  const answer = isVoter
+  const response = isVoter
     ? leader.node.handle({ kind: 'removeVoter', clusterId: 'c', voter })
     : leader.node.handle({ kind: 'addVoter', clusterId: 'c', voter, ...addition });
-  void Promise.resolve(answer);
+  void Promise.resolve(response);
 }
 
 /** Of all that the node was told so far. */

@@ -270,12 +270,12 @@ export class QuorumWorld {
         events = to;
       },
       send: async (to, request, timeoutMs) => {
-        const answer = await this.#carry(from, to, request, timeoutMs).catch((error: Error) => error);
+        const response = await this.#carry(from, to, request, timeoutMs).catch((error: Error) => error);
         // A node that is gone hears nothing any more.
         if (!isAlive()) return new Promise<RaftResponse>(() => {});
-        if (!(answer instanceof Error)) return answer;
-        if (answer.message === 'refused') events.refused(to);
-        throw answer;
+        if (!(response instanceof Error)) return response;
+        if (response.message === 'refused') events.refused(to);
+        throw response;
       },
       kraftVersionsOf: async (address) => {
         if (this.members.get(address.port)?.isUp !== true) throw new Error('refused');
@@ -293,12 +293,12 @@ export class QuorumWorld {
     if (!target.isUp) throw new Error('refused');
     const { life } = target;
     if (this.repeatPercent > 0 && this.random.int(100) < this.repeatPercent) void this.#repeat(target, request);
-    const answer = await Promise.race([target.node.handle(structuredClone(request)), target.whenGone.promise]);
+    const response = await Promise.race([target.node.handle(structuredClone(request)), target.whenGone.promise]);
     // The process has ended and with it the connection; the next one is refused.
-    if (answer === null) throw new Error('refused');
+    if (response === null) throw new Error('refused');
     await this.pause(1 + this.random.int(MAX_DELAY_MS));
     if (target.life !== life || this.#isLost(target.id, from)) return this.#silence(timeoutMs);
-    return structuredClone(answer);
+    return structuredClone(response);
   }
 
   /** Its answer reaches nobody. */

@@ -180,9 +180,9 @@ describe('snapshots of the leader', () => {
 });
 
 describe('membership', () => {
-  async function request(world: QuorumWorld, answer: RaftResponse | Promise<RaftResponse>): Promise<string> {
+  async function request(world: QuorumWorld, response: RaftResponse | Promise<RaftResponse>): Promise<string> {
     let name = 'no answer';
-    void Promise.resolve(answer).then((one) => {
+    void Promise.resolve(response).then((one) => {
       name = errorName(one.errorCode);
     });
     await world.run(300);
@@ -301,9 +301,9 @@ describe('membership', () => {
     world.start(4);
     await world.heal(5_000);
     const leader = leaderOf(world);
-    const answer = leader.node.handle(addition(4));
+    const response = leader.node.handle(addition(4));
     isolate(world, leader.id);
-    expect(await request(world, answer)).toBe('no answer');
+    expect(await request(world, response)).toBe('no answer');
     expect(leader.node.voters()).toHaveLength(4);
     await world.run(6_000);
     await world.heal(10_000);
@@ -350,7 +350,7 @@ describe('membership', () => {
     const world = await started({ prompt: false });
     const { node } = leaderOf(world);
     const { epoch } = node.leaderAndEpoch();
-    expect(() => node.upgradeKraftVersion(epoch, 1)).toThrow(/has told its directory id/);
+    expect(() => node.upgradeKraftVersion(epoch, 1)).toThrow(/has reported its directory id/);
     await world.run(7_000);
     node.upgradeKraftVersion(epoch, 1);
     await world.heal(5_000);

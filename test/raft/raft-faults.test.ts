@@ -72,9 +72,9 @@ function voteTwice(kind: CrashKind, step: number, { isFull, seed }: { isFull: bo
         });
       }
       const candidate = 2 + (epoch % 2);
-      const answer = node.handle(vote(candidate, epoch)) as RaftResponse;
+      const response = node.handle(vote(candidate, epoch)) as RaftResponse;
       // What is answered in the rest of a turn after a crash reaches nobody.
-      if (!isOver && answer.granted === true) told.set(epoch, candidate);
+      if (!isOver && response.granted === true) told.set(epoch, candidate);
     }
     host.disk.noCrash();
     host.exit();

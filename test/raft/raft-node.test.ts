@@ -370,11 +370,11 @@ describe('a voter among others', () => {
       snapshotId: null,
       records: Buffer.alloc(0),
     };
-    const answer = { errorCode: 0, errorMessage: null, leaderId: 2, epoch: 2, nodes: [], fetched };
+    const response = { errorCode: 0, errorMessage: null, leaderId: 2, epoch: 2, nodes: [], fetched };
     let answers = 0;
     const transport = {
       start: () => {},
-      send: () => (answers++ < 3 ? Promise.resolve(answer) : new Promise<RaftResponse>(() => {})),
+      send: () => (answers++ < 3 ? Promise.resolve(response) : new Promise<RaftResponse>(() => {})),
       kraftVersionsOf: () => Promise.resolve(null),
       close: () => {},
     };

@@ -126,7 +126,7 @@ export class ScriptRun {
         this.#reply(first, verb === 'granted', args);
         return;
       case 'late':
-        this.#take(this.#q.answered(this.#late(first), { ...NO_ANSWER, granted: true }, first, this.#nowMs));
+        this.#take(this.#q.responded(this.#late(first), { ...NO_ANSWER, granted: true }, first, this.#nowMs));
         return;
       case 'failed':
         this.#take(this.#q.failed(this.#request(first), first, this.#nowMs));
@@ -141,7 +141,7 @@ export class ScriptRun {
         this.#take(this.#q.resign(this.#nowMs));
         return;
       case 'fetch-answered':
-        this.#q.leaderAnswered(this.#nowMs);
+        this.#q.leaderResponded(this.#nowMs);
         this.#take(this.#q.tick(this.#nowMs));
         return;
       case 'append':
@@ -241,7 +241,7 @@ export class ScriptRun {
   }
 
   #reply(peer: number, granted: boolean, args: Map<string, string>): void {
-    const answer: RaftResponse = {
+    const response: RaftResponse = {
       errorCode: Number(args.get('error') ?? 0),
       errorMessage: null,
       leaderId: Number(args.get('leader') ?? -1),
@@ -249,7 +249,7 @@ export class ScriptRun {
       nodes: [],
       granted,
     };
-    this.#take(this.#q.answered(this.#request(peer), answer, peer, this.#nowMs));
+    this.#take(this.#q.responded(this.#request(peer), response, peer, this.#nowMs));
   }
 
   #fetch(from: number, offset: number): void {
@@ -271,12 +271,12 @@ export class ScriptRun {
     this.#lines.push(`high watermark ${this.#q.highWatermark}${rose ? '' : ' as before'}`);
   }
 
-  #answered({ step, answer }: { step: QuorumStep; answer: RaftResponse }): void {
+  #answered({ step, response }: { step: QuorumStep; response: RaftResponse }): void {
     this.#take(step, () => {
-      const verdict = answer.granted === undefined ? '' : answer.granted ? ' granted' : ' refused';
-      const error = answer.errorCode === 0 ? '' : ` ${errorName(answer.errorCode)}`;
-      const leader = answer.leaderId < 0 ? '' : `, ${answer.leaderId} leads`;
-      this.#lines.push(`answer${verdict}${error} e${answer.epoch}${leader}`);
+      const verdict = response.granted === undefined ? '' : response.granted ? ' granted' : ' refused';
+      const error = response.errorCode === 0 ? '' : ` ${errorName(response.errorCode)}`;
+      const leader = response.leaderId < 0 ? '' : `, ${response.leaderId} leads`;
+      this.#lines.push(`answer${verdict}${error} e${response.epoch}${leader}`);
     });
   }
 

@@ -16,15 +16,15 @@ function download(files: MemoryFiles, isWanted: () => boolean): { snapshots: Sna
   const head = { lastContainedLogTimestampMs: 5, kraftVersion: 0, voters: [], nowMs: 5, epoch: 5 };
   const bytes = snapshotBytes(head, [Buffer.from('a')]);
   const slice = { id: ID, size: bytes.length, position: 0, bytes };
-  const answer: RaftResponse = { errorCode: 0, errorMessage: null, leaderId: 2, epoch: 7, nodes: [], slice };
+  const response: RaftResponse = { errorCode: 0, errorMessage: null, leaderId: 2, epoch: 7, nodes: [], slice };
   const snapshots = new SnapshotFiles(files.asFiles(), new ManualTime(), '/meta');
   const state = {
     snapshots,
     addresses: { learn: () => {} },
     options: { clusterId: 'c', logger: SILENT_LOGGER },
-    quorum: { local: { id: 1, directoryId: '' }, epoch: 7, leaderAnswered: () => {} },
+    quorum: { local: { id: 1, directoryId: '' }, epoch: 7, leaderResponded: () => {} },
     nowMs: () => 0,
-    send: async () => answer,
+    send: async () => response,
   } as unknown as Options['state'];
   const actions = { take: () => {} };
   return { snapshots, done: downloadSnapshot({ id: ID, from: FROM, state, actions, isWanted }) };

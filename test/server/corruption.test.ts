@@ -118,7 +118,7 @@ describe('after a clean stop', () => {
     const last = await damaged(stopped, `${SECOND}.log`, 'garbage').start();
     expect(await numbers(last)).toEqual(upTo(31));
     expect(alarms(last.lines).join('')).toMatch(
-      /Found a corrupt batch at position 0 of .*00031\.log.* records that were on the disk are damaged/,
+      /Found a corrupt batch at position 0 of .*00031\.log.* records that were already durable are corrupt/,
     );
     const first = await damaged(stopped, `${FIRST}.log`, 'garbage').start();
     expect((await first.read('t')).errorCode).toBe(ErrorCode.CORRUPT_MESSAGE);

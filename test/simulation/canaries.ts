@@ -231,7 +231,7 @@ export const CANARIES: readonly Canary[] = [
     plant: () => {
       const { isLatest } = LatestRecords.prototype;
       const undo = [
-        replace(LatestRecords.prototype, 'knows', { value: () => 'unknown' }),
+        replace(LatestRecords.prototype, 'verdictFor', { value: () => 'unknown' }),
         replace(LatestRecords.prototype, 'isLatest', {
           value(this: LatestRecords, ...record: Parameters<typeof isLatest>) {
             return record[0] > this.latestOffset || !isLatest.apply(this, record);

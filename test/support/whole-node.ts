@@ -4,9 +4,9 @@
  */
 import '../../src/broker/handlers/admin-apis.ts';
 import '../../src/controller/handlers/controller-handlers.ts';
-import '../../src/runtime/threads.ts';
+import '../../src/runtime/messaging-thread.ts';
 import '../../src/server/broker/broker-node.ts';
 import '../../src/server/controller/controller-node.ts';
 import '../../src/server/broker/coordinating-broker.ts';
-import '../../src/storage/cleaner/shared-thread.ts';
+import '../../src/storage/cleaner/main-thread-cleaner.ts';
 import '../../src/storage/recovery/old-segments.ts';

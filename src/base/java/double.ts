@@ -8,14 +8,14 @@ export function javaDoubleText(value: number): string {
   return `${digits.includes('.') ? digits : `${digits}.0`}E${exponent.replace('+', '')}`;
 }
 
-const MOST_FLOAT_DIGITS = 9;
+const MAX_FLOAT_DIGITS = 9;
 
 /** Java's Float.toString: prints the fewest digits that distinguish the value from other floats. */
 export function javaFloatText(value: number): string {
   if (value === 0) return javaDoubleText(value);
-  for (let digits = 2; digits < MOST_FLOAT_DIGITS; digits++) {
+  for (let digits = 2; digits < MAX_FLOAT_DIGITS; digits++) {
     const short = Number(value.toPrecision(digits));
     if (Math.fround(short) === value) return javaDoubleText(short);
   }
-  return javaDoubleText(Number(value.toPrecision(MOST_FLOAT_DIGITS)));
+  return javaDoubleText(Number(value.toPrecision(MAX_FLOAT_DIGITS)));
 }

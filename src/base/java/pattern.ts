@@ -60,7 +60,7 @@ export function javaPattern(text: string): JavaPattern {
 }
 
 /** Only a leading `(?i)` can become a flag; elsewhere it would apply to part of the pattern. */
-const ANY_CASE = /^(\^?)\(\?i\)/;
+const CASE_INSENSITIVE = /^(\^?)\(\?i\)/;
 
 class Translation {
   readonly #text: string;
@@ -70,8 +70,8 @@ class Translation {
   #hasNested = false;
 
   constructor(text: string) {
-    this.#text = text.replace(ANY_CASE, '$1');
-    this.#caseFlag = ANY_CASE.test(text) ? 'i' : '';
+    this.#text = text.replace(CASE_INSENSITIVE, '$1');
+    this.#caseFlag = CASE_INSENSITIVE.test(text) ? 'i' : '';
   }
 
   result(): JavaPattern {
@@ -120,13 +120,13 @@ class Translation {
     let members = '';
     for (;;) {
       const rest = this.#text.slice(this.#at, this.#at + 3);
-      if (rest === '') throw new SyntaxError('a [ has no ]');
+      if (rest === '') throw new SyntaxError('unclosed character class');
       if (rest.startsWith(']') && members !== '') return members;
       if (!rest.startsWith('&&')) members += this.#member(this.#next());
       else {
         this.#at += 2;
         const others = this.#intersecting();
-        if (members === '' || others === '') throw new SyntaxError('&& has to stand between two classes');
+        if (members === '' || others === '') throw new SyntaxError('&& must be between two character classes');
         members = `[[${members}]&&[${others}]]`;
         this.#hasNested = true;
       }
@@ -138,7 +138,7 @@ class Translation {
     while (!/[\]&]/.test(this.#text[this.#at] ?? ']')) {
       others += this.#text[this.#at] === '[' ? this.#member(this.#next()) : `[${this.#members()}]`;
     }
-    if (/^&(?!&[^&])/.test(this.#text.slice(this.#at, this.#at + 3))) throw new SyntaxError('& needs a backslash here');
+    if (/^&(?!&[^&])/.test(this.#text.slice(this.#at, this.#at + 3))) throw new SyntaxError('& must be escaped here');
     return others;
   }
 
@@ -162,14 +162,15 @@ class Translation {
     if (!isRange) return first;
     this.#at++;
     const last = this.#next();
-    const isLetter = last.quoted === undefined && last.property === undefined && !/[dDwWsS]/.test(last.escaped ?? '');
-    if (!isLetter) throw new SyntaxError(`a range cannot end with ${last.text}`);
+    const isCharacter =
+      last.quoted === undefined && last.property === undefined && !/[dDwWsS]/.test(last.escaped ?? '');
+    if (!isCharacter) throw new SyntaxError(`a range cannot end with ${last.text}`);
     return `${first}-${single(last)}`;
   }
 }
 
 function shared({ text, escaped = '' }: Token): string {
-  if (!SHARED.test(escaped)) throw new SyntaxError(`${text} is not known here`);
+  if (!SHARED.test(escaped)) throw new SyntaxError(`${text} is not supported`);
   return text;
 }
 
@@ -181,12 +182,12 @@ function single(token: Token): string {
 }
 
 /** Escapes a character so that it means the same under every flag. */
-function classLiteral(letter: string): string {
-  return /[\x21-\x2f:-@[-`{-~]/.test(letter) ? `\\x${letter.charCodeAt(0).toString(16)}` : letter;
+function classLiteral(character: string): string {
+  return /[\x21-\x2f:-@[-`{-~]/.test(character) ? `\\x${character.charCodeAt(0).toString(16)}` : character;
 }
 
 /** Under the `u` flag, only syntax characters may be escaped, and a hyphen only inside brackets. */
-function literal(letter: string): string {
-  if (letter === '-') return '\\x2d';
-  return /[\\^$.*+?()[\]{}|/]/.test(letter) ? `\\${letter}` : letter;
+function literal(character: string): string {
+  if (character === '-') return '\\x2d';
+  return /[\\^$.*+?()[\]{}|/]/.test(character) ? `\\${character}` : character;
 }

@@ -24,7 +24,7 @@ import {
   type MutablePartitionResponse,
   type Pending,
   rejection,
-  settleHeld,
+  settleDeferred,
   type Waits,
 } from '../produce/produce-partition.ts';
 import type { BrokerServices } from '../services.ts';
@@ -71,13 +71,13 @@ function handleProduce(
   const writable = authorization.isEnforced ? writableTopics(services, request, context) : null;
   if (request.transactionalId !== null) return produceInTransaction(services, request, context, writable);
   const appended = append(services, request, context, { admissions: null, writable });
-  const { held, pending } = appended.waits;
-  if (held.length === 0) return buildResponse(services, request, context, appended);
-  return services.appends.whenWritten(held, () => {
-    for (const one of held) settleHeld(one, acks, pending);
+  const { deferred, pending } = appended.waits;
+  if (deferred.length === 0) return buildResponse(services, request, context, appended);
+  return services.appends.whenWritten(deferred, () => {
+    for (const one of deferred) settleDeferred(one, acks, pending);
     return buildResponse(services, request, context, {
       ...appended,
-      hasFailed: appended.hasFailed || held.some(({ group }) => group.error !== null),
+      hasFailed: appended.hasFailed || deferred.some(({ writeBatch }) => writeBatch.error !== null),
     });
   });
 }
@@ -142,10 +142,10 @@ function append(
   { admissions, writable, unknown }: Permissions,
 ): Appended {
   const { acks } = request;
-  const waits: Waits = { pending: [], held: [] };
+  const waits: Waits = { pending: [], deferred: [] };
   const mayWriteInternal = context.clientId === ADMIN_CLIENT_ID;
   // An acks=0 request is not batched: with no response pending, its buffer would be released before the write.
-  const mayHold = acks !== 0 && admissions === null && services.appends.begin();
+  const mayDefer = acks !== 0 && admissions === null && services.appends.begin();
   let hasFailed = false;
   const responses = request.topicData.map((topic) => {
     const name = unknown?.has(topic) ? null : topicName(services, topic, context.apiVersion);
@@ -164,7 +164,7 @@ function append(
           acks,
           allowZstd: context.apiVersion >= 7,
           mayWriteInternal,
-          mayHold,
+          mayDefer,
           admission: admissions?.get(data),
         },
         waits,

@@ -6,16 +6,16 @@ import { ZERO_UUID } from '../../base/uuid.ts';
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { CODEC } from '../../protocol/compression/compression.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import {
+  describeClientMetricsRequest,
+  describeClientMetricsResponse,
+} from '../../protocol/extensions/describe-client-metrics.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import {
   getTelemetrySubscriptionsRequest,
   getTelemetrySubscriptionsResponse,
 } from '../../protocol/messages/get-telemetry-subscriptions.ts';
 import { pushTelemetryRequest, pushTelemetryResponse } from '../../protocol/messages/push-telemetry.ts';
-import {
-  describeClientMetricsRequest,
-  describeClientMetricsResponse,
-} from '../../protocol/own/describe-client-metrics.ts';
 import { Operation } from '../../security/authorizer/acl.ts';
 import type { BrokerServices } from '../services.ts';
 import type { ClientInstance } from '../telemetry/client-instance.ts';

@@ -193,7 +193,7 @@ export class Partition implements Wakeable {
     const before = this.#state;
     if (state.partitionEpoch < before.partitionEpoch) return;
     // Write buffered batches first: they belong to the current epoch, which may end here.
-    this.log.writeHeld();
+    this.log.writePending();
     const isNewEpoch = state.leaderEpoch !== before.leaderEpoch;
     if (state.partitionEpoch > before.partitionEpoch || isNewEpoch) {
       if (state.leader === this.#context.nodeId) this.#countIsrChange(before, state.isr);
@@ -225,10 +225,10 @@ export class Partition implements Wakeable {
   }
 
   /**
-   * Appends one validated batch. With `allReplicas`, the append fails if the ISR is too small. With `mayHold`, the log
+   * Appends one validated batch. With `allReplicas`, the append fails if the ISR is too small. With `mayDefer`, the log
    * may buffer it in a write batch; it takes effect once that is written and `recheck` is called.
    */
-  append(batch: Buffer, allReplicas: boolean, origin: AppendOrigin = CLIENT_ORIGIN, mayHold = false): AppendResult {
+  append(batch: Buffer, allReplicas: boolean, origin: AppendOrigin = CLIENT_ORIGIN, mayDefer = false): AppendResult {
     if (!this.isLeader) {
       const code = this.#closedWith ?? ErrorCode.NOT_LEADER_OR_FOLLOWER;
       throw new KafkaError(code, `this broker does not lead partition ${this.name}`);
@@ -240,8 +240,8 @@ export class Partition implements Wakeable {
           `${this.settings().minInsyncReplicas} for partition ${this.name}`,
       );
     }
-    const appended = this.log.appendAsLeader(batch, this.#state.leaderEpoch, origin, mayHold);
-    if (appended.held !== null) return appended;
+    const appended = this.log.appendAsLeader(batch, this.#state.leaderEpoch, origin, mayDefer);
+    if (appended.writeBatch !== null) return appended;
     if (appended.durable === null) this.#advanceHighWatermark();
     else this.#advanceOnceDurable(appended.durable);
     if (this.appended.waiters.size > 0) wakeAll(this.appended);
@@ -341,7 +341,7 @@ export class Partition implements Wakeable {
    */
   close(errorCode: number): void {
     // Write buffered batches, so the log holds what it would without batching. On a failed disk this write fails.
-    this.log.writeHeld();
+    this.log.writePending();
     this.#closedWith = errorCode;
     this.#clearAwaitedFollowers();
     this.#settleAll(errorCode);

@@ -35,7 +35,7 @@ export interface AppendRequest {
   /** Set for requests with a transactional id. Other requests may not append transactional batches. */
   readonly origin?: AppendOrigin;
   /** The log may buffer the batch in its write batch instead of writing it immediately. */
-  readonly mayHold?: boolean;
+  readonly mayDefer?: boolean;
 }
 
 export interface AppendOutcome {
@@ -51,7 +51,7 @@ export interface AppendOutcome {
   /** Set if `flush.messages` requires a flush. Resolves once the batch is on disk. */
   readonly durable: Promise<void> | null;
   /** Set if the batch is buffered in a write batch, whose write may still fail. */
-  readonly held: AppendResult['held'];
+  readonly writeBatch: AppendResult['writeBatch'];
 }
 
 const NO_RECORD_ERRORS: AppendOutcome['recordErrors'] = [];
@@ -81,7 +81,7 @@ export function appendBatch(partition: Partition, records: Buffer | null, reques
     return rejected(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
   }
   const batch = stamped(partition, bytes, request.nowMs);
-  const result = partition.append(batch, request.allReplicas, request.origin, request.mayHold);
+  const result = partition.append(batch, request.allReplicas, request.origin, request.mayDefer);
   return {
     errorCode: ErrorCode.NONE,
     reachedLog: true,
@@ -91,7 +91,7 @@ export function appendBatch(partition: Partition, records: Buffer | null, reques
     lastOffset: result.lastOffset,
     logAppendTimeMs: result.logAppendTimeMs,
     durable: result.durable,
-    held: result.held,
+    writeBatch: result.writeBatch,
   };
 }
 
@@ -134,7 +134,7 @@ function rejected(errorCode: number): AppendOutcome {
     lastOffset: -1,
     logAppendTimeMs: -1,
     durable: null,
-    held: null,
+    writeBatch: null,
   };
 }
 

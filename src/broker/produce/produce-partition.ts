@@ -8,7 +8,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { produceResponse } from '../../protocol/messages/produce.ts';
 import type { Encodable } from '../../protocol/schema.ts';
-import type { HeldGroup } from '../../storage/log/held-batches.ts';
+import type { WriteBatch } from '../../storage/log/write-batch.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { TopicMetrics } from '../partition/topic-metrics.ts';
 import type { BrokerServices } from '../services.ts';
@@ -26,10 +26,10 @@ export interface Pending {
 }
 
 /** An append that is buffered in a write batch. */
-interface Held {
+interface DeferredAppend {
   readonly result: MutablePartitionResponse;
   readonly partition: Partition;
-  readonly group: HeldGroup;
+  readonly writeBatch: WriteBatch;
   readonly lastOffset: number;
   readonly bytes: number;
 }
@@ -37,7 +37,7 @@ interface Held {
 /** Everything that one request's response waits for. */
 export interface Waits {
   readonly pending: Pending[];
-  readonly held: Held[];
+  readonly deferred: DeferredAppend[];
 }
 
 interface PartitionAppend {
@@ -47,7 +47,7 @@ interface PartitionAppend {
   readonly acks: number;
   readonly allowZstd: boolean;
   readonly mayWriteInternal: boolean;
-  readonly mayHold: boolean;
+  readonly mayDefer: boolean;
   /** Undefined for a non-transactional batch. */
   readonly admission: ProduceAdmission | undefined;
 }
@@ -77,7 +77,7 @@ export function appendPartition(
       allReplicas: acks === -1,
       nowMs: services.runtime.clock.nowMs(),
       allowZstd,
-      mayHold: append.mayHold,
+      mayDefer: append.mayDefer,
       ...(admission && { origin: { ...CLIENT_ORIGIN, guard: admission.guard } }),
     });
   } catch (error) {
@@ -106,9 +106,9 @@ export function appendPartition(
     logAppendTimeMs: outcome.logAppendTimeMs,
     logStartOffset: partition.log.logStartOffset,
   };
-  const { lastOffset, durable, held: group } = outcome;
-  if (group !== null) {
-    waits.held.push({ result, partition, group, lastOffset, bytes });
+  const { lastOffset, durable, writeBatch } = outcome;
+  if (writeBatch !== null) {
+    waits.deferred.push({ result, partition, writeBatch, lastOffset, bytes });
     return result;
   }
   countAppended(metrics, result, lastOffset, bytes);
@@ -176,12 +176,12 @@ export function rejection(index: number, errorCode: number, message: string | nu
 /**
  * Completes a buffered append after its write batch was written or failed. A written batch may still await its commit.
  */
-export function settleHeld(
-  { result, partition, group, lastOffset, bytes }: Held,
+export function settleDeferred(
+  { result, partition, writeBatch, lastOffset, bytes }: DeferredAppend,
   acks: number,
   pending: Pending[],
 ): void {
-  const { error } = group;
+  const { error } = writeBatch;
   if (error === null) {
     countAppended(partition.metrics, result, lastOffset, bytes);
     if (acks === -1) awaitCommit(result, partition, lastOffset, pending);

@@ -29,10 +29,10 @@ export class WriteBatcher {
 
   /** Defers a request's response until the write batches of its partitions have been written or have failed. */
   whenWritten<Res>(
-    held: readonly { readonly partition: Partition }[],
+    deferred: readonly { readonly partition: Partition }[],
     compute: () => HandlerResult<Res> | Promise<HandlerResult<Res>>,
   ): DeferredResponse<Res> {
-    for (const { partition } of held) this.#partitions.add(partition);
+    for (const { partition } of deferred) this.#partitions.add(partition);
     const response = new DeferredResponse(compute);
     this.#responses.push(response);
     return response;
@@ -47,7 +47,7 @@ export class WriteBatcher {
     const { clock } = this.#runtime;
     const startMs = clock.monotonicMs();
     for (const partition of this.#partitions) {
-      partition.log.writeHeld();
+      partition.log.writePending();
       partition.recheck();
       if (partition.appended.waiters.size > 0) wakeAll(partition.appended);
     }

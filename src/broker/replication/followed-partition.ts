@@ -1,6 +1,6 @@
 /** A partition's state in its fetcher: the leader epoch that it follows, its last request and its recent failures. */
 import type { Uuid } from '../../base/uuid.ts';
-import { type UnifiedLog, wholeEnd } from '../../storage/log/unified-log.ts';
+import { contiguousEnd, type UnifiedLog } from '../../storage/log/unified-log.ts';
 import type { Partition } from '../partition/partition.ts';
 
 export class FollowedPartition {
@@ -43,7 +43,7 @@ export class FollowedPartition {
 
   /** The last request still matches the partition's epoch and log end offset, so its response can be used. */
   get matchesLastRequest(): boolean {
-    return this.requestedEpoch === this.leaderEpoch && this.requestedOffset === wholeEnd(this.log);
+    return this.requestedEpoch === this.leaderEpoch && this.requestedOffset === contiguousEnd(this.log);
   }
 
   followEpoch(leaderEpoch: number): void {

@@ -4,7 +4,7 @@
  */
 import { causeText, type Logger } from '../../base/logger.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
-import { wholeEnd } from '../../storage/log/unified-log.ts';
+import { contiguousEnd } from '../../storage/log/unified-log.ts';
 import { truncateFollower } from '../partition/partition-follower.ts';
 import type { FollowedPartition } from './followed-partition.ts';
 import type { LeaderEndpoint } from './leader-endpoint.ts';
@@ -34,7 +34,7 @@ export async function resetOutOfRange(range: OutOfRange): Promise<FollowedPartit
   );
   await listLeaderOffsets(range, { followed: behind, timestamp: EARLIEST, refused: rejected }, (one, leaderStart) => {
     // Records that the leader has also deleted are not missing, so the records after the gap are kept.
-    if (leaderStart <= wholeEnd(one.log) || one.log.closeGap(leaderStart)) return;
+    if (leaderStart <= contiguousEnd(one.log) || one.log.closeGap(leaderStart)) return;
     startAtLeader(one, leaderStart, range.logger);
   });
   return rejected;

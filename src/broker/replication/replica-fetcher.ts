@@ -14,11 +14,11 @@ import type { Uuid } from '../../base/uuid.ts';
 import { FetchSessionHandler, type SessionFetch } from '../../network/client/fetch-session-handler.ts';
 import { reasonOf } from '../../network/client/link.ts';
 import { BATCH_HEADER_BYTES, baseOffsetAt } from '../../protocol/batch/batch.ts';
-import { inTodaysFormat } from '../../protocol/batch/fetched-formats.ts';
+import { upgradeFetchedRecords } from '../../protocol/batch/fetched-formats.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
-import { type UnifiedLog, wholeEnd } from '../../storage/log/unified-log.ts';
+import { contiguousEnd, type UnifiedLog } from '../../storage/log/unified-log.ts';
 import type { Partition } from '../partition/partition.ts';
 import {
   appendFetched,
@@ -220,7 +220,7 @@ export class ReplicaFetcher {
     try {
       const response = await this.#options.leader.fetch(this.#buildRequest(this.#session.next()));
       this.#requestCount++;
-      return await inTodaysFormat(response, FIRST_EPOCH);
+      return await upgradeFetchedRecords(response, FIRST_EPOCH);
     } catch (error) {
       if (!this.#isCancelled) throw error;
       this.#session.failed();
@@ -444,7 +444,7 @@ export class ReplicaFetcher {
    */
   #admit(followed: FollowedPartition): void {
     const { log } = followed;
-    const durable = log.recoveryPoint < wholeEnd(log) ? log.flushIfDue() : null;
+    const durable = log.recoveryPoint < contiguousEnd(log) ? log.flushIfDue() : null;
     if (durable === null) {
       this.#session.put(followed);
       return;
@@ -514,13 +514,13 @@ function hasNothingInGap(log: UnifiedLog, data: PartitionResponse): boolean {
 
 function partitionRequest(followed: FollowedPartition, maxBytes: number) {
   const { log } = followed;
-  followed.requestedOffset = wholeEnd(log);
+  followed.requestedOffset = contiguousEnd(log);
   followed.requestedEpoch = followed.leaderEpoch;
   followed.reportedLogStart = log.logStartOffset;
   return {
     partition: followed.id,
     currentLeaderEpoch: followed.leaderEpoch,
-    fetchOffset: wholeEnd(log),
+    fetchOffset: contiguousEnd(log),
     lastFetchedEpoch: log.gapAt === null ? log.latestEpoch : log.leaderEpochCache.epochFor(log.gapAt - 1),
     logStartOffset: log.logStartOffset,
     partitionMaxBytes: maxBytes,

@@ -11,7 +11,7 @@ import type { BrokerConfig } from '../../config/broker-config.ts';
 import { CLIENT_METRICS } from '../../config/keys/kts-keys.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { RequestContext } from '../../network/server/handler.ts';
-import { codecName, InflatedTooLargeError } from '../../protocol/compression/compression.ts';
+import { codecName, DecompressedTooLargeError } from '../../protocol/compression/compression.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
 import type { PushTelemetryRequest } from '../../protocol/messages/push-telemetry.ts';
@@ -148,7 +148,7 @@ export class ClientMetricsManager {
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       this.unreadable++;
-      return error instanceof InflatedTooLargeError ? ErrorCode.TELEMETRY_TOO_LARGE : ErrorCode.INVALID_RECORD;
+      return error instanceof DecompressedTooLargeError ? ErrorCode.TELEMETRY_TOO_LARGE : ErrorCode.INVALID_RECORD;
     }
   }
 

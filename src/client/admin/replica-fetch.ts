@@ -1,10 +1,10 @@
 /** Fetches from a specific replica, leader or follower, so that replicas can be compared. */
 import { api } from '../../network/api.ts';
-import { inTodaysFormat } from '../../protocol/batch/fetched-formats.ts';
 import { fetchRequest, fetchResponse } from '../../protocol/messages/fetch.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
 import { groupByTopic } from './groups.ts';
+import { upgradeFetchedRecords } from '../../protocol/batch/fetched-formats.ts';
 
 const FETCH = api(fetchRequest, fetchResponse);
 /** Kafka's replica id for a debugging consumer, which may fetch from any replica. */
@@ -40,7 +40,7 @@ export async function fetchReplicas(
   const request = { replicaId: DEBUGGING_CONSUMER, maxWaitMs, minBytes: 1, topics };
   const options = { node, maxVersion: LAST_VERSION, timeoutMs: cluster.settings.requestTimeoutMs + maxWaitMs };
   const response = await cluster.call(FETCH, request, { ...options, operation: 'fetch' });
-  const { responses } = await inTodaysFormat(response, -1);
+  const { responses } = await upgradeFetchedRecords(response, -1);
   const found = new Map<string, ReplicaRecords>();
   for (const { topic, topicId, partitions } of responses) {
     const name = topic !== '' ? topic : (cluster.metadata.topicName(topicId) ?? '');

@@ -3,7 +3,7 @@
  * without that literal are skipped without decoding their records.
  */
 import { BATCH_HEADER_BYTES, batchSizeAt, codecAt } from '../../protocol/batch/batch.ts';
-import { DEFAULT_MAX_INFLATED_BYTES, type RecordCursor } from '../../protocol/batch/record.ts';
+import { type RecordCursor, DEFAULT_MAX_DECOMPRESSED_BYTES } from '../../protocol/batch/record.ts';
 import { CODEC, decompress } from '../../protocol/compression/compression.ts';
 
 export type RecordPart = 'key' | 'value' | 'headers';
@@ -54,7 +54,7 @@ export class RecordSearch {
     if (this.#needed === undefined && this.#neededInAnyCase === undefined) return true;
     const whole = records.subarray(at + BATCH_HEADER_BYTES, at + batchSizeAt(records, at));
     const codec = codecAt(records, at);
-    const decompressed = codec === CODEC.none ? whole : decompress(codec, whole, DEFAULT_MAX_INFLATED_BYTES);
+    const decompressed = codec === CODEC.none ? whole : decompress(codec, whole, DEFAULT_MAX_DECOMPRESSED_BYTES);
     const bytes = Buffer.from(decompressed.buffer, decompressed.byteOffset, decompressed.length);
     return this.#needed === undefined
       ? (this.#neededInAnyCase as RegExp).test(bytes.toString('latin1'))

@@ -6,7 +6,7 @@
 import { isUtf8 } from 'node:buffer';
 import { Newlines } from '../../base/newlines.ts';
 import { unsignedVarintSize, writeUnsignedVarint } from '../../base/varint.ts';
-import { NOTHING_YET, type PieceWriter, STOPPED } from '../../runtime/terminal/piece-writer.ts';
+import { type ChunkWriter, NOTHING_YET, STOPPED } from '../../runtime/terminal/chunk-writer.ts';
 
 export interface LineEncoding {
   /** The number of bytes per read. It must exceed `longestLine`. */
@@ -28,7 +28,7 @@ export const PASS_THROUGH = 0;
 const CARRIAGE_RETURN = 13;
 
 /** Provides the input and receives the chunks. */
-type Writer = Pick<PieceWriter<LineEncoding>, 'settings' | 'read' | 'piece' | 'give'>;
+type Writer = Pick<ChunkWriter<LineEncoding>, 'settings' | 'read' | 'chunk' | 'submit'>;
 
 export class LineEncoder {
   readonly #writer: Writer;
@@ -45,7 +45,7 @@ export class LineEncoder {
     this.#writer = writer;
     this.#buffer = Buffer.allocUnsafeSlow(writer.settings.sliceBytes);
     this.#newlines = new Newlines(this.#buffer);
-    this.#target = writer.piece();
+    this.#target = writer.chunk();
     this.#isWithinLine = writer.settings.isWithinLine;
   }
 
@@ -152,8 +152,8 @@ export class LineEncoder {
   }
 
   #give(mark: number): void {
-    this.#writer.give(this.#at, mark);
-    this.#target = this.#writer.piece();
+    this.#writer.submit(this.#at, mark);
+    this.#target = this.#writer.chunk();
     this.#at = 0;
     this.#count = 0;
   }

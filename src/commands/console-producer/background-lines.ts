@@ -6,7 +6,7 @@ import type { LineEncoding } from '../../client/producer/line-encoder.ts';
 import { DEFAULT_PRODUCER_SETTINGS, type ProducerSettings } from '../../client/producer/settings.ts';
 import type { Input } from '../../console/input.ts';
 import { BATCH_HEADER_BYTES } from '../../protocol/batch/batch.ts';
-import { BackgroundReader, type Pieces } from '../../runtime/terminal/background-reader.ts';
+import { BackgroundReader, type Chunks } from '../../runtime/terminal/background-reader.ts';
 
 /** For less input than this, starting the worker costs more than it saves. */
 const MIN_INPUT_BYTES = 1 << 22;
@@ -24,14 +24,14 @@ const OVERHEAD_BYTES = 128;
  * Starts the worker after `bytes` bytes have been read. The remaining input may start in the middle of a line. Returns
  * undefined if lines must be handled individually, or if a worker would not be faster.
  */
-export type StartLines = (bytes: number, isWithinLine: boolean) => Pieces | undefined;
+export type StartLines = (bytes: number, isWithinLine: boolean) => Chunks | undefined;
 
 export function linesInBackground(input: Input, given: Partial<ProducerSettings>, asJava: boolean): StartLines {
   const { batchBytes, maxRequestBytes, bufferBytes, partitioner } = { ...DEFAULT_PRODUCER_SETTINGS, ...given };
   const workerBatchBytes = Math.min(batchBytes, MAX_BATCH_BYTES);
   const longestLine = Math.min(workerBatchBytes, maxRequestBytes, bufferBytes) - OVERHEAD_BYTES;
   if (partitioner !== undefined || batchBytes < MIN_BATCH_BYTES || longestLine < MIN_LINE_BYTES) return () => undefined;
-  const pieceBytes = workerBatchBytes - BATCH_HEADER_BYTES;
+  const chunkBytes = workerBatchBytes - BATCH_HEADER_BYTES;
   return (bytes, isWithinLine) => {
     const isLarge =
       input.bytes === undefined ? bytes >= MIN_INPUT_BYTES : bytes === 0 && input.bytes >= MIN_INPUT_BYTES;
@@ -42,7 +42,7 @@ export function linesInBackground(input: Input, given: Partial<ProducerSettings>
     try {
       const reader = new BackgroundReader({
         descriptor,
-        pieceBytes,
+        chunkBytes,
         worker: 'client/producer/line-encoder-worker',
         settings,
       });

@@ -9,9 +9,9 @@ import { PASS_THROUGH } from '../../client/producer/line-encoder.ts';
 import type { BulkWriter } from '../../client/producer/producer.ts';
 import type { Input } from '../../console/input.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
-import type { Piece, Pieces } from '../../runtime/terminal/background-reader.ts';
 import type { StartLines } from './background-lines.ts';
 import type { LineParser } from './line-parser.ts';
+import type { Chunk, Chunks } from '../../runtime/terminal/background-reader.ts';
 
 const SLICE_BYTES = 1 << 20;
 const SLICES_PER_TURN = 4;
@@ -25,7 +25,7 @@ export interface FeedOptions {
   readonly input: Input;
   readonly bulk: BulkWriter;
   /** The chunks from the worker thread, if a worker reads the input from the start. */
-  readonly pieces: Pieces | undefined;
+  readonly pieces: Chunks | undefined;
   /** Called periodically while this thread reads, to decide whether a worker should take over. */
   readonly inBackground: StartLines;
   readonly runtime: Runtime;
@@ -92,7 +92,7 @@ export class Feed {
   }
 
   /** Reads until the input ends or a worker takes over. */
-  async #read(): Promise<Pieces | undefined> {
+  async #read(): Promise<Chunks | undefined> {
     const { input, bulk, inBackground } = this.#options;
     this.#options.prompt();
     let total = 0;
@@ -117,7 +117,7 @@ export class Feed {
     return parser === undefined && afterRecord === undefined && !input.isTerminal;
   }
 
-  async #takePieces(pieces: Pieces): Promise<void> {
+  async #takePieces(pieces: Chunks): Promise<void> {
     for (let taken = 1; ; taken++) {
       const piece = await pieces.next();
       if (piece === undefined) return;
@@ -133,7 +133,7 @@ export class Feed {
     }
   }
 
-  async #takePiece({ bytes, mark }: Piece): Promise<void> {
+  async #takePiece({ bytes, mark }: Chunk): Promise<void> {
     const { bulk } = this.#options;
     bulk.tick();
     if (mark === PASS_THROUGH) {
@@ -146,7 +146,7 @@ export class Feed {
   }
 
   /** Counts the lines that the worker has read but that will not be sent. */
-  async #countRest(pieces: Pieces): Promise<void> {
+  async #countRest(pieces: Chunks): Promise<void> {
     pieces.stop();
     for (let piece = await pieces.next(); piece !== undefined; piece = await pieces.next()) {
       this.#unsentLines += piece.mark === PASS_THROUGH ? countLines(piece.bytes) : piece.mark;

@@ -12,7 +12,7 @@ import { partialFailure } from '../../console/errors/partial-failure.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
-import { TOPIC_NAME_HINT } from '../../protocol/topic-name.ts';
+import { TOPIC_NAME_HINT, topicNameProblem } from '../../protocol/topic-name.ts';
 
 export const COLLISION_WARNING =
   "WARNING: Due to limitations in metric names, topics with a period ('.') or underscore ('_') could collide. To avoid issues it is best to use either, but not both.";
@@ -152,7 +152,8 @@ export async function create(
     [ErrorCode.INVALID_REPLICATION_FACTOR]:
       '--replication-factor cannot exceed the number of brokers that accept new replicas',
     [ErrorCode.INVALID_CONFIG]: await configHint(topic),
-    [ErrorCode.INVALID_TOPIC_EXCEPTION]: TOPIC_NAME_HINT,
+    // The same code also reports a valid name that collides with an existing topic.
+    ...(topicNameProblem(name) === null ? {} : { [ErrorCode.INVALID_TOPIC_EXCEPTION]: TOPIC_NAME_HINT }),
   });
 }
 

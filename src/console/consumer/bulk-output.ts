@@ -92,8 +92,8 @@ export class BulkOutput {
     this.#used = 0;
     this.#chunks++;
     if (this.#background !== undefined) {
-      this.#background.give(end);
-      this.#buffer = this.#background.piece();
+      this.#background.submit(end);
+      this.#buffer = this.#background.chunk();
       return;
     }
     this.#output.bytes(this.#buffer, 0, end);
@@ -101,7 +101,7 @@ export class BulkOutput {
     if (end === CHUNK_BYTES && ++this.#fullChunks === CHUNKS_BEFORE_WORKER) this.#starting = inBackground(this.#output);
     if (this.#starting?.isReady !== true) return;
     this.#background = this.#starting;
-    this.#buffer = this.#background.piece();
+    this.#buffer = this.#background.chunk();
   }
 }
 

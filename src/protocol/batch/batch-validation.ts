@@ -9,7 +9,7 @@
  */
 
 import { readVarint, varintEnd } from '../../base/varint.ts';
-import { CODEC, decompress, InflatedTooLargeError } from '../compression/compression.ts';
+import { CODEC, DecompressedTooLargeError, decompress } from '../compression/compression.ts';
 import { ErrorCode } from '../error-codes.ts';
 import { ProtocolError } from '../kafka-error.ts';
 import {
@@ -35,7 +35,7 @@ import {
   recordCountAt,
   wholeBatchSize,
 } from './batch.ts';
-import { DEFAULT_MAX_INFLATED_BYTES, RecordCursor } from './record.ts';
+import { DEFAULT_MAX_DECOMPRESSED_BYTES, RecordCursor } from './record.ts';
 import {
   WALK_BAD_TIMESTAMP,
   WALK_BYTES_LEFT,
@@ -63,7 +63,7 @@ export interface ProducedBatchRules {
   /** Produce requests before version 7 must not use zstd. Defaults to true. */
   readonly allowZstd?: boolean;
   /** The limit on the decompressed size. Defaults to `maxDecompressedBytes(maxMessageBytes)`. */
-  readonly maxInflatedBytes?: number;
+  readonly maxDecompressedBytes?: number;
 }
 
 export interface RecordError {
@@ -94,15 +94,15 @@ const NO_RECORD_ERRORS: readonly RecordError[] = [];
 const MAX_RECORD_ERRORS = 100;
 
 /** Returns 32 times the maximum message size, clamped to between 32 MiB and 1 GiB. */
-export function maxInflatedBytes(maxMessageBytes: number): number {
-  return Math.min(Math.max(32 * maxMessageBytes, 1 << 25), DEFAULT_MAX_INFLATED_BYTES);
+export function maxDecompressedBytes(maxMessageBytes: number): number {
+  return Math.min(Math.max(32 * maxMessageBytes, 1 << 25), DEFAULT_MAX_DECOMPRESSED_BYTES);
 }
 
 /** The scratch buffer for decompression grows as needed, but is not retained beyond this size. */
 const KEPT_SCRATCH_BYTES = 1 << 22;
 let scratch: Buffer | undefined;
 
-function inflateForCheck(codec: number, bytes: Uint8Array, maxBytes: number): Uint8Array {
+function decompressForValidation(codec: number, bytes: Uint8Array, maxBytes: number): Uint8Array {
   scratch ??= Buffer.allocUnsafeSlow(1 << 16);
   const records = decompress(codec, bytes, maxBytes, scratch);
   // Only lz4 returns a buffer of its own when it outgrows the scratch buffer. Other codecs may return a slice of Node's
@@ -151,7 +151,7 @@ function checkRequest(
     return fail(found, ErrorCode.INVALID_RECORD, 'A produce request must have at least one record batch per partition');
   }
   if (size === BATCH_CORRUPT) {
-    return fail(found, ErrorCode.CORRUPT_MESSAGE, `The record batch for ${rules.partition} has an impossible header`);
+    return fail(found, ErrorCode.CORRUPT_MESSAGE, `The record batch for ${rules.partition} has an invalid header`);
   }
   if (magicAt(bytes, start) !== MAGIC_V2) {
     return fail(
@@ -170,7 +170,7 @@ function checkRequest(
   const second = start + size < end ? wholeBatchSize(bytes, start + size, end) : BATCH_INCOMPLETE;
   if (second !== BATCH_INCOMPLETE) {
     if (second === BATCH_CORRUPT) {
-      return fail(found, ErrorCode.CORRUPT_MESSAGE, `Damaged bytes behind the record batch for ${rules.partition}`);
+      return fail(found, ErrorCode.CORRUPT_MESSAGE, `Corrupt bytes after the record batch for ${rules.partition}`);
     }
     return fail(
       found,
@@ -207,14 +207,14 @@ function checkHeader(bytes: Uint8Array, at: number, rules: ProducedBatchRules, f
   }
   const count = recordCountAt(bytes, at);
   const span = lastOffsetDeltaAt(bytes, at) + 1;
-  const message = headerComplaint(bytes, at, count, span);
+  const message = headerErrorMessage(bytes, at, count, span);
   if (message !== null)
     return fail(found, ErrorCode.INVALID_RECORD, `${message} in topic partition ${rules.partition}.`);
   found.recordCount = count;
   return ErrorCode.NONE;
 }
 
-function headerComplaint(bytes: Uint8Array, at: number, count: number, span: number): string | null {
+function headerErrorMessage(bytes: Uint8Array, at: number, count: number, span: number): string | null {
   if (span <= 0) return `Batch has an invalid offset range: [0, ${span - 1}]`;
   if (count <= 0) return `Invalid reported count for record batch: ${count}`;
   if (span !== count) return `Inconsistent batch offset range [0, ${span - 1}] and count of records ${count}`;
@@ -234,11 +234,11 @@ function checkRecords(bytes: Uint8Array, at: number, rules: ProducedBatchRules, 
   let from = at + BATCH_HEADER_BYTES;
   let to = at + found.size;
   if (codec !== CODEC.none) {
-    const bound = rules.maxInflatedBytes ?? maxInflatedBytes(rules.maxMessageBytes);
+    const bound = rules.maxDecompressedBytes ?? maxDecompressedBytes(rules.maxMessageBytes);
     try {
-      records = inflateForCheck(codec, bytes.subarray(from, to), bound);
+      records = decompressForValidation(codec, bytes.subarray(from, to), bound);
     } catch (error) {
-      return inflationFailure(error, rules, found);
+      return decompressionFailure(error, rules, found);
     }
     from = 0;
     to = records.length;
@@ -247,10 +247,10 @@ function checkRecords(bytes: Uint8Array, at: number, rules: ProducedBatchRules, 
   if (outcome !== WALK_OK) {
     // A timestamp outside the safe integer range is outside every permitted range.
     const code = outcome === WALK_BAD_TIMESTAMP ? ErrorCode.INVALID_TIMESTAMP : ErrorCode.INVALID_RECORD;
-    return fail(found, code, `${walkComplaint(outcome)} in topic partition ${rules.partition}.`);
+    return fail(found, code, `${validationMessage(outcome)} in topic partition ${rules.partition}.`);
   }
-  if (codec !== CODEC.none && walked.oddOffsetAt >= 0) {
-    const what = `Record ${walked.oddOffsetAt} of the batch does not have an incremental offset`;
+  if (codec !== CODEC.none && walked.firstNonSequentialIndex >= 0) {
+    const what = `Record ${walked.firstNonSequentialIndex} of the batch does not have an incremental offset`;
     return fail(found, ErrorCode.INVALID_RECORD, `${what} in topic partition ${rules.partition}.`);
   }
   const largest = rules.maxDecompressedMessageBytes ?? Number.POSITIVE_INFINITY;
@@ -259,7 +259,7 @@ function checkRecords(bytes: Uint8Array, at: number, rules: ProducedBatchRules, 
     return fail(
       found,
       ErrorCode.INVALID_RECORD,
-      `A record of more than ${largest} bytes behind a codec for ${rules.partition}.`,
+      `A record of more than ${largest} bytes was found in a compressed batch for ${rules.partition}.`,
     );
   }
   return checkContents(bytes, at, records, from, rules, found);
@@ -275,13 +275,13 @@ function hasLargerRecord(records: Uint8Array, largest: number): boolean {
   return false;
 }
 
-function inflationFailure(error: unknown, rules: ProducedBatchRules, found: ProducedBatch): number {
+function decompressionFailure(error: unknown, rules: ProducedBatchRules, found: ProducedBatch): number {
   if (!(error instanceof ProtocolError)) throw error;
-  const code = error instanceof InflatedTooLargeError ? ErrorCode.MESSAGE_TOO_LARGE : ErrorCode.INVALID_RECORD;
+  const code = error instanceof DecompressedTooLargeError ? ErrorCode.MESSAGE_TOO_LARGE : ErrorCode.INVALID_RECORD;
   return fail(found, code, `${error.message} in topic partition ${rules.partition}.`);
 }
 
-function walkComplaint(outcome: number): string {
+function validationMessage(outcome: number): string {
   const index = walked.stoppedAt;
   switch (outcome) {
     case WALK_BYTES_LEFT:
@@ -343,7 +343,7 @@ function reportRecords(
       });
     } else if (!rules.logAppendTime && isOutOfRange(cursor.timestamp, rules)) {
       code ||= ErrorCode.INVALID_TIMESTAMP;
-      errors.push({ batchIndex: index, message: timestampComplaint(cursor.timestamp, index, rules) });
+      errors.push({ batchIndex: index, message: timestampErrorMessage(cursor.timestamp, index, rules) });
     }
   }
   if (code === ErrorCode.NONE) return code;
@@ -359,7 +359,7 @@ function describeRecordError(error: RecordError): string {
   return `RecordError(batchIndex=${error.batchIndex}, message='${error.message}')`;
 }
 
-function timestampComplaint(timestamp: number, index: number, rules: ProducedBatchRules): string {
+function timestampErrorMessage(timestamp: number, index: number, rules: ProducedBatchRules): string {
   const now = BigInt(rules.nowMs);
   const oldest = BigInt.asIntN(64, now - asInt64(rules.timestampBeforeMaxMs));
   const newest = BigInt.asIntN(64, now + asInt64(rules.timestampAfterMaxMs));

@@ -30,13 +30,13 @@ function buildTables(): Int32Array {
 
 /** Returns the checksum of bytes[start, end) as an unsigned number. */
 export function crc32c(bytes: Uint8Array, start = 0, end = bytes.length): number {
-  if (end - start < NATIVE_FROM_BYTES) return crc32cOfTables(bytes, start, end);
+  if (end - start < NATIVE_FROM_BYTES) return crc32cWithTables(bytes, start, end);
   if (bytesForTables > 0) {
     bytesForTables -= end - start;
-    return crc32cOfTables(bytes, start, end);
+    return crc32cWithTables(bytes, start, end);
   }
   const native = nativeCrc();
-  return native === null ? crc32cOfTables(bytes, start, end) : native.crc32c(bytes.subarray(start, end));
+  return native === null ? crc32cWithTables(bytes, start, end) : native.crc32c(bytes.subarray(start, end));
 }
 
 /** Loads the native package and uses it from now on. Intended for long-running processes. */
@@ -46,7 +46,7 @@ export function useNativeCrc(): void {
 }
 
 /** The pure TypeScript implementation, for any size. */
-export function crc32cOfTables(bytes: Uint8Array, start: number, end: number): number {
+export function crc32cWithTables(bytes: Uint8Array, start: number, end: number): number {
   const t = TABLE;
   let crc = -1;
   let i = start;

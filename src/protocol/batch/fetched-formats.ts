@@ -8,16 +8,16 @@ interface FetchedRecords {
   records: Uint8Array | null;
 }
 
-interface FetchAnswer {
+interface FetchResponseLike {
   readonly responses: readonly { readonly partitions: readonly FetchedRecords[] }[];
 }
 
 /** Converts legacy messages in a Fetch response. The resulting batches get the given leader epoch. */
-export async function inTodaysFormat<T extends FetchAnswer>(answer: T, leaderEpoch: number): Promise<T> {
-  for (const { partitions } of answer.responses) {
+export async function upgradeFetchedRecords<T extends FetchResponseLike>(response: T, leaderEpoch: number): Promise<T> {
+  for (const { partitions } of response.responses) {
     for (const data of partitions) if (hasOldMessages(data)) await upgrade(data, leaderEpoch);
   }
-  return answer;
+  return response;
 }
 
 function hasOldMessages({ records }: FetchedRecords): boolean {

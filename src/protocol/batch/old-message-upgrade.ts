@@ -31,7 +31,7 @@ export class OldMessageUpgrade {
   /** The number of records rewritten. */
   records = 0;
   /** The number of corrupt messages. */
-  damaged = 0;
+  corruptMessages = 0;
   /**
    * The leader epoch of the output batches. Kafka followers reject batches without one, and epochs never decrease
    * within a log.
@@ -57,10 +57,10 @@ export class OldMessageUpgrade {
       this.#emit(bytes.subarray(at, at + size));
       return;
     }
-    const records = isOldIntact(bytes, at, size) ? readable(bytes, at, size) : null;
+    const records = isOldIntact(bytes, at, size) ? tryParseRecords(bytes, at, size) : null;
     if (records === null) {
       this.end();
-      this.#emitDamaged(bytes, at, size);
+      this.#emitCorrupt(bytes, at, size);
       return;
     }
     const { codec } = oldMessageAt(bytes, at, size);
@@ -106,8 +106,8 @@ export class OldMessageUpgrade {
     return codec !== CODEC.none || (record.magic === first.magic && this.#builder.sizeInBytes < GROUP_BYTES);
   }
 
-  #emitDamaged(bytes: Buffer, at: number, size: number): void {
-    this.damaged++;
+  #emitCorrupt(bytes: Buffer, at: number, size: number): void {
+    this.corruptMessages++;
     const builder = new BatchBuilder({
       baseOffset: baseOffsetAt(bytes, at),
       partitionLeaderEpoch: this.leaderEpoch,
@@ -121,7 +121,7 @@ export class OldMessageUpgrade {
 }
 
 /** Returns null if the message cannot be parsed even though its checksum is correct. */
-function readable(bytes: Buffer, at: number, size: number): readonly OldMessage[] | null {
+function tryParseRecords(bytes: Buffer, at: number, size: number): readonly OldMessage[] | null {
   try {
     return oldRecords(oldMessageAt(bytes, at, size));
   } catch (error) {

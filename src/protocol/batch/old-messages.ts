@@ -3,11 +3,11 @@
  * size, a checksum, and either one record or several records compressed into its value. Format v0 has no timestamps.
  */
 
-import { CODEC, decompress, InflatedTooLargeError } from '../compression/compression.ts';
-import { inflateLz4 } from '../compression/lz4.ts';
+import { CODEC, DecompressedTooLargeError, decompress } from '../compression/compression.ts';
+import { decompressLz4 } from '../compression/lz4.ts';
 import { ProtocolError } from '../kafka-error.ts';
 import { batchSizeAt, CODEC_MASK, int32At, int64At, magicAt, NO_TIMESTAMP, TIMESTAMP_TYPE_BIT } from './batch.ts';
-import { DEFAULT_MAX_INFLATED_BYTES } from './record.ts';
+import { DEFAULT_MAX_DECOMPRESSED_BYTES } from './record.ts';
 
 const ATTRIBUTES_AT = 17;
 const TIMESTAMP_AT = 18;
@@ -53,7 +53,7 @@ export function oldMessageAt(source: Buffer, at: number, size: number): OldMessa
 
 function sized(message: Buffer, at: number): Buffer | null {
   const length = at + 4 > message.length ? message.length : int32At(message, at);
-  if (length > message.length - at - 4) throw new ProtocolError('a field of an old message reaches beyond its end');
+  if (length > message.length - at - 4) throw new ProtocolError('a field extends past the end of a legacy message');
   return length < 0 ? null : message.subarray(at + 4, at + 4 + length);
 }
 
@@ -63,35 +63,36 @@ function sized(message: Buffer, at: number): Buffer | null {
  */
 export function oldRecords(outer: OldMessage): readonly OldMessage[] {
   if (outer.codec === CODEC.none) return [outer];
-  if (outer.value === null) throw new ProtocolError('a compressed old message without a value');
-  const bytes = inflate(outer, outer.value);
+  if (outer.value === null) throw new ProtocolError('a compressed legacy message has no value');
+  const bytes = decompressWrapper(outer, outer.value);
   const inner: OldMessage[] = [];
   // A producer may have left an incomplete message at the end.
   for (let at = 0, size = 0; bytes.length - at >= MIN_MESSAGE_BYTES; at += size) {
     size = batchSizeAt(bytes, at);
-    if (size < MIN_MESSAGE_BYTES) throw new ProtocolError('an old message of an impossible size');
+    if (size < MIN_MESSAGE_BYTES) throw new ProtocolError('a legacy message has an invalid size');
     if (size > bytes.length - at) break;
     inner.push(oldMessageAt(bytes, at, size));
   }
   const last = inner.at(-1);
-  if (last === undefined) throw new ProtocolError('a compressed old message without records');
-  if (inner.some(({ codec }) => codec !== CODEC.none)) throw new ProtocolError('old messages compressed twice');
+  if (last === undefined) throw new ProtocolError('a compressed legacy message has no records');
+  if (inner.some(({ codec }) => codec !== CODEC.none))
+    throw new ProtocolError('a compressed legacy message contains compressed messages');
   const { isLogAppendTime } = outer;
   const first = outer.magic === 0 || outer.offset === 0 ? 0 : outer.offset - last.offset;
-  if (first < 0) throw new ProtocolError('an old message whose records lie behind it');
+  if (first < 0) throw new ProtocolError('a legacy message has a lower offset than its inner records');
   return inner.map((record) => {
     const timestamp = isLogAppendTime && record.magic !== 0 ? outer.timestamp : record.timestamp;
     return { ...record, offset: first + record.offset, timestamp, isLogAppendTime };
   });
 }
 
-function inflate({ magic, codec }: OldMessage, value: Buffer): Buffer {
-  const maxBytes = DEFAULT_MAX_INFLATED_BYTES;
-  const tooLarge = () => new InflatedTooLargeError(`old messages that inflate to more than ${maxBytes} bytes`);
+function decompressWrapper({ magic, codec }: OldMessage, value: Buffer): Buffer {
+  const maxBytes = DEFAULT_MAX_DECOMPRESSED_BYTES;
+  const tooLarge = () => new DecompressedTooLargeError(`legacy messages decompress to more than ${maxBytes} bytes`);
   // The first Kafka clients with LZ4 computed the header checksum over the wrong range.
   const bytes =
     magic === 0 && codec === CODEC.lz4
-      ? inflateLz4(value, { maxBytes, tooLarge, ignoresHeaderChecksum: true })
+      ? decompressLz4(value, { maxBytes, tooLarge, ignoresHeaderChecksum: true })
       : decompress(codec, value, maxBytes);
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }

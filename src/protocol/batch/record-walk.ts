@@ -22,7 +22,7 @@ interface RecordWalk {
   deltaOfMaxTimestamp: number;
   recordsWithoutKey: number;
   /** The first record whose offset delta differs from its index in the batch, or -1. */
-  oddOffsetAt: number;
+  firstNonSequentialIndex: number;
   /** The index of the record at which the scan stopped. */
   stoppedAt: number;
 }
@@ -33,7 +33,7 @@ export const walked: RecordWalk = {
   minTimestampDelta: 0,
   deltaOfMaxTimestamp: 0,
   recordsWithoutKey: 0,
-  oddOffsetAt: -1,
+  firstNonSequentialIndex: -1,
   stoppedAt: 0,
 };
 
@@ -50,7 +50,7 @@ export function walkRecords(bytes: Uint8Array, start: number, end: number, count
   let minDelta = Infinity;
   let deltaOfMax = 0;
   let withoutKey = 0;
-  let oddOffsetAt = -1;
+  let firstNonSequentialIndex = -1;
   for (let i = 0; i < count; i++) {
     if (end - at <= SHORTEST_BODY) return stopped(WALK_TOO_FEW_RECORDS, i);
     let length = bytes[at++]!;
@@ -93,7 +93,7 @@ export function walkRecords(bytes: Uint8Array, start: number, end: number, count
         if (at < 0) return stopped(WALK_BAD_FRAMING, i);
       }
     }
-    if (offsetDelta !== 2 * i && oddOffsetAt < 0) oddOffsetAt = i;
+    if (offsetDelta !== 2 * i && firstNonSequentialIndex < 0) firstNonSequentialIndex = i;
 
     // A null key has a negative length, whose zigzag encoding is odd.
     if (recordEnd - at < 3) return stopped(WALK_BAD_FRAMING, i);
@@ -106,7 +106,7 @@ export function walkRecords(bytes: Uint8Array, start: number, end: number, count
   walked.minTimestampDelta = minDelta;
   walked.deltaOfMaxTimestamp = deltaOfMax;
   walked.recordsWithoutKey = withoutKey;
-  walked.oddOffsetAt = oddOffsetAt;
+  walked.firstNonSequentialIndex = firstNonSequentialIndex;
   return WALK_OK;
 }
 

@@ -22,7 +22,7 @@ import {
  * The maximum decompressed size of one batch. Brokers accept nothing larger, and readers must handle everything that
  * brokers accept.
  */
-export const DEFAULT_MAX_INFLATED_BYTES = 1 << 30;
+export const DEFAULT_MAX_DECOMPRESSED_BYTES = 1 << 30;
 
 export interface RecordHeader {
   readonly key: string;
@@ -72,7 +72,7 @@ export class RecordCursor {
   }
 
   /** Opens the complete v2 batch at `at`, decompressing it if necessary. */
-  static open(batch: Uint8Array, at = 0, maxInflatedBytes = DEFAULT_MAX_INFLATED_BYTES): RecordCursor {
+  static open(batch: Uint8Array, at = 0, maxDecompressedBytes = DEFAULT_MAX_DECOMPRESSED_BYTES): RecordCursor {
     const magic = magicAt(batch, at);
     if (magic !== MAGIC_V2) throw new ProtocolError(`record batch of unsupported magic ${magic}`);
     const start = at + BATCH_HEADER_BYTES;
@@ -80,7 +80,7 @@ export class RecordCursor {
     const codec = codecAt(batch, at);
     if (codec === CODEC.none) return new RecordCursor(batch, at, batch, start, end);
     if (start === end) return new RecordCursor(batch, at, batch, start, end);
-    const records = decompress(codec, batch.subarray(start, end), maxInflatedBytes);
+    const records = decompress(codec, batch.subarray(start, end), maxDecompressedBytes);
     return new RecordCursor(batch, at, records, 0, records.length);
   }
 
@@ -96,7 +96,7 @@ export class RecordCursor {
   /** Advances to the next record. Returns false after the last one. */
   next(): boolean {
     if (this.#remaining === 0) {
-      if (this.#at !== this.#limit) throw new ProtocolError('bytes left behind the last record of a batch');
+      if (this.#at !== this.#limit) throw new ProtocolError('trailing bytes after the last record of a batch');
       return false;
     }
     this.#remaining--;
@@ -191,14 +191,14 @@ export function forEachRecord(
   batch: Uint8Array,
   at: number,
   visit: (record: RecordCursor) => unknown,
-  maxInflatedBytes?: number,
+  maxDecompressedBytes?: number,
 ): void {
-  const cursor = RecordCursor.open(batch, at, maxInflatedBytes);
+  const cursor = RecordCursor.open(batch, at, maxDecompressedBytes);
   while (cursor.next()) if (visit(cursor) === false) return;
 }
 
 /** Returns all records of the batch as objects. Their keys, values and headers are views. */
-export function readRecords(batch: Uint8Array, at = 0, maxInflatedBytes?: number): RecordData[] {
+export function readRecords(batch: Uint8Array, at = 0, maxDecompressedBytes?: number): RecordData[] {
   const records: RecordData[] = [];
   forEachRecord(
     batch,
@@ -207,7 +207,7 @@ export function readRecords(batch: Uint8Array, at = 0, maxInflatedBytes?: number
       const { offset, timestamp, key, value, headers } = record;
       records.push({ offset, timestamp, key, value, headers });
     },
-    maxInflatedBytes,
+    maxDecompressedBytes,
   );
   return records;
 }

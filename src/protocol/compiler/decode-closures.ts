@@ -54,8 +54,8 @@ function fieldDecoder(field: FieldPlan): Read {
   if (field.primitive !== null) return primitiveDecoder(field, field.primitive, field.nullable);
   const read = structDecoder(field.struct as StructPlan);
   if (!field.nullable) return read;
-  const leastOfValue = field.mode === 'tagged' ? 1 : 0;
-  return (reader) => (reader.bytes.readInt8(reader.take(1, field.path)) < leastOfValue ? null : read(reader));
+  const minNonNullMarker = field.mode === 'tagged' ? 1 : 0;
+  return (reader) => (reader.bytes.readInt8(reader.take(1, field.path)) < minNonNullMarker ? null : read(reader));
 }
 
 function arrayDecoder(field: FieldPlan): Read {

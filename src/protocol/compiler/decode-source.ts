@@ -102,15 +102,15 @@ class DecoderGenerator {
 
   #steps(steps: readonly Step[]): void {
     for (let first = 0; first < steps.length; ) {
-      let behind = first;
+      let next = first;
       let size = 0;
-      for (let step = steps[behind]; step?.kind === 'fixed'; step = steps[++behind]) size += sizeOf(step.field);
-      const last = steps[behind];
+      for (let step = steps[next]; step?.kind === 'fixed'; step = steps[++next]) size += sizeOf(step.field);
+      const last = steps[next];
       const prefix = last === undefined ? 0 : prefixSize(last);
       const path = pathOf(steps[first] as Step);
       this.#source.line(`if (e - p < ${size + prefix}) throw tooShort(${quoted(path)});`);
       let offset = 0;
-      for (const step of steps.slice(first, behind)) {
+      for (const step of steps.slice(first, next)) {
         if (step.kind !== 'fixed') continue;
         this.#fixed(step.field, step.target, offset);
         offset += sizeOf(step.field);
@@ -118,7 +118,7 @@ class DecoderGenerator {
       if (last === undefined) this.#source.line(`p += ${offset};`);
       else if (last.kind === 'tags') this.#tags(last.struct, last.targets, offset);
       else if (last.kind === 'variable') this.#variable(last.field, last.target, offset);
-      first = behind + 1;
+      first = next + 1;
     }
   }
 

@@ -2,7 +2,7 @@
 import type { Primitive, RecordsSource, UnknownTag } from '../schema.ts';
 import { type FieldPlan, isAbsentValue, type StructPlan } from './plan.ts';
 import { invalidNull } from './reader.ts';
-import { lacksField, notOfType, recordsSize, type Writer, writeUuid } from './writer.ts';
+import { missingField, notOfType, recordsSize, type Writer, writeUuid } from './writer.ts';
 
 export type Write = (writer: Writer, value: unknown) => void;
 type Members = Readonly<Record<string, unknown>>;
@@ -15,7 +15,7 @@ export function structEncoder(plan: StructPlan, version: number): Write {
     if (typeof value !== 'object' || value === null) throw notOfType(plan.path, 'a struct', value);
     const members = value as Members;
     for (const field of absent) {
-      if (!isAbsentValue(field, members[field.name])) throw lacksField(field.path, version);
+      if (!isAbsentValue(field, members[field.name])) throw missingField(field.path, version);
     }
     for (const { field, write } of regular) write(writer, givenOrDefault(field, members[field.name]));
     if (writeTags !== null) writeTags(writer, members);

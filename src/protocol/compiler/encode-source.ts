@@ -14,7 +14,7 @@ import { at, functionName, quoted, Source } from './source.ts';
 export const ENCODE_HELPERS = [
   'invalidNull',
   'notOfType',
-  'lacksField',
+  'missingField',
   'recordsSize',
   'writeString',
   'writeCompactString',
@@ -77,7 +77,7 @@ class EncoderGenerator {
       `if (typeof ${members} !== 'object' || ${members} === null) throw notOfType(${quoted(plan.path)}, 'a struct', ${members});`,
     );
     for (const field of plan.fields) {
-      if (field.mode === 'absent' && !field.ignorable) this.#refuse(field, `${members}.${field.name}`);
+      if (field.mode === 'absent' && !field.ignorable) this.#requireDefault(field, `${members}.${field.name}`);
       if (field.mode !== 'regular') continue;
       const value = this.#value(field, members);
       if (isInline(field)) this.#flatten(field.struct as StructPlan, value, steps);
@@ -87,11 +87,11 @@ class EncoderGenerator {
   }
 
   /** Emits a check that a field missing from this version has its default value. */
-  #refuse(field: FieldPlan, value: string): void {
+  #requireDefault(field: FieldPlan, value: string): void {
     const given = this.#source.name('v');
     this.#source.line(`const ${given} = ${value};`);
     this.#source.line(
-      `if (${given} !== undefined && !(${this.#isAbsent(field, given)})) throw lacksField(${quoted(field.path)}, ${this.#version});`,
+      `if (${given} !== undefined && !(${this.#isAbsent(field, given)})) throw missingField(${quoted(field.path)}, ${this.#version});`,
     );
   }
 
@@ -123,15 +123,15 @@ class EncoderGenerator {
 
   #steps(steps: readonly Step[]): void {
     for (let first = 0; first < steps.length; ) {
-      let behind = first;
+      let next = first;
       let size = 0;
-      for (let step = steps[behind]; step?.kind === 'fixed'; step = steps[++behind]) size += sizeOf(step.field);
-      const last = steps[behind];
+      for (let step = steps[next]; step?.kind === 'fixed'; step = steps[++next]) size += sizeOf(step.field);
+      const last = steps[next];
       // Every variable step begins with a length, a marker or a count.
       const room = size + (last === undefined ? 0 : VARINT_ROOM);
       this.#room(`${room}`);
       let offset = 0;
-      for (const step of steps.slice(first, behind)) {
+      for (const step of steps.slice(first, next)) {
         if (step.kind === 'tags') continue;
         this.#fixed(step.field, step.value, offset);
         offset += sizeOf(step.field);
@@ -139,7 +139,7 @@ class EncoderGenerator {
       if (offset > 0) this.#source.line(`p += ${offset};`);
       if (last?.kind === 'tags') this.#tags(last.struct, last.members);
       else if (last?.kind === 'variable') this.#variable(last.field, last.value);
-      first = behind + 1;
+      first = next + 1;
     }
   }
 
@@ -155,42 +155,42 @@ class EncoderGenerator {
   #fixed(field: FieldPlan, value: string, offset: number): void {
     const source = this.#source;
     const path = quoted(field.path);
-    const refuseUnless = (condition: string, expected: string) =>
+    const throwUnless = (condition: string, expected: string) =>
       source.line(`if (!(${condition})) throw notOfType(${path}, '${expected}', ${value});`);
     switch (field.primitive) {
       case 'bool':
-        refuseUnless(`typeof ${value} === 'boolean'`, 'a boolean');
+        throwUnless(`typeof ${value} === 'boolean'`, 'a boolean');
         source.line(`b[${at(offset)}] = ${value} ? 1 : 0;`);
         break;
       case 'int8':
-        refuseUnless(`${value} << 24 >> 24 === ${value}`, 'an int8');
+        throwUnless(`${value} << 24 >> 24 === ${value}`, 'an int8');
         source.line(`b[${at(offset)}] = ${value};`);
         break;
       case 'int16':
-        refuseUnless(`${value} << 16 >> 16 === ${value}`, 'an int16');
+        throwUnless(`${value} << 16 >> 16 === ${value}`, 'an int16');
         this.#store(value, offset, 2);
         break;
       case 'uint16':
-        refuseUnless(`(${value} & 65535) === ${value}`, 'a uint16');
+        throwUnless(`(${value} & 65535) === ${value}`, 'a uint16');
         this.#store(value, offset, 2);
         break;
       case 'int32':
-        refuseUnless(`(${value} | 0) === ${value}`, 'an int32');
+        throwUnless(`(${value} | 0) === ${value}`, 'an int32');
         this.#store(value, offset, 4);
         break;
       case 'uint32':
-        refuseUnless(`${value} >>> 0 === ${value}`, 'a uint32');
+        throwUnless(`${value} >>> 0 === ${value}`, 'a uint32');
         this.#store(value, offset, 4);
         break;
       case 'int64':
         this.#int64(value, offset, path);
         break;
       case 'bigint64':
-        refuseUnless(`typeof ${value} === 'bigint' && BigInt.asIntN(64, ${value}) === ${value}`, 'a bigint of 64 bits');
+        throwUnless(`typeof ${value} === 'bigint' && BigInt.asIntN(64, ${value}) === ${value}`, 'a bigint of 64 bits');
         source.line(`b.writeBigInt64BE(${value}, ${at(offset)});`);
         break;
       case 'float64':
-        refuseUnless(`typeof ${value} === 'number'`, 'a number');
+        throwUnless(`typeof ${value} === 'number'`, 'a number');
         source.line(`b.writeDoubleBE(${value}, ${at(offset)});`);
         break;
       default:

@@ -41,7 +41,7 @@ export function invalidNull(path: string): ProtocolError {
 }
 
 export function lengthTooLarge(path: string, length: number): ProtocolError {
-  return new ProtocolError(`${path}: length ${length} is beyond the bytes that are left`);
+  return new ProtocolError(`${path}: length ${length} exceeds the remaining bytes`);
 }
 
 export function stringTooLong(path: string, length: number): ProtocolError {

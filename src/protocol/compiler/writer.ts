@@ -178,7 +178,7 @@ function fillHoles(holes: readonly Hole[], frame: Buffer): void {
 export function recordsSize(source: Uint8Array | RecordsSource, path: string): number {
   const size = source instanceof Uint8Array ? source.length : source?.sizeInBytes;
   if (!Number.isInteger(size) || size < 0 || size > 2147483647) {
-    throw new ProtocolError(`${path}: neither bytes nor a source of records`);
+    throw new ProtocolError(`${path}: expected bytes or a records source`);
   }
   return size;
 }
@@ -227,6 +227,6 @@ export function notOfType(path: string, expected: string, value: unknown): Proto
   return new ProtocolError(`${path} must be ${expected}, not ${shown}`);
 }
 
-export function lacksField(path: string, version: number): ProtocolError {
+export function missingField(path: string, version: number): ProtocolError {
   return new MissingFieldError(path, version);
 }

@@ -8,8 +8,8 @@
 import { zlibModule } from '../../runtime/builtin-modules.ts';
 import { ProtocolError } from '../kafka-error.ts';
 import { decompressGzip } from './gzip.ts';
-import { deflateLz4, inflateLz4 } from './lz4.ts';
-import { deflateSnappy, inflateSnappy } from './snappy.ts';
+import { compressLz4, decompressLz4 } from './lz4.ts';
+import { compressSnappy, decompressSnappy } from './snappy.ts';
 import { compressZstd, decompressZstd } from './zstd.ts';
 
 /** The codec ids used in a batch's attributes. */
@@ -30,7 +30,7 @@ export function codecOf(name: string): number | null {
 }
 
 /** The decompressed size would exceed the caller's limit. */
-export class InflatedTooLargeError extends ProtocolError {}
+export class DecompressedTooLargeError extends ProtocolError {}
 
 /** Kafka's default levels. The lz4 implementation has a single speed, so its level is accepted and ignored. */
 const DEFAULT_GZIP_LEVEL = -1;
@@ -42,9 +42,9 @@ export function compress(codec: number, level: number | undefined, bytes: Uint8A
     case CODEC.gzip:
       return zlibModule().gzipSync(bytes, { level: level ?? DEFAULT_GZIP_LEVEL });
     case CODEC.snappy:
-      return deflateSnappy(bytes);
+      return compressSnappy(bytes);
     case CODEC.lz4:
-      return deflateLz4(bytes);
+      return compressLz4(bytes);
     case CODEC.zstd:
       return compressZstd(bytes, level ?? DEFAULT_ZSTD_LEVEL);
     default:
@@ -58,14 +58,14 @@ export function compress(codec: number, level: number | undefined, bytes: Uint8A
  */
 export function decompress(codec: number, bytes: Uint8Array, maxBytes: number, into?: Buffer): Uint8Array {
   const tooLarge = () =>
-    new InflatedTooLargeError(`${codecName(codec)} data that inflates to more than ${maxBytes} bytes`);
+    new DecompressedTooLargeError(`${codecName(codec)} data decompresses to more than ${maxBytes} bytes`);
   switch (codec) {
     case CODEC.gzip:
       return guarded(codec, tooLarge, () => decompressGzip(bytes, maxBytes));
     case CODEC.snappy:
-      return inflateSnappy(bytes, { maxBytes, tooLarge });
+      return decompressSnappy(bytes, { maxBytes, tooLarge });
     case CODEC.lz4:
-      return inflateLz4(bytes, { maxBytes, tooLarge, into });
+      return decompressLz4(bytes, { maxBytes, tooLarge, into });
     case CODEC.zstd:
       return guarded(codec, tooLarge, () => decompressZstd(bytes, maxBytes));
     default:
@@ -73,9 +73,9 @@ export function decompress(codec: number, bytes: Uint8Array, maxBytes: number, i
   }
 }
 
-function guarded(codec: number, tooLarge: () => Error, inflate: () => Buffer): Buffer {
+function guarded(codec: number, tooLarge: () => Error, run: () => Buffer): Buffer {
   try {
-    return inflate();
+    return run();
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE') throw tooLarge();
     throw new ProtocolError(`corrupt ${codecName(codec)} data: ${(error as Error).message}`, { cause: error });

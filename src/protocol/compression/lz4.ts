@@ -24,7 +24,7 @@ const BLOCK_CODE = 4;
  * Decompresses the block bytes[from, end) into out[start, limit). Returns the end of the output, or -1 if the block is
  * corrupt or does not fit.
  */
-export type Lz4Inflate = (
+export type Lz4BlockDecoder = (
   bytes: Uint8Array,
   from: number,
   end: number,
@@ -95,10 +95,10 @@ const SIZE_BYTES = 4;
 /** Joins the size prefix and a block of the usual size for the native call. Allocated on first use. */
 let scratch: Buffer | null = null;
 
-const inflateBlock: Lz4Inflate = (bytes, from, end, out, start, limit) => {
+const decompressBlock: Lz4BlockDecoder = (bytes, from, end, out, start, limit) => {
   const size = end - from;
   const native = size < NATIVE_FROM_BYTES || size > BLOCK_BYTES ? null : nativeLz4();
-  if (native === null) return inflateLz4Block(bytes, from, end, out, start, limit);
+  if (native === null) return decompressLz4Block(bytes, from, end, out, start, limit);
   scratch ??= Buffer.allocUnsafeSlow(SIZE_BYTES + BLOCK_BYTES);
   write32(scratch, 0, limit - start);
   scratch.set(bytes.subarray(from, end), SIZE_BYTES);
@@ -112,7 +112,7 @@ const inflateBlock: Lz4Inflate = (bytes, from, end, out, start, limit) => {
 };
 
 /** The pure TypeScript implementation. */
-export const inflateLz4Block: Lz4Inflate = (bytes, from, end, out, start, limit) => {
+export const decompressLz4Block: Lz4BlockDecoder = (bytes, from, end, out, start, limit) => {
   let at = from;
   let to = start;
   while (at < end) {
@@ -162,7 +162,7 @@ const LAST_LITERALS = 5;
 const MATCH_SAFETY = 12;
 
 /** Compresses one block of up to 64 KiB. Returns null if the result would not be smaller. */
-function deflateLz4Block(bytes: Uint8Array): Uint8Array | null {
+function compressLz4Block(bytes: Uint8Array): Uint8Array | null {
   const length = bytes.length;
   const out = Buffer.allocUnsafeSlow(length + Math.ceil(length / 255) + 16);
   table.fill(-1);
@@ -232,11 +232,11 @@ function frameHeader(): Buffer {
 }
 
 /** Writes one frame of independent 64 KiB blocks without checksums, as Kafka's producer does. */
-export function deflateLz4(bytes: Uint8Array): Buffer {
+export function compressLz4(bytes: Uint8Array): Buffer {
   const parts: Uint8Array[] = [HEADER];
   for (let at = 0; at < bytes.length; at += BLOCK_BYTES) {
     const block = bytes.subarray(at, at + BLOCK_BYTES);
-    const packed = deflateLz4Block(block);
+    const packed = compressLz4Block(block);
     const size = Buffer.allocUnsafe(4);
     write32(size, 0, packed === null ? block.length | UNCOMPRESSED_BIT : packed.length);
     parts.push(size, packed ?? block);
@@ -263,9 +263,9 @@ function readDescriptor(bytes: Uint8Array, start: number, ignoresChecksum: boole
   if ((flags & DICTIONARY_BIT) !== 0) throw corrupt('dictionaries are not supported');
   if (blockCode < BLOCK_CODE) throw corrupt('unknown block size');
   const at = start + 6 + ((flags & CONTENT_SIZE_BIT) !== 0 ? 8 : 0);
-  if (at >= bytes.length) throw corrupt('cut off in the frame header');
-  const isSound = ignoresChecksum || bytes[at] === ((xxhash32(bytes, start + 4, at) >>> 8) & 0xff);
-  if (!isSound) throw corrupt('wrong header checksum');
+  if (at >= bytes.length) throw corrupt('truncated frame header');
+  const isValid = ignoresChecksum || bytes[at] === ((xxhash32(bytes, start + 4, at) >>> 8) & 0xff);
+  if (!isValid) throw corrupt('wrong header checksum');
   return {
     blockBytes: 1 << (2 * blockCode + 8),
     blockChecksum: (flags & BLOCK_CHECKSUM_BIT) !== 0,
@@ -274,19 +274,19 @@ function readDescriptor(bytes: Uint8Array, start: number, ignoresChecksum: boole
   };
 }
 
-export interface InflateLz4Options {
+export interface DecompressLz4Options {
   readonly maxBytes: number;
   /** Creates the error to throw if the output exceeds `maxBytes`. */
   readonly tooLarge: () => Error;
   /** The initial output buffer. */
   readonly into?: Buffer | undefined;
-  readonly inflate?: Lz4Inflate;
+  readonly decodeBlock?: Lz4BlockDecoder;
   readonly ignoresHeaderChecksum?: boolean;
 }
 
 /** Decompresses one frame. As in Kafka, the content checksum is skipped and trailing bytes are ignored. */
-export function inflateLz4(bytes: Uint8Array, options: InflateLz4Options): Uint8Array {
-  const { maxBytes, tooLarge, into, inflate = inflateBlock, ignoresHeaderChecksum = false } = options;
+export function decompressLz4(bytes: Uint8Array, options: DecompressLz4Options): Uint8Array {
+  const { maxBytes, tooLarge, into, decodeBlock = decompressBlock, ignoresHeaderChecksum = false } = options;
   const frame = readDescriptor(bytes, 0, ignoresHeaderChecksum);
   // A block expands to at most 255 times its size, and to no more than the frame's block size.
   let out =
@@ -295,12 +295,12 @@ export function inflateLz4(bytes: Uint8Array, options: InflateLz4Options): Uint8
   let to = 0;
   let at = frame.at;
   for (;;) {
-    if (bytes.length - at < 4) throw corrupt('cut off before a block');
+    if (bytes.length - at < 4) throw corrupt('truncated block header');
     const word = read32(bytes, at);
     at += 4;
     if (word === 0) break;
     const size = word & 0x7fff_ffff;
-    if (size > frame.blockBytes || size > bytes.length - at) throw corrupt('block reaches beyond its frame');
+    if (size > frame.blockBytes || size > bytes.length - at) throw corrupt('block extends past the end of the frame');
     const most = word < 0 ? size : Math.min(frame.blockBytes, size * 255);
     if (to + most > out.length) out = grow(out, to, Math.min(maxBytes, Math.max(2 * out.length, to + most)));
     if (word < 0) {
@@ -309,19 +309,19 @@ export function inflateLz4(bytes: Uint8Array, options: InflateLz4Options): Uint8
       to += size;
     } else {
       const limit = Math.min(out.length, to + frame.blockBytes);
-      const end = inflate(bytes, at, at + size, out, to, limit);
-      if (end < 0) throw limit - to < most ? tooLarge() : corrupt('damaged block');
+      const end = decodeBlock(bytes, at, at + size, out, to, limit);
+      if (end < 0) throw limit - to < most ? tooLarge() : corrupt('invalid block');
       to = end;
     }
     at += size;
     if (frame.blockChecksum) at = checked(bytes, at, xxhash32(bytes, at - size, at));
   }
-  if (frame.contentChecksum && bytes.length - at < 4) throw corrupt('cut off in a checksum');
+  if (frame.contentChecksum && bytes.length - at < 4) throw corrupt('truncated checksum');
   return out.subarray(0, to);
 }
 
 function checked(bytes: Uint8Array, at: number, hash: number): number {
-  if (bytes.length - at < 4) throw corrupt('cut off in a checksum');
+  if (bytes.length - at < 4) throw corrupt('truncated checksum');
   if (read32(bytes, at) !== (hash | 0)) throw corrupt('wrong checksum');
   return at + 4;
 }

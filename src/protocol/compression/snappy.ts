@@ -11,8 +11,8 @@ import { nativeSnappy } from './native.ts';
  * length.
  */
 export interface SnappyBlocks {
-  deflate(bytes: Uint8Array): Uint8Array;
-  inflate(bytes: Uint8Array): Uint8Array;
+  compressBlock(bytes: Uint8Array): Uint8Array;
+  decompressBlock(bytes: Uint8Array): Uint8Array;
 }
 
 /** Below this a native call costs more than it saves. */
@@ -20,13 +20,13 @@ const NATIVE_FROM_BYTES = 512;
 
 /** Uses the native package if it is available and the input is large enough. */
 export const SNAPPY_BLOCKS: SnappyBlocks = {
-  deflate(bytes) {
+  compressBlock(bytes) {
     const native = bytes.length < NATIVE_FROM_BYTES ? null : nativeSnappy();
-    return native === null ? deflateSnappyBlock(bytes) : native.compressSync(bytes, { copyOutputData: true });
+    return native === null ? compressSnappyBlock(bytes) : native.compressSync(bytes, { copyOutputData: true });
   },
-  inflate(bytes) {
+  decompressBlock(bytes) {
     const native = bytes.length < NATIVE_FROM_BYTES ? null : nativeSnappy();
-    if (native === null) return inflateSnappyBlock(bytes);
+    if (native === null) return decompressSnappyBlock(bytes);
     try {
       return native.uncompressSync(bytes, { asBuffer: true, copyOutputData: true });
     } catch (error) {
@@ -36,7 +36,10 @@ export const SNAPPY_BLOCKS: SnappyBlocks = {
 };
 
 /** The pure TypeScript implementation. */
-export const SNAPPY_BLOCKS_OF_TABLES: SnappyBlocks = { deflate: deflateSnappyBlock, inflate: inflateSnappyBlock };
+export const TYPESCRIPT_SNAPPY_BLOCKS: SnappyBlocks = {
+  compressBlock: compressSnappyBlock,
+  decompressBlock: decompressSnappyBlock,
+};
 
 const MAX_OFFSET_BITS = 14;
 
@@ -54,7 +57,7 @@ function corrupt(): ProtocolError {
   return new ProtocolError('corrupt snappy data');
 }
 
-function inflateSnappyBlock(bytes: Uint8Array): Uint8Array {
+function decompressSnappyBlock(bytes: Uint8Array): Uint8Array {
   const { length, at: first } = blockLength(bytes);
   const out = Buffer.allocUnsafeSlow(length);
   const end = bytes.length;
@@ -111,7 +114,7 @@ function read32(bytes: Uint8Array, at: number): number {
 }
 
 /** Supports blocks of up to 64 KiB, which covers everything that the framing produces. */
-function deflateSnappyBlock(bytes: Uint8Array): Uint8Array {
+function compressSnappyBlock(bytes: Uint8Array): Uint8Array {
   const length = bytes.length;
   const out = Buffer.allocUnsafeSlow(32 + length + Math.ceil(length / 6));
   let to = writeUnsignedVarint(out, 0, length);
@@ -186,10 +189,10 @@ const XERIAL_MAGIC_BYTES = 8;
 const XERIAL_BLOCK_BYTES = 32 * 1024;
 
 /** Compresses into xerial's framing, which every Kafka client reads. */
-export function deflateSnappy(bytes: Uint8Array, blocks: SnappyBlocks = SNAPPY_BLOCKS): Buffer {
+export function compressSnappy(bytes: Uint8Array, blocks: SnappyBlocks = SNAPPY_BLOCKS): Buffer {
   const parts: Uint8Array[] = [XERIAL_HEADER];
   for (let at = 0; at < bytes.length; at += XERIAL_BLOCK_BYTES) {
-    const packed = blocks.deflate(bytes.subarray(at, at + XERIAL_BLOCK_BYTES));
+    const packed = blocks.compressBlock(bytes.subarray(at, at + XERIAL_BLOCK_BYTES));
     const size = Buffer.allocUnsafe(4);
     size.writeInt32BE(packed.length);
     parts.push(size, packed);
@@ -197,18 +200,18 @@ export function deflateSnappy(bytes: Uint8Array, blocks: SnappyBlocks = SNAPPY_B
   return Buffer.concat(parts);
 }
 
-export interface InflateSnappyOptions {
+export interface DecompressSnappyOptions {
   readonly maxBytes: number;
   /** Creates the error to throw if the output exceeds `maxBytes`. */
   readonly tooLarge: () => Error;
   readonly blocks?: SnappyBlocks;
 }
 
-export function inflateSnappy(bytes: Uint8Array, options: InflateSnappyOptions): Uint8Array {
+export function decompressSnappy(bytes: Uint8Array, options: DecompressSnappyOptions): Uint8Array {
   const { maxBytes, tooLarge, blocks = SNAPPY_BLOCKS } = options;
   if (!isXerial(bytes)) {
     if (blockLength(bytes).length > maxBytes) throw tooLarge();
-    return blocks.inflate(bytes);
+    return blocks.decompressBlock(bytes);
   }
   const parts: Uint8Array[] = [];
   let total = 0;
@@ -227,7 +230,7 @@ export function inflateSnappy(bytes: Uint8Array, options: InflateSnappyOptions):
     const block = bytes.subarray(at, at + size);
     total += blockLength(block).length;
     if (total > maxBytes) throw tooLarge();
-    parts.push(blocks.inflate(block));
+    parts.push(blocks.decompressBlock(block));
     at += size;
   }
   return parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts);

@@ -24,7 +24,7 @@ import {
  * Metrics are parsed in one pass, so larger payloads are rejected. A compressed push is limited by
  * `telemetry.max.bytes`, and pushes from Kafka clients decompress to about 100 KB.
  */
-const MAX_INFLATED_BYTES = 4 * 1024 * 1024;
+const MAX_DECOMPRESSED_BYTES = 4 * 1024 * 1024;
 
 export type Attribute = readonly [key: string, value: string];
 
@@ -61,11 +61,11 @@ function* fields(message: Buffer): Generator<Field> {
       belowMinusOne += (~byte & 127) * scale;
       if (byte < 128) return value;
     }
-    throw damaged('a number has no end');
+    throw corrupt('unterminated varint');
   };
   const take = (length: number): Buffer => {
     // A negative length would move backwards and loop forever.
-    if (length < 0 || length > end - at) throw damaged('a field is longer than its message');
+    if (length < 0 || length > end - at) throw corrupt('a field is longer than its message');
     at += length;
     return message.subarray(at - length, at);
   };
@@ -77,11 +77,11 @@ function* fields(message: Buffer): Generator<Field> {
     else if (wire === WIRE.bytes) yield [number, take(varint())];
     else if (wire === WIRE.fixed64) yield [number, take(8)];
     else if (wire === WIRE.fixed32) yield [number, take(4)];
-    else throw damaged(`there is no wire type ${wire}`);
+    else throw corrupt(`unsupported wire type ${wire}`);
   }
 }
 
-function damaged(why: string): ProtocolError {
+function corrupt(why: string): ProtocolError {
   return new ProtocolError(`corrupt metrics: ${why}`);
 }
 
@@ -92,12 +92,12 @@ function* each(message: Buffer, number: number): Generator<Buffer> {
 
 /** Decompresses a pushed payload with the given codec id and yields its points. */
 export function pushedPoints(compressionType: number, metrics: Buffer): Generator<MetricPoint> {
-  return metricPoints(inflatedMetrics(compressionType, metrics));
+  return metricPoints(decompressMetrics(compressionType, metrics));
 }
 
-export function inflatedMetrics(compressionType: number, metrics: Buffer): Buffer {
+export function decompressMetrics(compressionType: number, metrics: Buffer): Buffer {
   if (metrics.length === 0 || compressionType === CODEC.none) return metrics;
-  return Buffer.from(decompress(compressionType, metrics, MAX_INFLATED_BYTES));
+  return Buffer.from(decompress(compressionType, metrics, MAX_DECOMPRESSED_BYTES));
 }
 
 export function* metricPoints(data: Buffer): Generator<MetricPoint> {

@@ -22,7 +22,7 @@ export interface NewPoint {
   readonly attributes?: readonly Attribute[];
 }
 
-export interface AboutPoints {
+export interface MetricsContext {
   /** The wall-clock time. */
   readonly nowMs: number;
   /** The start time of the counters. */
@@ -32,31 +32,31 @@ export interface AboutPoints {
   readonly resource: readonly Attribute[];
 }
 
-export function encodeMetrics(points: readonly NewPoint[], about: AboutPoints): Buffer {
+export function encodeMetrics(points: readonly NewPoint[], context: MetricsContext): Buffer {
   return nested(METRICS_DATA.resourceMetrics, [
-    nested(RESOURCE_METRICS.resource, attributes(RESOURCE.attributes, about.resource)),
+    nested(RESOURCE_METRICS.resource, attributes(RESOURCE.attributes, context.resource)),
     nested(
       RESOURCE_METRICS.scopeMetrics,
-      points.map((point) => metric(point, about)),
+      points.map((point) => metric(point, context)),
     ),
   ]);
 }
 
-function metric(point: NewPoint, about: AboutPoints): Buffer {
+function metric(point: NewPoint, context: MetricsContext): Buffer {
   const name = text(METRIC.name, point.name);
   if (point.kind === 'gauge') {
-    return nested(SCOPE_METRICS.metrics, [name, nested(METRIC.gauge, [dataPoint(point, [], about)])]);
+    return nested(SCOPE_METRICS.metrics, [name, nested(METRIC.gauge, [dataPoint(point, [], context)])]);
   }
-  const since = fixed64(POINT.startTime, (bytes) => bytes.writeBigUInt64LE(nanos(about.sinceMs)));
+  const since = fixed64(POINT.startTime, (bytes) => bytes.writeBigUInt64LE(nanos(context.sinceMs)));
   const sum = [
-    dataPoint(point, [since], about),
-    number(DATA.temporality, about.isDelta ? TEMPORALITY.delta : TEMPORALITY.cumulative),
+    dataPoint(point, [since], context),
+    number(DATA.temporality, context.isDelta ? TEMPORALITY.delta : TEMPORALITY.cumulative),
     number(DATA.isMonotonic, 1),
   ];
   return nested(SCOPE_METRICS.metrics, [name, nested(METRIC.sum, sum)]);
 }
 
-function dataPoint(point: NewPoint, start: readonly Buffer[], { nowMs }: AboutPoints): Buffer {
+function dataPoint(point: NewPoint, start: readonly Buffer[], { nowMs }: MetricsContext): Buffer {
   return nested(DATA.points, [
     ...start,
     fixed64(POINT.time, (bytes) => bytes.writeBigUInt64LE(nanos(nowMs))),

@@ -16,14 +16,14 @@ export interface DetachedOptions {
  * Runs this program again with other arguments, in a new session so that no terminal or ssh connection waits for it.
  * Returns its pid.
  */
-export function startDetached(words: readonly string[], options: DetachedOptions): number {
+export function startDetached(args: readonly string[], options: DetachedOptions): number {
   const { argv0, outputFile, env } = options;
   makeDirectories(dirname(outputFile));
   fs.writeFileSync(outputFile, '');
   // Several nodes may share the file, so each one appends.
   const output = fs.openSync(outputFile, 'a');
   try {
-    const program = [...process.execArgv, process.argv[1] as string, ...words];
+    const program = [...process.execArgv, process.argv[1] as string, ...args];
     const child = spawn(process.execPath, program, { argv0, env, detached: true, stdio: ['ignore', output, output] });
     child.unref();
     return child.pid ?? -1;
@@ -53,19 +53,19 @@ export interface OtherProcess {
 
 /** Returns the current user's other processes. */
 export function ownProcesses(): OtherProcess[] {
-  const all = process.platform === 'linux' ? processesOfProc() : processesOfPs();
+  const all = process.platform === 'linux' ? processesFromProc() : processesFromPs();
   return all.filter(({ pid }) => pid !== process.pid);
 }
 
 /** Reads /proc, which preserves argument boundaries and also works in containers without `ps`. */
-function processesOfProc(): OtherProcess[] {
+function processesFromProc(): OtherProcess[] {
   const user = process.geteuid?.();
   return fs.readdirSync('/proc').flatMap((name) => {
     if (!/^\d+$/.test(name)) return [];
     try {
       if (fs.statSync(`/proc/${name}`).uid !== user) return [];
-      const words = wordsOf(fs.readFileSync(`/proc/${name}/cmdline`, 'utf8'));
-      return words.length === 0 ? [] : [{ pid: Number(name), words }];
+      const args = parseCommandLine(fs.readFileSync(`/proc/${name}/cmdline`, 'utf8'));
+      return args.length === 0 ? [] : [{ pid: Number(name), words: args }];
     } catch {
       // The process exited while it was being read.
       return [];
@@ -74,19 +74,19 @@ function processesOfProc(): OtherProcess[] {
 }
 
 /** A process that has redacted its command line with `showAs` has all arguments in one space-separated string. */
-function wordsOf(commandLine: string): string[] {
+function parseCommandLine(commandLine: string): string[] {
   const text = commandLine.replace(/\0+$/, '');
   if (text === '') return [];
   return text.includes('\0') ? text.split('\0') : text.split(' ');
 }
 
 /** `ps` does not preserve the boundaries of arguments that contain spaces. */
-function processesOfPs(): OtherProcess[] {
+function processesFromPs(): OtherProcess[] {
   const user = String(process.geteuid?.());
   const text = execFileSync('ps', ['-ww', '-u', user, '-o', 'pid=,command='], { encoding: 'utf8' });
   return text.split('\n').flatMap((line) => {
-    const [pid, ...words] = line.trim().split(/\s+/);
-    return words.length === 0 ? [] : [{ pid: Number(pid), words }];
+    const [pid, ...args] = line.trim().split(/\s+/);
+    return args.length === 0 ? [] : [{ pid: Number(pid), words: args }];
   });
 }
 
@@ -133,13 +133,13 @@ function signal(pid: number, name: 'SIGTERM' | 'SIGKILL'): boolean {
 }
 
 /** Returns the first executable with this name on `path` whose first bytes `accepts` approves. */
-export function findProgram(name: string, path: string, isMeant: (beginning: string) => boolean): string | null {
+export function findProgram(name: string, path: string, accepts: (beginning: string) => boolean): string | null {
   // To a shell, an empty entry means the working directory. Programs there are never run.
   for (const directory of path.split(':').filter((entry) => entry !== '')) {
     const file = `${directory}/${name}`;
     try {
       fs.accessSync(file, fs.constants.X_OK);
-      if (isMeant(beginningOf(file))) return file;
+      if (accepts(readFirstBytes(file))) return file;
     } catch {
       // The program is not in this directory.
     }
@@ -147,7 +147,7 @@ export function findProgram(name: string, path: string, isMeant: (beginning: str
   return null;
 }
 
-function beginningOf(file: string): string {
+function readFirstBytes(file: string): string {
   const start = Buffer.alloc(256);
   const descriptor = fs.openSync(file, 'r');
   try {
@@ -158,8 +158,8 @@ function beginningOf(file: string): string {
 }
 
 /** Runs another program to completion with this process's stdio, and returns its exit code. */
-export function runProgram(file: string, words: readonly string[]): number {
-  return spawnSync(file, words, { argv0: basename(file), stdio: 'inherit' }).status ?? 1;
+export function runProgram(file: string, args: readonly string[]): number {
+  return spawnSync(file, args, { argv0: basename(file), stdio: 'inherit' }).status ?? 1;
 }
 
 /** Returns the standard output of a shell command; stderr is inherited. Throws if the command fails. */
@@ -172,8 +172,8 @@ export function shellOutput(line: string): string {
  * starts the program, because Node aborts if the kernel rejects the file, such as a script without a shebang. Where
  * exec is unavailable, runs a child process and returns its exit code.
  */
-export function becomeProgram(name: string, words: readonly string[], env: NodeJS.ProcessEnv): number {
-  const line = ['-c', 'exec "$0" "$@"', name, ...words];
+export function becomeProgram(name: string, args: readonly string[], env: NodeJS.ProcessEnv): number {
+  const line = ['-c', 'exec "$0" "$@"', name, ...args];
   if (process.platform !== 'win32') process.execve?.('/bin/sh', ['sh', ...line], env);
   return spawnSync('sh', line, { env, stdio: 'inherit' }).status ?? 1;
 }

@@ -44,15 +44,15 @@ export class ReadPath {
   give(target: () => Uint8Array, took: (bytes: Uint8Array) => void): void {
     this.target = target;
     this.took = took;
-    if (this.#early.length > 0) microtask(() => this.#giveEarly(target, took));
+    if (this.#early.length > 0) microtask(() => this.#deliverEarly(target, took));
   }
 
-  #giveEarly(target: () => Uint8Array, took: (bytes: Uint8Array) => void): void {
-    for (const piece of this.#early.splice(0)) {
-      for (let at = 0; at < piece.length; ) {
+  #deliverEarly(target: () => Uint8Array, took: (bytes: Uint8Array) => void): void {
+    for (const chunk of this.#early.splice(0)) {
+      for (let at = 0; at < chunk.length; ) {
         const into = target();
-        const size = Math.min(into.length, piece.length - at);
-        into.set(piece.subarray(at, at + size));
+        const size = Math.min(into.length, chunk.length - at);
+        into.set(chunk.subarray(at, at + size));
         took(into.subarray(0, size));
         at += size;
       }

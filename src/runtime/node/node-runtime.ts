@@ -15,5 +15,5 @@ export const nodeRuntime: Runtime = {
   random: nodeRandom,
   files: nodeFiles,
   sockets: nodeSockets,
-  startThread: async (worker) => (await import('../threads.ts')).startTalkingThread(worker),
+  startThread: async (worker) => (await import('../messaging-thread.ts')).startMessagingThread(worker),
 };

@@ -5,10 +5,10 @@
  * window is the only queue, so `pause` applies backpressure to the peer.
  */
 
+import type * as NodeNet from 'node:net';
 import type { NetConnectOpts, Socket, SocketConstructorOpts } from 'node:net';
 import { netModule } from '../builtin-modules.ts';
 import type { Connection, ConnectOptions, ListenerHandle, ServerTls, Sockets } from '../runtime.ts';
-import { startListening } from '../start-listening.ts';
 import { endsOf, NodeConnection, ReadPath } from './node-connection.ts';
 import { nodeTimers } from './node-timers.ts';
 
@@ -82,7 +82,7 @@ async function connect(options: ConnectOptions): Promise<Connection> {
   if (tls !== undefined) {
     const { connectTls } = await import('./node-tls.ts');
     const { socket, secured } = connectTls(options, tls);
-    return withinTime(socket, secured, timeoutMs);
+    return withTimeout(socket, secured, timeoutMs);
   }
   const path = new ReadPath();
   const socket = netModule().connect({
@@ -101,7 +101,7 @@ async function connect(options: ConnectOptions): Promise<Connection> {
       resolve(connection);
     });
   });
-  return withinTime(socket, connected, timeoutMs);
+  return withTimeout(socket, connected, timeoutMs);
 }
 
 /**
@@ -109,11 +109,11 @@ async function connect(options: ConnectOptions): Promise<Connection> {
  * timeout, the event loop runs timers before it sees connections that have already completed, so the timeout first lets
  * pending I/O run.
  */
-function withinTime(socket: Socket, connected: Promise<Connection>, timeoutMs: number): Promise<Connection> {
+function withTimeout(socket: Socket, connected: Promise<Connection>, timeoutMs: number): Promise<Connection> {
   return new Promise((resolve, reject) => {
-    let isOver = false;
+    let isSettled = false;
     const giveUp = () => {
-      if (isOver) return;
+      if (isSettled) return;
       const error: NodeJS.ErrnoException = new Error(`no connection within ${timeoutMs} ms`);
       error.code = 'ETIMEDOUT';
       socket.destroy();
@@ -121,7 +121,7 @@ function withinTime(socket: Socket, connected: Promise<Connection>, timeoutMs: n
     };
     const timer = nodeTimers.after(timeoutMs, () => nodeTimers.soon(giveUp));
     const over = () => {
-      isOver = true;
+      isSettled = true;
       timer.cancel();
     };
     connected.finally(over).then(resolve, (error: Error) => reject(connectFailure(error)));
@@ -129,3 +129,26 @@ function withinTime(socket: Socket, connected: Promise<Connection>, timeoutMs: n
 }
 
 export const nodeSockets: Sockets = { listen, connect };
+
+interface ListenAddress {
+  /** An empty host means all interfaces. */
+  readonly host: string;
+  readonly port: number;
+  readonly backlog?: number;
+}
+
+/** Node's default accept backlog. */
+const DEFAULT_BACKLOG = 511;
+
+/** Binds a server to an address. Throws or emits `error` if the address cannot be bound. */
+function startListening(server: NodeNet.Server, address: ListenAddress, listening: () => void): void {
+  const { host, port, backlog = DEFAULT_BACKLOG } = address;
+  const { isIPv4 } = netModule();
+  // BoundSocket exists in Node 26.4 and later.
+  const { BoundSocket } = netModule() as { readonly BoundSocket?: typeof NodeNet.BoundSocket };
+  if (host === '') server.listen({ port, backlog }, listening);
+  // Given the address directly, Node tests whether it is IPv6 with a regular expression that takes 6 ms to compile.
+  else if (isIPv4(host) && BoundSocket !== undefined)
+    server.listen(new BoundSocket({ host, port }), backlog, listening);
+  else server.listen({ host, port, backlog }, listening);
+}

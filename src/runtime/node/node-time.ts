@@ -29,6 +29,8 @@ function randomBytes(size: number): Uint8Array {
 }
 
 function openDevice(): number | null {
+  // On Windows this is an ordinary path, at which any user could create a file.
+  if (process.platform === 'win32') return null;
   try {
     return openSync('/dev/urandom', 'r');
   } catch {

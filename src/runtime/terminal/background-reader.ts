@@ -5,10 +5,10 @@
 import type { Worker as Thread } from 'node:worker_threads';
 import { asError } from '../../base/as-error.ts';
 import { startThread, systemError } from '../thread.ts';
-import { CUT, END, PIECE, type ThreadInput } from './piece-writer.ts';
-import { endAt, FREE, handOver, markAt, PIECES, STOP_AT, sharedPieces } from './shared-pieces.ts';
+import { CHUNK, CUT, END, type ThreadInput } from './chunk-writer.ts';
+import { CHUNKS, endAt, FREE, handOver, markAt, STOP_AT, sharedChunks } from './shared-chunks.ts';
 
-export interface Piece {
+export interface Chunk {
   /** Valid until the next chunk is requested. */
   readonly bytes: Buffer;
   /** A number that the thread attached to the chunk. */
@@ -17,18 +17,18 @@ export interface Piece {
 
 export interface BackgroundReaderOptions<Settings> {
   readonly descriptor: number;
-  readonly pieceBytes: number;
+  readonly chunkBytes: number;
   /** The path of the worker's file relative to src, without the extension. The file must call `writeChunks`. */
   readonly worker: string;
   readonly settings: Settings;
 }
 
 /** The chunks that the thread has produced, in order. */
-export interface Pieces {
+export interface Chunks {
   /**
    * Returns the next chunk, or undefined at the end, and releases the previous chunk's memory. Throws if a read failed.
    */
-  next(): Promise<Piece | undefined>;
+  next(): Promise<Chunk | undefined>;
   /** Stops reading. Everything that was read is still delivered. */
   stop(): void;
   /** Whether reading stopped before the end of the input, in which case the last chunk may be incomplete. */
@@ -37,7 +37,7 @@ export interface Pieces {
   abandon(): void;
 }
 
-export class BackgroundReader<Settings> implements Pieces {
+export class BackgroundReader<Settings> implements Chunks {
   readonly #buffers: readonly Buffer[];
   readonly #control: Int32Array;
   readonly #thread: Thread;
@@ -51,13 +51,13 @@ export class BackgroundReader<Settings> implements Pieces {
   #wake: (() => void) | undefined;
 
   /** Throws when the thread cannot be started. */
-  constructor({ descriptor, pieceBytes, worker, settings }: BackgroundReaderOptions<Settings>) {
-    const shared: ThreadInput<Settings> = { ...sharedPieces(descriptor, pieceBytes), settings };
-    this.#buffers = shared.pieces.map((piece) => Buffer.from(piece));
+  constructor({ descriptor, chunkBytes, worker, settings }: BackgroundReaderOptions<Settings>) {
+    const shared: ThreadInput<Settings> = { ...sharedChunks(descriptor, chunkBytes), settings };
+    this.#buffers = shared.chunks.map((chunk) => Buffer.from(chunk));
     this.#control = shared.control;
     this.#thread = startThread(worker, shared);
     this.#thread.on('message', (message: number) => {
-      if (message === PIECE) this.#ready++;
+      if (message === CHUNK) this.#ready++;
       else this.#end(message < END ? systemError(message, 'read') : undefined);
       this.#isCut ||= message === CUT;
       this.#wake?.();
@@ -68,7 +68,7 @@ export class BackgroundReader<Settings> implements Pieces {
     });
   }
 
-  async next(): Promise<Piece | undefined> {
+  async next(): Promise<Chunk | undefined> {
     this.#release();
     while (this.#ready === 0 && !this.#ended) {
       await new Promise<void>((resolve) => {
@@ -81,7 +81,7 @@ export class BackgroundReader<Settings> implements Pieces {
     }
     this.#ready--;
     this.#holds = true;
-    const at = this.#used % PIECES;
+    const at = this.#used % CHUNKS;
     const [end, mark] = [this.#control[endAt(at)] as number, this.#control[markAt(at)] as number];
     return { bytes: (this.#buffers[at] as Buffer).subarray(0, end), mark };
   }
@@ -89,7 +89,7 @@ export class BackgroundReader<Settings> implements Pieces {
   #release(): void {
     if (!this.#holds) return;
     this.#holds = false;
-    handOver(this.#control, this.#used++ % PIECES, FREE);
+    handOver(this.#control, this.#used++ % CHUNKS, FREE);
   }
 
   stop(): void {

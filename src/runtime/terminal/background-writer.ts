@@ -7,31 +7,31 @@ import { asError } from '../../base/as-error.ts';
 import { startThread, systemError } from '../thread.ts';
 import {
   awaitState,
+  CHUNKS,
   ERRNO_AT,
   endAt,
   FREE,
   FULL,
   handOver,
-  PIECES,
   RUNS_AT,
-  sharedPieces,
+  sharedChunks,
   stateAt,
-} from './shared-pieces.ts';
+} from './shared-chunks.ts';
 
 export class BackgroundWriter {
   readonly #buffers: readonly Buffer[];
   readonly #control: Int32Array;
   readonly #thread: Thread;
   /** The number of chunks submitted to the thread. */
-  #given = 0;
+  #submitted = 0;
   /** The number of chunks known to be written. */
   #written = 0;
   /** The error that ended the thread. */
   #error: Error | undefined;
 
-  constructor(descriptor: number, pieceBytes: number) {
-    const shared = sharedPieces(descriptor, pieceBytes);
-    this.#buffers = shared.pieces.map((piece) => Buffer.from(piece));
+  constructor(descriptor: number, chunkBytes: number) {
+    const shared = sharedChunks(descriptor, chunkBytes);
+    this.#buffers = shared.chunks.map((chunk) => Buffer.from(chunk));
     this.#control = shared.control;
     this.#thread = startThread('runtime/terminal/output-worker', shared);
     this.#thread.on('error', (error) => {
@@ -48,19 +48,19 @@ export class BackgroundWriter {
   }
 
   /** Returns the next buffer to fill, blocking the calling thread until it is free. */
-  piece(): Buffer {
-    const next = this.#given % PIECES;
+  chunk(): Buffer {
+    const next = this.#submitted % CHUNKS;
     this.#await(next);
     this.#count();
     return this.#buffers[next] as Buffer;
   }
 
   /** Submits the buffer that `chunk` returned, up to `end`. Throws if an earlier write failed. */
-  give(end: number): void {
+  submit(end: number): void {
     this.#check();
-    const piece = this.#given++ % PIECES;
-    this.#control[endAt(piece)] = end;
-    handOver(this.#control, piece, FULL);
+    const chunk = this.#submitted++ % CHUNKS;
+    this.#control[endAt(chunk)] = end;
+    handOver(this.#control, chunk, FULL);
   }
 
   /** The number of submitted chunks that have been written. */
@@ -72,7 +72,7 @@ export class BackgroundWriter {
 
   /** Blocks until all submitted chunks are written. */
   drain(): void {
-    for (let piece = this.written; piece < this.#given; piece++) this.#await(piece % PIECES);
+    for (let chunk = this.written; chunk < this.#submitted; chunk++) this.#await(chunk % CHUNKS);
     this.#count();
   }
 
@@ -81,16 +81,16 @@ export class BackgroundWriter {
    * chunk.
    */
   #count(): void {
-    while (this.#written < this.#given && this.#state(this.#written % PIECES) === FREE) this.#written++;
+    while (this.#written < this.#submitted && this.#state(this.#written % CHUNKS) === FREE) this.#written++;
   }
 
-  #state(piece: number): number {
-    return Atomics.load(this.#control, stateAt(piece));
+  #state(chunk: number): number {
+    return Atomics.load(this.#control, stateAt(chunk));
   }
 
-  #await(piece: number): void {
+  #await(chunk: number): void {
     this.#check();
-    awaitState(this.#control, piece, FREE);
+    awaitState(this.#control, chunk, FREE);
     this.#check();
   }
 

@@ -5,25 +5,25 @@
 import { writeSync } from 'node:fs';
 import type { ReadStream } from 'node:tty';
 
-const TAKE = '\u001b[?1049h\u001b[?25l';
-const GIVE_BACK = '\u001b[?25h\u001b[?1049l';
+const ENTER_SCREEN = '\u001b[?1049h\u001b[?25l';
+const LEAVE_SCREEN = '\u001b[?25h\u001b[?1049l';
 
 /** Returns a function that restores the terminal. */
 export function takeScreen(): () => void {
   let isTaken = true;
-  const giveBack = (): void => {
+  const restore = (): void => {
     if (!isTaken) return;
     isTaken = false;
-    process.off('exit', giveBack);
+    process.off('exit', restore);
     try {
-      writeSync(1, GIVE_BACK);
+      writeSync(1, LEAVE_SCREEN);
     } catch {
       // The terminal is gone.
     }
   };
-  process.on('exit', giveBack);
-  writeSync(1, TAKE);
-  return giveBack;
+  process.on('exit', restore);
+  writeSync(1, ENTER_SCREEN);
+  return restore;
 }
 
 /** Delivers each key as soon as it is pressed, including Ctrl-C. Returns a function that stops reading. */

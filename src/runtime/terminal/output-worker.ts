@@ -4,14 +4,14 @@
  */
 import { writeSync } from 'node:fs';
 import { workerData } from 'node:worker_threads';
-import { awaitState, ERRNO_AT, endAt, FREE, FULL, handOver, RUNS_AT, type SharedPieces } from './shared-pieces.ts';
+import { awaitState, ERRNO_AT, endAt, FREE, FULL, handOver, RUNS_AT, type SharedChunks } from './shared-chunks.ts';
 
 /** The delay before retrying a write to a full pipe. */
 const RETRY_MS = 2;
 /** EIO, used for a failure that has no errno. */
 const UNKNOWN_ERRNO = -5;
 
-const { descriptor, pieces, control } = workerData as SharedPieces;
+const { descriptor, chunks, control } = workerData as SharedChunks;
 
 function write(bytes: Uint8Array): void {
   for (let at = 0; at < bytes.length && Atomics.load(control, ERRNO_AT) === 0; ) {
@@ -26,8 +26,8 @@ function write(bytes: Uint8Array): void {
 }
 
 Atomics.store(control, RUNS_AT, 1);
-for (let piece = 0; ; piece = (piece + 1) % pieces.length) {
-  awaitState(control, piece, FULL);
-  write(new Uint8Array(pieces[piece] as SharedArrayBuffer, 0, control[endAt(piece)]));
-  handOver(control, piece, FREE);
+for (let chunk = 0; ; chunk = (chunk + 1) % chunks.length) {
+  awaitState(control, chunk, FULL);
+  write(new Uint8Array(chunks[chunk] as SharedArrayBuffer, 0, control[endAt(chunk)]));
+  handOver(control, chunk, FREE);
 }

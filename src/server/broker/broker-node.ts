@@ -154,7 +154,8 @@ export class BrokerNode {
     this.#fullDisks = new FullDisks({
       nodeId: config.nodeId,
       replicas,
-      refusals: () => this.#options.logs.directories.reduce((sum, { fullDiskRefusals }) => sum + fullDiskRefusals, 0),
+      refusals: () =>
+        this.#options.logs.directories.reduce((sum, { fullDiskRejections }) => sum + fullDiskRejections, 0),
       timers: runtime.timers,
       logger: logger.named('kafka.server.ReplicaManager'),
       assignDirectory: this.#assignDirectory,

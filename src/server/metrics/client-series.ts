@@ -1,7 +1,7 @@
 /** The latest metrics pushed by clients (KIP-714), grouped by name as Prometheus requires. */
 import type { TelemetryClient } from '../../broker/telemetry/client-instance.ts';
 import type { ClientMetricsManager } from '../../broker/telemetry/client-metrics-manager.ts';
-import { type Attribute, inflatedMetrics, type MetricPoint, metricPoints } from '../../protocol/otlp/reader.ts';
+import { type Attribute, type MetricPoint, metricPoints, decompressMetrics } from '../../protocol/otlp/reader.ts';
 import { type Metric, metricsOf, type Sample } from './metric.ts';
 import type { TimeSlicer } from './time-slicer.ts';
 
@@ -41,7 +41,7 @@ export class ClientSeries {
     const found = new ClientSeries(manager);
     for (const { client, push } of manager.pushed()) {
       if (found.#count >= MAX_SERIES || found.#readBytes >= MAX_READ_BYTES) found.leftOut++;
-      else if (push !== null) found.#add(client, inflatedMetrics(push.compressionType, push.metrics));
+      else if (push !== null) found.#add(client, decompressMetrics(push.compressionType, push.metrics));
       if (slicer.shouldYield) await slicer.next();
     }
     return found;

@@ -26,10 +26,10 @@ import { RecordSpans } from './record-spans.ts';
 import { RewrittenBatch } from './rewritten-batch.ts';
 
 /** `corrupt` means that the checksum is wrong; rewriting the batch would hide that. */
-export type Verdict = 'stays' | 'goes' | 'changed' | 'damaged';
+export type Verdict = 'retain' | 'remove' | 'rewritten' | 'corrupt';
 
 export class BatchCleaner {
-  /** The rewritten batch after a `changed` verdict. */
+  /** The rewritten batch after a `rewritten` verdict. */
   readonly output = new RewrittenBatch();
   recordsRead = 0;
   recordsKept = 0;
@@ -51,13 +51,13 @@ export class BatchCleaner {
     const count = recordCountAt(batch, at);
     const verdict = isControlAt(batch, at) ? this.#cleanMarker(batch, at) : this.#cleanRecords(batch, at);
     this.recordsRead += count;
-    if (verdict === 'stays') this.recordsKept += count;
-    if (verdict === 'changed') this.recordsKept += this.output.count;
-    if (verdict !== 'goes' || !(isLast || this.#isLastOfProducer(batch, at))) return verdict;
-    if (batchSizeAt(batch, at) === BATCH_HEADER_BYTES) return 'stays';
+    if (verdict === 'retain') this.recordsKept += count;
+    if (verdict === 'rewritten') this.recordsKept += this.output.count;
+    if (verdict !== 'remove' || !(isLast || this.#isLastOfProducer(batch, at))) return verdict;
+    if (batchSizeAt(batch, at) === BATCH_HEADER_BYTES) return 'retain';
     this.output.begin(batch, at);
     this.output.finishEmpty();
-    return 'changed';
+    return 'rewritten';
   }
 
   #isLastOfProducer(batch: Buffer, at: number): boolean {
@@ -70,11 +70,11 @@ export class BatchCleaner {
 
   /** A marker is retained until all records of its transaction are gone, and then for as long as a tombstone. */
   #cleanMarker(batch: Buffer, at: number): Verdict {
-    const isNeeded = !this.#transactions.isMarkerOfNothing(batch, at);
-    if (recordCountAt(batch, at) === 0) return 'goes';
-    if (isNeeded) return 'stays';
-    if (hasDeleteHorizonAt(batch, at)) return this.#isHorizonOver(batch, at) ? 'goes' : 'stays';
-    if (!crcMatches(batch, at)) return 'damaged';
+    const isNeeded = !this.#transactions.isObsoleteMarker(batch, at);
+    if (recordCountAt(batch, at) === 0) return 'remove';
+    if (isNeeded) return 'retain';
+    if (hasDeleteHorizonAt(batch, at)) return this.#isPastDeleteHorizon(batch, at) ? 'remove' : 'retain';
+    if (!crcMatches(batch, at)) return 'corrupt';
     const [start, end] = [at + BATCH_HEADER_BYTES, at + batchSizeAt(batch, at)];
     this.output.begin(batch, at);
     this.output.keep(batch, start, end);
@@ -84,31 +84,31 @@ export class BatchCleaner {
   }
 
   #cleanRecords(batch: Buffer, at: number): Verdict {
-    if (this.#transactions.isAborted(batch, at) || recordCountAt(batch, at) === 0) return 'goes';
-    const known = this.#latest.knows(batch, at);
+    if (this.#transactions.isAborted(batch, at) || recordCountAt(batch, at) === 0) return 'remove';
+    const known = this.#latest.verdictFor(batch, at);
     if (known !== 'unknown') return known;
-    if (!crcMatches(batch, at)) return 'damaged';
+    if (!crcMatches(batch, at)) return 'corrupt';
     const codec = codecAt(batch, at);
-    if (codec === CODEC.none) return this.#thin(batch, at, batch);
+    if (codec === CODEC.none) return this.#filter(batch, at, batch);
     const packed = batch.subarray(at + BATCH_HEADER_BYTES, at + batchSizeAt(batch, at));
-    return this.#thin(batch, at, decompress(codec, packed, this.#job.maxInflatedBytes));
+    return this.#filter(batch, at, decompress(codec, packed, this.#job.maxDecompressedBytes));
   }
 
   /**
    * Filters the records of a batch. `records` holds the decompressed records, or is the batch's own buffer. Consecutive
    * retained records are copied together.
    */
-  #thin(batch: Buffer, at: number, records: Uint8Array): Verdict {
+  #filter(batch: Buffer, at: number, records: Uint8Array): Verdict {
     const { output } = this;
     const record = this.#record;
     const end = records === batch ? at + batchSizeAt(batch, at) : records.length;
-    const isHorizonOver = this.#isHorizonOver(batch, at);
+    const isPastDeleteHorizon = this.#isPastDeleteHorizon(batch, at);
     let runStart = records === batch ? at + BATCH_HEADER_BYTES : 0;
     let hasTombstone = false;
     output.begin(batch, at);
     record.open(records, runStart, end);
     while (record.next()) {
-      if (this.#stays(baseOffsetAt(batch, at) + record.offsetDelta, isHorizonOver)) {
+      if (this.#isRetained(baseOffsetAt(batch, at) + record.offsetDelta, isPastDeleteHorizon)) {
         output.note(record);
         hasTombstone ||= record.isTombstone;
         continue;
@@ -116,27 +116,27 @@ export class BatchCleaner {
       output.keep(records, runStart, record.start);
       runStart = record.end;
     }
-    if (output.count === 0) return 'goes';
+    if (output.count === 0) return 'remove';
     const needsHorizon = hasTombstone && !hasDeleteHorizonAt(batch, at);
-    if (output.count === recordCountAt(batch, at) && !needsHorizon) return 'stays';
+    if (output.count === recordCountAt(batch, at) && !needsHorizon) return 'retain';
     output.keep(records, runStart, end);
     return this.#finish(needsHorizon);
   }
 
   /** Reports whether the current record is retained. */
-  #stays(offset: number, isHorizonOver: boolean): boolean {
+  #isRetained(offset: number, isPastDeleteHorizon: boolean): boolean {
     const { bytes, keyStart, keyLength, isTombstone } = this.#record;
     if (!this.#latest.isLatest(offset, bytes, keyStart, keyLength)) return false;
-    return !isTombstone || !isHorizonOver || offset > this.#latest.latestOffset;
+    return !isTombstone || !isPastDeleteHorizon || offset > this.#latest.latestOffset;
   }
 
-  #isHorizonOver(batch: Buffer, at: number): boolean {
+  #isPastDeleteHorizon(batch: Buffer, at: number): boolean {
     return hasDeleteHorizonAt(batch, at) && baseTimestampAt(batch, at) <= this.#job.nowMs;
   }
 
   #finish(needsHorizon: boolean): Verdict {
     if (needsHorizon) this.output.setDeleteHorizon(this.#job.nowMs + this.#job.deleteRetentionMs);
     this.output.finish();
-    return 'changed';
+    return 'rewritten';
   }
 }

@@ -9,38 +9,39 @@
 import { join } from 'node:path';
 import {
   BATCH_HEADER_BYTES,
+  BATCH_LENGTH_AT,
   baseOffsetAt,
   batchSizeAt,
   codecAt,
   crcMatches,
   isControlAt,
   lastOffsetAt,
+  MAGIC_AT,
+  MAGIC_V2,
   recordCountAt,
 } from '../../protocol/batch/batch.ts';
 import { CODEC, decompress } from '../../protocol/compression/compression.ts';
 import type { FileHandle } from '../../runtime/runtime.ts';
 import { INDEX_SUFFIX, LOG_SUFFIX, offsetName, TIME_INDEX_SUFFIX } from '../file-names.ts';
-import { damaged } from '../segment/batch-scan.ts';
-import { BatchChunks } from './batch-chunks.ts';
+import { corruptBatchError } from '../segment/batch-scan.ts';
 import { BatchCleaner } from './batch-cleaner.ts';
 import { removeCleaned } from './cleaned-files.ts';
 import { CleanedTransactions } from './cleaned-transactions.ts';
 import { CleanedWriter } from './cleaned-writer.ts';
-import type { CleanerJob, CleanerOutside, CleanerSource, CleanerStats } from './cleaner-job.ts';
+import type { CleanerJob, CleanerServices, CleanerSource, CleanerStats } from './cleaner-job.ts';
 import { LatestRecords } from './latest-records.ts';
-import { groupSegments, type SizedSource } from './segment-groups.ts';
 
 /** `position` is the batch's position in the file. `bytes` is reused after the call returns. */
 type VisitBatch = (bytes: Buffer, at: number, position: number, file: FileHandle) => boolean;
 
-export async function cleanLog(job: CleanerJob, outside: CleanerOutside): Promise<CleanerStats> {
-  return new LogCleaning(job, outside).run();
+export async function cleanLog(job: CleanerJob, services: CleanerServices): Promise<CleanerStats> {
+  return new LogCleaning(job, services).run();
 }
 
 class LogCleaning {
   readonly #job: CleanerJob;
-  readonly #outside: CleanerOutside;
-  readonly #chunks: BatchChunks;
+  readonly #services: CleanerServices;
+  readonly #chunks: BatchChunkReader;
   readonly #latest: LatestRecords;
   readonly #cleaner: BatchCleaner;
   readonly #transactions: CleanedTransactions;
@@ -48,12 +49,12 @@ class LogCleaning {
   #bytesRead = 0;
   #bytesWritten = 0;
   /** Bytes written that the throttle has not counted yet. */
-  #unpaused = 0;
+  #unthrottledBytes = 0;
 
-  constructor(job: CleanerJob, outside: CleanerOutside) {
+  constructor(job: CleanerJob, services: CleanerServices) {
     this.#job = job;
-    this.#outside = outside;
-    this.#chunks = new BatchChunks(job.ioBytes);
+    this.#services = services;
+    this.#chunks = new BatchChunkReader(job.ioBytes);
     this.#latest = new LatestRecords({
       firstOffset: job.firstDirtyOffset,
       endOffset: job.firstUncleanableOffset,
@@ -66,10 +67,10 @@ class LogCleaning {
 
   async run(): Promise<CleanerStats> {
     const job = this.#job;
-    const outside = this.#outside;
-    const startMs = outside.monotonicMs();
+    const services = this.#services;
+    const startMs = services.monotonicMs();
     await this.#findLatest();
-    const mappedMs = outside.monotonicMs();
+    const mappedMs = services.monotonicMs();
     const endOffset = this.#latest.latestOffset + 1;
     const sources = job.sources.filter(({ baseOffset }) => baseOffset < endOffset).map((source) => this.#sized(source));
     for (const group of groupSegments(sources, { ...job, endOffset: job.firstUncleanableOffset })) {
@@ -85,7 +86,7 @@ class LogCleaning {
       invalidRecords: this.#latest.recordsWithoutKey,
       mapUtilization: this.#latest.utilization,
       mapSeconds: (mappedMs - startMs) / 1000,
-      seconds: (outside.monotonicMs() - startMs) / 1000,
+      seconds: (services.monotonicMs() - startMs) / 1000,
     };
   }
 
@@ -99,8 +100,8 @@ class LogCleaning {
       const isWhole = await this.#eachBatch(source, (bytes, at, position, file) => {
         this.#mapBytesRead += batchSizeAt(bytes, at);
         if (lastOffsetAt(bytes, at) < firstDirtyOffset) return true;
-        if (!crcMatches(bytes, at)) throw damaged(file.path, position);
-        return this.#note(bytes, at, transactions);
+        if (!crcMatches(bytes, at)) throw corruptBatchError(file.path, position);
+        return this.#addToMap(bytes, at, transactions);
       });
       if (!isWhole) return;
       // There may be an offset gap after the last batch of a segment.
@@ -109,9 +110,9 @@ class LogCleaning {
   }
 
   /** Adds a batch to the offset map. Returns false if the map is full. */
-  #note(bytes: Buffer, at: number, transactions: CleanedTransactions): boolean {
+  #addToMap(bytes: Buffer, at: number, transactions: CleanedTransactions): boolean {
     const isControl = isControlAt(bytes, at);
-    if (isControl) transactions.isMarkerOfNothing(bytes, at);
+    if (isControl) transactions.isObsoleteMarker(bytes, at);
     if (isControl || transactions.isAborted(bytes, at) || recordCountAt(bytes, at) === 0) {
       this.#latest.latestOffset = lastOffsetAt(bytes, at);
       return true;
@@ -119,7 +120,7 @@ class LogCleaning {
     const codec = codecAt(bytes, at);
     if (codec === CODEC.none) return this.#latest.add(bytes, at, bytes);
     const packed = bytes.subarray(at + BATCH_HEADER_BYTES, at + batchSizeAt(bytes, at));
-    return this.#latest.add(bytes, at, decompress(codec, packed, this.#job.maxInflatedBytes), 0);
+    return this.#latest.add(bytes, at, decompress(codec, packed, this.#job.maxDecompressedBytes), 0);
   }
 
   async #cleanGroup(group: readonly SizedSource[]): Promise<void> {
@@ -133,12 +134,12 @@ class LogCleaning {
         await this.#eachBatch(source, (bytes, at, position, file) => {
           const size = batchSizeAt(bytes, at);
           const verdict = this.#cleaner.clean(bytes, at, source === last && position + size === source.size);
-          if (verdict === 'damaged') throw damaged(file.path, position);
-          if (verdict !== 'stays' && writer === null) writer = this.#copyOfStart(source, position);
+          if (verdict === 'corrupt') throw corruptBatchError(file.path, position);
+          if (verdict !== 'retain' && writer === null) writer = this.#copyOfStart(source, position);
           const before = writer?.size ?? 0;
-          if (verdict === 'stays') writer?.add(bytes, at);
-          if (verdict === 'changed') writer?.add(this.#cleaner.output.bytes, 0);
-          this.#unpaused += (writer?.size ?? 0) - before;
+          if (verdict === 'retain') writer?.add(bytes, at);
+          if (verdict === 'rewritten') writer?.add(this.#cleaner.output.bytes, 0);
+          this.#unthrottledBytes += (writer?.size ?? 0) - before;
           return true;
         });
         this.#bytesRead += source.size;
@@ -146,7 +147,7 @@ class LogCleaning {
       this.#bytesWritten += writer?.size ?? first.size;
       if (writer === null) return;
       await writer.finish(this.#transactions.indexed, Math.max(...group.map((source) => this.#modifiedMs(source))));
-      await this.#outside.replace({
+      await this.#services.replace({
         baseOffset: first.baseOffset,
         size: writer.size,
         count: group.length,
@@ -154,7 +155,7 @@ class LogCleaning {
       });
     } catch (error) {
       writer?.close();
-      removeCleaned(this.#outside.files, this.#job.directory, first.baseOffset);
+      removeCleaned(this.#services.files, this.#job.directory, first.baseOffset);
       throw error;
     }
   }
@@ -164,14 +165,14 @@ class LogCleaning {
     try {
       for (let position = 0; position < source.size; ) {
         const filled = this.#chunks.read(file, position, source.size);
-        const written = this.#unpaused;
-        this.#unpaused = 0;
-        await this.#outside.pause(filled + written);
+        const written = this.#unthrottledBytes;
+        this.#unthrottledBytes = 0;
+        await this.#services.pause(filled + written);
         const { bytes } = this.#chunks;
         for (let at = 0; at < filled; at += batchSizeAt(bytes, at)) {
           const baseOffset = baseOffsetAt(bytes, at);
           if (baseOffset < source.baseOffset || lastOffsetAt(bytes, at) < baseOffset)
-            throw damaged(file.path, position);
+            throw corruptBatchError(file.path, position);
           if (!visit(bytes, at, position + at, file)) return false;
         }
         position += filled;
@@ -184,14 +185,14 @@ class LogCleaning {
 
   #writerFor({ baseOffset }: CleanerSource): CleanedWriter {
     const { directory, indexIntervalBytes, ioBytes } = this.#job;
-    const { files } = this.#outside;
+    const { files } = this.#services;
     return new CleanedWriter({ files, directory, baseOffset, indexIntervalBytes, bufferBytes: ioBytes });
   }
 
   /** Returns a writer that already contains the batches before `end`. */
   #copyOfStart(source: CleanerSource, end: number): CleanedWriter {
     const writer = this.#writerFor(source);
-    const chunks = new BatchChunks(this.#job.ioBytes);
+    const chunks = new BatchChunkReader(this.#job.ioBytes);
     const file = this.#open(source);
     try {
       for (let position = 0; position < end; ) {
@@ -202,16 +203,16 @@ class LogCleaning {
     } finally {
       file.close();
     }
-    this.#unpaused += 2 * end;
+    this.#unthrottledBytes += 2 * end;
     return writer;
   }
 
   #open(source: CleanerSource): FileHandle {
-    return this.#outside.files.openSync(this.#pathOf(source), 'r');
+    return this.#services.files.openSync(this.#pathOf(source), 'r');
   }
 
   #modifiedMs(source: CleanerSource): number {
-    return this.#outside.files.statSync(this.#pathOf(source))?.modifiedMs ?? this.#job.nowMs;
+    return this.#services.files.statSync(this.#pathOf(source))?.modifiedMs ?? this.#job.nowMs;
   }
 
   #pathOf({ baseOffset }: CleanerSource): string {
@@ -220,11 +221,90 @@ class LogCleaning {
 
   #sized(source: CleanerSource): SizedSource {
     const path = join(this.#job.directory, offsetName(source.baseOffset));
-    const sizes = [INDEX_SUFFIX, TIME_INDEX_SUFFIX].map((suffix) => this.#outside.files.statSync(path + suffix)?.size);
+    const sizes = [INDEX_SUFFIX, TIME_INDEX_SUFFIX].map((suffix) => this.#services.files.statSync(path + suffix)?.size);
     return { ...source, indexBytes: Math.max(...sizes.map((size) => size ?? 0)) };
   }
 
   #transactionsFrom(offset: number): CleanedTransactions {
     return new CleanedTransactions(this.#job.abortedTransactions.filter(({ lastOffset }) => lastOffset >= offset));
   }
+}
+
+/** Reads a segment file in chunks of complete batches into one buffer, which grows if a batch does not fit. */
+class BatchChunkReader {
+  bytes: Buffer;
+
+  constructor(firstBytes: number) {
+    this.bytes = Buffer.allocUnsafeSlow(Math.max(firstBytes, BATCH_HEADER_BYTES));
+  }
+
+  /** Reads complete batches from `position` and returns their total size, which is 0 only at `end`. */
+  read(file: FileHandle, position: number, end: number): number {
+    for (;;) {
+      const got = file.readSync(this.bytes, 0, Math.min(this.bytes.length, end - position), position);
+      const whole = this.#completeBytes(file, position, got);
+      if (whole > 0 || position >= end) return whole;
+      // Either the file is shorter than its segment, or the first batch is larger than the buffer.
+      const size = got < BATCH_HEADER_BYTES ? Number.POSITIVE_INFINITY : batchSizeAt(this.bytes, 0);
+      if (size > end - position) throw corruptBatchError(file.path, position);
+      this.bytes = Buffer.allocUnsafeSlow(Math.max(size, Math.min(this.bytes.length * 2, end - position)));
+    }
+  }
+
+  #completeBytes(file: FileHandle, position: number, got: number): number {
+    let at = 0;
+    while (got - at > BATCH_LENGTH_AT + 4) {
+      const size = batchSizeAt(this.bytes, at);
+      if (size < BATCH_HEADER_BYTES || (got - at > MAGIC_AT && this.bytes[at + MAGIC_AT] !== MAGIC_V2)) {
+        throw corruptBatchError(file.path, position + at);
+      }
+      if (at + size > got) break;
+      at += size;
+    }
+    return at;
+  }
+}
+
+const MAX_RELATIVE_OFFSET = 0x7fffffff;
+
+interface GroupLimits {
+  readonly segmentBytes: number;
+  readonly segmentIndexBytes: number;
+  /** The exclusive end of the range to clean. */
+  readonly endOffset: number;
+}
+
+interface SizedSource extends CleanerSource {
+  /** The size of the larger of the segment's two indexes. */
+  readonly indexBytes: number;
+}
+
+/**
+ * Groups adjacent segments to be cleaned into one, so that segments do not keep shrinking. A group must fit into
+ * `segment.bytes` and stay within the limits on index size and relative offsets.
+ */
+function groupSegments<Source extends SizedSource>(sources: readonly Source[], limits: GroupLimits): Source[][] {
+  const groups: Source[][] = [];
+  let group: Source[] = [];
+  let size = 0;
+  let indexBytes = 0;
+  for (const [i, source] of sources.entries()) {
+    const first = group[0];
+    const lastOffset = (sources[i + 1]?.baseOffset ?? limits.endOffset) - 1;
+    const fits =
+      first !== undefined &&
+      size + source.size <= limits.segmentBytes &&
+      indexBytes + source.indexBytes <= limits.segmentIndexBytes &&
+      (source.size === 0 || lastOffset - first.baseOffset <= MAX_RELATIVE_OFFSET);
+    if (!fits) {
+      group = [];
+      groups.push(group);
+      size = 0;
+      indexBytes = 0;
+    }
+    group.push(source);
+    size += source.size;
+    indexBytes += source.indexBytes;
+  }
+  return groups;
 }

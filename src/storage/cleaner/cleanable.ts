@@ -39,9 +39,9 @@ export interface CleanableRange {
   readonly dirtyRatio: number;
   /** How far `max.compaction.lag.ms` has been exceeded. */
   readonly overdueMs: number;
-  readonly isWorthIt: boolean;
+  readonly isDue: boolean;
   /** A warning to log if the checkpoint is invalid. */
-  readonly doubt: string | null;
+  readonly warning: string | null;
 }
 
 export function cleanableRange<Segment extends CleanableSegment>(
@@ -49,7 +49,7 @@ export function cleanableRange<Segment extends CleanableSegment>(
   at: CleanableAt<Segment>,
 ): CleanableRange {
   const { segments, config } = log;
-  const { offset: firstDirtyOffset, doubt } = firstDirty(log);
+  const { offset: firstDirtyOffset, warning } = firstDirty(log);
   const active = segments.length - 1;
   const dirty = Math.max(
     0,
@@ -62,21 +62,21 @@ export function cleanableRange<Segment extends CleanableSegment>(
   const dirtyRatio = cleanableBytes === 0 ? 0 : cleanableBytes / (cleanBytes + cleanableBytes);
   const overdueMs = overdue(segments.slice(dirty, active), config, at);
   const firstUncleanableOffset = Math.max(firstDirtyOffset, segments[end]?.baseOffset ?? 0);
-  const isWorthIt = cleanableBytes > 0 && (overdueMs > 0 || dirtyRatio > config.minCleanableDirtyRatio);
-  return { firstDirtyOffset, firstUncleanableOffset, cleanableBytes, dirtyRatio, overdueMs, isWorthIt, doubt };
+  const isDue = cleanableBytes > 0 && (overdueMs > 0 || dirtyRatio > config.minCleanableDirtyRatio);
+  return { firstDirtyOffset, firstUncleanableOffset, cleanableBytes, dirtyRatio, overdueMs, isDue, warning };
 }
 
-function firstDirty(log: CleanableLog): { readonly offset: number; readonly doubt: string | null } {
+function firstDirty(log: CleanableLog): { readonly offset: number; readonly warning: string | null } {
   const { name, config, logStartOffset, logEndOffset } = log;
   const checkpoint = log.cleaning.checkpoint ?? logStartOffset;
   if (checkpoint > logEndOffset) {
-    const doubt = `The last checkpoint dirty offset for partition ${name} is ${checkpoint}, which is larger than the log end offset ${logEndOffset}. Resetting to the log start offset ${logStartOffset}.`;
-    return { offset: logStartOffset, doubt };
+    const warning = `The last checkpoint dirty offset for partition ${name} is ${checkpoint}, which is larger than the log end offset ${logEndOffset}. Resetting to the log start offset ${logStartOffset}.`;
+    return { offset: logStartOffset, warning };
   }
-  if (checkpoint >= logStartOffset) return { offset: checkpoint, doubt: null };
+  if (checkpoint >= logStartOffset) return { offset: checkpoint, warning: null };
   // If the policy also includes delete, it is normal for retention to be ahead of the cleaner.
-  const doubt = `Resetting first dirty offset of ${name} to log start offset ${logStartOffset} since the checkpointed offset ${checkpoint} is invalid.`;
-  return { offset: logStartOffset, doubt: config.cleanupPolicy.delete ? null : doubt };
+  const warning = `Resetting first dirty offset of ${name} to log start offset ${logStartOffset} since the checkpointed offset ${checkpoint} is invalid.`;
+  return { offset: logStartOffset, warning: config.cleanupPolicy.delete ? null : warning };
 }
 
 function isCleanable(
@@ -84,8 +84,8 @@ function isCleanable(
   index: number,
   at: Pick<CleanableAt, 'nowMs' | 'lastStableOffset'>,
 ): boolean {
-  const behind = segments[index + 1] as CleanableSegment;
-  if (behind.baseOffset > at.lastStableOffset) return false;
+  const next = segments[index + 1] as CleanableSegment;
+  if (next.baseOffset > at.lastStableOffset) return false;
   const lagMs = config.minCompactionLagMs;
   return lagMs <= 0 || (segments[index] as CleanableSegment).largestTimestampMs <= at.nowMs - lagMs;
 }

@@ -51,7 +51,7 @@ export class CleanedTransactions {
   }
 
   /** Processes a control batch. Returns true if no records of its transaction remain. */
-  isMarkerOfNothing(bytes: Uint8Array, at: number): boolean {
+  isObsoleteMarker(bytes: Uint8Array, at: number): boolean {
     const ongoing = this.#ongoingAbort(bytes, at);
     if (recordCountAt(bytes, at) === 0) return true;
     const producerId = producerIdAt(bytes, at);

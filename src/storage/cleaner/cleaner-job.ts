@@ -40,7 +40,7 @@ export interface CleanerJob {
   readonly segmentBytes: number;
   readonly segmentIndexBytes: number;
   readonly indexIntervalBytes: number;
-  readonly maxInflatedBytes: number;
+  readonly maxDecompressedBytes: number;
   readonly producers: readonly ProducerMark[];
   /** The aborted transactions of the whole log, sorted by first offset. */
   readonly abortedTransactions: readonly AbortedTransaction[];
@@ -75,7 +75,7 @@ export interface CleanerStats {
 }
 
 /** The services that a cleaning needs from its thread. */
-export interface CleanerOutside {
+export interface CleanerServices {
   readonly files: Files;
   monotonicMs(): number;
   /** Throttles I/O of this many bytes. Throws CleaningAborted if the cleaning has been cancelled. */

@@ -31,14 +31,14 @@ export interface CleanerThread {
   stop(): Promise<void>;
 }
 
-export class OwnThread implements CleanerThread {
+export class WorkerCleanerThread implements CleanerThread {
   readonly #thread: Thread;
   #replace: ReplaceSegments = () => Promise.resolve(false);
   #resolve: (stats: CleanerStats) => void = () => {};
   #reject: (error: Error) => void = () => {};
   #end: Error | null = null;
   /** The error that prevented the segment swap. */
-  #refusal: Error | null = null;
+  #swapError: Error | null = null;
 
   constructor(thread: Thread) {
     this.#thread = thread;
@@ -52,7 +52,7 @@ export class OwnThread implements CleanerThread {
   clean(job: CleanerJob, replace: ReplaceSegments): Promise<CleanerStats> {
     if (this.#end !== null) return Promise.reject(this.#end);
     this.#replace = replace;
-    this.#refusal = null;
+    this.#swapError = null;
     this.#post({ kind: 'clean', job });
     return new Promise((resolve, reject) => {
       this.#resolve = resolve;
@@ -78,12 +78,12 @@ export class OwnThread implements CleanerThread {
 
   #receive(message: FromCleaner): void {
     if (message.kind === 'done') this.#resolve(message.stats);
-    else if (message.kind === 'failed') this.#reject(this.#refusal ?? received(message.error));
+    else if (message.kind === 'failed') this.#reject(this.#swapError ?? received(message.error));
     else {
       this.#replace(message.segment).then(
         (isDone) => this.#post({ kind: 'replaced', isDone }),
         (error: Error) => {
-          this.#refusal = error;
+          this.#swapError = error;
           this.#post({ kind: 'replaced', isDone: false });
         },
       );

@@ -44,7 +44,7 @@ function wordAt(bytes: Uint8Array, at: number): number {
   return bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
 }
 
-function turn(value: number, bits: number): number {
+function rotateLeft(value: number, bits: number): number {
   return (value << bits) | (value >>> (32 - bits));
 }
 
@@ -57,28 +57,28 @@ function mixBlock(): void {
   let c = hash[2]!;
   let d = hash[3]!;
   for (let i = 0; i < 16; i += 4) {
-    a = (turn((a + (d ^ (b & (c ^ d))) + m[i]! + t[i]!) | 0, 7) + b) | 0;
-    d = (turn((d + (c ^ (a & (b ^ c))) + m[i + 1]! + t[i + 1]!) | 0, 12) + a) | 0;
-    c = (turn((c + (b ^ (d & (a ^ b))) + m[i + 2]! + t[i + 2]!) | 0, 17) + d) | 0;
-    b = (turn((b + (a ^ (c & (d ^ a))) + m[i + 3]! + t[i + 3]!) | 0, 22) + c) | 0;
+    a = (rotateLeft((a + (d ^ (b & (c ^ d))) + m[i]! + t[i]!) | 0, 7) + b) | 0;
+    d = (rotateLeft((d + (c ^ (a & (b ^ c))) + m[i + 1]! + t[i + 1]!) | 0, 12) + a) | 0;
+    c = (rotateLeft((c + (b ^ (d & (a ^ b))) + m[i + 2]! + t[i + 2]!) | 0, 17) + d) | 0;
+    b = (rotateLeft((b + (a ^ (c & (d ^ a))) + m[i + 3]! + t[i + 3]!) | 0, 22) + c) | 0;
   }
   for (let i = 16; i < 32; i += 4) {
-    a = (turn((a + (c ^ (d & (b ^ c))) + m[(5 * i + 1) & 15]! + t[i]!) | 0, 5) + b) | 0;
-    d = (turn((d + (b ^ (c & (a ^ b))) + m[(5 * i + 6) & 15]! + t[i + 1]!) | 0, 9) + a) | 0;
-    c = (turn((c + (a ^ (b & (d ^ a))) + m[(5 * i + 11) & 15]! + t[i + 2]!) | 0, 14) + d) | 0;
-    b = (turn((b + (d ^ (a & (c ^ d))) + m[(5 * i) & 15]! + t[i + 3]!) | 0, 20) + c) | 0;
+    a = (rotateLeft((a + (c ^ (d & (b ^ c))) + m[(5 * i + 1) & 15]! + t[i]!) | 0, 5) + b) | 0;
+    d = (rotateLeft((d + (b ^ (c & (a ^ b))) + m[(5 * i + 6) & 15]! + t[i + 1]!) | 0, 9) + a) | 0;
+    c = (rotateLeft((c + (a ^ (b & (d ^ a))) + m[(5 * i + 11) & 15]! + t[i + 2]!) | 0, 14) + d) | 0;
+    b = (rotateLeft((b + (d ^ (a & (c ^ d))) + m[(5 * i) & 15]! + t[i + 3]!) | 0, 20) + c) | 0;
   }
   for (let i = 32; i < 48; i += 4) {
-    a = (turn((a + (b ^ c ^ d) + m[(3 * i + 5) & 15]! + t[i]!) | 0, 4) + b) | 0;
-    d = (turn((d + (a ^ b ^ c) + m[(3 * i + 8) & 15]! + t[i + 1]!) | 0, 11) + a) | 0;
-    c = (turn((c + (d ^ a ^ b) + m[(3 * i + 11) & 15]! + t[i + 2]!) | 0, 16) + d) | 0;
-    b = (turn((b + (c ^ d ^ a) + m[(3 * i + 14) & 15]! + t[i + 3]!) | 0, 23) + c) | 0;
+    a = (rotateLeft((a + (b ^ c ^ d) + m[(3 * i + 5) & 15]! + t[i]!) | 0, 4) + b) | 0;
+    d = (rotateLeft((d + (a ^ b ^ c) + m[(3 * i + 8) & 15]! + t[i + 1]!) | 0, 11) + a) | 0;
+    c = (rotateLeft((c + (d ^ a ^ b) + m[(3 * i + 11) & 15]! + t[i + 2]!) | 0, 16) + d) | 0;
+    b = (rotateLeft((b + (c ^ d ^ a) + m[(3 * i + 14) & 15]! + t[i + 3]!) | 0, 23) + c) | 0;
   }
   for (let i = 48; i < 64; i += 4) {
-    a = (turn((a + (c ^ (b | ~d)) + m[(7 * i) & 15]! + t[i]!) | 0, 6) + b) | 0;
-    d = (turn((d + (b ^ (a | ~c)) + m[(7 * i + 7) & 15]! + t[i + 1]!) | 0, 10) + a) | 0;
-    c = (turn((c + (a ^ (d | ~b)) + m[(7 * i + 14) & 15]! + t[i + 2]!) | 0, 15) + d) | 0;
-    b = (turn((b + (d ^ (c | ~a)) + m[(7 * i + 5) & 15]! + t[i + 3]!) | 0, 21) + c) | 0;
+    a = (rotateLeft((a + (c ^ (b | ~d)) + m[(7 * i) & 15]! + t[i]!) | 0, 6) + b) | 0;
+    d = (rotateLeft((d + (b ^ (a | ~c)) + m[(7 * i + 7) & 15]! + t[i + 1]!) | 0, 10) + a) | 0;
+    c = (rotateLeft((c + (a ^ (d | ~b)) + m[(7 * i + 14) & 15]! + t[i + 2]!) | 0, 15) + d) | 0;
+    b = (rotateLeft((b + (d ^ (c | ~a)) + m[(7 * i + 5) & 15]! + t[i + 3]!) | 0, 21) + c) | 0;
   }
   hash[0] = hash[0]! + a;
   hash[1] = hash[1]! + b;

@@ -10,7 +10,6 @@ import {
   lastOffsetAt,
   recordCountAt,
 } from '../../protocol/batch/batch.ts';
-import { OffsetBits } from './offset-bits.ts';
 import { OffsetMap } from './offset-map.ts';
 import { RecordSpans } from './record-spans.ts';
 
@@ -28,7 +27,7 @@ export interface LatestRecordsOptions {
 }
 
 /** The verdict on a whole batch that the first pass allows. */
-export type Knowledge = 'stays' | 'goes' | 'unknown';
+export type BatchVerdict = 'retain' | 'remove' | 'unknown';
 
 export class LatestRecords {
   /** The last offset that the first pass has covered. */
@@ -79,13 +78,13 @@ export class LatestRecords {
   /**
    * Reports whether the batch is entirely retained or entirely removed, if that is known without reading its records.
    */
-  knows(batch: Uint8Array, at: number): Knowledge {
+  verdictFor(batch: Uint8Array, at: number): BatchVerdict {
     const first = baseOffsetAt(batch, at);
     const last = lastOffsetAt(batch, at);
     if (last > this.latestOffset || !this.#superseded.covers(first, last)) return 'unknown';
     const gone = this.#superseded.count(first, last);
-    if (gone === recordCountAt(batch, at)) return 'goes';
-    return gone === 0 && !this.#withTombstone.has(first) ? 'stays' : 'unknown';
+    if (gone === recordCountAt(batch, at)) return 'remove';
+    return gone === 0 && !this.#withTombstone.has(first) ? 'retain' : 'unknown';
   }
 
   /** Reports whether no later record has the same key. `length` is -1 for a record without a key. */
@@ -103,4 +102,55 @@ export class LatestRecords {
   #supersede(offset: number): void {
     if (offset >= 0) this.#superseded.set(offset);
   }
+}
+
+/** A bit set over a range of offsets. */
+class OffsetBits {
+  readonly firstOffset: number;
+  readonly #endOffset: number;
+  readonly #words: Int32Array;
+
+  constructor(firstOffset: number, length: number) {
+    this.firstOffset = firstOffset;
+    this.#endOffset = firstOffset + length;
+    this.#words = new Int32Array(Math.ceil(length / 32));
+  }
+
+  covers(first: number, last: number): boolean {
+    return first >= this.firstOffset && last < this.#endOffset;
+  }
+
+  /** Offsets outside the range are ignored. */
+  set(offset: number): void {
+    if (!this.covers(offset, offset)) return;
+    const bit = offset - this.firstOffset;
+    const word = Math.floor(bit / 32);
+    this.#words[word] = this.#words[word]! | (1 << (bit & 31));
+  }
+
+  has(offset: number): boolean {
+    const bit = offset - this.firstOffset;
+    return (this.#words[Math.floor(bit / 32)]! & (1 << (bit & 31))) !== 0;
+  }
+
+  /** Returns the number of set bits in [first, last]. */
+  count(first: number, last: number): number {
+    let count = 0;
+    for (let offset = first; offset <= last; offset++) {
+      const bit = offset - this.firstOffset;
+      const word = this.#words[Math.floor(bit / 32)]!;
+      // Count whole words at once.
+      if ((bit & 31) === 0 && last - offset >= 31) {
+        count += ones(word);
+        offset += 31;
+      } else count += (word >>> (bit & 31)) & 1;
+    }
+    return count;
+  }
+}
+
+function ones(word: number): number {
+  let sum = word - ((word >>> 1) & 0x55555555);
+  sum = (sum & 0x33333333) + ((sum >>> 2) & 0x33333333);
+  return Math.imul((sum + (sum >>> 4)) & 0x0f0f0f0f, 0x01010101) >>> 24;
 }

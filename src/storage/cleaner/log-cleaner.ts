@@ -7,19 +7,18 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from '../../base/logger.ts';
-import type { Clock, Files, Timers } from '../../runtime/runtime.ts';
+import type { Clock, Files, Runtime, Timers } from '../../runtime/runtime.ts';
 import { isDiskError, isOutOfSpace } from '../log/log-context.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
 import { syncDirectory } from '../sync-directory.ts';
+import { buildCleanerJob } from './build-job.ts';
 import { type CleanableRange, cleanableRange } from './cleanable.ts';
 import { removeAllCleaned } from './cleaned-files.ts';
 import { type CleanedSegment, type CleanerStats, CleaningAborted } from './cleaner-job.ts';
 import type { CleanerSettings } from './cleaner-settings.ts';
-import type { CleanerThread } from './cleaner-thread.ts';
+import { type CleanerThread, WorkerCleanerThread } from './cleaner-thread.ts';
 import { firstTimestampMs } from './first-timestamp.ts';
-import { jobOf } from './job-of.ts';
-import { statsText } from './stats-text.ts';
 
 export interface LogCleanerOptions {
   readonly files: Files;
@@ -195,7 +194,7 @@ export class LogCleaner {
       if (range === null) continue;
       this.dirtiestRatio = Math.max(this.dirtiestRatio, range.dirtyRatio);
       this.maxOverdueMs = Math.max(this.maxOverdueMs, range.overdueMs);
-      if (range.isWorthIt && range.dirtyRatio > (filthiest?.range.dirtyRatio ?? 0)) filthiest = { log, range };
+      if (range.isDue && range.dirtyRatio > (filthiest?.range.dirtyRatio ?? 0)) filthiest = { log, range };
     }
     return filthiest;
   }
@@ -204,8 +203,8 @@ export class LogCleaner {
   #rangeOf(log: UnifiedLog, nowMs: number): CleanableRange | null {
     try {
       const range = cleanableRange(log, { nowMs, lastStableOffset: log.lastStableOffset, firstTimestampMs });
-      if (range.doubt !== null) this.#logger.warn(range.doubt);
-      if (range.doubt !== null) log.cleaning.checkpoint = range.firstDirtyOffset;
+      if (range.warning !== null) this.#logger.warn(range.warning);
+      if (range.warning !== null) log.cleaning.checkpoint = range.firstDirtyOffset;
       return range;
     } catch (error) {
       this.#failed(log, error);
@@ -227,7 +226,7 @@ export class LogCleaner {
     const { truncations } = log.cleaning;
     const segments = log.segments.filter(({ baseOffset }) => baseOffset < range.firstUncleanableOffset);
     this.#logger.info(`${nameOf(lane)}: Beginning cleaning of log ${log.name}`);
-    const job = jobOf(log, { range, segments, settings: this.#settings, nowMs: this.#options.clock.nowMs() });
+    const job = buildCleanerJob(log, { range, segments, settings: this.#settings, nowMs: this.#options.clock.nowMs() });
     const isUnchanged = () => log.cleaning.truncations === truncations && this.#lanes.includes(lane);
     const stats = await thread
       .clean(job, async (cleaned) => isUnchanged() && (await this.#replace(log, segments, cleaned)))
@@ -258,7 +257,7 @@ export class LogCleaner {
     if (error instanceof CleaningAborted || !this.#isServed(log)) return;
     const text = `Failed to clean up log for ${log.name} in dir ${log.directory}`;
     if (isOutOfSpace(error)) {
-      this.#logger.error(`${text}: there is no space; it is tried again`, error);
+      this.#logger.error(`${text}: the disk is full; will retry`, error);
       this.#postponed.set(log, this.#options.clock.monotonicMs() + this.#settings.backoffMs);
     } else if (isDiskError(error)) this.#options.onDirectoryFailure(log.directory, `${text} due to IOException`, error);
     else {
@@ -282,4 +281,51 @@ export class LogCleaner {
 
 function nameOf({ id }: Lane): string {
   return `[kafka-log-cleaner-thread-${id}]`;
+}
+
+const MEGABYTE = 1024 * 1024;
+
+/** Formats the statistics that Kafka logs after a cleaning. */
+function statsText(name: string, from: number, stats: CleanerStats): string {
+  const { bytesRead, bytesWritten, recordsRead, recordsWritten, seconds, mapSeconds } = stats;
+  const cleanSeconds = seconds - mapSeconds;
+  const share = (part: number) => fixed((100 * part) / seconds);
+  return [
+    `\n\tLog cleaner cleaned log ${name} (dirty section = [${from}, ${stats.endOffset}])`,
+    `\t${mb(bytesRead)} MB of log processed in ${fixed(seconds)} seconds (${mb(bytesRead / seconds)} MB/sec).`,
+    `\tIndexed ${mb(stats.mapBytesRead)} MB in ${fixed(mapSeconds)} seconds (${mb(stats.mapBytesRead / mapSeconds)} Mb/sec, ${share(mapSeconds)}% of total time)`,
+    `\tBuffer utilization: ${fixed(100 * stats.mapUtilization)}%`,
+    `\tCleaned ${mb(bytesRead)} MB in ${fixed(cleanSeconds)} seconds (${mb(bytesRead / cleanSeconds)} Mb/sec, ${share(cleanSeconds)}% of total time)`,
+    `\tStart size: ${mb(bytesRead)} MB (${count(recordsRead)} messages)`,
+    `\tEnd size: ${mb(bytesWritten)} MB (${count(recordsWritten)} messages)`,
+    `\t${reduction(bytesRead, bytesWritten)}% size reduction (${reduction(recordsRead, recordsWritten)}% fewer messages)\n`,
+  ].join('\n');
+}
+
+function reduction(before: number, after: number): string {
+  return fixed(100 * (1 - after / before));
+}
+
+function mb(bytes: number): string {
+  return count(bytes / MEGABYTE, 1);
+}
+
+function fixed(value: number): string {
+  return Number.isFinite(value) ? value.toFixed(1) : '0.0';
+}
+
+function count(value: number, digits = 0): string {
+  if (!Number.isFinite(value)) return '0';
+  return value.toLocaleString('en-US', { minimumFractionDigits: digits, maximumFractionDigits: digits });
+}
+
+type CleanerRuntime = Pick<Runtime, 'files' | 'clock' | 'timers' | 'startThread'>;
+
+/** Starts a worker thread for the cleaner if the runtime supports threads. */
+export async function startCleanerThread(runtime: CleanerRuntime): Promise<CleanerThread> {
+  if (runtime.startThread === undefined) {
+    const { MainThreadCleaner } = await import('./main-thread-cleaner.ts');
+    return new MainThreadCleaner(runtime);
+  }
+  return new WorkerCleanerThread(await runtime.startThread('storage/cleaner/cleaner-worker'));
 }

@@ -16,7 +16,7 @@ const OFFSET_AT = 2;
 const GROWTH = 8;
 /** After three resizes, the table uses the whole budget except for the size of the previous table. */
 const FIRST_SHARE = GROWTH ** -3;
-const FEWEST_SLOTS = 4;
+const MIN_SLOTS = 4;
 const WORD_RANGE = 2 ** 32;
 
 export class OffsetMap {
@@ -70,7 +70,7 @@ export class OffsetMap {
   }
 
   #allocate(bytes: number): void {
-    this.#slots = Math.max(FEWEST_SLOTS, Math.floor(bytes / ENTRY_BYTES));
+    this.#slots = Math.max(MIN_SLOTS, Math.floor(bytes / ENTRY_BYTES));
     this.#limit = Math.max(1, Math.min(this.#slots - 1, Math.floor(this.#slots * this.#loadFactor)));
     const memory = new ArrayBuffer(this.#slots * ENTRY_BYTES);
     this.#words = new Int32Array(memory);

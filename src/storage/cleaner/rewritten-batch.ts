@@ -28,7 +28,7 @@ import { RecordSpans } from './record-spans.ts';
 
 const FIRST_BYTES = 1 << 16;
 /** Rebasing a record's timestamp grows the delta by at most nine bytes, and the record length by at most four. */
-const MOST_GROWTH = 13;
+const MAX_GROWTH_BYTES = 13;
 
 export class RewrittenBatch {
   bytes: Buffer = Buffer.allocUnsafeSlow(FIRST_BYTES);
@@ -65,7 +65,7 @@ export class RewrittenBatch {
     const from = this.bytes;
     const end = this.size;
     const base = baseTimestampAt(from, 0);
-    this.bytes = Buffer.allocUnsafeSlow(end + this.count * MOST_GROWTH);
+    this.bytes = Buffer.allocUnsafeSlow(end + this.count * MAX_GROWTH_BYTES);
     from.copy(this.bytes, 0, 0, BATCH_HEADER_BYTES);
     const appendTime = isLogAppendTimeAt(from, 0) ? maxTimestampAt(from, 0) : null;
     const record = this.#record;

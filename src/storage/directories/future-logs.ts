@@ -11,7 +11,7 @@ import type { LogDirectory } from './log-directory.ts';
 import type { LogRemoval } from './log-removal.ts';
 
 /** The LogManager operations on current logs and failed directories that FutureLogs needs. */
-export interface PresentLogs {
+export interface CurrentLogs {
   readonly directories: readonly LogDirectory[];
   deleteLog(log: UnifiedLog): void;
   takeLog(log: UnifiedLog): void;
@@ -19,15 +19,15 @@ export interface PresentLogs {
 }
 
 export class FutureLogs {
-  readonly #present: PresentLogs;
+  readonly #current: CurrentLogs;
   readonly #removal: LogRemoval;
   /** The future logs by partition name. */
   readonly #logs = new Map<string, UnifiedLog>();
   /** The target directories of moves that were interrupted by a shutdown. */
   readonly #interrupted = new Map<string, string>();
 
-  constructor(present: PresentLogs, removal: LogRemoval) {
-    this.#present = present;
+  constructor(current: CurrentLogs, removal: LogRemoval) {
+    this.#current = current;
     this.#removal = removal;
   }
 
@@ -66,7 +66,7 @@ export class FutureLogs {
     try {
       this.#removal.discard(directory, future.path, future);
     } catch (error) {
-      this.#present.failDirectory(directory.path, `Error while renaming ${future.path}`, error);
+      this.#current.failDirectory(directory.path, `Error while renaming ${future.path}`, error);
     }
   }
 
@@ -86,7 +86,7 @@ export class FutureLogs {
    */
   promote(log: UnifiedLog, future: UnifiedLog): boolean {
     const directory = this.#directoryOf(future);
-    const source = this.#present.directories.find(({ logs }) => logs.has(log));
+    const source = this.#current.directories.find(({ logs }) => logs.has(log));
     if (directory === undefined || source === undefined) return false;
     const { path } = log;
     const isRenamed = this.#rename(source, log, this.#removal.markedPath(source, log, 'delete'));
@@ -95,9 +95,9 @@ export class FutureLogs {
       if (isRenamed) this.#rename(source, log, path);
       return false;
     }
-    this.#present.deleteLog(log);
+    this.#current.deleteLog(log);
     future.cleaning.takeOver(log.cleaning);
-    this.#present.takeLog(future);
+    this.#current.takeLog(future);
     return true;
   }
 
@@ -115,13 +115,13 @@ export class FutureLogs {
       log.rename(path);
       return true;
     } catch (error) {
-      this.#present.failDirectory(directory.path, `Error while renaming ${log.path}`, error);
+      this.#current.failDirectory(directory.path, `Error while renaming ${log.path}`, error);
       return false;
     }
   }
 
   #directoryOf(future: UnifiedLog): LogDirectory | undefined {
     if (this.#logs.get(future.name) !== future) return undefined;
-    return this.#present.directories.find((directory) => directory.logs.has(future));
+    return this.#current.directories.find((directory) => directory.logs.has(future));
   }
 }

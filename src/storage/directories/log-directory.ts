@@ -66,7 +66,7 @@ export class LogDirectory {
   /** The reason why the directory is offline; null while it is online. */
   failure: string | null = null;
   /** The number of appends rejected because the disk was full. */
-  fullDiskRefusals = 0;
+  fullDiskRejections = 0;
   cleanShutdown: CleanShutdown | null = null;
   /** Whether every aborted transaction in the logs is recorded in a transaction index. */
   hasTransactionIndexes = false;
@@ -96,12 +96,12 @@ export class LogDirectory {
   /**
    * The reason why the next start-up, by kts or by Kafka, must recover this directory, or undefined if there is none.
    */
-  get doubt(): string | undefined {
+  get recoveryReason(): string | undefined {
     // A log with a failed assertion was closed without writing its final index entries or its producer snapshot.
     const open = [...this.logs].find((log) => log.gapAt !== null || log.health.failure !== null);
     if (open !== undefined) return `${open.path} may lack records`;
     const unopened = [...this.unopened.values()].find((log) => log.needsRecovery);
-    return unopened && `${unopened.path} could not be opened, and has to be repaired or moved away`;
+    return unopened && `${unopened.path} could not be opened and must be repaired or moved away`;
   }
 
   get offline(): boolean {
@@ -120,7 +120,7 @@ export class LogDirectory {
       throw new KtsError(
         `Failed to acquire lock on file .lock in ${this.path}. A Kafka instance in another process or thread is using this directory.`,
         {
-          hint: 'kts jps lists the nodes that run. Another one needs directories of its own: log.dirs, or --data-dir.',
+          hint: 'Run kts jps to list the running nodes. Each node needs its own directories; set log.dirs or --data-dir.',
         },
       );
     }

@@ -15,8 +15,7 @@ import { overridesText } from '../../config/topic-config.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { DEFAULT_CLEANER_SETTINGS } from '../cleaner/cleaner-settings.ts';
-import { LogCleaner } from '../cleaner/log-cleaner.ts';
-import { startCleanerThread } from '../cleaner/start-cleaner-thread.ts';
+import { LogCleaner, startCleanerThread } from '../cleaner/log-cleaner.ts';
 import { partitionDirectory } from '../file-names.ts';
 import { FilePool } from '../file-pool.ts';
 import type { LogConfig } from '../log/log-config.ts';
@@ -59,7 +58,7 @@ export interface LogRequest {
 const DAY_MS = 24 * 60 * 60 * 1000;
 /** Background work over all logs yields to the event loop after this time. */
 const MAX_TURN_MS = 5;
-const CLOSING_AT_ONCE = 16;
+const CLOSE_CONCURRENCY = 16;
 
 export class LogManager {
   readonly directories: readonly LogDirectory[];
@@ -77,7 +76,7 @@ export class LogManager {
   /**
    * Logs that have the same name as a log of a different topic. Only the metadata can tell which of the two is stray.
    */
-  readonly #twins: UnifiedLog[] = [];
+  readonly #duplicates: UnifiedLog[] = [];
   /**
    * Partitions whose directory is offline or whose log could not be opened, with the reason and the topic id if it is
    * known.
@@ -166,10 +165,10 @@ export class LogManager {
     // Clear the old entry first: creating the log may fail on a full disk now and succeed later.
     if (this.#unusable.delete(name)) {
       for (const { unopened } of this.directories) unopened.delete(name);
-      void this.#forget();
+      void this.#rewriteCheckpoints();
     }
     if (this.#closing) {
-      const text = `The log for partition ${name} comes too late: logs are closed`;
+      const text = `The log for partition ${name} cannot be created: the logs are closed`;
       throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, text);
     }
     const directory = chooseDirectory(this.directories, name, request.directoryId, this.#options.files);
@@ -220,7 +219,7 @@ export class LogManager {
 
   /** Marks the logs that `isAssigned` rejects as stray, and returns their number. Called once the metadata is known. */
   renameStrays(isAssigned: (log: UnifiedLog) => boolean): number {
-    const all = [...this.#logs.values(), ...this.#twins.splice(0)];
+    const all = [...this.#logs.values(), ...this.#duplicates.splice(0)];
     const strays = all.filter((log) => !isAssigned(log));
     for (const log of strays) {
       this.#logs.set(log.name, log);
@@ -238,7 +237,7 @@ export class LogManager {
     await this.#eachDirectory(async (directory) => {
       if (!directory.hasTransactionIndexes && hasTransactions && directory.logs.size > 0) {
         this.#logger.info(
-          `Looking for aborted transactions in ${directory.path}, once: an earlier version wrote no index`,
+          `Scanning ${directory.path} once for aborted transactions, because an earlier version wrote no index`,
         );
         for (const log of [...directory.logs]) await indexWholeLog(directory.context as LogContext, log);
       }
@@ -334,9 +333,9 @@ export class LogManager {
       await directory.writeOffsetCheckpoints();
       await directory.writeHighWatermarks();
       if (directory.offline) return;
-      const { doubt } = directory;
-      if (doubt !== undefined) {
-        this.#logger.warn(`${doubt}: the next start recovers ${directory.path} again`);
+      const { recoveryReason } = directory;
+      if (recoveryReason !== undefined) {
+        this.#logger.warn(`${recoveryReason}: the next start recovers ${directory.path} again`);
         return;
       }
       this.#logger.debug(`Writing clean shutdown marker for ${directory.path}`);
@@ -386,7 +385,7 @@ export class LogManager {
       },
       recoveredDirectory: `${directory.path}.recovered`,
       onFullDisk: () => {
-        directory.fullDiskRefusals++;
+        directory.fullDiskRejections++;
       },
       onStorageFailure: (message, cause) => this.failDirectory(directory.path, message, cause),
       onBug: this.#options.onBug,
@@ -408,7 +407,7 @@ export class LogManager {
       }
     }
     // An operator may have removed a log while the node was down.
-    if (this.directories.some(({ hasCheckpoints }) => hasCheckpoints)) await this.#forget();
+    if (this.directories.some(({ hasCheckpoints }) => hasCheckpoints)) await this.#rewriteCheckpoints();
     if (this.liveDirectories.length === 0) {
       throw new KtsError(
         `Shutdown broker because none of the specified log dirs from ${this.#paths()} can be created or validated`,
@@ -429,7 +428,7 @@ export class LogManager {
       loaded: (name) => this.#logs.get(name),
       onNeverUsed: (found) => this.#discard(found),
       onLog: (log) => this.#add(directory, log),
-      onTwin: (log) => void this.#twins.push(log),
+      onDuplicate: (log) => void this.#duplicates.push(log),
       onBroken: (name, reason) => this.#unusable.set(name, { reason, topicId: null }),
       onStray: (log) => this.#renameToStray(log),
       onReplaced: (log) => this.deleteLog(log),
@@ -488,7 +487,7 @@ export class LogManager {
       log.abandon();
       log.rename(path);
       // During loading, the checkpoint files still list logs that are not open yet, so they must not be rewritten.
-      if (this.#isLoaded) void this.#forget();
+      if (this.#isLoaded) void this.#rewriteCheckpoints();
       return path;
     } catch (error) {
       const text = `Error while renaming dir for ${basename(log.path)} in log dir ${directory.path}`;
@@ -502,7 +501,7 @@ export class LogManager {
    * log with the same name, which would lose everything below the old log start offset. That log may be in any
    * directory.
    */
-  async #forget(): Promise<void> {
+  async #rewriteCheckpoints(): Promise<void> {
     await this.#eachDirectory(async (directory) => {
       await directory.writeOffsetCheckpoints();
       await directory.writeHighWatermarks();
@@ -529,7 +528,7 @@ export class LogManager {
         this.#logger.error(`Background work on ${log.name} failed`, error);
       }
       if (clock.monotonicMs() - turnStarted < MAX_TURN_MS) continue;
-      await new Promise<void>((go) => timers.soon(go));
+      await new Promise<void>((resolve) => timers.soon(resolve));
       turnStarted = clock.monotonicMs();
     }
   }
@@ -567,6 +566,6 @@ async function closeAll(logs: UnifiedLog[]): Promise<void> {
       await log.close().catch((error: unknown) => errors.push(error));
     }
   };
-  await Promise.all(Array.from({ length: CLOSING_AT_ONCE }, closer));
+  await Promise.all(Array.from({ length: CLOSE_CONCURRENCY }, closer));
   if (errors.length > 0) throw errors[0];
 }

@@ -19,10 +19,10 @@ export function chooseDirectory(
   files: Files,
 ): LogDirectory {
   const live = directories.filter((directory) => !directory.offline);
-  checkMayLieOffline(directories, live, name, id);
+  checkNotInOfflineDirectory(directories, live, name, id);
   if (live.length > 1) {
-    const begun = live.find((directory) => files.statSync(join(directory.path, name)) !== null);
-    if (begun !== undefined) return begun;
+    const existing = live.find((directory) => files.statSync(join(directory.path, name)) !== null);
+    if (existing !== undefined) return existing;
   }
   const wanted = live.find((directory) => directory.id === id && id !== ZERO_UUID);
   if (wanted !== undefined) return wanted;
@@ -33,7 +33,7 @@ export function chooseDirectory(
 }
 
 /** A replica whose assigned directory is offline may have its records there, so it must not be recreated elsewhere. */
-function checkMayLieOffline(
+function checkNotInOfflineDirectory(
   directories: readonly LogDirectory[],
   live: readonly LogDirectory[],
   name: string,
@@ -43,6 +43,6 @@ function checkMayLieOffline(
   if (live.some((directory) => directory.id === id)) return;
   throw new KafkaError(
     ErrorCode.KAFKA_STORAGE_ERROR,
-    `No log is created for ${name}: there are offline log directories, and its log may exist there (directory id ${id})`,
+    `Cannot create the log for ${name}: there are offline log directories, and its log may exist there (directory id ${id})`,
   );
 }

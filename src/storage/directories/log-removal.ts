@@ -50,7 +50,7 @@ export class LogRemoval {
       if (stored === null || stored === of.topicId) continue;
       const aside = this.markedPath(directory, of, 'stray');
       this.#files.renameSync(path, aside);
-      this.#logger.warn(`${path} belongs to another topic of this name and is renamed to ${aside}`);
+      this.#logger.warn(`${path} belongs to a different topic with the same name and is renamed to ${aside}`);
       return true;
     }
     return false;
@@ -67,8 +67,8 @@ export class LogRemoval {
 
   /** Renames the partition directory at `path` immediately, so that its name can be reused, and deletes it later. */
   discard(directory: LogDirectory, path: string, of: NamedPartition): void {
-    const doomed = this.markedPath(directory, of, 'delete');
-    this.#files.renameSync(path, doomed);
-    this.removeLater(doomed, 0);
+    const deleted = this.markedPath(directory, of, 'delete');
+    this.#files.renameSync(path, deleted);
+    this.removeLater(deleted, 0);
   }
 }

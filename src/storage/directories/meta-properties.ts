@@ -51,7 +51,7 @@ export function parseMetaProperties(text: string, path: string): MetaProperties 
   const broken = (why: string) =>
     new KtsError(`${path} is not usable: ${why}`, { hint: 'Restore the file, or format the directory again.' });
   const version = values.get('version');
-  if (version === '0') throw broken('it has version 0, that of a ZooKeeper cluster');
+  if (version === '0') throw broken('it has version 0, which belongs to a ZooKeeper cluster');
   if (version !== '1') throw broken(version === undefined ? 'version is missing' : `version is '${version}', not 1`);
   const clusterId = values.get('cluster.id');
   if (clusterId === undefined || clusterId === '') throw broken('cluster.id is missing');

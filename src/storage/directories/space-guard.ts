@@ -16,15 +16,15 @@ export const RESERVED_BYTES = 4 * 1024 * 1024;
 /**
  * The maximum number of bytes appended between two free space checks, because other processes may also fill the disk.
  */
-const MAX_UNASKED_BYTES = 64 * 1024 * 1024;
+const MAX_UNCHECKED_BYTES = 64 * 1024 * 1024;
 
 export class SpaceGuard {
   readonly #files: Pick<Files, 'freeBytesSync'>;
   readonly #directory: string;
   readonly #logger: Logger;
   /** How many bytes may still be appended before the free space is read again. */
-  #unaskedBytes = 0;
-  #refusing = false;
+  #uncheckedBytes = 0;
+  #isRejecting = false;
 
   constructor(files: Pick<Files, 'freeBytesSync'>, directory: string, logger: Logger) {
     this.#files = files;
@@ -34,22 +34,23 @@ export class SpaceGuard {
 
   /** Throws KAFKA_STORAGE_ERROR if appending `bytes` would use up part of the reserve. */
   admit(bytes: number): void {
-    if (bytes > this.#unaskedBytes) this.#ask(bytes);
-    this.#unaskedBytes -= bytes;
+    if (bytes > this.#uncheckedBytes) this.#checkFreeSpace(bytes);
+    this.#uncheckedBytes -= bytes;
   }
 
-  #ask(bytes: number): void {
+  #checkFreeSpace(bytes: number): void {
     const left = this.#usableBytes() - RESERVED_BYTES;
     if (left >= bytes) {
-      if (this.#refusing) this.#logger.info(`There is space again in ${this.#directory}: records are accepted again`);
-      this.#refusing = false;
-      this.#unaskedBytes = Math.min(MAX_UNASKED_BYTES, Math.max(bytes, Math.floor(left / 2)));
+      if (this.#isRejecting)
+        this.#logger.info(`Disk space is available again in ${this.#directory}; accepting records`);
+      this.#isRejecting = false;
+      this.#uncheckedBytes = Math.min(MAX_UNCHECKED_BYTES, Math.max(bytes, Math.floor(left / 2)));
       return;
     }
-    this.#unaskedBytes = 0;
-    const text = `The disk of log directory ${this.#directory} is full: less than ${RESERVED_BYTES} bytes are left, which are kept for metadata`;
-    if (!this.#refusing) this.#logger.error(`${text}; records are refused until there is more`);
-    this.#refusing = true;
+    this.#uncheckedBytes = 0;
+    const text = `The disk of log directory ${this.#directory} is full: less than ${RESERVED_BYTES} bytes are left, which are reserved for metadata`;
+    if (!this.#isRejecting) this.#logger.error(`${text}; records are rejected until space is freed`);
+    this.#isRejecting = true;
     throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, text);
   }
 

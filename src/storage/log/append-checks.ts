@@ -24,7 +24,7 @@ export function checkBatchSizes(bytes: Buffer, config: LogConfig, name: string):
   }
   for (let at = 0; at < bytes.length; ) {
     const size = wholeBatchSize(bytes, at, bytes.length);
-    if (size <= 0) throw impossibleSize(name);
+    if (size <= 0) throw invalidSizeError(name);
     if (size > config.maxMessageBytes) {
       throw new KafkaError(
         ErrorCode.MESSAGE_TOO_LARGE,
@@ -36,7 +36,7 @@ export function checkBatchSizes(bytes: Buffer, config: LogConfig, name: string):
 }
 
 /** Assigns offsets starting at `baseOffset`, and the leader epoch, to the batches. Returns the next offset. */
-export function numberBatches(bytes: Buffer, baseOffset: number, leaderEpoch: number): number {
+export function assignOffsets(bytes: Buffer, baseOffset: number, leaderEpoch: number): number {
   let next = baseOffset;
   for (let at = 0; at < bytes.length; at += batchSizeAt(bytes, at)) {
     patchBaseOffset(bytes, at, next);
@@ -50,13 +50,13 @@ export function numberBatches(bytes: Buffer, baseOffset: number, leaderEpoch: nu
  * Checks batches whose offsets a leader has assigned. Returns the end position of the complete batches, and the next
  * offset.
  */
-export function numberedBatches(bytes: Buffer, logEndOffset: number, name: string): { next: number; end: number } {
+export function checkAssignedOffsets(bytes: Buffer, logEndOffset: number, name: string): { next: number; end: number } {
   let next = logEndOffset;
   let end = 0;
   while (end < bytes.length) {
     const size = wholeBatchSize(bytes, end, bytes.length);
     if (size === 0) break;
-    if (size < 0) throw impossibleSize(name);
+    if (size < 0) throw invalidSizeError(name);
     if (baseOffsetAt(bytes, end) < next) {
       const text = `Unexpected offset ${baseOffsetAt(bytes, end)} in append to ${name}, whose next offset is ${next}`;
       throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, text);
@@ -74,6 +74,6 @@ export function latestTimestamp(bytes: Buffer): number {
   return latest;
 }
 
-function impossibleSize(name: string): KafkaError {
-  return new KafkaError(ErrorCode.CORRUPT_MESSAGE, `A batch for ${name} has an impossible size`);
+function invalidSizeError(name: string): KafkaError {
+  return new KafkaError(ErrorCode.CORRUPT_MESSAGE, `A batch for ${name} has an invalid size`);
 }

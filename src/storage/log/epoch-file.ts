@@ -38,9 +38,9 @@ export class EpochFile {
     } catch (error) {
       this.#epochs.dirty = true;
       // If the directory was renamed during the write, the error is not a disk failure.
-      const present = this.#directory();
-      if (present === directory) throw error;
-      if (present !== null) await this.#writeNow();
+      const current = this.#directory();
+      if (current === directory) throw error;
+      if (current !== null) await this.#writeNow();
     }
   }
 }

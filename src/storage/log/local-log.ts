@@ -10,12 +10,19 @@ import { dirname, join } from 'node:path';
 import { baseOffsetAt } from '../../protocol/batch/batch.ts';
 import type { CleanedSegment } from '../cleaner/cleaner-job.ts';
 import type { LogCleaning } from '../cleaner/log-cleaning.ts';
-import { swapSegments } from '../cleaner/segment-swap.ts';
-import { PARTITION_METADATA } from '../file-names.ts';
-import { createSegment, type LoadedLog, type SegmentScope } from '../recovery/log-loader.ts';
+import {
+  CLEANED_SUFFIX,
+  INDEX_SUFFIX,
+  LOG_SUFFIX,
+  PARTITION_METADATA,
+  SWAP_SUFFIX,
+  TIME_INDEX_SUFFIX,
+  TXN_INDEX_SUFFIX,
+} from '../file-names.ts';
+import { createSegment, type LoadedLog, newSegment, type SegmentScope } from '../recovery/log-loader.ts';
 import type { LogSegment, RollLimits } from '../segment/log-segment.ts';
 import { floorSegment, type ReadOptions, sliceSegments } from '../segment/segment-read.ts';
-import { discardSegmentLater, discardTail } from '../segment/segment-removal.ts';
+import { discardSegmentLater, discardTail, REPLACED_SUFFIXES } from '../segment/segment-removal.ts';
 import { syncDirectory, syncFile } from '../sync-directory.ts';
 import type { FetchSlice } from './fetch-slice.ts';
 import type { LogConfig } from './log-config.ts';
@@ -108,9 +115,9 @@ export class LocalLog {
     const baseOffset = baseOffsetAt(parts[0] as Buffer, 0);
     this.#health.assert(
       baseOffset >= this.#logEndOffset && nextOffset > baseOffset,
-      'appended offsets lie behind the log end offset',
+      'appended offsets are not below the log end offset',
     );
-    this.#health.assert(baseOffset >= this.#active.baseOffset, 'a segment holds no offset below its own');
+    this.#health.assert(baseOffset >= this.#active.baseOffset, 'a segment holds no offset below its base offset');
     this.#active.append(parts, this.config.indexIntervalBytes);
     this.#hasChanged = true;
     this.#logEndOffset = nextOffset;
@@ -127,7 +134,7 @@ export class LocalLog {
 
   /** Starts a new active segment. The previous one must have been sealed. */
   startSegment(baseOffset: number): void {
-    this.#health.assert(baseOffset >= this.#logEndOffset, 'a segment begins at or behind the log end offset');
+    this.#health.assert(baseOffset >= this.#logEndOffset, 'a segment begins at or after the log end offset');
     this.#health.assert(baseOffset > (this.#segments.at(-1)?.baseOffset ?? -1), 'segments ascend');
     this.#active = createSegment(this.#context, this.#segmentScope, baseOffset);
     this.#segments.push(this.#active);
@@ -164,8 +171,8 @@ export class LocalLog {
    */
   deleteOldest(count: number): number {
     this.#health.assert(count < this.#segments.length, 'a log always has a segment to append to');
-    const doomed = this.#segments.splice(0, count);
-    for (const segment of doomed) discardSegmentLater(this.#context, segment, this.config.fileDeleteDelayMs);
+    const deleted = this.#segments.splice(0, count);
+    for (const segment of deleted) discardSegmentLater(this.#context, segment, this.config.fileDeleteDelayMs);
     this.#hasNewNames = true;
     return (this.#segments[0] as LogSegment).baseOffset;
   }
@@ -206,7 +213,7 @@ export class LocalLog {
     }
     // Data written after a concurrent truncation has not been synced.
     if (this.#health.closed || mark.truncations !== this.#truncations) return;
-    this.#health.assert(mark.endOffset <= this.#logEndOffset, 'the recovery point lies within the log');
+    this.#health.assert(mark.endOffset <= this.#logEndOffset, 'the recovery point is within the log');
     this.#recoveryPoint = Math.max(this.#recoveryPoint, mark.endOffset);
   }
 
@@ -273,4 +280,32 @@ export class LocalLog {
     await syncDirectory(files, dirname(this.#path));
     this.#isNew = false;
   }
+}
+
+interface SegmentSwap {
+  /** The segments to replace, in order. The first has the same base offset as the cleaned segment. */
+  readonly replaced: readonly LogSegment[];
+  readonly cleaned: CleanedSegment;
+}
+
+/**
+ * Replaces segments with the cleaned segment built from them, using Kafka's file names and rename order, so that
+ * start-up after a crash at any point either completes or rolls back the swap (interrupted-swap.ts). Readers that hold
+ * an old segment can keep reading it.
+ */
+function swapSegments(context: LogContext, scope: SegmentScope, { replaced, cleaned }: SegmentSwap): LogSegment {
+  const { files } = context;
+  const first = replaced[0] as LogSegment;
+  const { baseOffset, size, hasTransactionIndex } = cleaned;
+  const suffixes = [LOG_SUFFIX, INDEX_SUFFIX, TIME_INDEX_SUFFIX];
+  if (hasTransactionIndex) suffixes.push(TXN_INDEX_SUFFIX);
+  const paths = suffixes.map((suffix) => first.pathOf(suffix));
+  for (const path of paths) files.renameSync(path + CLEANED_SUFFIX, path + SWAP_SUFFIX);
+  for (const segment of replaced) {
+    const left = segment === first ? REPLACED_SUFFIXES : undefined;
+    discardSegmentLater(context, segment, scope.config.fileDeleteDelayMs, left);
+  }
+  // The log file is renamed first; see interrupted-swap.ts.
+  for (const path of paths) files.renameSync(path + SWAP_SUFFIX, path);
+  return newSegment(context, scope, { baseOffset, size, isNew: false, hasTransactionIndex });
 }

@@ -6,7 +6,7 @@
 import { AssertionFailure } from '../../base/assert.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { CutBackError } from '../segment/log-segment.ts';
+import { RollbackError } from '../segment/log-segment.ts';
 import { isDiskError, isOutOfSpace, type LogContext } from './log-context.ts';
 
 export class LogHealth {
@@ -42,18 +42,18 @@ export class LogHealth {
     try {
       this.#context.space?.admit(bytes);
     } catch (error) {
-      this.#foundNoSpace();
+      this.#markOutOfSpace();
       throw error;
     }
   }
 
   /** Asserts an invariant of the whole log. */
   assert(condition: boolean, message: string): void {
-    if (!condition) throw this.noted(new AssertionFailure(`${this.#name}: ${message}`));
+    if (!condition) throw this.reportIfBug(new AssertionFailure(`${this.#name}: ${message}`));
   }
 
   /** Returns the error. If it is a failed assertion, first takes the log offline so that no later call writes to it. */
-  noted(error: unknown): unknown {
+  reportIfBug(error: unknown): unknown {
     if (error instanceof AssertionFailure && this.failure === null) {
       this.failure = error.message;
       this.#context.logger.error(`An invariant of ${this.#name} does not hold`, error);
@@ -67,7 +67,7 @@ export class LogHealth {
     try {
       return read();
     } catch (error) {
-      if (!isDiskError(error)) throw this.noted(error);
+      if (!isDiskError(error)) throw this.reportIfBug(error);
       throw this.#failed(`Exception when reading from ${this.#name} in dir ${this.#directory()}`, error);
     }
   }
@@ -78,13 +78,13 @@ export class LogHealth {
     try {
       return change();
     } catch (error) {
-      if (error instanceof KafkaError || error instanceof AssertionFailure) throw this.noted(error);
+      if (error instanceof KafkaError || error instanceof AssertionFailure) throw this.reportIfBug(error);
       throw this.#failed(`Error while ${what} in dir ${this.#directory()}`, error);
     }
   }
 
   /** Runs work that can be postponed. Returns false if the disk is full. */
-  hadSpace(work: () => void): boolean {
+  tryWithSpace(work: () => void): boolean {
     try {
       work();
       return true;
@@ -99,7 +99,7 @@ export class LogHealth {
    * space.
    */
   changeError(what: string, error: unknown): unknown {
-    if (error instanceof KafkaError || error instanceof AssertionFailure) return this.noted(error);
+    if (error instanceof KafkaError || error instanceof AssertionFailure) return this.reportIfBug(error);
     const text = `Error while ${what} in dir ${this.#directory()}`;
     if (!isOutOfSpace(error)) return this.#failed(text, error);
     this.#context.logger.error(text, error);
@@ -109,16 +109,16 @@ export class LogHealth {
   /** Returns the error to throw for a failed append. The log end offset is unchanged. */
   appendError(error: unknown): unknown {
     const text = `Error while appending records to ${this.#name} in dir ${this.#directory()}`;
-    const cause = error instanceof KafkaError || error instanceof CutBackError ? error.cause : error;
-    if (error instanceof CutBackError) return this.#failed(text, cause);
-    if (!isDiskError(cause)) return this.noted(error);
+    const cause = error instanceof KafkaError || error instanceof RollbackError ? error.cause : error;
+    if (error instanceof RollbackError) return this.#failed(text, cause);
+    if (!isDiskError(cause)) return this.reportIfBug(error);
     if (!isOutOfSpace(cause)) return this.#failed(text, cause);
-    this.#foundNoSpace();
+    this.#markOutOfSpace();
     this.#context.logger.error(text, cause);
     return new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, text, { cause });
   }
 
-  #foundNoSpace(): void {
+  #markOutOfSpace(): void {
     this.lacksSpace = true;
     this.#context.onFullDisk?.();
   }

@@ -40,7 +40,7 @@ export function planRetention(log: RetentionLog, nowMs: number): RetentionPlan {
     const next = segments[count + 1];
     const upperOffset = next?.baseOffset ?? log.logEndOffset;
     if (upperOffset > log.highWatermark || (next === undefined && segment.size === 0)) break;
-    const reason = whyDeletable(log, segment, { excess, hasNext: next !== undefined, upperOffset, nowMs });
+    const reason = deletionReason(log, segment, { excess, hasNext: next !== undefined, upperOffset, nowMs });
     if (reason === null) break;
     lines.push(`Deleting segment ${offsetName(segment.baseOffset)} of ${log.name} due to ${reason}`);
     excess -= segment.size;
@@ -49,7 +49,7 @@ export function planRetention(log: RetentionLog, nowMs: number): RetentionPlan {
   return { count, lines };
 }
 
-function whyDeletable(
+function deletionReason(
   log: RetentionLog,
   segment: RetentionSegment,
   at: { readonly excess: number; readonly hasNext: boolean; readonly upperOffset: number; readonly nowMs: number },

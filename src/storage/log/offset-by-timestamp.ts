@@ -35,7 +35,7 @@ export function findOffsetOfMaxTimestamp(scope: SearchScope): TimestampedOffset 
   let found: TimestampedOffset | null = null;
   for (const { segment, latest } of byTimestamp) {
     if (latest < 0 || latest < (found?.timestamp ?? 0)) break;
-    const left = searchSegment(segment, latest, scope.logStartOffset) ?? latestLeft(segment, scope.logStartOffset);
+    const left = searchSegment(segment, latest, scope.logStartOffset) ?? latestRemaining(segment, scope.logStartOffset);
     if (left !== null && left.timestamp > (found?.timestamp ?? -1)) found = left;
   }
   return found;
@@ -45,7 +45,7 @@ export function findOffsetOfMaxTimestamp(scope: SearchScope): TimestampedOffset 
  * The cleaner may have emptied the batch with the largest timestamp. Finds the largest timestamp among the remaining
  * records.
  */
-function latestLeft(segment: LogSegment, fromOffset: number): TimestampedOffset | null {
+function latestRemaining(segment: LogSegment, fromOffset: number): TimestampedOffset | null {
   let latest = -1;
   walkHeaders(segment.log.get(), 0, segment.size, (bytes, at) => {
     if (recordCountAt(bytes, at) > 0 && lastOffsetAt(bytes, at) >= fromOffset) {
@@ -58,15 +58,15 @@ function latestLeft(segment: LogSegment, fromOffset: number): TimestampedOffset 
 
 function searchSegment(segment: LogSegment, timestamp: number, fromOffset: number): TimestampedOffset | null {
   const from = segment.positionForTimestamp(timestamp, fromOffset);
-  let answer: TimestampedOffset | null = null;
+  let match: TimestampedOffset | null = null;
   walkBatches(segment.log.get(), from, segment.size, (bytes, at) => {
     if (maxTimestampAt(bytes, at) < timestamp) return true;
     forEachRecord(bytes, at, (record) => {
       if (record.timestamp < timestamp || record.offset < fromOffset) return true;
-      answer = { timestamp: record.timestamp, offset: record.offset };
+      match = { timestamp: record.timestamp, offset: record.offset };
       return false;
     });
-    return answer === null;
+    return match === null;
   });
-  return answer;
+  return match;
 }

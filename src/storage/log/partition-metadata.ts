@@ -28,7 +28,7 @@ export function readPartitionMetadata(files: Files, path: string, clean = true):
   const match = /^version: (\d+)\r?\ntopic_id: ([\w-]{22})\s*$/.exec(text);
   if (match === null || match[1] !== '0' || !isUuid(match[2] as string)) {
     throw new CorruptPartitionMetadataError(
-      `Malformed partition metadata file (${path}): it holds no version 0 and topic_id`,
+      `Malformed partition metadata file (${path}): expected version 0 and a topic_id`,
     );
   }
   return match[2] as string;

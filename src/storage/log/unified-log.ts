@@ -19,7 +19,6 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { CleanedSegment } from '../cleaner/cleaner-job.ts';
 import { LogCleaning } from '../cleaner/log-cleaning.ts';
-import { LogFlushes } from '../directories/log-flushes.ts';
 import { offsetName, SNAPSHOT_SUFFIX } from '../file-names.ts';
 import { reloadProducerState } from '../producers/producer-loading.ts';
 import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts';
@@ -28,18 +27,19 @@ import { type LoadedLog, loadLog } from '../recovery/log-loader.ts';
 import { type LogSegment, MAX_RELATIVE_OFFSET } from '../segment/log-segment.ts';
 import { findAborted, type ReadOptions } from '../segment/segment-read.ts';
 import type { AbortedTransaction } from '../segment/transaction-index.ts';
-import { checkBatchSizes, latestTimestamp, numberBatches, numberedBatches } from './append-checks.ts';
+import { assignOffsets, checkAssignedOffsets, checkBatchSizes, latestTimestamp } from './append-checks.ts';
 import { EpochFile } from './epoch-file.ts';
 import { EMPTY_SLICE, type FetchSlice } from './fetch-slice.ts';
-import { HeldBatches, type HeldGroup } from './held-batches.ts';
 import type { EpochEndOffset, LeaderEpochCache } from './leader-epoch-cache.ts';
 import { LocalLog } from './local-log.ts';
 import type { LogConfig } from './log-config.ts';
 import type { LogContext } from './log-context.ts';
+import { LogFlushes } from './log-flushes.ts';
 import { LogHealth } from './log-health.ts';
 import { planRetention } from './log-retention.ts';
 import { findOffsetByTimestamp, findOffsetOfMaxTimestamp, type TimestampedOffset } from './offset-by-timestamp.ts';
 import type { OpenLogOptions } from './open-log-options.ts';
+import { PendingWrites, type WriteBatch } from './write-batch.ts';
 
 export interface AppendResult {
   readonly baseOffset: number;
@@ -57,7 +57,7 @@ export interface AppendResult {
    * The write batch that the batch was added to, if any. The append succeeds only if it has no error after
    * `writePending`.
    */
-  readonly held: HeldGroup | null;
+  readonly writeBatch: WriteBatch | null;
 }
 
 export class UnifiedLog {
@@ -78,7 +78,7 @@ export class UnifiedLog {
   readonly #epochFile: EpochFile;
   readonly #flushes: LogFlushes;
   readonly #health: LogHealth;
-  readonly #held: HeldBatches;
+  readonly #pending: PendingWrites;
 
   static open(context: LogContext, options: OpenLogOptions): UnifiedLog {
     return new UnifiedLog(context, options, loadLog(context, options));
@@ -106,12 +106,12 @@ export class UnifiedLog {
     this.#epochs = loaded.epochs;
     this.#epochFile = new EpochFile(context.files, loaded.epochs, () => (this.#health.closed ? null : this.path));
     this.#producers = loaded.producers;
-    this.#held = new HeldBatches({ local: this.#local, producers: this.#producers, health: this.#health });
+    this.#pending = new PendingWrites({ local: this.#local, producers: this.#producers, health: this.#health });
     this.#snapshotOffset = loaded.snapshotOffset;
     this.#flushes = new LogFlushes(context, this.#local, {
       name: this.name,
       health: this.#health,
-      wholeEnd: () => wholeEnd(this),
+      contiguousEnd: () => contiguousEnd(this),
       writeEpochs: () => this.writeEpochs(),
     });
     this.updateHighWatermark(options.highWatermark ?? loaded.logStartOffset);
@@ -194,8 +194,8 @@ export class UnifiedLog {
    */
   closeGap(offset: number): boolean {
     const [gapAt, ...others] = this.#gaps;
-    const behind = this.segments.find(({ baseOffset }) => gapAt !== undefined && baseOffset > gapAt);
-    if (behind === undefined || offset < behind.baseOffset) return false;
+    const nextSegment = this.segments.find(({ baseOffset }) => gapAt !== undefined && baseOffset > gapAt);
+    if (nextSegment === undefined || offset < nextSegment.baseOffset) return false;
     this.#gaps = others;
     return true;
   }
@@ -256,7 +256,7 @@ export class UnifiedLog {
    * written.
    */
   assignEpochStartOffset(leaderEpoch: number, startOffset = this.logEndOffset): void {
-    this.#health.assert(this.#held.isEmpty, 'an epoch begins behind all batches of the one before');
+    this.#health.assert(this.#pending.isEmpty, 'no write batch is pending when an epoch begins');
     if (leaderEpoch > this.#epochs.latestEpoch) this.#epochs.assign(leaderEpoch, startOffset);
   }
 
@@ -270,34 +270,34 @@ export class UnifiedLog {
     bytes: Buffer,
     leaderEpoch: number,
     origin: AppendOrigin = CLIENT_ORIGIN,
-    mayHold = false,
+    mayDefer = false,
   ): AppendResult {
     this.#health.check();
     checkBatchSizes(bytes, this.config, this.name);
-    const isHeld = mayHold && leaderEpoch === this.latestEpoch && this.#held.accepts(bytes);
-    if (!isHeld) {
+    const isDeferred = mayDefer && leaderEpoch === this.latestEpoch && this.#pending.accepts(bytes);
+    if (!isDeferred) {
       // Write pending batches before validating the producer: a failed write rolls back producer state and may take the
       // log offline.
-      this.writeHeld();
+      this.writePending();
       this.#health.check();
     }
     const duplicate = this.#checkProducer(bytes, origin);
     if (duplicate !== null) {
       const { lastOffset, offsetDelta, timestamp } = duplicate;
-      const held = this.#held.groupOf(lastOffset);
-      return this.#result(lastOffset - offsetDelta, lastOffset, timestamp, { duplicate: true, held });
+      const writeBatch = this.#pending.writeBatchOf(lastOffset);
+      return this.#result(lastOffset - offsetDelta, lastOffset, timestamp, { duplicate: true, writeBatch });
     }
     this.#health.admit(bytes.length);
-    const baseOffset = this.#held.nextOffset;
-    const next = numberBatches(bytes, baseOffset, leaderEpoch);
-    const held = isHeld ? this.#held.add(bytes, next) : null;
-    if (held === null) this.#write(bytes, next);
-    return this.#result(baseOffset, next - 1, maxTimestampAt(bytes, 0), { held });
+    const baseOffset = this.#pending.nextOffset;
+    const next = assignOffsets(bytes, baseOffset, leaderEpoch);
+    const writeBatch = isDeferred ? this.#pending.add(bytes, next) : null;
+    if (writeBatch === null) this.#write(bytes, next);
+    return this.#result(baseOffset, next - 1, maxTimestampAt(bytes, 0), { writeBatch });
   }
 
   /** Writes the pending write batch, if any. */
-  writeHeld(): void {
-    this.#held.write();
+  writePending(): void {
+    this.#pending.write();
   }
 
   /**
@@ -305,9 +305,9 @@ export class UnifiedLog {
    * at the end is ignored. Returns null if there is no complete batch.
    */
   appendAsFollower(bytes: Buffer): AppendResult | null {
-    this.writeHeld();
+    this.writePending();
     this.#health.check();
-    const { next, end } = numberedBatches(bytes, this.logEndOffset, this.name);
+    const { next, end } = checkAssignedOffsets(bytes, this.logEndOffset, this.name);
     if (end === 0) return null;
     this.#health.admit(end);
     const baseOffset = baseOffsetAt(bytes, 0);
@@ -383,7 +383,7 @@ export class UnifiedLog {
    * recovery point.
    */
   truncateTo(offset: number): boolean {
-    this.writeHeld();
+    this.writePending();
     this.#health.check();
     if (offset >= this.logEndOffset) {
       // The epochs at the very end of the log may still conflict with the leader's.
@@ -405,7 +405,7 @@ export class UnifiedLog {
 
   /** Empties the log and restarts it at `offset`. */
   truncateFullyAndStartAt(offset: number): void {
-    this.writeHeld();
+    this.writePending();
     this.#health.check();
     this.#context.logger.info(`Truncating ${this.name} and starting at offset ${offset}`);
     this.#health.changing(`truncating ${this.name} fully`, () => {
@@ -420,13 +420,13 @@ export class UnifiedLog {
 
   /** Deletes the segments that are past retention or below the log start offset, and returns their number. */
   deleteOldSegments(): number {
-    this.writeHeld();
+    this.writePending();
     if (this.#health.closed || this.#health.failure !== null) return 0;
     return this.#health.changing(`deleting old segments of ${this.name}`, () => {
       const plan = planRetention(this, this.#context.clock.nowMs());
       // The log must always have an active segment. Without space for a new one, it keeps the last existing segment.
-      const isShort = plan.count === this.segments.length && !this.#health.hadSpace(() => this.roll());
-      const count = isShort ? plan.count - 1 : plan.count;
+      const keepsLastSegment = plan.count === this.segments.length && !this.#health.tryWithSpace(() => this.roll());
+      const count = keepsLastSegment ? plan.count - 1 : plan.count;
       if (count <= 0) return 0;
       for (const line of plan.lines.slice(0, count)) this.#context.logger.info(line);
       const first = this.#local.deleteOldest(count);
@@ -441,7 +441,7 @@ export class UnifiedLog {
 
   /** Seals the active segment and starts a new one at the log end offset, or at `atOffset` after a gap. */
   roll(atOffset = this.logEndOffset): void {
-    this.#health.assert(this.#held.isEmpty, 'a segment is rolled behind all batches');
+    this.#health.assert(this.#pending.isEmpty, 'no write batch is pending when a segment is rolled');
     const started = this.#context.clock.monotonicMs();
     const baseOffset = Math.max(atOffset, this.logEndOffset);
     if (this.#local.activeSegment.baseOffset === baseOffset) return;
@@ -458,7 +458,7 @@ export class UnifiedLog {
 
   /** Resolves when everything appended before the call is durable. Concurrent callers share one flush. */
   flush(): Promise<void> {
-    this.writeHeld();
+    this.writePending();
     return this.#flushes.flush();
   }
 
@@ -470,7 +470,7 @@ export class UnifiedLog {
   /** Closes the log cleanly, making its indexes, producer snapshot and epochs complete and durable. */
   async close(): Promise<void> {
     if (this.#health.closed) return;
-    this.writeHeld();
+    this.writePending();
     if (this.#health.failure !== null) return this.abandon();
     try {
       this.#local.activeSegment.seal();
@@ -524,7 +524,7 @@ export class UnifiedLog {
   }
 
   #maybeRoll(bytes: Buffer, lastOffset: number): void {
-    if (baseOffsetAt(bytes, 0) < this.#local.activeSegment.baseOffset) this.#leaveGap();
+    if (baseOffsetAt(bytes, 0) < this.#local.activeSegment.baseOffset) this.#removeSegmentAfterGap();
     const maxTimestamp = latestTimestamp(bytes);
     if (!this.#local.shouldRoll({ batches: 1, bytes: bytes.length, maxTimestamp, maxOffset: lastOffset })) return;
     // The leader's cleaner may have removed everything between the log end and this batch. After a crash, a segment
@@ -538,14 +538,14 @@ export class UnifiedLog {
    * Removes an empty segment that was started after a gap and whose first append failed on a full disk. The incoming
    * records belong before it.
    */
-  #leaveGap(): void {
+  #removeSegmentAfterGap(): void {
     this.#local.truncateTo(this.logEndOffset);
     this.#rebuildProducers();
   }
 
   #checkProducer(bytes: Buffer, origin: AppendOrigin): ProducerBatch | null {
     for (let at = 0; at < bytes.length; at += batchSizeAt(bytes, at)) {
-      const duplicate = this.#producers.check(bytes, at, this.#held.nextOffset, origin);
+      const duplicate = this.#producers.check(bytes, at, this.#pending.nextOffset, origin);
       if (duplicate !== null) return duplicate;
     }
     return null;
@@ -555,7 +555,7 @@ export class UnifiedLog {
     baseOffset: number,
     lastOffset: number,
     timestamp: number,
-    { duplicate = false, held = null }: Partial<Pick<AppendResult, 'duplicate' | 'held'>> = {},
+    { duplicate = false, writeBatch = null }: Partial<Pick<AppendResult, 'duplicate' | 'writeBatch'>> = {},
   ): AppendResult {
     return {
       baseOffset,
@@ -564,7 +564,7 @@ export class UnifiedLog {
       logStartOffset: this.#logStartOffset,
       duplicate,
       durable: this.flushIfDue(),
-      held,
+      writeBatch,
     };
   }
 
@@ -606,6 +606,6 @@ export class UnifiedLog {
 }
 
 /** The offset up to which no records are missing. */
-export function wholeEnd({ gapAt, logEndOffset }: Pick<UnifiedLog, 'gapAt' | 'logEndOffset'>): number {
+export function contiguousEnd({ gapAt, logEndOffset }: Pick<UnifiedLog, 'gapAt' | 'logEndOffset'>): number {
   return gapAt ?? logEndOffset;
 }

@@ -21,7 +21,7 @@ export function indexAborted(
   segments: readonly LogSegment[],
   wanted: ReadonlySet<LogSegment>,
 ): void {
-  for (const _ of indexingAborted(context, segments, wanted));
+  for (const _ of indexAbortedInSteps(context, segments, wanted));
 }
 
 /**
@@ -34,9 +34,9 @@ export async function indexWholeLog(
 ): Promise<void> {
   const { clock, timers, files } = context;
   let turnStarted = clock.monotonicMs();
-  for (const _ of indexingAborted(context, log.segments, new Set(log.segments))) {
+  for (const _ of indexAbortedInSteps(context, log.segments, new Set(log.segments))) {
     if (clock.monotonicMs() - turnStarted < MAX_TURN_MS) continue;
-    await new Promise<void>((go) => timers.soon(go));
+    await new Promise<void>((resolve) => timers.soon(resolve));
     turnStarted = clock.monotonicMs();
   }
   const written = log.segments.filter((segment) => segment.transactionIndex.entries > 0);
@@ -46,7 +46,7 @@ export async function indexWholeLog(
 }
 
 /** Rebuilds the transaction indexes of the `wanted` segments incrementally. The log must not change between steps. */
-export function* indexingAborted(
+export function* indexAbortedInSteps(
   context: LogContext,
   segments: readonly LogSegment[],
   wanted: ReadonlySet<LogSegment>,
@@ -60,7 +60,7 @@ export function* indexingAborted(
   const producers = producersBefore(context, segments, first);
   for (const segment of involved) {
     const aborted: EndedTransaction[] = [];
-    yield* collecting(segment, producers, aborted);
+    yield* collectAborted(segment, producers, aborted);
     if (!wanted.has(segment)) continue;
     segment.transactionIndex.truncateTo(0);
     for (const transaction of aborted) segment.transactionIndex.append(transaction);
@@ -68,7 +68,7 @@ export function* indexingAborted(
   }
 }
 
-function* collecting(segment: LogSegment, producers: ProducerState, aborted: EndedTransaction[]): Generator<void> {
+function* collectAborted(segment: LogSegment, producers: ProducerState, aborted: EndedTransaction[]): Generator<void> {
   let position = 0;
   let left = 0;
   const visit = (bytes: Buffer, at: number): boolean => {

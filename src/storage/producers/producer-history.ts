@@ -18,7 +18,7 @@ import { ProducerState } from './producer-state.ts';
 const TAIL_BYTES = 4 * 1024 * 1024;
 
 /** `producers` must hold exactly the state loaded from a snapshot at `snapshotOffset`. */
-export function deepenProducers(
+export function restoreRecentBatches(
   segments: readonly LogSegment[],
   snapshotOffset: number,
   producers: ProducerState,

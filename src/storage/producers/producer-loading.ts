@@ -8,7 +8,7 @@ import { offsetName, offsetOfName, SNAPSHOT_SUFFIX } from '../file-names.ts';
 import type { LogContext } from '../log/log-context.ts';
 import { walkProducers } from '../segment/batch-scan.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
-import { deepenProducers } from './producer-history.ts';
+import { restoreRecentBatches } from './producer-history.ts';
 import { CorruptSnapshotError, decodeProducerSnapshot } from './producer-snapshot.ts';
 import { isExpired, ProducerState } from './producer-state.ts';
 
@@ -20,7 +20,7 @@ export interface ProducerScope {
    * The offset of the first gap. Snapshots above it are ignored, because they include lost batches and would reject
    * their retries.
    */
-  readonly believed?: number;
+  readonly trustedUpTo?: number;
   /** The directory listing, if the caller has just read it. */
   readonly names?: readonly string[];
   /** If true and there is no snapshot, assume that there are no producers and skip the scan. */
@@ -44,7 +44,7 @@ export function reloadProducerState(context: LogContext, scope: ProducerScope, p
   for (const [i, offset] of offsets.entries()) {
     const path = join(scope.directory, offsetName(offset) + SNAPSHOT_SUFFIX);
     const isBase = scope.segments.some((s) => s.baseOffset === offset);
-    if (offset < start || offset > (scope.believed ?? scope.logEndOffset) || (from >= 0 && !isBase)) {
+    if (offset < start || offset > (scope.trustedUpTo ?? scope.logEndOffset) || (from >= 0 && !isBase)) {
       files.removeSync(path);
       continue;
     }
@@ -64,8 +64,8 @@ export function reloadProducerState(context: LogContext, scope: ProducerScope, p
   if (from < 0 && scope.assumeEmpty === true && offsets.length === 0) return -1;
   // Defer the scan if start-up reads nothing else. It then runs on the segments that exist when a producer needs it.
   if (scope.assumeEmpty === true)
-    producers.older = () => deepenProducers(scope.segments, Number.MAX_SAFE_INTEGER, producers);
-  else if (from >= 0) deepenProducers(scope.segments, from, producers);
+    producers.loadOlderBatches = () => restoreRecentBatches(scope.segments, Number.MAX_SAFE_INTEGER, producers);
+  else if (from >= 0) restoreRecentBatches(scope.segments, from, producers);
   const nowMs = clock.nowMs();
   if (from < scope.logEndOffset) {
     replayProducers(scope, from, producers);

@@ -45,7 +45,7 @@ export function decodeProducerSnapshot(bytes: Buffer, path: string): ProducerEnt
   if (version !== VERSION) throw broken(`its version is ${version}, not ${VERSION}`);
   if (crc32c(bytes, ENTRIES_AT) !== int32At(bytes, CRC_AT) >>> 0) throw broken('its checksum is wrong');
   const count = int32At(bytes, ENTRIES_AT);
-  if (bytes.length !== HEADER_BYTES + count * ENTRY_BYTES) throw broken(`its size does not hold ${count} producers`);
+  if (bytes.length !== HEADER_BYTES + count * ENTRY_BYTES) throw broken(`its size does not match ${count} producers`);
   const entries: ProducerEntry[] = [];
   for (let at = HEADER_BYTES; at < bytes.length; at += ENTRY_BYTES) entries.push(entryAt(bytes, at));
   return entries;

@@ -53,7 +53,7 @@ export interface ProducerEntry {
 
 export class ProducerState {
   /** Loads the batches that the snapshot omitted. Set if that was deferred, and called when a producer needs them. */
-  older: (() => void) | null = null;
+  loadOlderBatches: (() => void) | null = null;
   readonly transactions = new OpenTransactions();
   readonly #verifications: TransactionVerifications;
   readonly #entries = new Map<number, ProducerEntry>();
@@ -244,10 +244,10 @@ export class ProducerState {
 
   #findDuplicate(entry: ProducerEntry, epoch: number, first: number, last: number): ProducerBatch | null {
     const duplicate = findDuplicate(entry, epoch, first, last);
-    if (duplicate !== null || this.older === null || epoch !== entry.epoch) return duplicate;
+    if (duplicate !== null || this.loadOlderBatches === null || epoch !== entry.epoch) return duplicate;
     if (entry.batches.length === BATCHES_KEPT || addSequence(lastSequenceOf(entry), 1) === first) return null;
-    this.older();
-    this.older = null;
+    this.loadOlderBatches();
+    this.loadOlderBatches = null;
     return findDuplicate(entry, epoch, first, last);
   }
 

@@ -31,7 +31,7 @@ export interface DirectoryLoad {
   readonly loaded: (name: string) => UnifiedLog | undefined;
   readonly onLog: (log: UnifiedLog) => void;
   /** Called for a log that has the same name as another topic's log in a different directory. */
-  readonly onTwin: (log: UnifiedLog) => void;
+  readonly onDuplicate: (log: UnifiedLog) => void;
   /** Called for a log that cannot be opened; loading continues with the other logs. */
   readonly onBroken: (name: string, reason: string) => void;
   readonly onStray: (log: UnifiedLog) => void;
@@ -74,7 +74,7 @@ export async function loadDirectory(load: DirectoryLoad): Promise<void> {
     else if (parsed.kind === 'stray') logger.warn(`Found stray log dir ${path}; it is kept and not served`);
     else if (parsed.kind === 'future') load.onFuture({ directory, path, ...parsed });
     else await openLog(load, { path, name, topic: parsed.topic, partition: parsed.partition, clean }, checkpoints);
-    if (++done % LOGS_PER_TURN === 0) await new Promise<void>((go) => load.timers.soon(go));
+    if (++done % LOGS_PER_TURN === 0) await new Promise<void>((resolve) => load.timers.soon(resolve));
   }
 }
 
@@ -102,7 +102,7 @@ async function openLog(
   checkpoints: ReturnType<LogDirectory['readCheckpoints']>,
 ): Promise<void> {
   const { directory, logger } = load;
-  if (!settleTwin(load, at)) return;
+  if (!resolveDuplicate(load, at)) return;
   const { topic, partition, clean } = at;
   const recoveryPoint = checkpoints.recoveryPoints.get(at.name) ?? 0;
   const logStartOffset = checkpoints.logStartOffsets.get(at.name) ?? 0;
@@ -144,7 +144,7 @@ async function openLog(
   if (cleanEnd !== undefined) log.cleaning.checkpoint = Math.min(cleanEnd, log.logEndOffset);
   if (load.loaded(at.name) !== undefined) {
     directory.logs.add(log);
-    load.onTwin(log);
+    load.onDuplicate(log);
     return;
   }
   load.onLog(log);
@@ -170,27 +170,27 @@ async function openUpgraded(context: LogContext, options: OpenLogOptions): Promi
  * while a topic was deleted and recreated brings back the old topic's log. Two non-empty logs of the same topic need an
  * operator's decision.
  */
-function settleTwin(
+function resolveDuplicate(
   load: DirectoryLoad,
   at: { readonly path: string; readonly name: string; readonly topic: string; readonly partition: number },
 ): boolean {
-  const twin = load.loaded(at.name);
-  if (twin === undefined) return true;
-  const say = (empty: string, kept: string): void =>
-    load.logger.warn(`${empty} holds no record and ${kept} is the log of ${at.name}: the former is removed`);
+  const duplicate = load.loaded(at.name);
+  if (duplicate === undefined) return true;
+  const warnEmpty = (empty: string, kept: string): void =>
+    load.logger.warn(`${empty} has no records and is removed; ${kept} is the log of ${at.name}`);
   if (wasNeverUsed(load.files, at.path)) {
-    say(at.path, twin.path);
+    warnEmpty(at.path, duplicate.path);
     load.onNeverUsed({ directory: load.directory, ...at });
     return false;
   }
-  if (twin.logEndOffset === 0) {
-    say(twin.path, at.path);
-    load.onReplaced(twin);
+  if (duplicate.logEndOffset === 0) {
+    warnEmpty(duplicate.path, at.path);
+    load.onReplaced(duplicate);
     return true;
   }
-  if (isOfOtherTopic(load.files, at.path, twin)) return true;
+  if (isOfOtherTopic(load.files, at.path, duplicate)) return true;
   throw new KtsError(
-    `Duplicate log directories for ${at.name} are found in both ${twin.path} and ${at.path}. It is likely because log directory failure happened while broker was replacing current replica with future replica. Recover broker from this failure by manually deleting one of the two directories for this partition. It is recommended to delete the partition in the log directory that is known to have failed recently.`,
+    `Duplicate log directories for ${at.name} are found in both ${duplicate.path} and ${at.path}. It is likely because log directory failure happened while broker was replacing current replica with future replica. Recover broker from this failure by manually deleting one of the two directories for this partition. It is recommended to delete the partition in the log directory that is known to have failed recently.`,
   );
 }
 

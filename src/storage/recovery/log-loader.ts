@@ -30,12 +30,12 @@ import { encodePartitionMetadata, readPartitionMetadata } from '../log/partition
 import { indexAborted } from '../producers/aborted-transactions.ts';
 import { reloadProducerState } from '../producers/producer-loading.ts';
 import { ProducerState } from '../producers/producer-state.ts';
-import { damaged, walkHeaders } from '../segment/batch-scan.ts';
+import { corruptBatchError, walkHeaders } from '../segment/batch-scan.ts';
 import { CorruptIndexError } from '../segment/entry-file.ts';
 import { LogSegment, MAX_RELATIVE_OFFSET, type SegmentOptions } from '../segment/log-segment.ts';
 import { discardSegment } from '../segment/segment-removal.ts';
 import { settleRenames } from './interrupted-swap.ts';
-import { epochsOfRecords, type RecoveryScope, recoverSegments, refuseOldFormat } from './log-recovery.ts';
+import { epochsOfRecords, type RecoveryScope, recoverSegments, rejectOldFormat } from './log-recovery.ts';
 
 export interface LoadedLog {
   readonly topicId: Uuid;
@@ -73,8 +73,8 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
   const scope = segmentScope(options, segments);
   const epochs = loadEpochs(context, options, segments);
   // When a log is created, the directory may already exist from an earlier attempt that hit a disk error.
-  const isMade = options.topicId !== null;
-  let changed = isMade;
+  const isCreated = options.topicId !== null;
+  let changed = isCreated;
   let gaps: readonly number[] = [];
   if (!options.clean && segments.length > 0) {
     gaps = recover(context, { options, segments, epochs });
@@ -96,7 +96,7 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
     logEndOffset = openActive(context, options, segments);
   }
   if (segments.at(-1)?.misplacedAt !== null) {
-    logEndOffset = continueBehindDamage(context, options, segments);
+    logEndOffset = rollAfterCorruption(context, options, segments);
     changed = true;
   }
   logStartOffset = Math.max(logStartOffset, (segments[0] as LogSegment).baseOffset);
@@ -118,10 +118,10 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
   // Recovery deletes snapshots together with their segments.
   const left = changed && !isNew ? files.listSync(options.path) : names;
   const first = (segments[0] as LogSegment).baseOffset;
-  const believed = gaps.find((offset) => offset >= first) ?? logEndOffset;
+  const trustedUpTo = gaps.find((offset) => offset >= first) ?? logEndOffset;
   const snapshotOffset = reloadProducerState(
     context,
-    { directory: options.path, segments, logEndOffset, believed, names: left, assumeEmpty: options.clean },
+    { directory: options.path, segments, logEndOffset, trustedUpTo, names: left, assumeEmpty: options.clean },
     producers,
   );
   return {
@@ -135,7 +135,7 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
     snapshotOffset,
     changed,
     // The node may have been killed before the first flush.
-    isNew: isMade || !options.clean,
+    isNew: isCreated || !options.clean,
   };
 }
 
@@ -181,7 +181,7 @@ export function newSegment(
     ...of,
     createdMs: context.clock.nowMs(),
     rebuild: (segment, cause) => {
-      sayCorruptIndex(context, segment, cause);
+      logCorruptIndex(context, segment, cause);
       rebuildIndexes(context, { config, directory, segments }, segment);
     },
     rollJitterMs: jitter > 0 ? context.random.int(jitter) : 0,
@@ -249,13 +249,13 @@ function hasRecordsBelow(offset: number, segments: readonly LogSegment[]): boole
 
 function openSegments(context: LogContext, options: OpenLogOptions, names: readonly string[]): LogSegment[] {
   const { files, logger } = context;
-  const present = new Set(names);
+  const current = new Set(names);
   const segments: LogSegment[] = [];
   const scope = segmentScope(options, segments);
   for (const name of [...names].sort()) {
     for (const suffix of [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX]) {
       const base = offsetOfName(name, suffix);
-      if (base < 0 || present.has(offsetName(base) + LOG_SUFFIX)) continue;
+      if (base < 0 || current.has(offsetName(base) + LOG_SUFFIX)) continue;
       logger.warn(`Found an orphaned index file ${join(options.path, name)}, with no corresponding log file.`);
       files.removeSync(join(options.path, name));
     }
@@ -266,11 +266,11 @@ function openSegments(context: LogContext, options: OpenLogOptions, names: reado
       baseOffset,
       size,
       isNew: false,
-      hasTransactionIndex: present.has(offsetName(baseOffset) + TXN_INDEX_SUFFIX),
+      hasTransactionIndex: current.has(offsetName(baseOffset) + TXN_INDEX_SUFFIX),
     });
     segments.push(segment);
     const hasIndexes =
-      present.has(offsetName(baseOffset) + INDEX_SUFFIX) && present.has(offsetName(baseOffset) + TIME_INDEX_SUFFIX);
+      current.has(offsetName(baseOffset) + INDEX_SUFFIX) && current.has(offsetName(baseOffset) + TIME_INDEX_SUFFIX);
     if (hasIndexes || size === 0 || !options.clean) continue;
     logger.error(
       `Could not find offset index file corresponding to log file ${segment.log.path}, recovering segment and rebuilding index files...`,
@@ -290,7 +290,7 @@ function rebuildIndexes(context: LogContext, scope: SegmentScope, segment: LogSe
     walkHeaders(segment.log.get(), 0, segment.size, (bytes, at, position, size) => {
       const last = lastOffsetAt(bytes, at);
       if (baseOffsetAt(bytes, at) < next || last < next || last - segment.baseOffset > MAX_RELATIVE_OFFSET) {
-        throw damaged(segment.log.path, position);
+        throw corruptBatchError(segment.log.path, position);
       }
       next = last + 1;
       hasMarkers ||= isEndTxnAt(bytes, at);
@@ -305,7 +305,7 @@ function rebuildIndexes(context: LogContext, scope: SegmentScope, segment: LogSe
   segment.seal();
 }
 
-function sayCorruptIndex(context: LogContext, segment: LogSegment, cause: CorruptIndexError): void {
+function logCorruptIndex(context: LogContext, segment: LogSegment, cause: CorruptIndexError): void {
   context.logger.warn(
     `Found a corrupted index file corresponding to log file ${segment.log.path} due to ${cause.message}, recovering segment and rebuilding index files...`,
   );
@@ -322,21 +322,21 @@ function openActive(context: LogContext, options: OpenLogOptions, segments: read
     isEndKnown && end !== options.recoveryPoint && restoreLastOffset(context, active, options.recoveryPoint);
   if (isRestored || end instanceof CorruptIndexError) {
     // The indexes may contain the wrong offset.
-    if (!isRestored) sayCorruptIndex(context, active, end as CorruptIndexError);
+    if (!isRestored) logCorruptIndex(context, active, end as CorruptIndexError);
     active.size = sizeOnDisk;
     rebuildIndexes(context, segmentScope(options, segments), active);
     end = active.loadTail();
   }
   if (active.size < sizeOnDisk) {
-    refuseOldFormat(active.log, active.size, sizeOnDisk);
+    rejectOldFormat(active.log, active.size, sizeOnDisk);
     context.logger.warn(
-      `${active.log.path} has ${sizeOnDisk - active.size} bytes behind its last whole batch, which ends at position ${active.size} and offset ${end}; they are cut off`,
+      `${active.log.path} has ${sizeOnDisk - active.size} bytes after its last complete batch, which ends at position ${active.size} and offset ${end}; truncating them`,
     );
     active.log.get().truncateSync(active.size);
   }
   // If the end offset is unknown, the log must be recovered.
   const { misplacedAt } = active;
-  if (misplacedAt !== null && !isEndKnown) throw damaged(active.log.path, misplacedAt);
+  if (misplacedAt !== null && !isEndKnown) throw corruptBatchError(active.log.path, misplacedAt);
   return end;
 }
 
@@ -369,17 +369,17 @@ function restoreLastOffset(context: LogContext, segment: LogSegment, end: number
     if (error instanceof KafkaError) return false;
     throw error;
   }
-  const right = end - delta - 1;
-  if ((base >= next && base + delta < end) || right < next) return false;
+  const correct = end - delta - 1;
+  if ((base >= next && base + delta < end) || correct < next) return false;
   const batch = Buffer.alloc(size);
   file.readSync(batch, 0, size, position);
   if (batchIntegrity(batch, 0, size) !== size) return false;
-  batch.writeBigInt64BE(BigInt(right));
+  batch.writeBigInt64BE(BigInt(correct));
   file.writeSync(batch, 0, 8, position);
   // Sync now, because the recovery point is already past this batch.
   file.syncSync();
   context.logger.error(
-    `The last batch of ${file.path} had offset ${base}; the log has ended at ${end}, so it is ${right} again`,
+    `The last batch of ${file.path} had offset ${base}; the log ends at ${end}, so the offset was corrected to ${correct}`,
   );
   return true;
 }
@@ -389,10 +389,10 @@ function restoreLastOffset(context: LogContext, segment: LogSegment, end: number
  * offset, but the recovery point does, because the shutdown was clean. The segment stays readable, and a new one is
  * started, because records appended after the corruption could not be located.
  */
-function continueBehindDamage(context: LogContext, options: OpenLogOptions, segments: LogSegment[]): number {
+function rollAfterCorruption(context: LogContext, options: OpenLogOptions, segments: LogSegment[]): number {
   const { log, misplacedAt } = segments.at(-1) as LogSegment;
   const end = options.recoveryPoint;
-  const { message } = damaged(log.path, misplacedAt ?? 0);
+  const { message } = corruptBatchError(log.path, misplacedAt ?? 0);
   context.logger.error(`${message}; reading it fails, and the log continues in a new segment at offset ${end}`);
   segments.push(createSegment(context, segmentScope(options, segments), end));
   return end;

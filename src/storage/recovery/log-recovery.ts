@@ -89,10 +89,10 @@ function isSyncedWhileActive({ flushMessages, flushMs }: LogConfig): boolean {
   return flushMessages !== DEFAULT_LOG_CONFIG.flushMessages || flushMs !== DEFAULT_LOG_CONFIG.flushMs;
 }
 
-function noteGap(context: LogContext, gaps: number[], offset: number, behind: LogSegment): void {
+function noteGap(context: LogContext, gaps: number[], offset: number, nextSegment: LogSegment): void {
   gaps.push(offset);
   context.logger.warn(
-    `There is nothing between offset ${offset} and the first of ${behind.log.path}: it was deleted, or was not on the disk yet when the power went`,
+    `Found a gap between offset ${offset} and the start of ${nextSegment.log.path}: the records were deleted, or were lost in a power failure`,
   );
 }
 
@@ -122,15 +122,15 @@ function recoverSegment(
     const base = baseOffsetAt(bytes, at);
     const last = lastOffsetAt(bytes, at);
     if (base < next || last < base || last - segment.baseOffset > 0x7fffffff) return null;
-    const isSound = batchIntegrity(bytes, at, at + size) > 0;
-    if (!isSound) {
+    const isValid = batchIntegrity(bytes, at, at + size) > 0;
+    if (!isValid) {
       if (last >= options.recoveryPoint) return null;
       context.logger.error(
-        `Damage in ${path}: the batch at position ${position} (offsets ${base} to ${last}) fails its checksum although it lies below the recovery point ${options.recoveryPoint}; it is kept, and reading it fails`,
+        `Corruption in ${path}: the batch at position ${position} (offsets ${base} to ${last}) fails its checksum although it is below the recovery point ${options.recoveryPoint}; it is kept, and reading it fails`,
       );
     }
     segment.noteAppended(bytes, position, { interval: options.config.indexIntervalBytes, at, size });
-    if (isSound) learnEpoch(epochs, partitionLeaderEpochAt(bytes, at), base);
+    if (isValid) learnEpoch(epochs, partitionLeaderEpochAt(bytes, at), base);
     next = last + 1;
     hasMarkers ||= isEndTxnAt(bytes, at);
     return true;
@@ -139,13 +139,13 @@ function recoverSegment(
     segment.seal();
     return { end: next, isWhole: true, hasMarkers };
   }
-  refuseOldFormat(segment.log, result.position, sizeOnDisk);
-  const batches = wholeBatches(segment.log.get(), result.position, sizeOnDisk, next);
+  rejectOldFormat(segment.log, result.position, sizeOnDisk);
+  const batches = findValidBatches(segment.log.get(), result.position, sizeOnDisk, next);
   const what = result.why === 'incomplete' ? 'an incomplete batch' : 'a corrupt batch';
   const text = `Found ${what} at position ${result.position} of ${path}; discarding ${sizeOnDisk - result.position} bytes, the log ends at offset ${next}`;
   if (next < options.recoveryPoint) {
     context.logger.error(
-      `${text}, which is below the recovery point ${options.recoveryPoint}: records that were on the disk are damaged`,
+      `${text}, which is below the recovery point ${options.recoveryPoint}: records that were already durable are corrupt`,
     );
   } else {
     context.logger.warn(text);
@@ -161,7 +161,7 @@ function recoverSegment(
  * Throws at a message from before Kafka 0.11, which is not corrupt; truncating there would lose records. The loader
  * then has the segment converted (old-segments.ts).
  */
-export function refuseOldFormat(log: PooledFile, position: number, end: number): void {
+export function rejectOldFormat(log: PooledFile, position: number, end: number): void {
   if (!isOldFormat(log.get(), position, end)) return;
   // The file will be replaced, and an open descriptor would keep its space allocated.
   log.close();
@@ -220,12 +220,12 @@ function learnEpochs(epochs: LeaderEpochCache, { log, size }: Pick<LogSegment, '
     if (!(error instanceof KafkaError)) throw error;
     isWhole = false;
   }
-  refuseOldFormat(log, position, size);
+  rejectOldFormat(log, position, size);
   return isWhole;
 }
 
 /** Searches [from, end) byte by byte for batches with a valid checksum, because framing is lost after a torn batch. */
-function wholeBatches(file: FileHandle, from: number, end: number, minOffset: number): Buffer[] {
+function findValidBatches(file: FileHandle, from: number, end: number, minOffset: number): Buffer[] {
   const found: Buffer[] = [];
   const chunk = Buffer.allocUnsafeSlow(Math.min(end - from, 1 << 20));
   for (let position = from; end - position >= BATCH_HEADER_BYTES; ) {
@@ -264,7 +264,7 @@ function moveAside(context: LogContext, scope: RecoveryScope, lost: LostTail, la
   if (lost.batches.length === 0 && later.every((s) => s.size === 0)) return;
   const { options } = scope;
   const target = context.recoveredDirectory;
-  const what = `${lost.batches.length} whole batches and ${later.length} later segments of ${options.topic}-${options.partition}`;
+  const what = `${lost.batches.length} valid batches and ${later.length} later segments of ${options.topic}-${options.partition}`;
   if (target === null) {
     context.logger.error(`Recovery dropped ${what}`);
     return;

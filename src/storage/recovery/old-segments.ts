@@ -49,7 +49,7 @@ import { isOldFormat } from './log-recovery.ts';
 
 const CHUNK_BYTES = 1 << 20;
 /** Positions are int32. Small LogAppendTime messages may double in size. */
-const MOST_SEGMENT_BYTES = 0x7fff_ffff;
+const MAX_SEGMENT_BYTES = 0x7fff_ffff;
 
 type OldLog = Pick<OpenLogOptions, 'path' | 'config'>;
 
@@ -57,14 +57,14 @@ type OldLog = Pick<OpenLogOptions, 'path' | 'config'>;
 export async function upgradeOldSegments(
   context: LogContext,
   log: OldLog,
-  mostSegmentBytes = MOST_SEGMENT_BYTES,
+  maxSegmentBytes = MAX_SEGMENT_BYTES,
 ): Promise<number> {
   const { files } = context;
   const bases = files.listSync(log.path).map((name) => offsetOfName(name, LOG_SUFFIX));
   const ascending = bases.filter((base) => base >= 0).sort((a, b) => a - b);
   let written = 0;
   let path = log.path;
-  const upgrade = new SegmentUpgrade(context, log, mostSegmentBytes);
+  const upgrade = new SegmentUpgrade(context, log, maxSegmentBytes);
   try {
     for (const baseOffset of ascending) {
       path = join(log.path, offsetName(baseOffset) + LOG_SUFFIX);
@@ -76,7 +76,7 @@ export async function upgradeOldSegments(
     removeAllCleaned(files, log.path);
     if (!isOutOfSpace(error)) throw error;
     const { usableBytes } = files.freeBytesSync(log.path);
-    const text = `${path} has messages from before Kafka 0.11 and ${files.statSync(path)?.size} bytes. Its disk has too little space to write it anew, ${usableBytes} bytes: the partition is served from the next start on that finds more`;
+    const text = `${path} (${files.statSync(path)?.size} bytes) has messages from before Kafka 0.11, and its disk has too little space to convert it (${usableBytes} bytes free). Free some space and restart the node to bring the partition online`;
     throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, text, { cause: error });
   }
   return written;
@@ -90,7 +90,7 @@ interface NewSegment {
 class SegmentUpgrade {
   readonly #context: LogContext;
   readonly #log: OldLog;
-  readonly #mostSegmentBytes: number;
+  readonly #maxSegmentBytes: number;
   /** The highest epoch in the segments processed so far. */
   #leaderEpoch = 0;
   /** The offset after the last batch written. */
@@ -100,10 +100,10 @@ class SegmentUpgrade {
   /** There is more than one writer if the converted batches do not fit into one segment. */
   readonly #writers: NewSegment[] = [];
 
-  constructor(context: LogContext, log: OldLog, mostSegmentBytes: number) {
+  constructor(context: LogContext, log: OldLog, maxSegmentBytes: number) {
     this.#context = context;
     this.#log = log;
-    this.#mostSegmentBytes = mostSegmentBytes;
+    this.#maxSegmentBytes = maxSegmentBytes;
   }
 
   /** Returns false, and changes nothing, if the segment has no legacy messages. */
@@ -113,7 +113,7 @@ class SegmentUpgrade {
     const file = files.openSync(path, 'r');
     try {
       const size = file.sizeSync();
-      if (!isOldFormat(file, this.#passCurrent(file, size), size)) return false;
+      if (!isOldFormat(file, this.#skipV2Batches(file, size), size)) return false;
       this.#begin(baseOffset);
       this.#next = baseOffset;
       this.#hasMarkers = false;
@@ -123,9 +123,10 @@ class SegmentUpgrade {
       await this.#replace(baseOffset);
       this.#leaderEpoch = upgrade.leaderEpoch;
       logger.info(
-        `${path} had ${upgrade.records} records in formats from before Kafka 0.11; it was written anew, with ${bytes} bytes instead of ${size}`,
+        `${path} had ${upgrade.records} records in formats from before Kafka 0.11; it was converted and now has ${bytes} bytes instead of ${size}`,
       );
-      if (upgrade.damaged > 0) logger.error(`${upgrade.damaged} old messages in ${path} are damaged`);
+      if (upgrade.corruptMessages > 0)
+        logger.error(`${upgrade.corruptMessages} legacy messages in ${path} are corrupt`);
       return true;
     } finally {
       file.close();
@@ -134,7 +135,7 @@ class SegmentUpgrade {
   }
 
   /** Returns the position of the first bytes that are not a v2 batch. */
-  #passCurrent(file: FileHandle, size: number): number {
+  #skipV2Batches(file: FileHandle, size: number): number {
     let end = 0;
     try {
       walkHeaders(file, 0, size, (bytes, at, position, batchSize) => {
@@ -155,7 +156,11 @@ class SegmentUpgrade {
       const bytes = chunk.subarray(0, got);
       const from = position;
       // The corrupt part of a legacy message may be its size field.
-      const taken = takeWhole(bytes, upgrade, (at, end) => findMessage(file, from + at, from + end, baseOffset) - from);
+      const taken = convertComplete(
+        bytes,
+        upgrade,
+        (at, end) => findMessage(file, from + at, from + end, baseOffset) - from,
+      );
       position += taken;
       const more = taken > 0 ? 0 : sizeOfNext(bytes, size - position);
       if (more < 0) {
@@ -165,7 +170,7 @@ class SegmentUpgrade {
         position = next;
       }
       if (more > 0) chunk = Buffer.allocUnsafeSlow(more);
-      await new Promise<void>((go) => this.#context.timers.soon(go));
+      await new Promise<void>((resolve) => this.#context.timers.soon(resolve));
     }
     upgrade.end();
   }
@@ -206,7 +211,7 @@ class SegmentUpgrade {
       return;
     }
     this.#next = last + 1;
-    const isFull = this.#writer.size > 0 && this.#writer.size + batch.length > this.#mostSegmentBytes;
+    const isFull = this.#writer.size > 0 && this.#writer.size + batch.length > this.#maxSegmentBytes;
     if (isFull) this.#begin(baseOffsetAt(batch, 0));
     this.#writer.add(batch, 0);
   }
@@ -257,7 +262,7 @@ class SegmentUpgrade {
  * Converts the complete messages and batches and returns where they end. `next` finds the first message between two
  * positions.
  */
-function takeWhole(bytes: Buffer, upgrade: OldMessageUpgrade, next: (at: number, end: number) => number): number {
+function convertComplete(bytes: Buffer, upgrade: OldMessageUpgrade, next: (at: number, end: number) => number): number {
   for (let at = 0, size = 0; ; at += size) {
     size = wholeBatchSize(bytes, at, bytes.length);
     if (size <= 0) return at;

@@ -12,7 +12,7 @@ import { INDEX_SUFFIX, parsePartitionDirectory, TRANSACTION_INDEX_MARK } from '.
 
 const IN_USE = 'in use';
 /** The number of logs to inspect. One is usually enough, because few logs have no index. */
-const LOGS_ASKED = 50;
+const LOGS_TO_INSPECT = 50;
 const INDEX_ENTRY_BYTES = 8;
 
 /**
@@ -41,7 +41,7 @@ export function hasTransactionIndexes(
 /** Only a running Kafka broker has indexes padded with zeros; every version of kts trims them when it opens the log. */
 function wasKafkaKilled(files: Files, directory: string): boolean {
   const logs = files.listSync(directory).filter((name) => parsePartitionDirectory(name)?.kind === 'live');
-  return logs.slice(0, LOGS_ASKED).some((name) => {
+  return logs.slice(0, LOGS_TO_INSPECT).some((name) => {
     const path = join(directory, name);
     if (files.statSync(path)?.isDirectory !== true) return false;
     const names = files.listSync(path).filter((file) => file.endsWith(INDEX_SUFFIX));

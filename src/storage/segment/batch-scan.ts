@@ -43,7 +43,7 @@ export function walkHeaders(
     }
     const at = position - windowFrom;
     const size = batchSizeAt(window, at);
-    if (size < BATCH_HEADER_BYTES || window[at + MAGIC_AT] !== MAGIC_V2) throw damaged(file.path, position);
+    if (size < BATCH_HEADER_BYTES || window[at + MAGIC_AT] !== MAGIC_V2) throw corruptBatchError(file.path, position);
     if (position + size > end) return position;
     const more = visit(window, at, position, size);
     if (more === false) return position + size;
@@ -65,15 +65,15 @@ export function walkProducers(
   return walkHeaders(file, from, end, (bytes, at, position, size) => {
     if (!isEndTxnAt(bytes, at)) return visit(bytes, at);
     const batch = Buffer.allocUnsafe(size);
-    if (file.readSync(batch, 0, size, position) < size) throw damaged(file.path, position);
+    if (file.readSync(batch, 0, size, position) < size) throw corruptBatchError(file.path, position);
     return visit(batch, 0);
   });
 }
 
-export function damaged(path: string, position: number): KafkaError {
+export function corruptBatchError(path: string, position: number): KafkaError {
   return new KafkaError(
     ErrorCode.CORRUPT_MESSAGE,
-    `Record batch at position ${position} of file ${path} is corrupt (its size, magic byte or offsets cannot be)`,
+    `Record batch at position ${position} of file ${path} is corrupt (invalid size, magic byte or offsets)`,
   );
 }
 
@@ -121,8 +121,8 @@ export function findBatch(segment: ScannedSegment, from: number, offset: number)
   const end = walkHeaders(file, from, segment.size, matchTarget);
   // The scan assigns `outcome`, which TypeScript's narrowing does not see.
   const reached = outcome as 'none' | 'hit' | 'misplaced';
-  if (reached === 'misplaced') throw damaged(file.path, found.position);
-  if (reached === 'none' && end < segment.size) throw damaged(file.path, end);
+  if (reached === 'misplaced') throw corruptBatchError(file.path, found.position);
+  if (reached === 'none' && end < segment.size) throw corruptBatchError(file.path, end);
   return reached === 'hit';
 }
 

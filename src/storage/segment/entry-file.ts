@@ -8,7 +8,6 @@
  */
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { FilePool, PooledFile } from '../file-pool.ts';
-import { findBlock, forgetBlocks, freeBlock, type IndexBlock } from './index-blocks.ts';
 
 const MAX_TAIL_ENTRIES = 512;
 const NO_BYTES = Buffer.alloc(0);
@@ -185,4 +184,44 @@ export abstract class EntryFile {
 /** The error for an offset that does not fit into the index. The caller should have rolled the segment first. */
 export function indexOverflow(path: string, offset: number): KafkaError {
   return new KafkaError(-1, `Offset ${offset} does not fit into index ${path}`);
+}
+
+const BLOCK_BYTES = 4096;
+const MAX_BLOCKS = 32;
+
+/**
+ * A cached block with entries `first` to `first + count` of an index. All indexes share one cache: a binary search ends
+ * with many reads of the same block, and a consumer that follows a log keeps returning to the same blocks.
+ */
+class IndexBlock {
+  readonly bytes = Buffer.allocUnsafeSlow(BLOCK_BYTES);
+  owner: object | null = null;
+  first = 0;
+  count = 0;
+
+  holds(owner: object, index: number): boolean {
+    return this.owner === owner && index >= this.first && index < this.first + this.count;
+  }
+}
+
+const blocks: IndexBlock[] = [];
+let loads = 0;
+
+function findBlock(owner: object, index: number): IndexBlock | null {
+  for (const block of blocks) if (block.holds(owner, index)) return block;
+  return null;
+}
+
+/** Evicts the least recently loaded block and returns it. It has no owner until the caller fills it. */
+function freeBlock(): IndexBlock {
+  const at = loads++ % MAX_BLOCKS;
+  if (at === blocks.length) blocks.push(new IndexBlock());
+  const block = blocks[at] as IndexBlock;
+  block.owner = null;
+  return block;
+}
+
+/** Invalidates the cached blocks of an index whose file is changing. */
+function forgetBlocks(owner: object): void {
+  for (const block of blocks) if (block.owner === owner) block.owner = null;
 }

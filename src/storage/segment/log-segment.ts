@@ -121,7 +121,7 @@ export class LogSegment {
   }
 
   get transactionIndex(): TransactionIndex {
-    return this.#healed(() => this.#transactionIndex.get(this.#isNew));
+    return this.#withIndexRepair(() => this.#transactionIndex.get(this.#isNew));
   }
 
   /**
@@ -129,13 +129,13 @@ export class LogSegment {
    * empty.
    */
   get maxTimestamp(): TimestampOffset {
-    this.#healed(() => this.#loadMaxTimestamp());
+    this.#withIndexRepair(() => this.#loadMaxTimestamp());
     return { timestamp: this.#maxTimestampMs, offset: this.#maxTimestampOffset };
   }
 
   /** The timestamp used for retention. Falls back to the file's modification time if the records have no timestamps. */
   get largestTimestampMs(): number {
-    this.#healed(() => this.#loadMaxTimestamp());
+    this.#withIndexRepair(() => this.#loadMaxTimestamp());
     if (this.#maxTimestampMs >= 0) return this.#maxTimestampMs;
     return this.#pool.files.statSync(this.log.path)?.modifiedMs ?? this.createdMs;
   }
@@ -175,7 +175,7 @@ export class LogSegment {
       if (parts.length === 1) file.writeSync(first, 0, first.length, this.size);
       else file.writevSync(parts, this.size);
     } catch (error) {
-      this.#cutBack(error);
+      this.#rollBack(error);
     }
     for (const bytes of parts) {
       for (let at = 0; at < bytes.length; ) {
@@ -211,7 +211,7 @@ export class LogSegment {
 
   /** Finds the batch that contains `offset`, or else the next one. If it returns true, the batch is in `found`. */
   locate(offset: number): boolean {
-    const from = this.#healed(() => this.offsetIndex.positionBefore(offset));
+    const from = this.#withIndexRepair(() => this.offsetIndex.positionBefore(offset));
     const isFound = findBatch(this, from, offset);
     if (isFound && found.baseOffset <= offset) return true;
     this.#checkGap(offset, isFound ? found.lastOffset + 1 : offset);
@@ -222,11 +222,11 @@ export class LogSegment {
    * Verifies a gap at an offset that no batch contains. A gap is normal in a compacted log. If it comes from a corrupt
    * base offset instead, that batch does not fit between its neighbours, and this throws CORRUPT_MESSAGE.
    */
-  #checkGap(offset: number, behind: number): void {
+  #checkGap(offset: number, nextOffset: number): void {
     findBatch(
       this,
-      this.#healed(() => this.offsetIndex.positionBefore(offset - 1)),
-      behind,
+      this.#withIndexRepair(() => this.offsetIndex.positionBefore(offset - 1)),
+      nextOffset,
     );
   }
 
@@ -235,7 +235,7 @@ export class LogSegment {
    * `timestamp`.
    */
   positionForTimestamp(timestamp: number, fromOffset: number): number {
-    return this.#healed(() => {
+    return this.#withIndexRepair(() => {
       // All records up to this entry's offset are older than the target timestamp.
       const entry = this.timeIndex.lookup(timestamp - 1);
       return this.offsetIndex.positionBefore(Math.max(entry.offset, fromOffset));
@@ -285,7 +285,7 @@ export class LogSegment {
   }
 
   truncateToPosition(position: number, endOffset: number, nowMs: number): void {
-    this.#healed(() => {
+    this.#withIndexRepair(() => {
       for (const index of this.#indexes) index.get(this.#isNew).truncateTo(endOffset);
     });
     this.log.get().truncateSync(position);
@@ -316,7 +316,7 @@ export class LogSegment {
     }
     if (matches) return;
     throw new CorruptIndexError(
-      `the last entry of ${this.offsetIndex.file.path} (${offset}, ${position}) names no batch of it`,
+      `the last entry of ${this.offsetIndex.file.path} (${offset}, ${position}) does not match a batch in the segment`,
     );
   }
 
@@ -332,7 +332,7 @@ export class LogSegment {
   /** Makes the segment inactive: appends the final time index entry and writes out the indexes. */
   seal(): void {
     this.log.get();
-    this.#healed(() => {
+    this.#withIndexRepair(() => {
       this.#loadMaxTimestamp();
       if (this.#maxTimestampMs >= 0) this.timeIndex.maybeAppend(this.#maxTimestampMs, this.#maxTimestampOffset);
       for (const index of this.#indexes) index.get(this.#isNew).seal();
@@ -359,7 +359,7 @@ export class LogSegment {
   }
 
   /** Runs `use`. If it finds a corrupt index, rebuilds the indexes from the records and retries once. */
-  #healed<T>(use: () => T): T {
+  #withIndexRepair<T>(use: () => T): T {
     try {
       return use();
     } catch (error) {
@@ -414,12 +414,12 @@ export class LogSegment {
     this.#maxTimestampOffset = offset;
   }
 
-  #cutBack(cause: unknown): never {
+  #rollBack(cause: unknown): never {
     let text = `Error while appending to ${this.log.path}`;
     try {
       this.log.get().truncateSync(this.size);
     } catch (second) {
-      throw new CutBackError(`${text}, and what was written could not be cut off`, { cause: second });
+      throw new RollbackError(`${text}, and the partial write could not be truncated`, { cause: second });
     }
     const reason = cause instanceof Error ? cause.message : String(cause);
     text += `: ${reason}`;
@@ -430,6 +430,6 @@ export class LogSegment {
 /**
  * A failed append could not be rolled back. The file may end with a torn batch, so the log must reject further appends.
  */
-export class CutBackError extends Error {
-  override readonly name = 'CutBackError';
+export class RollbackError extends Error {
+  override readonly name = 'RollbackError';
 }

@@ -53,7 +53,7 @@ export class OffsetIndex extends EntryFile {
   }
 
   /** Returns the offset of the first entry whose batch starts at or after `position`, or null. */
-  offsetAtOrBehind(position: number): number | null {
+  offsetAtOrAfter(position: number): number | null {
     const count = this.entries;
     let low = 0;
     let high = count;
@@ -83,7 +83,7 @@ export class OffsetIndex extends EntryFile {
     const { offset, position } = this.entry(count - 1);
     if (offset < this.baseOffset || position <= 0 || position >= segmentBytes) {
       throw new CorruptIndexError(
-        `Corrupt index found, index file (${this.file.path}) has non-zero size but the last entry (${offset}, ${position}) does not lie in the segment with base offset ${this.baseOffset} and ${segmentBytes} bytes`,
+        `Corrupt index found, index file (${this.file.path}) has non-zero size but the last entry (${offset}, ${position}) is outside the segment with base offset ${this.baseOffset} and ${segmentBytes} bytes`,
       );
     }
   }

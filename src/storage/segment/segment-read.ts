@@ -1,7 +1,7 @@
 /** Locates byte ranges in a log's segments, using only indexes and batch headers. */
 
 import { EMPTY_SLICE, FetchSlice } from '../log/fetch-slice.ts';
-import { damaged, found } from './batch-scan.ts';
+import { corruptBatchError, found } from './batch-scan.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { AbortedTransaction } from './transaction-index.ts';
 
@@ -45,7 +45,7 @@ export function sliceSegments(
     if (!segment.locate(startOffset)) continue;
     const { position, size: batchSize, baseOffset, lastOffset } = found;
     const nextBase = segments[i + 1]?.baseOffset ?? logEndOffset;
-    if (lastOffset >= nextBase) throw damaged(segment.log.path, position);
+    if (lastOffset >= nextBase) throw corruptBatchError(segment.log.path, position);
     if (baseOffset >= options.maxOffset) return EMPTY_SLICE;
     // Java consumers fail on a response that has record bytes but no complete batch.
     if (!options.minOneBatch && maxBytes < batchSize) return EMPTY_SLICE;
@@ -54,7 +54,7 @@ export function sliceSegments(
     const size = Math.min(end - position, limit);
     if (size <= 0) return EMPTY_SLICE;
     if (options.aborted) {
-      const upToOffset = Math.min(segment.offsetIndex.offsetAtOrBehind(position + size) ?? nextBase, options.maxOffset);
+      const upToOffset = Math.min(segment.offsetIndex.offsetAtOrAfter(position + size) ?? nextBase, options.maxOffset);
       findAborted(segments, { fromOffset: startOffset, upToOffset }, options.aborted);
     }
     return new FetchSlice(segment.log, position, size);

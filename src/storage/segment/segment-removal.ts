@@ -55,10 +55,10 @@ export function discardSegmentLater(
   for (const suffix of suffixes) {
     const path = segment.pathOf(suffix);
     if (suffix !== LOG_SUFFIX && files.statSync(path) === null) continue;
-    const doomed = deletedName(files, path);
-    if (suffix === LOG_SUFFIX) segment.log.rename(doomed);
-    else files.renameSync(path, doomed);
-    paths.push(doomed);
+    const deleted = deletedName(files, path);
+    if (suffix === LOG_SUFFIX) segment.log.rename(deleted);
+    else files.renameSync(path, deleted);
+    paths.push(deleted);
   }
   const remove = () => {
     segment.closeFiles();

@@ -86,7 +86,7 @@ export class TimeIndex extends EntryFile {
     const ascending = count === 1 || last.timestamp > this.entry(0).timestamp;
     if (!ascending || last.offset < this.baseOffset || last.timestamp < 0) {
       throw new CorruptIndexError(
-        `Corrupt time index found, time index file (${this.file.path}) has non-zero size but the last entry (${last.timestamp}, ${last.offset}) cannot be one of a segment with base offset ${this.baseOffset}`,
+        `Corrupt time index found, time index file (${this.file.path}) has non-zero size but the last entry (${last.timestamp}, ${last.offset}) does not match a segment with base offset ${this.baseOffset}`,
       );
     }
   }

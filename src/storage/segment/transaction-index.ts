@@ -99,7 +99,7 @@ export class TransactionIndex extends EntryFile {
       return;
     }
     throw new CorruptIndexError(
-      `Corrupt transaction index found, index file (${this.file.path}) cannot be one of a segment with base offset ${this.baseOffset}`,
+      `Corrupt transaction index found, index file (${this.file.path}) does not match a segment with base offset ${this.baseOffset}`,
     );
   }
 

@@ -242,8 +242,8 @@ it('the time of a joint write is shared among those whose batches it writes', as
   });
   first?.send();
   const { log } = broker.partition('plain');
-  const write = log.writeHeld.bind(log);
-  log.writeHeld = () => {
+  const write = log.writePending.bind(log);
+  log.writePending = () => {
     time.sleep(400);
     write();
   };

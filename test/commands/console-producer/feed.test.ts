@@ -11,16 +11,12 @@ import type { BulkWriter } from '../../../src/client/producer/producer.ts';
 import type { ProducerSettings } from '../../../src/client/producer/settings.ts';
 import { linesInBackground } from '../../../src/commands/console-producer/background-lines.ts';
 import { Feed, type FeedOptions, feedLines } from '../../../src/commands/console-producer/feed.ts';
-import {
-  LineParser,
-  type LineParserSettings,
-  lineParserSettings,
-} from '../../../src/commands/console-producer/line-parser.ts';
+import { LineParser, type LineParserSettings, lineParserSettings } from '../../../src/commands/console-producer/line-parser.ts';
 import type { Input } from '../../../src/console/input.ts';
 import { BATCH_HEADER_BYTES } from '../../../src/protocol/batch/batch.ts';
 import { readRecords } from '../../../src/protocol/batch/record.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
-import { BackgroundReader, type Piece, type Pieces } from '../../../src/runtime/terminal/background-reader.ts';
+import { BackgroundReader, type Chunk, type Chunks } from '../../../src/runtime/terminal/background-reader.ts';
 import { Seeded } from '../../support/sim/seeded.ts';
 
 const RECORD_BYTES = 40_000;
@@ -245,7 +241,7 @@ describe('the start of the input', () => {
 });
 
 /** Returns chunks that are available immediately. */
-function ready(pieces: readonly Piece[], isCut = false): Pieces {
+function ready(pieces: readonly Chunk[], isCut = false): Chunks {
   const left = pieces.values();
   return { next: async () => left.next().value, isCut, stop: () => {}, abandon: () => {} };
 }
@@ -335,8 +331,8 @@ describe('a line that is longer than a chunk', () => {
         from += bytes;
         return bytes;
       },
-      piece: () => target,
-      give: (end, mark) => seen.push({ mark, bytes: Buffer.from(target.subarray(0, end)) }),
+      chunk: () => target,
+      submit: (end, mark) => seen.push({ mark, bytes: Buffer.from(target.subarray(0, end)) }),
     });
     encoder.run();
     expect([...sizes]).toEqual([4_096]);
@@ -355,7 +351,7 @@ describe('a reading worker', () => {
   }
 
   const options = {
-    pieceBytes: 1_000,
+    chunkBytes: 1_000,
     worker: 'client/producer/line-encoder-worker',
     settings: { sliceBytes: 4_096, longestLine: 500, asJava: false, isWithinLine: false },
   };
@@ -399,10 +395,10 @@ describe('a reading worker', () => {
 
   it('delivers lines that trickle in without a pause', async () => {
     const { descriptor, writer } = pipe('trickle');
-    const reader = new BackgroundReader({ ...options, pieceBytes: 1 << 22, descriptor });
+    const reader = new BackgroundReader({ ...options, chunkBytes: 1 << 22, descriptor });
     fs.writeSync(writer, 'the thread runs\n');
     await reader.next();
-    let piece: Piece | undefined;
+    let piece: Chunk | undefined;
     void reader.next().then((next) => {
       piece = next;
     });

@@ -91,10 +91,10 @@ describe('bulk output', () => {
   it('reports a write error from the worker', () => {
     const full = fs.openSync('/dev/full', 'w');
     const writer = new BackgroundWriter(full, 1_024);
-    writer.piece().fill(1);
-    writer.give(1_024);
+    writer.chunk().fill(1);
+    writer.submit(1_024);
     expect(() => writer.drain()).toThrow(expect.objectContaining({ code: 'ENOSPC' }));
-    expect(() => writer.give(1_024)).toThrow(/ENOSPC/);
+    expect(() => writer.submit(1_024)).toThrow(/ENOSPC/);
     fs.closeSync(full);
   });
 
@@ -106,10 +106,10 @@ describe('bulk output', () => {
     const builtin = vi.spyOn(process, 'getBuiltinModule').mockReturnValue({ Worker, existsSync: () => true } as never);
     const writer = new BackgroundWriter(descriptor, 1_024);
     builtin.mockRestore();
-    writer.piece();
-    writer.give(1_024);
+    writer.chunk();
+    writer.submit(1_024);
     thread.emit('error', new Error('out of memory'));
-    expect(() => writer.give(1_024)).toThrow('out of memory');
+    expect(() => writer.submit(1_024)).toThrow('out of memory');
     expect(() => writer.drain()).toThrow('out of memory');
   });
 });

@@ -18,12 +18,12 @@ import {
 } from '../../../src/protocol/batch/batch.ts';
 import { type BatchOptions, buildBatch, type RecordInput } from '../../../src/protocol/batch/batch-builder.ts';
 import {
-  maxInflatedBytes,
+  maxDecompressedBytes,
   ProducedBatch,
   type ProducedBatchRules,
   validateProducedBatch,
 } from '../../../src/protocol/batch/batch-validation.ts';
-import { DEFAULT_MAX_INFLATED_BYTES } from '../../../src/protocol/batch/record.ts';
+import { DEFAULT_MAX_DECOMPRESSED_BYTES } from '../../../src/protocol/batch/record.ts';
 import { CODEC, compress } from '../../../src/protocol/compression/compression.ts';
 import { ErrorCode, errorName } from '../../../src/protocol/error-codes.ts';
 
@@ -347,7 +347,7 @@ describe('hostile batches', () => {
         const bytes = Buffer.from(base);
         bytes[bit >>> 3]! ^= 1 << (bit & 7);
         if (bytes.readInt32BE(BATCH_LENGTH_AT) === bytes.length - 12) sealCrc(bytes, 0);
-        const { code } = validate(bytes, { maxInflatedBytes: 10_000 });
+        const { code } = validate(bytes, { maxDecompressedBytes: 10_000 });
         expect([NONE, CORRUPT_MESSAGE, INVALID_RECORD, INVALID_TIMESTAMP, MESSAGE_TOO_LARGE]).toContain(code);
       }
     }
@@ -360,7 +360,7 @@ describe('hostile batches', () => {
     );
     const before = process.memoryUsage().arrayBuffers;
     for (const bomb of bombs) {
-      expect(validate(bomb, { maxMessageBytes: 1 << 23, maxInflatedBytes: 1 << 20 }).code).toBe(MESSAGE_TOO_LARGE);
+      expect(validate(bomb, { maxMessageBytes: 1 << 23, maxDecompressedBytes: 1 << 20 }).code).toBe(MESSAGE_TOO_LARGE);
     }
     expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(24 << 20);
   });
@@ -383,10 +383,10 @@ describe('hostile batches', () => {
   });
 
   it('have a bound that follows max.message.bytes', () => {
-    expect(maxInflatedBytes(1_048_588)).toBe(32 * 1_048_588);
-    expect(maxInflatedBytes(1000)).toBe(1 << 25);
-    expect(maxInflatedBytes(2 ** 31 - 1)).toBe(1 << 30);
+    expect(maxDecompressedBytes(1_048_588)).toBe(32 * 1_048_588);
+    expect(maxDecompressedBytes(1000)).toBe(1 << 25);
+    expect(maxDecompressedBytes(2 ** 31 - 1)).toBe(1 << 30);
     // Or a consumer would stop for ever at a batch that its broker has taken.
-    expect(DEFAULT_MAX_INFLATED_BYTES).toBeGreaterThanOrEqual(maxInflatedBytes(2 ** 31 - 1));
+    expect(DEFAULT_MAX_DECOMPRESSED_BYTES).toBeGreaterThanOrEqual(maxDecompressedBytes(2 ** 31 - 1));
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { crc32c, crc32cOfTables } from '../../../src/protocol/batch/crc32c.ts';
+import { crc32c, crc32cWithTables } from '../../../src/protocol/batch/crc32c.ts';
 import { nativeCrc } from '../../../src/protocol/compression/native.ts';
 import { fc } from '../../support/fast-check.ts';
 
@@ -29,7 +29,7 @@ describe('crc32c', () => {
     ['32 descending bytes', ascending.slice().reverse(), 0x113fdb5c],
     ['an iSCSI read command', ISCSI_READ, 0xd9963a56],
   ])('gives the published value for %s', (_name, bytes, expected) => {
-    expect(crc32cOfTables(bytes, 0, bytes.length)).toBe(expected);
+    expect(crc32cWithTables(bytes, 0, bytes.length)).toBe(expected);
     expect(crc32c(bytes)).toBe(expected);
   });
 
@@ -50,7 +50,7 @@ describe('crc32c', () => {
     if (native === null) return;
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 5000 }), (bytes) => {
-        expect(crc32cOfTables(bytes, 0, bytes.length)).toBe(native.crc32c(bytes));
+        expect(crc32cWithTables(bytes, 0, bytes.length)).toBe(native.crc32c(bytes));
       }),
     );
   });

@@ -62,15 +62,15 @@ it.each(['1-none-CreateTime', '1-gzip-CreateTime', '0-lz4-CreateTime'])(
   (name) => {
     const { bytes } = caseOf(name);
     const size = 12 + bytes.readInt32BE(8);
-    const damaged = Buffer.from(bytes);
-    damaged[size - 1] = (damaged[size - 1] as number) ^ 1;
-    const [first, ...rest] = RecordBatch.all(upgradeOldMessages(damaged, 0));
+    const corruptMessages = Buffer.from(bytes);
+    corruptMessages[size - 1] = (corruptMessages[size - 1] as number) ^ 1;
+    const [first, ...rest] = RecordBatch.all(upgradeOldMessages(corruptMessages, 0));
     expect([first?.baseOffset, first?.lastOffsetDelta, first?.isIntact()]).toEqual([
       Number(bytes.readBigInt64BE(0)),
       0,
       false,
     ]);
-    expect(Buffer.from(first?.bytes ?? []).includes(damaged.subarray(0, size))).toBe(true);
+    expect(Buffer.from(first?.bytes ?? []).includes(corruptMessages.subarray(0, size))).toBe(true);
     for (const one of rest) expect(one.isIntact()).toBe(true);
   },
 );

@@ -5,17 +5,21 @@ import {
   codecName,
   codecOf,
   compress,
+  DecompressedTooLargeError,
   decompress,
-  InflatedTooLargeError,
 } from '../../../src/protocol/compression/compression.ts';
-import { inflateLz4, inflateLz4Block, xxhash32 } from '../../../src/protocol/compression/lz4.ts';
+import { decompressLz4, decompressLz4Block, xxhash32 } from '../../../src/protocol/compression/lz4.ts';
 import { nativeLz4, nativeSnappy } from '../../../src/protocol/compression/native.ts';
-import { deflateSnappy, inflateSnappy, SNAPPY_BLOCKS_OF_TABLES } from '../../../src/protocol/compression/snappy.ts';
+import {
+  compressSnappy,
+  decompressSnappy,
+  TYPESCRIPT_SNAPPY_BLOCKS,
+} from '../../../src/protocol/compression/snappy.ts';
 import { ProtocolError } from '../../../src/protocol/kafka-error.ts';
 import { fc } from '../../support/fast-check.ts';
 
 const CODECS = [CODEC.gzip, CODEC.snappy, CODEC.lz4, CODEC.zstd];
-const tooLarge = () => new InflatedTooLargeError('too large');
+const tooLarge = () => new DecompressedTooLargeError('too large');
 const LIMIT = 1 << 22;
 
 /** Repetitive text, runs, and noise, up to several blocks. */
@@ -30,10 +34,10 @@ const payload = fc
   )
   .map((parts) => Buffer.concat(parts));
 
-function inflateBlocksOfTables(codec: number, packed: Uint8Array, maxBytes = LIMIT): Uint8Array {
+function decompressInTypeScript(codec: number, packed: Uint8Array, maxBytes = LIMIT): Uint8Array {
   return codec === CODEC.lz4
-    ? inflateLz4(packed, { maxBytes, tooLarge, inflate: inflateLz4Block })
-    : inflateSnappy(packed, { maxBytes, tooLarge, blocks: SNAPPY_BLOCKS_OF_TABLES });
+    ? decompressLz4(packed, { maxBytes, tooLarge, decodeBlock: decompressLz4Block })
+    : decompressSnappy(packed, { maxBytes, tooLarge, blocks: TYPESCRIPT_SNAPPY_BLOCKS });
 }
 
 describe.each(CODECS.map((codec) => [codecName(codec), codec] as const))('%s', (_name, codec) => {
@@ -52,7 +56,7 @@ describe.each(CODECS.map((codec) => [codecName(codec), codec] as const))('%s', (
       for (const bytes of [Buffer.alloc(size, 'a'), noise(size)]) {
         const packed = compress(codec, undefined, bytes);
         expect(decompress(codec, packed, size).length).toBe(size);
-        if (size > 1) expect(() => decompress(codec, packed, size - 1)).toThrow(InflatedTooLargeError);
+        if (size > 1) expect(() => decompress(codec, packed, size - 1)).toThrow(DecompressedTooLargeError);
       }
     }
   });
@@ -105,9 +109,9 @@ describe('the block codecs in TypeScript', () => {
       fc.property(payload, (bytes) => {
         for (const codec of [CODEC.snappy, CODEC.lz4]) {
           const packed = compress(codec, undefined, bytes);
-          expect(Buffer.compare(inflateBlocksOfTables(codec, packed), bytes)).toBe(0);
+          expect(Buffer.compare(decompressInTypeScript(codec, packed), bytes)).toBe(0);
         }
-        const packed = deflateSnappy(bytes, SNAPPY_BLOCKS_OF_TABLES);
+        const packed = compressSnappy(bytes, TYPESCRIPT_SNAPPY_BLOCKS);
         expect(Buffer.compare(decompress(CODEC.snappy, packed, LIMIT), bytes)).toBe(0);
       }),
       { numRuns: 60 },
@@ -124,7 +128,7 @@ describe('the block codecs in TypeScript', () => {
       for (let at = 16; at < packed.length; at += 3) {
         const damaged = Buffer.from(packed);
         damaged[at]! ^= 0x41;
-        expect(outcome(() => inflateBlocksOfTables(codec, damaged, 20_000))).toEqual(
+        expect(outcome(() => decompressInTypeScript(codec, damaged, 20_000))).toEqual(
           outcome(() => decompress(codec, damaged, 20_000)),
         );
       }
@@ -132,9 +136,9 @@ describe('the block codecs in TypeScript', () => {
   });
 });
 
-function outcome(inflate: () => Uint8Array): string {
+function outcome(decodeBlock: () => Uint8Array): string {
   try {
-    return Buffer.from(inflate()).toString('latin1');
+    return Buffer.from(decodeBlock()).toString('latin1');
   } catch (error) {
     expect(error).toBeInstanceOf(ProtocolError);
     return 'refused';
@@ -145,7 +149,7 @@ describe('bombs', () => {
   it.each(CODECS.map((codec) => [codecName(codec), codec] as const))('%s is stopped at its bound', (_name, codec) => {
     const bomb = compress(codec, undefined, Buffer.alloc(64 << 20));
     const before = process.memoryUsage().arrayBuffers;
-    expect(() => decompress(codec, bomb, 1 << 20)).toThrow(InflatedTooLargeError);
+    expect(() => decompress(codec, bomb, 1 << 20)).toThrow(DecompressedTooLargeError);
     expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(8 << 20);
   });
 

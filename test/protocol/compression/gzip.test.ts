@@ -1,6 +1,6 @@
 import { crc32, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { CODEC, decompress, InflatedTooLargeError } from '../../../src/protocol/compression/compression.ts';
+import { CODEC, DecompressedTooLargeError, decompress } from '../../../src/protocol/compression/compression.ts';
 import { ProtocolError } from '../../../src/protocol/kafka-error.ts';
 
 const ONE = gzipSync('one');
@@ -41,6 +41,6 @@ describe('bytes after the last gzip member', () => {
 
   it('do not lift the size limit', () => {
     expect(read([ONE, TWO, JUNK], 6)).toBe('onetwo');
-    expect(() => read([ONE, TWO, JUNK], 5)).toThrow(InflatedTooLargeError);
+    expect(() => read([ONE, TWO, JUNK], 5)).toThrow(DecompressedTooLargeError);
   });
 });

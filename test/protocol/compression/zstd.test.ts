@@ -2,7 +2,12 @@ import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { constants, zstdCompressSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { CODEC, compress, decompress, InflatedTooLargeError } from '../../../src/protocol/compression/compression.ts';
+import {
+  CODEC,
+  compress,
+  DecompressedTooLargeError,
+  decompress,
+} from '../../../src/protocol/compression/compression.ts';
 import { splitZstdFrames } from '../../../src/protocol/compression/zstd.ts';
 import { ProtocolError } from '../../../src/protocol/kafka-error.ts';
 
@@ -72,6 +77,6 @@ describe('zstd frames', () => {
   it('applies the size limit to all frames together', () => {
     const bytes = Buffer.concat([frame('one'), frame('x'), EMPTY]);
     expect(read(bytes, 4).toString()).toBe('onex');
-    expect(() => read(bytes, 3)).toThrow(InflatedTooLargeError);
+    expect(() => read(bytes, 3)).toThrow(DecompressedTooLargeError);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { CODEC, compress, InflatedTooLargeError } from '../../../src/protocol/compression/compression.ts';
+import { CODEC, compress, DecompressedTooLargeError } from '../../../src/protocol/compression/compression.ts';
 import { ProtocolError } from '../../../src/protocol/kafka-error.ts';
 import { pushedPoints } from '../../../src/protocol/otlp/reader.ts';
 import { fc } from '../../support/fast-check.ts';
@@ -79,10 +79,10 @@ describe('metrics of clients', () => {
   });
 
   it('are refused when numbers have no end, groups begin, or too much comes out', () => {
-    expect(() => read(CODEC.none, Buffer.alloc(20, 0xff))).toThrow('corrupt metrics: a number has no end');
-    expect(() => read(CODEC.none, Buffer.of(0x0b))).toThrow('corrupt metrics: there is no wire type 3');
+    expect(() => read(CODEC.none, Buffer.alloc(20, 0xff))).toThrow('corrupt metrics: unterminated varint');
+    expect(() => read(CODEC.none, Buffer.of(0x0b))).toThrow('corrupt metrics: unsupported wire type 3');
     const huge = compress(CODEC.zstd, undefined, Buffer.alloc(17 * 1024 * 1024));
-    expect(() => read(CODEC.zstd, huge)).toThrow(InflatedTooLargeError);
+    expect(() => read(CODEC.zstd, huge)).toThrow(DecompressedTooLargeError);
   });
 });
 

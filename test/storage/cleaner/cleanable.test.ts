@@ -36,12 +36,12 @@ describe('what of a log may be cleaned', () => {
       firstUncleanableOffset: 40,
       cleanableBytes: 400,
       dirtyRatio: 1,
-      isWorthIt: true,
+      isDue: true,
     });
   });
 
   it('is nothing in a log of one segment', () => {
-    expect(range(log({ count: 1 }))).toMatchObject({ firstUncleanableOffset: 0, isWorthIt: false });
+    expect(range(log({ count: 1 }))).toMatchObject({ firstUncleanableOffset: 0, isDue: false });
   });
 
   it('are whole segments below the last stable offset', () => {
@@ -56,28 +56,28 @@ describe('what of a log may be cleaned', () => {
 
   it('is worth it from min.cleanable.dirty.ratio on', () => {
     const clean = (checkpoint: number) => range(log({ cleaning: { checkpoint } }));
-    expect(clean(20)).toMatchObject({ dirtyRatio: 0.5, isWorthIt: false });
-    expect(clean(10)).toMatchObject({ dirtyRatio: 0.75, isWorthIt: true });
-    expect(clean(40)).toMatchObject({ cleanableBytes: 0, isWorthIt: false });
+    expect(clean(20)).toMatchObject({ dirtyRatio: 0.5, isDue: false });
+    expect(clean(10)).toMatchObject({ dirtyRatio: 0.75, isDue: true });
+    expect(clean(40)).toMatchObject({ cleanableBytes: 0, isDue: false });
   });
 
   it('is worth it once max.compaction.lag.ms is over, however little it is', () => {
     const late = (maxCompactionLagMs: number) =>
       range(log({ config: config({ maxCompactionLagMs }), cleaning: { checkpoint: 30 } }));
-    expect(late(2500)).toMatchObject({ dirtyRatio: 0.25, overdueMs: 0, isWorthIt: false });
-    expect(late(2400)).toMatchObject({ overdueMs: 100, isWorthIt: true });
+    expect(late(2500)).toMatchObject({ dirtyRatio: 0.25, overdueMs: 0, isDue: false });
+    expect(late(2400)).toMatchObject({ overdueMs: 100, isDue: true });
   });
 
   it('begins anew where the checkpoint cannot be right, and says so', () => {
     const behind = range(log({ cleaning: { checkpoint: 51 } }));
-    expect(behind).toMatchObject({ firstDirtyOffset: 0, doubt: expect.stringContaining('larger than the log end') });
+    expect(behind).toMatchObject({ firstDirtyOffset: 0, warning: expect.stringContaining('larger than the log end') });
     const before = range(log({ logStartOffset: 20, cleaning: { checkpoint: 10 } }));
-    expect(before).toMatchObject({ firstDirtyOffset: 20, doubt: expect.stringContaining('is invalid') });
+    expect(before).toMatchObject({ firstDirtyOffset: 20, warning: expect.stringContaining('is invalid') });
   });
 
   it('begins at the log start without a word where retention deletes as well', () => {
     const policy = config({ cleanupPolicy: { compact: true, delete: true } });
     const found = range(log({ config: policy, logStartOffset: 20, cleaning: { checkpoint: 10 } }));
-    expect(found).toMatchObject({ firstDirtyOffset: 20, doubt: null });
+    expect(found).toMatchObject({ firstDirtyOffset: 20, warning: null });
   });
 });

@@ -5,12 +5,12 @@
 import { describe, expect, it } from 'vitest';
 import { COORDINATOR_ORIGIN } from '../../../src/protocol/batch/append-origin.ts';
 import { encodeEndTxnMarker } from '../../../src/protocol/batch/control-batch.ts';
+import { buildCleanerJob } from '../../../src/storage/cleaner/build-job.ts';
 import { cleanLog } from '../../../src/storage/cleaner/clean-log.ts';
 import { cleanableRange } from '../../../src/storage/cleaner/cleanable.ts';
 import { CleaningAborted } from '../../../src/storage/cleaner/cleaner-job.ts';
 import { DEFAULT_CLEANER_SETTINGS } from '../../../src/storage/cleaner/cleaner-settings.ts';
 import { firstTimestampMs } from '../../../src/storage/cleaner/first-timestamp.ts';
-import { jobOf } from '../../../src/storage/cleaner/job-of.ts';
 import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import {
   logConfig,
@@ -95,7 +95,12 @@ class Life {
     const nowMs = this.#context.clock.nowMs();
     const range = cleanableRange(log, { nowMs, lastStableOffset: log.lastStableOffset, firstTimestampMs });
     const segments = log.segments.filter(({ baseOffset }) => baseOffset < range.firstUncleanableOffset);
-    const job = jobOf(log, { range, segments, settings: { ...DEFAULT_CLEANER_SETTINGS, dedupeBufferBytes }, nowMs });
+    const job = buildCleanerJob(log, {
+      range,
+      segments,
+      settings: { ...DEFAULT_CLEANER_SETTINGS, dedupeBufferBytes },
+      nowMs,
+    });
     const before = log.sizeInBytes;
     const { endOffset } = await cleanLog(
       { ...job, ioBytes: 300 },

@@ -178,7 +178,7 @@ describe('recovery after an unclean stop', () => {
     const [aside] = fs.readdirSync(recovered);
     const saved = fs.readFileSync(join(recovered, aside as string, '00000000000000000004.log'));
     expect(RecordBatch.all(saved).map((b) => b.baseOffset)).toEqual([4, 5]);
-    expect(context.logger.matching(/ERROR Recovery dropped 2 whole batches and 0 later segments of t-0/)).toHaveLength(
+    expect(context.logger.matching(/ERROR Recovery dropped 2 valid batches and 0 later segments of t-0/)).toHaveLength(
       1,
     );
     removeDirectory(recovered);

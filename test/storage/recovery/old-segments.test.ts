@@ -264,7 +264,7 @@ it('behind damage that hides where they begin are found again', async () => {
       write(runtime, { segments: damaged, clean: false, recoveryPoint: 0 });
       const { manager, logger, log } = await open(runtime);
       expect(offsetsOf(log)).toEqual([0]);
-      expect(logger.matching(/Recovery dropped \d+ whole batches and 1 later segments/)).toHaveLength(1);
+      expect(logger.matching(/Recovery dropped \d+ valid batches and 1 later segments/)).toHaveLength(1);
       manager.abandon();
     });
   });

@@ -8,7 +8,7 @@ import { asError } from '../../../base/as-error.ts';
 import { microtask } from '../../../base/microtask.ts';
 import { ZERO_UUID } from '../../../base/uuid.ts';
 import { BATCH_INCOMPLETE, wholeBatchSize } from '../../../protocol/batch/batch.ts';
-import { inTodaysFormat } from '../../../protocol/batch/fetched-formats.ts';
+import { upgradeFetchedRecords } from '../../../protocol/batch/fetched-formats.ts';
 import { ErrorCode, errorRow } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { FetchResponse } from '../../../protocol/messages/fetch.ts';
@@ -425,7 +425,7 @@ export class Fetcher {
       const response = await this.#sessions.fetch(node, wanted);
       const { errorCode } = response;
       this.#sessions.answered(node, response);
-      if (errorCode === ErrorCode.NONE) this.#take(await inTodaysFormat(response, -1), wanted);
+      if (errorCode === ErrorCode.NONE) this.#take(await upgradeFetchedRecords(response, -1), wanted);
       else if (!isSessionGone(errorCode)) this.#handleError(states, toKafkaError(errorCode));
     } catch (error) {
       this.#sessions.failed(node);

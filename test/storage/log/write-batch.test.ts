@@ -18,33 +18,33 @@ const producer = (baseSequence: number, more = {}) => batch({ producerId: 9, pro
 function opened(context = testContext(), options = {}) {
   const log = openLog(context, directory, options);
   log.assignEpochStartOffset(3);
-  const hold = (bytes: Buffer) => log.appendAsLeader(bytes, 3, CLIENT_ORIGIN, true);
-  return { log, hold };
+  const defer = (bytes: Buffer) => log.appendAsLeader(bytes, 3, CLIENT_ORIGIN, true);
+  return { log, defer };
 }
 
 const offsets = (log: ReturnType<typeof openLog>) => readAll(log).map(({ baseOffset }) => baseOffset);
 
 describe('batches that are held', () => {
   it('have their offsets, and are in the log once they are written', () => {
-    const { log, hold } = opened();
+    const { log, defer } = opened();
     log.appendAsLeader(batch({ records: 2 }), 3);
-    const first = hold(batch({ records: 3 }));
-    const second = hold(batch());
+    const first = defer(batch({ records: 3 }));
+    const second = defer(batch());
     expect([first, second]).toMatchObject([
       { baseOffset: 2, lastOffset: 4 },
       { baseOffset: 5, lastOffset: 5 },
     ]);
-    expect(first.held).toBe(second.held);
+    expect(first.writeBatch).toBe(second.writeBatch);
     expect(log.logEndOffset).toBe(2);
     expect(offsets(log)).toEqual([0]);
-    log.writeHeld();
+    log.writePending();
     expect(log.logEndOffset).toBe(6);
     expect(readAll(log).map((one) => [one.baseOffset, one.partitionLeaderEpoch, one.isIntact()])).toEqual([
       [0, 3, true],
       [2, 3, true],
       [5, 3, true],
     ]);
-    expect(first.held?.error).toBeNull();
+    expect(first.writeBatch?.error).toBeNull();
     log.abandon();
   });
 
@@ -56,8 +56,8 @@ describe('batches that are held', () => {
     removeDirectory(directory);
     directory = temporaryDirectory();
     const together = opened();
-    for (let i = 0; i < 5; i++) together.hold(batch({ valueBytes: 5_000, records: 2 }));
-    together.log.writeHeld();
+    for (let i = 0; i < 5; i++) together.defer(batch({ valueBytes: 5_000, records: 2 }));
+    together.log.writePending();
     expect(readFileSync(join(together.log.path, '00000000000000000000.log'))).toEqual(expected);
     expect(together.log.segments[0]?.offsetIndex.entries).toBeGreaterThan(2);
     together.log.abandon();
@@ -70,18 +70,18 @@ describe('batches that are held', () => {
     ['a truncation', (log: ReturnType<typeof openLog>) => log.truncateTo(0), []],
     ['retention', (log: ReturnType<typeof openLog>) => log.deleteOldSegments(), [0]],
   ])('are written before %s', async (_, change, expected) => {
-    const { log, hold } = opened();
-    const { held } = hold(batch());
+    const { log, defer } = opened();
+    const { writeBatch } = defer(batch());
     await change(log);
     expect(offsets(log)).toEqual(expected);
-    expect(held?.error).toBeNull();
+    expect(writeBatch?.error).toBeNull();
     log.abandon();
   });
 
   it('survive a clean end', async () => {
     const context = testContext();
-    const { log, hold } = opened(context);
-    hold(producer(0));
+    const { log, defer } = opened(context);
+    defer(producer(0));
     await log.close();
     const again = openLog(context, directory);
     expect(offsets(again)).toEqual([0]);
@@ -90,48 +90,52 @@ describe('batches that are held', () => {
   });
 
   it('are written at once where there are many, and before a segment is full', () => {
-    const { log, hold } = opened(testContext(), { config: logConfig({ segmentBytes: 400_000 }) });
-    for (let i = 0; i < 9; i++) hold(batch({ valueBytes: 60_000 }));
+    const { log, defer } = opened(testContext(), { config: logConfig({ segmentBytes: 400_000 }) });
+    for (let i = 0; i < 9; i++) defer(batch({ valueBytes: 60_000 }));
     expect(log.logEndOffset).toBeGreaterThanOrEqual(6);
-    log.writeHeld();
+    log.writePending();
     expect(offsets(log)).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8]);
     expect(log.segments.map(({ size }) => size <= 400_000)).toEqual([true, true]);
     log.abandon();
   });
 
   it('count for their producer', () => {
-    const { log, hold } = opened();
-    const first = hold(producer(0, { records: 2 }));
-    expect(hold(producer(0, { records: 2 }))).toMatchObject({ duplicate: true, baseOffset: 0, held: first.held });
-    expect(() => hold(producer(3))).toThrow(expect.objectContaining({ code: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER }));
-    hold(producer(2));
-    log.writeHeld();
+    const { log, defer } = opened();
+    const first = defer(producer(0, { records: 2 }));
+    expect(defer(producer(0, { records: 2 }))).toMatchObject({
+      duplicate: true,
+      baseOffset: 0,
+      writeBatch: first.writeBatch,
+    });
+    expect(() => defer(producer(3))).toThrow(expect.objectContaining({ code: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER }));
+    defer(producer(2));
+    log.writePending();
     expect(offsets(log)).toEqual([0, 2]);
     log.abandon();
   });
 
   it('are all out of the log again where a full disk refuses them, for their producers too', () => {
     const files = new FaultyFiles();
-    const { log, hold } = opened(testContext({ files }));
+    const { log, defer } = opened(testContext({ files }));
     log.appendAsLeader(producer(0), 3);
-    const { held } = hold(producer(1));
-    hold(producer(2));
+    const { writeBatch } = defer(producer(1));
+    defer(producer(2));
     files.failWith({ operation: 'write', path: /\.log$/, code: 'ENOSPC', times: 1, partialBytes: 30 });
-    log.writeHeld();
-    expect(held?.error).toMatchObject({ code: ErrorCode.KAFKA_STORAGE_ERROR });
+    log.writePending();
+    expect(writeBatch?.error).toMatchObject({ code: ErrorCode.KAFKA_STORAGE_ERROR });
     expect(log.logEndOffset).toBe(1);
     expect(log.health.failure).toBeNull();
-    expect(() => hold(producer(2))).toThrow(expect.objectContaining({ code: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER }));
-    hold(producer(1));
-    hold(producer(2));
-    log.writeHeld();
+    expect(() => defer(producer(2))).toThrow(expect.objectContaining({ code: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER }));
+    defer(producer(1));
+    defer(producer(2));
+    log.writePending();
     expect(offsets(log)).toEqual([0, 1, 2]);
     log.abandon();
   });
 
   it('take nothing from other producers when they are refused, and need no file for it', () => {
     const files = new FaultyFiles();
-    const { log, hold } = opened(testContext({ files }));
+    const { log, defer } = opened(testContext({ files }));
     const transactional = (baseSequence: number) =>
       batch({ producerId: 8, producerEpoch: 0, baseSequence, isTransactional: true });
     const verified = (sequence: number) => {
@@ -141,12 +145,12 @@ describe('batches that are held', () => {
     const marker = { producerId: 8, producerEpoch: 0, coordinatorEpoch: 0, isCommit: true, timestampMs: 1 };
     log.appendAsLeader(encodeEndTxnMarker(marker), 3);
     const next = verified(1);
-    const { held } = hold(producer(0));
+    const { writeBatch } = defer(producer(0));
     files.failWith({ operation: 'write', path: /\.log$/, code: 'ENOSPC', times: 1 });
     files.failWith({ operation: 'read', path: /./, code: 'EIO' });
-    log.writeHeld();
+    log.writePending();
     files.heal();
-    expect(held?.error).toMatchObject({ code: ErrorCode.KAFKA_STORAGE_ERROR });
+    expect(writeBatch?.error).toMatchObject({ code: ErrorCode.KAFKA_STORAGE_ERROR });
     expect(log.producers.get(9)).toBeUndefined();
     expect(log.appendAsLeader(transactional(1), 3, next)).toMatchObject({ baseOffset: 2 });
     log.abandon();
@@ -157,12 +161,12 @@ describe('batches that are held', () => {
     ['the next one', 1],
   ])('take the log out of service where the disk fails, before %s is judged', (_, baseSequence) => {
     const files = new FaultyFiles();
-    const { log, hold } = opened(testContext({ files }));
-    const { held } = hold(producer(0));
+    const { log, defer } = opened(testContext({ files }));
+    const { writeBatch } = defer(producer(0));
     files.failWith({ operation: 'write', path: /\.log$/, code: 'EIO', times: 1 });
     const append = () => log.appendAsLeader(producer(baseSequence), 3);
     expect(append).toThrow(expect.objectContaining({ code: ErrorCode.KAFKA_STORAGE_ERROR }));
-    expect(held?.error).toMatchObject({ code: ErrorCode.KAFKA_STORAGE_ERROR });
+    expect(writeBatch?.error).toMatchObject({ code: ErrorCode.KAFKA_STORAGE_ERROR });
     expect(log.logEndOffset).toBe(0);
     log.abandon();
   });
@@ -173,30 +177,30 @@ describe('batches that are held', () => {
     await first.log.close();
     const files = new FaultyFiles();
     const context = testContext({ files });
-    const { log, hold } = opened(context);
+    const { log, defer } = opened(context);
     files.failWith({ operation: 'read', path: /\.log$/, code: 'EIO' });
-    expect(() => hold(batch())).toThrow(expect.objectContaining({ code: ErrorCode.KAFKA_STORAGE_ERROR }));
+    expect(() => defer(batch())).toThrow(expect.objectContaining({ code: ErrorCode.KAFKA_STORAGE_ERROR }));
     expect(context.failures).toHaveLength(1);
     log.abandon();
   });
 
   it('are refused where the log has gone before they were written', () => {
-    const { log, hold } = opened();
-    const { held } = hold(batch());
+    const { log, defer } = opened();
+    const { writeBatch } = defer(batch());
     log.abandon();
-    log.writeHeld();
-    expect(held?.error).toMatchObject({ code: ErrorCode.KAFKA_STORAGE_ERROR });
+    log.writePending();
+    expect(writeBatch?.error).toMatchObject({ code: ErrorCode.KAFKA_STORAGE_ERROR });
   });
 
   it('are none of a transaction, of another epoch, and of topics that flush', () => {
-    const { log, hold } = opened();
-    expect(hold(batch()).held).not.toBeNull();
+    const { log, defer } = opened();
+    expect(defer(batch()).writeBatch).not.toBeNull();
     const guard = log.producers.startVerification(8, 0, 0, false);
     const bytes = batch({ producerId: 8, producerEpoch: 0, baseSequence: 0, isTransactional: true });
-    expect(log.appendAsLeader(bytes, 3, { ...CLIENT_ORIGIN, guard }, true).held).toBeNull();
-    expect(log.appendAsLeader(batch(), 4, CLIENT_ORIGIN, true).held).toBeNull();
+    expect(log.appendAsLeader(bytes, 3, { ...CLIENT_ORIGIN, guard }, true).writeBatch).toBeNull();
+    expect(log.appendAsLeader(batch(), 4, CLIENT_ORIGIN, true).writeBatch).toBeNull();
     log.updateConfig(logConfig({ flushMessages: 5 }));
-    expect(log.appendAsLeader(batch(), 4, CLIENT_ORIGIN, true).held).toBeNull();
+    expect(log.appendAsLeader(batch(), 4, CLIENT_ORIGIN, true).writeBatch).toBeNull();
     log.abandon();
   });
 });

@@ -5,7 +5,7 @@ import { CleaningAborted } from './cleaner-job.ts';
 /** Shorter waits are not worth a timer. */
 const SHORTEST_WAIT_MS = 5;
 
-export class CleanerPace {
+export class CleanerThrottle {
   readonly #clock: Clock;
   readonly #timers: Timers;
   #bytesPerMs = Number.POSITIVE_INFINITY;

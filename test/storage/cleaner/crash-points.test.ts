@@ -14,7 +14,7 @@ import { DIRECTORY, hostOf, NEEDS_SPACE, run, SEED } from '../lives.ts';
 import { LineLogger, logConfig, TOPIC_ID } from '../support.ts';
 import { committedRecords, type Keyed, keyedBatch, tableOf } from './support.ts';
 // The simulation does not wait for a module that is loaded while it runs.
-import '../../../src/storage/cleaner/shared-thread.ts';
+import '../../../src/storage/cleaner/main-thread-cleaner.ts';
 
 const config = logConfig({
   cleanupPolicy: { delete: false, compact: true },

@@ -3,9 +3,9 @@
  * batches. The log answers from its state, its snapshots and its indexes.
  */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { patchBaseOffset } from '../../src/protocol/batch/batch.ts';
-import { encodeEndTxnMarker } from '../../src/protocol/batch/control-batch.ts';
-import type { UnifiedLog } from '../../src/storage/log/unified-log.ts';
+import { patchBaseOffset } from '../../../src/protocol/batch/batch.ts';
+import { encodeEndTxnMarker } from '../../../src/protocol/batch/control-batch.ts';
+import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import {
   batch,
   logConfig,
@@ -15,7 +15,7 @@ import {
   type TestContext,
   temporaryDirectory,
   testContext,
-} from './support.ts';
+} from '../support.ts';
 import { transactionsOf, type Written } from './transaction-model.ts';
 
 const SEEDS = Number(process.env['KTS_TEST_RUNS'] ?? 25);

@@ -20,10 +20,10 @@ import { DEFAULT_LOG_CONFIG } from './log-config.ts';
 import type { LogHealth } from './log-health.ts';
 
 /** A write batch is written as soon as it reaches this size. */
-const MOST_BYTES = 256 * 1024;
+const MAX_WRITE_BATCH_BYTES = 256 * 1024;
 
 /** Record batches that are written with one call, and so succeed or fail together. */
-export class HeldGroup {
+export class WriteBatch {
   readonly parts: Buffer[] = [];
   /** The previous state of each producer in the write batch, by producer id, for rollback. */
   readonly before = new Map<number, ProducerEntry | undefined>();
@@ -33,32 +33,32 @@ export class HeldGroup {
   error: KafkaError | AssertionFailure | null = null;
 }
 
-interface HeldBatchesOptions {
+interface PendingWritesOptions {
   readonly local: LocalLog;
   readonly producers: ProducerState;
   readonly health: LogHealth;
 }
 
-export class HeldBatches {
-  readonly #options: HeldBatchesOptions;
-  #group: HeldGroup | null = null;
+export class PendingWrites {
+  readonly #options: PendingWritesOptions;
+  #writeBatch: WriteBatch | null = null;
 
-  constructor(options: HeldBatchesOptions) {
+  constructor(options: PendingWritesOptions) {
     this.#options = options;
   }
 
   get isEmpty(): boolean {
-    return this.#group === null;
+    return this.#writeBatch === null;
   }
 
   /** The offset after the last batch, whether pending or written. */
   get nextOffset(): number {
-    return this.#group?.nextOffset ?? this.#options.local.logEndOffset;
+    return this.#writeBatch?.nextOffset ?? this.#options.local.logEndOffset;
   }
 
   /** Returns the pending write batch that contains the offset, or null if the offset is already in the file. */
-  groupOf(offset: number): HeldGroup | null {
-    return offset >= this.#options.local.logEndOffset ? this.#group : null;
+  writeBatchOf(offset: number): WriteBatch | null {
+    return offset >= this.#options.local.logEndOffset ? this.#writeBatch : null;
   }
 
   /**
@@ -72,8 +72,8 @@ export class HeldBatches {
     if (this.nextOffset < local.activeSegment.baseOffset) return false;
     if (local.config.flushMessages !== DEFAULT_LOG_CONFIG.flushMessages) return false;
     const incoming = {
-      batches: (this.#group?.parts.length ?? 0) + 1,
-      bytes: (this.#group?.bytes ?? 0) + bytes.length,
+      batches: (this.#writeBatch?.parts.length ?? 0) + 1,
+      bytes: (this.#writeBatch?.bytes ?? 0) + bytes.length,
       maxTimestamp: maxTimestampAt(bytes, 0),
       maxOffset: this.nextOffset + lastOffsetDeltaAt(bytes, 0),
     };
@@ -85,35 +85,35 @@ export class HeldBatches {
   }
 
   /** Adds a batch whose offsets are assigned. Its bytes are borrowed until they are written. */
-  add(bytes: Buffer, nextOffset: number): HeldGroup {
-    this.#group ??= new HeldGroup();
-    const group = this.#group;
-    group.nextOffset = nextOffset;
-    group.parts.push(bytes);
-    group.bytes += bytes.length;
+  add(bytes: Buffer, nextOffset: number): WriteBatch {
+    this.#writeBatch ??= new WriteBatch();
+    const writeBatch = this.#writeBatch;
+    writeBatch.nextOffset = nextOffset;
+    writeBatch.parts.push(bytes);
+    writeBatch.bytes += bytes.length;
     const { producers } = this.#options;
     const producerId = producerIdAt(bytes, 0);
-    if (!group.before.has(producerId)) group.before.set(producerId, producers.copyOf(producerId));
+    if (!writeBatch.before.has(producerId)) writeBatch.before.set(producerId, producers.copyOf(producerId));
     producers.apply(bytes, 0);
-    if (group.bytes >= MOST_BYTES) this.write();
-    return group;
+    if (writeBatch.bytes >= MAX_WRITE_BATCH_BYTES) this.write();
+    return writeBatch;
   }
 
   /**
    * Writes the pending write batch. On failure, rolls back the producer state and stores the error in the write batch.
    */
   write(): void {
-    const group = this.#group;
-    if (group === null) return;
-    this.#group = null;
+    const writeBatch = this.#writeBatch;
+    if (writeBatch === null) return;
+    this.#writeBatch = null;
     const { local, health, producers } = this.#options;
     try {
       health.check();
-      local.append(group.parts, group.nextOffset);
+      local.append(writeBatch.parts, writeBatch.nextOffset);
       health.lacksSpace = false;
     } catch (error) {
-      group.error = health.appendError(error) as KafkaError | AssertionFailure;
-      for (const [producerId, entry] of group.before) producers.putBack(producerId, entry);
+      writeBatch.error = health.appendError(error) as KafkaError | AssertionFailure;
+      for (const [producerId, entry] of writeBatch.before) producers.putBack(producerId, entry);
     }
   }
 }

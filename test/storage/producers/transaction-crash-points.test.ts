@@ -4,18 +4,18 @@
  * records say.
  */
 import { describe, expect, it } from 'vitest';
-import { KtsError } from '../../src/base/kts-error.ts';
-import { CLIENT_ORIGIN, COORDINATOR_ORIGIN } from '../../src/protocol/batch/append-origin.ts';
-import { encodeEndTxnMarker } from '../../src/protocol/batch/control-batch.ts';
-import { KafkaError } from '../../src/protocol/kafka-error.ts';
-import type { Runtime } from '../../src/runtime/runtime.ts';
-import { LogManager } from '../../src/storage/directories/log-manager.ts';
-import type { UnifiedLog } from '../../src/storage/log/unified-log.ts';
-import type { CrashKind, DiskOperation } from '../support/sim/disk.ts';
-import { outside } from '../support/sim/outside.ts';
-import type { SimHost } from '../support/sim/sim-host.ts';
-import { DIRECTORY, hostOf, NEEDS_SPACE, run, SEED } from './lives.ts';
-import { batch, LineLogger, logConfig, TOPIC_ID } from './support.ts';
+import { KtsError } from '../../../src/base/kts-error.ts';
+import { CLIENT_ORIGIN, COORDINATOR_ORIGIN } from '../../../src/protocol/batch/append-origin.ts';
+import { encodeEndTxnMarker } from '../../../src/protocol/batch/control-batch.ts';
+import { KafkaError } from '../../../src/protocol/kafka-error.ts';
+import type { Runtime } from '../../../src/runtime/runtime.ts';
+import { LogManager } from '../../../src/storage/directories/log-manager.ts';
+import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
+import type { CrashKind, DiskOperation } from '../../support/sim/disk.ts';
+import { outside } from '../../support/sim/outside.ts';
+import type { SimHost } from '../../support/sim/sim-host.ts';
+import { DIRECTORY, hostOf, NEEDS_SPACE, run, SEED } from '../lives.ts';
+import { batch, LineLogger, logConfig, TOPIC_ID } from '../support.ts';
 import { transactionsOf, writtenIn } from './transaction-model.ts';
 
 const config = logConfig({ retentionMs: -1, segmentBytes: 500, indexIntervalBytes: 1 });

@@ -3,16 +3,16 @@
  * the process or of the power. What the next start finds is held against what the log had been told.
  */
 import { describe, expect, it } from 'vitest';
-import { KtsError } from '../../src/base/kts-error.ts';
-import type { RecordBatch } from '../../src/protocol/batch/batch.ts';
-import { KafkaError } from '../../src/protocol/kafka-error.ts';
-import type { Runtime } from '../../src/runtime/runtime.ts';
-import { LogManager } from '../../src/storage/directories/log-manager.ts';
-import type { UnifiedLog } from '../../src/storage/log/unified-log.ts';
-import type { CrashKind, DiskOperation } from '../support/sim/disk.ts';
-import { outside } from '../support/sim/outside.ts';
-import { DIRECTORY, hostOf, NEEDS_SPACE, run, SEED } from './lives.ts';
-import { batch, LineLogger, logConfig, readAll, TOPIC_ID } from './support.ts';
+import { KtsError } from '../../../src/base/kts-error.ts';
+import type { RecordBatch } from '../../../src/protocol/batch/batch.ts';
+import { KafkaError } from '../../../src/protocol/kafka-error.ts';
+import type { Runtime } from '../../../src/runtime/runtime.ts';
+import { LogManager } from '../../../src/storage/directories/log-manager.ts';
+import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
+import type { CrashKind, DiskOperation } from '../../support/sim/disk.ts';
+import { outside } from '../../support/sim/outside.ts';
+import { DIRECTORY, hostOf, NEEDS_SPACE, run, SEED } from '../lives.ts';
+import { batch, LineLogger, logConfig, readAll, TOPIC_ID } from '../support.ts';
 
 /** Longer than a page, which a power cut can take out of its middle. */
 const recordOf = (number: number) => `v${String(number).padStart(2, '0')}`.padEnd(3000, '.');

@@ -3,7 +3,7 @@ import { parentPort } from 'node:worker_threads';
 import type { Thread } from './runtime.ts';
 import { startThread } from './thread.ts';
 
-export function startTalkingThread(name: string): Thread {
+export function startMessagingThread(name: string): Thread {
   const worker = startThread(name, null);
   // An idle thread must not keep the process alive.
   worker.unref();
@@ -19,7 +19,7 @@ export function startTalkingThread(name: string): Thread {
 }
 
 /** Called in the worker. Registers `receive` and returns a function that sends to the main thread. */
-export function answerMainThread<In, Out>(receive: (message: In) => void): (message: Out) => void {
+export function connectToMainThread<In, Out>(receive: (message: In) => void): (message: Out) => void {
   parentPort?.on('message', receive);
   return (message) => parentPort?.postMessage(message);
 }

@@ -1,13 +1,13 @@
 /** In a file of its own: what the check inflates into grows with the first batches that a process sees. */
 import { describe, expect, it } from 'vitest';
-import { buildBatch } from '../../src/protocol/batch/batch-builder.ts';
+import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
 import {
   ProducedBatch,
   type ProducedBatchRules,
   validateProducedBatch,
-} from '../../src/protocol/batch/batch-validation.ts';
-import { CODEC } from '../../src/protocol/compression/compression.ts';
-import { ErrorCode } from '../../src/protocol/error-codes.ts';
+} from '../../../src/protocol/batch/batch-validation.ts';
+import { CODEC } from '../../../src/protocol/compression/compression.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 
 const NOW = 1_795_276_977_342;
 const RULES: ProducedBatchRules = {

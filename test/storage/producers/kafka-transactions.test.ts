@@ -5,11 +5,11 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import type { UnifiedLog } from '../../src/storage/log/unified-log.ts';
-import { logConfig, openLog, removeDirectory, temporaryDirectory, testContext } from './support.ts';
+import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
+import { logConfig, openLog, removeDirectory, temporaryDirectory, testContext } from '../support.ts';
 
 const FILES: Record<string, string> = JSON.parse(
-  fs.readFileSync(join(import.meta.dirname, '../fixtures/transactions/kafka-log.json'), 'utf8'),
+  fs.readFileSync(join(import.meta.dirname, '../../fixtures/transactions/kafka-log.json'), 'utf8'),
 );
 const END = 65;
 /** Producers expire by the clock, which stands at the time of the records. */

@@ -2,12 +2,12 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { AssertionFailure } from '../../src/base/assert.ts';
-import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import type { KafkaError } from '../../src/protocol/kafka-error.ts';
-import type { UnifiedLog } from '../../src/storage/log/unified-log.ts';
-import { FaultyFiles } from './faulty-files.ts';
-import { batch, logConfig, openLog, readAll, removeDirectory, temporaryDirectory, testContext } from './support.ts';
+import { AssertionFailure } from '../../../src/base/assert.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import type { KafkaError } from '../../../src/protocol/kafka-error.ts';
+import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
+import { FaultyFiles } from '../faulty-files.ts';
+import { batch, logConfig, openLog, readAll, removeDirectory, temporaryDirectory, testContext } from '../support.ts';
 
 let directory: string;
 beforeEach(() => {

@@ -2,26 +2,26 @@
 import type { Clock, Files, Timers } from '../../runtime/runtime.ts';
 import { cleanLog } from './clean-log.ts';
 import { type CleanerJob, type CleanerStats, CleaningAborted } from './cleaner-job.ts';
-import { CleanerPace } from './cleaner-pace.ts';
 import type { CleanerThread, ReplaceSegments } from './cleaner-thread.ts';
+import { CleanerThrottle } from './cleaner-throttle.ts';
 
 /** Yields to the event loop after each chunk. */
-export class SharedThread implements CleanerThread {
-  readonly #outside: { readonly files: Files; readonly clock: Clock };
-  readonly #pace: CleanerPace;
+export class MainThreadCleaner implements CleanerThread {
+  readonly #services: { readonly files: Files; readonly clock: Clock };
+  readonly #throttle: CleanerThrottle;
 
-  constructor(outside: { readonly files: Files; readonly clock: Clock; readonly timers: Timers }) {
-    this.#outside = outside;
-    this.#pace = new CleanerPace(outside.clock, outside.timers);
+  constructor(services: { readonly files: Files; readonly clock: Clock; readonly timers: Timers }) {
+    this.#services = services;
+    this.#throttle = new CleanerThrottle(services.clock, services.timers);
   }
 
   clean(job: CleanerJob, replace: ReplaceSegments): Promise<CleanerStats> {
-    const { files, clock } = this.#outside;
-    this.#pace.begin();
+    const { files, clock } = this.#services;
+    this.#throttle.begin();
     return cleanLog(job, {
       files,
       monotonicMs: () => clock.monotonicMs(),
-      pause: (bytes) => this.#pace.pause(bytes),
+      pause: (bytes) => this.#throttle.pause(bytes),
       async replace(segment) {
         if (!(await replace(segment))) throw new CleaningAborted();
       },
@@ -29,14 +29,14 @@ export class SharedThread implements CleanerThread {
   }
 
   setRate(bytesPerSecond: number): void {
-    this.#pace.setRate(bytesPerSecond);
+    this.#throttle.setRate(bytesPerSecond);
   }
 
   abort(): void {
-    this.#pace.abort();
+    this.#throttle.abort();
   }
 
   async stop(): Promise<void> {
-    this.#pace.abort();
+    this.#throttle.abort();
   }
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { decodeMessage, encodeMessage } from '../../src/protocol/codec.ts';
-import { array, int32, message, string } from '../../src/protocol/schema.ts';
+import { decodeMessage, encodeMessage } from '../../../src/protocol/codec.ts';
+import { array, int32, message, string } from '../../../src/protocol/schema.ts';
 
 /** A message of its own for every test, so that none has been used before. */
 function freshMessage() {

@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { batch, logConfig, openLog, readAll, removeDirectory, temporaryDirectory, testContext } from './support.ts';
+import { batch, logConfig, openLog, readAll, removeDirectory, temporaryDirectory, testContext } from '../support.ts';
 
 let directory: string;
 beforeEach(() => {

@@ -2,11 +2,11 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { patchBaseOffset } from '../../src/protocol/batch/batch.ts';
-import { encodeEndTxnMarker } from '../../src/protocol/batch/control-batch.ts';
-import { nodeFiles } from '../../src/runtime/node/node-files.ts';
-import { LogManager } from '../../src/storage/directories/log-manager.ts';
-import type { UnifiedLog } from '../../src/storage/log/unified-log.ts';
+import { patchBaseOffset } from '../../../src/protocol/batch/batch.ts';
+import { encodeEndTxnMarker } from '../../../src/protocol/batch/control-batch.ts';
+import { nodeFiles } from '../../../src/runtime/node/node-files.ts';
+import { LogManager } from '../../../src/storage/directories/log-manager.ts';
+import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import {
   batch,
   FakeClock,
@@ -17,7 +17,7 @@ import {
   SeededRandom,
   TOPIC_ID,
   temporaryDirectory,
-} from './support.ts';
+} from '../support.ts';
 
 const config = logConfig({ segmentBytes: 700 });
 const ABORTED = [0, 4, 8, 12, 16].map((firstOffset) => ({ producerId: 7, firstOffset }));

@@ -1,14 +1,14 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { nodeFiles } from '../../src/runtime/node/node-files.ts';
-import { FilePool } from '../../src/storage/file-pool.ts';
-import { CorruptIndexError } from '../../src/storage/segment/entry-file.ts';
-import { OffsetIndex } from '../../src/storage/segment/offset-index.ts';
-import { TimeIndex } from '../../src/storage/segment/time-index.ts';
-import { TransactionIndex } from '../../src/storage/segment/transaction-index.ts';
-import { FaultyFiles } from './faulty-files.ts';
-import { removeDirectory, temporaryDirectory } from './support.ts';
+import { nodeFiles } from '../../../src/runtime/node/node-files.ts';
+import { FilePool } from '../../../src/storage/file-pool.ts';
+import { CorruptIndexError } from '../../../src/storage/segment/entry-file.ts';
+import { OffsetIndex } from '../../../src/storage/segment/offset-index.ts';
+import { TimeIndex } from '../../../src/storage/segment/time-index.ts';
+import { TransactionIndex } from '../../../src/storage/segment/transaction-index.ts';
+import { FaultyFiles } from '../faulty-files.ts';
+import { removeDirectory, temporaryDirectory } from '../support.ts';
 
 let directory: string;
 beforeEach(() => {

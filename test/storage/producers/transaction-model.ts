@@ -1,7 +1,7 @@
 /** What transactions a log holds, found in a list of all its batches in the most obvious way. */
-import { isEndTxnAt, readEndTxnMarker } from '../../src/protocol/batch/control-batch.ts';
-import type { UnifiedLog } from '../../src/storage/log/unified-log.ts';
-import { readAll } from './support.ts';
+import { isEndTxnAt, readEndTxnMarker } from '../../../src/protocol/batch/control-batch.ts';
+import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
+import { readAll } from '../support.ts';
 
 export interface Written {
   readonly base: number;

@@ -4,8 +4,8 @@
  */
 import { KtsError } from '../base/kts-error.ts';
 
-export function brokenLog(what: string): KtsError {
+export function inconsistentLogError(what: string): KtsError {
   return new KtsError(`The metadata log is inconsistent: ${what}.`, {
-    hint: 'Restore the directory of __cluster_metadata-0 from a copy, or from another controller of the cluster.',
+    hint: 'Restore the __cluster_metadata-0 directory from a backup or from another controller.',
   });
 }

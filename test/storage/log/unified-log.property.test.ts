@@ -1,8 +1,8 @@
 /** Random lives of a log against the simplest thing that could be one: an array of batches. */
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { RecordBatch } from '../../src/protocol/batch/batch.ts';
-import type { UnifiedLog } from '../../src/storage/log/unified-log.ts';
+import type { RecordBatch } from '../../../src/protocol/batch/batch.ts';
+import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import {
   batch,
   logConfig,
@@ -12,7 +12,7 @@ import {
   SeededRandom,
   temporaryDirectory,
   testContext,
-} from './support.ts';
+} from '../support.ts';
 
 let directory: string;
 beforeEach(() => {

@@ -1,5 +1,5 @@
 /** Builds the job that a cleaner thread needs to clean a log. */
-import { DEFAULT_MAX_INFLATED_BYTES } from '../../protocol/batch/record.ts';
+import { DEFAULT_MAX_DECOMPRESSED_BYTES } from '../../protocol/batch/record.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
 import type { CleanableRange } from './cleanable.ts';
@@ -15,7 +15,7 @@ export interface JobScope {
   readonly nowMs: number;
 }
 
-export function jobOf(log: UnifiedLog, { range, segments, settings, nowMs }: JobScope): CleanerJob {
+export function buildCleanerJob(log: UnifiedLog, { range, segments, settings, nowMs }: JobScope): CleanerJob {
   const { config } = log;
   const { firstDirtyOffset, firstUncleanableOffset } = range;
   return {
@@ -29,7 +29,7 @@ export function jobOf(log: UnifiedLog, { range, segments, settings, nowMs }: Job
     segmentBytes: config.segmentBytes,
     segmentIndexBytes: config.segmentIndexBytes,
     indexIntervalBytes: config.indexIntervalBytes,
-    maxInflatedBytes: DEFAULT_MAX_INFLATED_BYTES,
+    maxDecompressedBytes: DEFAULT_MAX_DECOMPRESSED_BYTES,
     producers: producersBelow(log, firstUncleanableOffset),
     abortedTransactions: abortedTransactions(log),
     dedupeBytes: Math.min(Math.floor(settings.dedupeBufferBytes / settings.threads), MAX_MAP_BYTES),

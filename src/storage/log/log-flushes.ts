@@ -16,7 +16,7 @@ interface LogFlushesOptions {
   readonly name: string;
   readonly health: LogHealth;
   /** The offset up to which no records are missing. */
-  readonly wholeEnd: () => number;
+  readonly contiguousEnd: () => number;
   readonly writeEpochs: () => Promise<void>;
 }
 
@@ -42,10 +42,10 @@ export class LogFlushes {
   }
 
   async #flushNow(): Promise<void> {
-    const { name, health, wholeEnd, writeEpochs } = this.#options;
+    const { name, health, contiguousEnd, writeEpochs } = this.#options;
     const local = this.#local;
     if (health.failure !== null) throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, health.failure);
-    const mark = local.flushMark(wholeEnd());
+    const mark = local.flushMark(contiguousEnd());
     const { clock, flushTimes } = this.#context;
     const startMs = clock.monotonicMs();
     try {

@@ -1,11 +1,11 @@
 /** The worker side of a BackgroundReader: reads the descriptor and fills the chunks for the main thread. */
 import { readSync } from 'node:fs';
 import { parentPort, workerData } from 'node:worker_threads';
-import { awaitState, endAt, FREE, FULL, handOver, markAt, type SharedPieces, STOP_AT } from './shared-pieces.ts';
+import { awaitState, endAt, FREE, FULL, handOver, markAt, type SharedChunks, STOP_AT } from './shared-chunks.ts';
 
 /** Messages from the thread. The errno of a failed read is posted as a negative number. */
 export const END = 0;
-export const PIECE = 1;
+export const CHUNK = 1;
 export const CUT = 2;
 
 /** Values that `read` returns instead of a byte count. */
@@ -15,11 +15,11 @@ export const STOPPED = -2;
 const SHORTEST_WAIT_MS = 0.05;
 const LONGEST_WAIT_MS = 20;
 
-export interface ThreadInput<Settings> extends SharedPieces {
+export interface ThreadInput<Settings> extends SharedChunks {
   readonly settings: Settings;
 }
 
-export class PieceWriter<Settings> {
+export class ChunkWriter<Settings> {
   readonly settings: Settings;
   readonly #input: ThreadInput<Settings>;
   #next = 0;
@@ -69,27 +69,27 @@ export class PieceWriter<Settings> {
   }
 
   /** Returns the next buffer to fill, once it is free. */
-  piece(): Uint8Array {
-    const { pieces, control } = this.#input;
+  chunk(): Uint8Array {
+    const { chunks, control } = this.#input;
     awaitState(control, this.#next, FREE);
-    return new Uint8Array(pieces[this.#next] as SharedArrayBuffer);
+    return new Uint8Array(chunks[this.#next] as SharedArrayBuffer);
   }
 
   /** Submits the buffer that `chunk` returned, up to `end`. */
-  give(end: number, mark: number): void {
-    const { pieces, control } = this.#input;
+  submit(end: number, mark: number): void {
+    const { chunks, control } = this.#input;
     control[endAt(this.#next)] = end;
     control[markAt(this.#next)] = mark;
     handOver(control, this.#next, FULL);
-    parentPort?.postMessage(PIECE);
-    this.#next = (this.#next + 1) % pieces.length;
+    parentPort?.postMessage(CHUNK);
+    this.#next = (this.#next + 1) % chunks.length;
     this.#waitedMs = 0;
   }
 }
 
 /** The main function of a `-worker.ts` file. `run` reads and submits chunks until the input ends or it is stopped. */
-export function writePieces<Settings>(run: (writer: PieceWriter<Settings>) => void): void {
-  const writer = new PieceWriter(workerData as ThreadInput<Settings>);
+export function writeChunks<Settings>(run: (writer: ChunkWriter<Settings>) => void): void {
+  const writer = new ChunkWriter(workerData as ThreadInput<Settings>);
   try {
     run(writer);
     parentPort?.postMessage(writer.isCut ? CUT : END);
