@@ -73,7 +73,7 @@ it('a follower leaves the rest of the disk to metadata, without which it would n
   broker.withTopics({ t: { replicas: [1, 2], leader: 2 } });
   disk.usableBytes = RESERVED_BYTES;
   const { log } = broker.partition('t');
-  expect(() => log.appendAsFollower(records({}, 'a'))).toThrow('which are kept for metadata');
+  expect(() => log.appendAsFollower(records({}, 'a'))).toThrow('which are reserved for metadata');
   expect([log.logEndOffset, log.health.lacksSpace]).toEqual([0, true]);
 });
 
